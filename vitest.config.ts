@@ -13,19 +13,22 @@ const processors = availableParallelism();
  * `npm test`: unit tests, and the contract suite on the three fakes and on the newest OpenBao, with the active node first,
  * with a standby first, and behind a load balancer. With `--mode live`
  * (`npm run test:live`): the contract suite on all real servers, and the tests that need one. `--project` and
- * `VAULT_LIFECYCLE_SERVERS` narrow either down.
+ * `VAULT_LIFECYCLE_SERVERS` narrow either down. `--mode long` (`npm run test:long`) runs what takes many minutes.
  */
 const config: ViteUserConfigFnObject = ({ mode }) => {
   const live = mode === 'live';
-  if (live) process.env['VAULT_LIFECYCLE_SERVERS'] ??= 'all';
+  if (live || mode === 'long') process.env['VAULT_LIFECYCLE_SERVERS'] ??= 'all';
   const servers = selectedFlavors();
   return {
     test: {
-      projects: [
-        ...(live ? [] : [unitProject(), ...fakeTargets.flatMap(contractProjects)]),
-        ...servers.flatMap(contractProjects),
-        ...(live ? [harnessProject(), ...servers.map(liveProject)] : []),
-      ],
+      projects:
+        mode === 'long'
+          ? servers.map(longProject)
+          : [
+              ...(live ? [] : [unitProject(), ...fakeTargets.flatMap(contractProjects)]),
+              ...servers.flatMap(contractProjects),
+              ...(live ? [harnessProject(), ...servers.map(liveProject)] : []),
+            ],
       reporters: ['default', './test/servers/vitest/not-run-reporter.ts', './test/summary-reporter.ts'],
     },
   };
@@ -38,7 +41,7 @@ function unitProject(): TestProjectInlineConfiguration {
     test: {
       name: 'unit',
       include: ['test/**/*.test.ts'],
-      exclude: ['**/node_modules/**', 'test/live/**'],
+      exclude: ['**/node_modules/**', 'test/live/**', 'test/long/**'],
       retry,
       maxWorkers: processors,
       // Files of one worker share what they import, which takes a third of the time of this project otherwise.
@@ -114,6 +117,18 @@ function liveProject(id: FlavorId): TestProjectInlineConfiguration {
       name: `live:${id}`,
       include: ['test/live/**/*.test.ts'],
       exclude: harness,
+      env: { VAULT_LIFECYCLE_SERVERS: id },
+      ...onServers,
+    },
+  };
+}
+
+/** Tests that take minutes on each server. They run before a release, not for every change. */
+function longProject(id: FlavorId): TestProjectInlineConfiguration {
+  return {
+    test: {
+      name: `long:${id}`,
+      include: ['test/long/**/*.test.ts'],
       env: { VAULT_LIFECYCLE_SERVERS: id },
       ...onServers,
     },

@@ -1,13 +1,17 @@
+import { callPath } from './api/any-path.ts';
+import type { Keys } from './api/operation.ts';
+import { type ServerInfo, serverInfo } from './api/server-info.ts';
 import { Auth } from './auth/auth.ts';
 import { checkReads, fixedToken, openScope, type Scope, type VaultClientOptions } from './client-options.ts';
 import type { Clock, Random } from './core/clock.ts';
+import type { Envelope } from './core/envelope.ts';
 import { InvalidInputError } from './core/errors.ts';
 import type { Secret } from './core/secret.ts';
 import { parseAddress } from './http/build-url.ts';
 import type { Call, Reply, TokenAuthority } from './http/carrier.ts';
 import type { Reads } from './http/consistency.ts';
 import { checkNamespace } from './http/headers.ts';
-import type { RequestOptions } from './http/route.ts';
+import type { CallOptions, RequestOptions } from './http/route.ts';
 import { Raft } from './raft/raft.ts';
 import type {
   ArgumentsOutsideContract,
@@ -17,6 +21,7 @@ import type {
   RouteName,
   RouteOutsideContract,
 } from './routes.ts';
+import { AnyKv } from './secrets/any-kv.ts';
 import { Kv1 } from './secrets/kv1.ts';
 import { Kv2 } from './secrets/kv2.ts';
 import { Sys } from './sys/sys.ts';
@@ -110,6 +115,65 @@ export class VaultClient implements Requester {
    */
   kv1(mount: string): Kv1 {
     return new Kv1(this, mount);
+  }
+
+  /**
+   * Returns the methods of a KV engine of either version. The client asks for the version once, and notices an upgrade.
+   *
+   * @example
+   * ```ts
+   * const { data } = await vault.secrets('team').get<{ password: string }>('app/db');
+   * ```
+   */
+  secrets(mount: string): AnyKv {
+    return new AnyKv(this, mount);
+  }
+
+  /**
+   * Reads any path, as `vault read` does. You say what `data` is; nothing checks it. A path that holds nothing is
+   * `NOT_FOUND`. Retried: yes.
+   *
+   * @param path - As the command line takes it, `secret/data/app`, or as a curl example has it, with `/v1/`.
+   * @param fields - What the command line takes as `key=value`; it becomes the query.
+   * @example
+   * ```ts
+   * const { data } = await vault.read<{ username: string; password: string }>('database/creds/app');
+   * ```
+   */
+  read<Data = unknown>(path: string, fields?: object, options?: CallOptions): Promise<Envelope<Data>> {
+    return callPath(this, 'read', path, fields, options);
+  }
+
+  /** Lists any path, as `vault list` does. `data.keys` are the names, and empty if there are none. Retried: yes. */
+  list<Info = unknown>(path: string, fields?: object, options?: CallOptions): Promise<Envelope<Keys<Info>>> {
+    return callPath(this, 'list', path, fields, options);
+  }
+
+  /**
+   * Writes to any path, as `vault write` does. `data` is `null` if the server returns nothing; a login is in `auth`.
+   * Retried: only if nothing was sent.
+   */
+  write<Data = unknown>(path: string, fields: object = {}, options?: CallOptions): Promise<Envelope<Data>> {
+    return callPath(this, 'write', path, fields, options);
+  }
+
+  /** Changes some fields at any path, as `vault patch` does. Retried: only if nothing was sent. */
+  patch<Data = unknown>(path: string, fields: object, options?: CallOptions): Promise<Envelope<Data>> {
+    return callPath(this, 'patch', path, fields, options);
+  }
+
+  /** Deletes what is at any path, as `vault delete` does. Retried: only if nothing was sent. */
+  delete<Data = unknown>(path: string, fields?: object, options?: CallOptions): Promise<Envelope<Data>> {
+    return callPath(this, 'delete', path, fields, options);
+  }
+
+  /**
+   * Returns the product, its version, and what it can do. Each client asks once.
+   *
+   * Wire: `GET /sys/health`. Token: none. Retried: yes. Sealed and uninitialized nodes answer too.
+   */
+  server(): Promise<ServerInfo> {
+    return serverInfo(this);
   }
 
   /** Returns a client that sends another token, or none for `undefined`. */

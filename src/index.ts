@@ -1,4 +1,5 @@
 /** The front door: the client, its rooms, and sessions. Procedures have a door of their own, `./lifecycle`. Holds no logic. */
+export type { ServerInfo } from './api/server-info.ts';
 export * from './auth/index.ts';
 export * from './client.ts';
 export { type Clock, type Random, systemClock } from './core/clock.ts';
@@ -35,6 +36,7 @@ export type { TlsOptions, Transport, TransportRequest, TransportResponse } from 
 export { isVaultError, type VaultErrorOf } from './is-vault-error.ts';
 export * from './raft/index.ts';
 export type { CallArguments, CallOf, CallOptions, ReplyOf, Requester, RouteName, Routes } from './routes.ts';
+export type { AnyKv, AnyKvSecret } from './secrets/any-kv.ts';
 export { Kv1 } from './secrets/kv1.ts';
 export { Kv2, type Kv2ReadOptions, type Kv2WriteOptions } from './secrets/kv2.ts';
 export type * from './secrets/routes.ts';

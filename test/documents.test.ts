@@ -52,13 +52,27 @@ const given: Readonly<Record<string, string>> = {
     declare const fake: import('@org/vault-lifecycle/testing').FakeVault, dropped: unknown[];`,
 };
 
+/** What the code of every page may use. */
+const usual = Object.entries({
+  vault: `import('@org/vault-lifecycle').VaultClient`,
+  session: `import('@org/vault-lifecycle').Session`,
+  nodes: `import('@org/vault-lifecycle/lifecycle').ClusterNode[]`,
+  shares: 'readonly string[]',
+});
+const isDeclared = (name: string, declarations = ''): boolean => declarations.includes(` ${name}:`);
+
 /** The TypeScript blocks of a page, also those that are indented in a list. */
 function snippetsOf(page: string): Snippet[] {
   const text = textOf(page);
   return [...text.matchAll(/^( *)```ts\n([\s\S]*?)^\1```$/gm)].map(({ 2: code = '', index }) => ({
     place: `${page}:${text.slice(0, index).split('\n').length}`,
     code: code.replaceAll(/^ +(?=import )/gm, ''),
-    given: given[page],
+    given: [
+      ...usual
+        .filter(([name]) => !isDeclared(name, given[page]))
+        .map(([name, type]) => `declare const ${name}: ${type};`),
+      given[page],
+    ].join('\n'),
   }));
 }
 

@@ -1,5 +1,5 @@
 import type { Envelope } from '../core/envelope.ts';
-import { isVaultError, type VaultError } from '../core/errors.ts';
+import { isEmptyList } from '../http/list-keys.ts';
 import type { CallOptions } from '../http/route.ts';
 import type { Requester } from '../routes.ts';
 
@@ -43,8 +43,7 @@ export async function callOperation(vault: Requester, call: OperationCall): Prom
     const { body, stream } = await vault.send({ ...options, route, params, [place]: fields, needs });
     return stream ?? inEnvelope(body);
   } catch (error) {
-    if (verb === 'list' && isVaultError(error, 'NOT_FOUND') && saysNothing(error))
-      return inEnvelope({ keys: [] });
+    if (verb === 'list' && isEmptyList(error)) return inEnvelope({ keys: [] });
     throw error;
   }
 }
@@ -61,11 +60,4 @@ function inEnvelope(body: unknown): Envelope {
     warnings: null,
     auth: null,
   };
-}
-
-/** Servers answer a list of nothing with a 404 without a word. Every other 404 has a reason. */
-function saysNothing(error: VaultError): boolean {
-  const { errors, warnings } = error as VaultError &
-    Partial<Record<'errors' | 'warnings', readonly string[]>>;
-  return errors?.length === 0 && !warnings?.length;
 }

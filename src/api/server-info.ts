@@ -20,11 +20,7 @@ export interface ServerInfo {
 
 const known = new WeakMap<Requester, Promise<ServerInfo>>();
 
-/**
- * Returns the product, its version, and what it can do. It is asked once for each client; a failure is not kept.
- *
- * Wire: `GET /sys/health`. Token: none. Retried: yes. Sealed and uninitialized nodes answer too.
- */
+/** Asks once for each client. A failure is not remembered. */
 export function serverInfo(vault: Requester): Promise<ServerInfo> {
   const before = known.get(vault);
   if (before !== undefined) return before;

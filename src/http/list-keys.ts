@@ -106,7 +106,7 @@ async function readList(
     // With a warning, an empty list comes with status 200.
     if (whole && data?.keys === undefined) return { keys: [], whole };
   } catch (error) {
-    if (isVaultError(error, 'NOT_FOUND') && saysNothing(error)) return { keys: [], whole: false };
+    if (isEmptyList(error)) return { keys: [], whole: false };
     throw error;
   }
   throw new VaultError(
@@ -115,7 +115,9 @@ async function readList(
   );
 }
 
-function saysNothing(error: object): boolean {
+/** Servers answer a list of nothing with a 404 that has no message. Every other 404 has a reason. */
+export function isEmptyList(error: unknown): boolean {
+  if (!isVaultError(error, 'NOT_FOUND')) return false;
   const { errors, warnings } = error as { errors?: readonly string[]; warnings?: readonly string[] };
   return errors?.length === 0 && !warnings?.length;
 }

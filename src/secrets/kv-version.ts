@@ -3,9 +3,11 @@ import { waitFor } from '../core/wait.ts';
 import { buildPath } from '../http/build-url.ts';
 import type { Call } from '../http/call.ts';
 import { parseRoute } from '../http/route.ts';
-import type { Requester } from '../routes.ts';
+import type { CallOptions, Requester } from '../routes.ts';
 
 type KvVersion = 1 | 2;
+
+const route = 'GET /sys/internal/ui/mounts/{+mount}';
 
 /** The known versions of mounts, for each client. */
 const known = new WeakMap<Requester, Map<string, Promise<KvVersion | undefined>>>();
@@ -27,20 +29,34 @@ export async function requireVersion(
   version: KvVersion,
   next: Call,
 ): Promise<void> {
+  buildPath(parseRoute(next.route), next.params, undefined);
+  const found = await kvVersion(client, mount, next, version);
+  if (found !== undefined && found !== version) throw wrongVersion(version);
+}
+
+/**
+ * Returns the version of a KV engine, or `undefined` if the token may not know it.
+ *
+ * @param expected - Asks the server again if the version that the client remembers is another one.
+ */
+export async function kvVersion(
+  client: Requester,
+  mount: string,
+  { signal, timeoutMs, route: where = route }: CallOptions & { readonly route?: string } = {},
+  expected?: KvVersion,
+): Promise<KvVersion | undefined> {
   const mounts = known.get(client) ?? new Map<string, Promise<KvVersion | undefined>>();
   known.set(client, mounts);
-  const { signal, timeoutMs } = next;
   const before = mounts.get(mount);
-  if (before !== undefined && (await waitFor(before, { signal, where: next.route })) === version) return;
-  buildPath(parseRoute(next.route), next.params, undefined);
+  const remembered = before && (await waitFor(before, { signal, where }));
+  if (remembered !== undefined && remembered === (expected ?? remembered)) return remembered;
   const asking = askVersion(client, mount, timeoutMs);
   mounts.set(mount, asking);
   const forget = (found?: KvVersion): void => {
     if (found === undefined && mounts.get(mount) === asking) mounts.delete(mount);
   };
   asking.then(forget, () => forget());
-  const found = await waitFor(asking, { signal, where: next.route });
-  if (found !== undefined && found !== version) throw wrongVersion(version);
+  return await waitFor(asking, { signal, where });
 }
 
 /** Returns `undefined` if the token may not know. The next request then shows what it may do. */
@@ -50,7 +66,6 @@ async function askVersion(
   timeoutMs: number | undefined,
 ): Promise<KvVersion | undefined> {
   try {
-    const route = 'GET /sys/internal/ui/mounts/{+mount}';
     const { body } = await client.send({ route, params: { mount }, timeoutMs });
     const { data } = (body ?? {}) as { data?: { options?: { version?: unknown } | null } | null };
     return !data ? undefined : data.options?.version === '2' ? 2 : 1;

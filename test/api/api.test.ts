@@ -1,5 +1,6 @@
-import { expect, test } from 'vitest';
-import { api, readPath, writePath } from '../../src/api/index.ts';
+import { expect, test, vi } from 'vitest';
+import { api } from '../../src/api/index.ts';
+import { VaultClient } from '../../src/client.ts';
 import { failure } from '../failure.ts';
 import { recordingClient } from './sent-calls.ts';
 
@@ -44,15 +45,15 @@ test('options go with the call, and a stream is returned as it is', async () => 
 
 test('an answer without an envelope gets one', async () => {
   const { vault } = recordingClient({ sealed: false });
-  expect(await readPath(vault, 'sys/seal-status')).toMatchObject({ data: { sealed: false }, auth: null });
+  expect(await vault.read('sys/seal-status')).toMatchObject({ data: { sealed: false }, auth: null });
   const envelope = { request_id: '1', data: { a: 1 } };
-  expect(await readPath(recordingClient(envelope).vault, 'a/b')).toBe(envelope);
-  expect(await writePath(recordingClient().vault, 'a/b', {})).toMatchObject({ data: null, auth: null });
+  expect(await recordingClient(envelope).vault.read('a/b')).toBe(envelope);
+  expect(await recordingClient().vault.write('a/b', {})).toMatchObject({ data: null, auth: null });
 });
 
 test('a path is taken as a curl example has it', async () => {
   const { vault, sent } = recordingClient();
-  for (const path of ['/v1/secret/data/app', 'secret/data/app', 'v1/data/app']) await readPath(vault, path);
+  for (const path of ['/v1/secret/data/app', 'secret/data/app', 'v1/data/app']) await vault.read(path);
   expect(sent.map(({ params }) => params?.['path'])).toEqual([
     'secret/data/app',
     'secret/data/app',
@@ -62,8 +63,10 @@ test('a path is taken as a curl example has it', async () => {
 });
 
 test('a path that is no string is refused', async () => {
-  const { vault, sent } = recordingClient();
-  const error = await failure(readPath(vault, undefined as unknown as string));
+  const transport = vi.fn();
+  const error = await failure(
+    new VaultClient({ address: 'http://127.0.0.1:1', transport }).read(undefined as unknown as string),
+  );
   expect(error).toMatchObject({ code: 'INVALID_INPUT', message: expect.stringContaining('path') });
-  expect(sent).toEqual([]);
+  expect(transport).not.toHaveBeenCalled();
 });

@@ -1,5 +1,5 @@
 import { expectTypeOf, test } from 'vitest';
-import { api, type Engines, readPath } from '../../src/api/index.ts';
+import { api, type Engines } from '../../src/api/index.ts';
 import type { AuthEnvelope } from '../../src/core/envelope.ts';
 import type { VaultClient } from '../../src/index.ts';
 
@@ -45,8 +45,8 @@ test('only engines that can stand anywhere take a mount', () => {
 });
 
 test('any path has the type that is asked for', () => {
-  expectTypeOf(readPath<{ a: string }>(vault, 'x').then(({ data }) => data)).resolves.toEqualTypeOf<{
+  expectTypeOf(vault.read<{ a: string }>('x').then(({ data }) => data)).resolves.toEqualTypeOf<{
     a: string;
   }>();
-  expectTypeOf(readPath(vault, 'x').then(({ data }) => data)).resolves.toEqualTypeOf<unknown>();
+  expectTypeOf(vault.read('x').then(({ data }) => data)).resolves.toEqualTypeOf<unknown>();
 });

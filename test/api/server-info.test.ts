@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { serverInfo } from '../../src/api/index.ts';
+import { serverInfo } from '../../src/api/server-info.ts';
 import { recordingClient } from './sent-calls.ts';
 
 test.each([

@@ -1,15 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import {
-  api,
-  deletePath,
-  listPath,
-  patchPath,
-  readPath,
-  type ServerInfo,
-  serverInfo,
-  writePath,
-} from '../../src/api/index.ts';
-import type { VaultClient } from '../../src/client.ts';
+import { api } from '../../src/api/index.ts';
+import type { ServerInfo, VaultClient } from '../../src/index.ts';
 import { refusal } from './refusal.ts';
 import { sharedNode, unique } from './shared.ts';
 import { target } from './target.ts';
@@ -26,29 +17,29 @@ beforeAll(async () => {
 
 describe('any path', () => {
   it('is written, read, changed, listed and deleted as the command line does', async () => {
-    const written = await writePath<{ version: number }>(root, `${mount}/data/app/db`, {
+    const written = await root.write<{ version: number }>(`${mount}/data/app/db`, {
       data: { user: 'ada' },
     });
     expect(written.data.version).toBe(1);
-    await patchPath(root, `/v1/${mount}/data/app/db`, { data: { password: 'x' } });
-    const { data } = await readPath<{ data: object }>(root, `/v1/${mount}/data/app/db`);
+    await root.patch(`/v1/${mount}/data/app/db`, { data: { password: 'x' } });
+    const { data } = await root.read<{ data: object }>(`/v1/${mount}/data/app/db`);
     expect(data.data).toEqual({ user: 'ada', password: 'x' });
-    const old = await readPath<{ data: object }>(root, `${mount}/data/app/db`, { version: 1 });
+    const old = await root.read<{ data: object }>(`${mount}/data/app/db`, { version: 1 });
     expect(old.data.data).toEqual({ user: 'ada' });
-    expect((await listPath(root, `${mount}/metadata/`)).data.keys).toEqual(['app/', 'first']);
-    expect((await deletePath(root, `${mount}/metadata/app/db`)).data).toBeNull();
-    await refusal('NOT_FOUND', readPath(root, `${mount}/metadata/app/db`));
+    expect((await root.list(`${mount}/metadata/`)).data.keys).toEqual(['app/', 'first']);
+    expect((await root.delete(`${mount}/metadata/app/db`)).data).toBeNull();
+    await refusal('NOT_FOUND', root.read(`${mount}/metadata/app/db`));
   });
 
   it('lists nothing where there is nothing, and fails where there is no engine', async () => {
-    expect((await listPath(root, `${mount}/metadata/no/such/folder`)).data).toEqual({ keys: [] });
-    await refusal('UNSUPPORTED_BY_SERVER', listPath(root, 'no-such-engine/x'));
+    expect((await root.list(`${mount}/metadata/no/such/folder`)).data).toEqual({ keys: [] });
+    await refusal('UNSUPPORTED_BY_SERVER', root.list('no-such-engine/x'));
   });
 
   it('has its answer in data though the server sends it bare, and a login in auth', async () => {
-    const { data } = await readPath<{ sealed: boolean }>(root, 'sys/seal-status');
+    const { data } = await root.read<{ sealed: boolean }>('sys/seal-status');
     expect(data.sealed).toBe(false);
-    const { auth } = await writePath(root, 'auth/token/create', { ttl: '1h', policies: ['default'] });
+    const { auth } = await root.write('auth/token/create', { ttl: '1h', policies: ['default'] });
     expect(auth?.policies).toEqual(['default']);
   });
 
@@ -87,7 +78,7 @@ describe('the operations of an engine', () => {
 describe('what a server says of itself', () => {
   let info: ServerInfo;
   beforeAll(async () => {
-    info = await serverInfo(root);
+    info = await root.server();
   });
 
   it('is its product and version', () => {
@@ -105,7 +96,7 @@ describe('what a server says of itself', () => {
     for (const path of ['a', 'b/c']) await root.kv(mount).write(`${folder}/${path}`, { path });
     const kv = api(root, 'kv2', { mount });
     const path = `metadata/${folder}`;
-    const first = await listPath(root, `${mount}/${path}`, { limit: 1 });
+    const first = await root.list(`${mount}/${path}`, { limit: 1 });
     expect(first.data.keys).toEqual(info.can.pages ? ['a'] : ['a', 'b/']);
     const tree = kv.scan('metadata/{+path}', { path: folder });
     if (info.can.scan) expect((await tree).data.keys).toEqual(['a', 'b/c']);
