@@ -34,7 +34,7 @@ export interface VaultClientOptions {
   readonly tls?: TlsOptions | undefined;
   /** The `fetch` function that sends the requests. Not together with `tls` or `transport`. */
   readonly fetch?: typeof globalThis.fetch | undefined;
-  /** Sends the requests. Default on Node: `node:http` with connections that are kept open; elsewhere `fetch`. */
+  /** Sends the requests. Default on Node: `nodeTransport()`, which keeps connections open; elsewhere `fetch`. */
   readonly transport?: Transport | undefined;
   /** Longest wait in milliseconds for the start of an answer, then for each part of it. Default 60 000. */
   readonly timeoutMs?: number | undefined;

@@ -1,13 +1,13 @@
 import type { Channel } from 'node:diagnostics_channel';
 import type { TlsOptions, Transport } from '../http/transport.ts';
-import { nodeTransport } from './node-transport.ts';
+import { socketTransport } from './socket-transport.ts';
 
 let plain: Transport | undefined;
 
 /** The transport on Node. Clients without settings of their own share its connections. */
 export function defaultTransport(tls?: TlsOptions): Transport | undefined {
-  if (tls !== undefined) return nodeTransport({ tls });
-  plain ??= nodeTransport();
+  if (tls !== undefined) return socketTransport({ tls });
+  plain ??= socketTransport({});
   return plain;
 }
 

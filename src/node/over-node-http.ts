@@ -12,7 +12,7 @@ import { Watch } from '../http/watch.ts';
 import { closeWhenIdle } from './close-when-idle.ts';
 import { explainCertificates } from './explain-certificates.ts';
 import type { NodeAddress } from './node-address.ts';
-import { type HttpProxy, tunnelThrough, unreachable } from './proxy.ts';
+import type { HttpProxy } from './proxy.ts';
 import { TextBody } from './text-body.ts';
 import { Upload } from './upload.ts';
 
@@ -54,13 +54,13 @@ export function overNodeHttp(
   agent.maxFreeSockets = maxSockets;
   agent.getName = () => 'node'; // all its connections are alike; Node would write certificates into the name
   if (secure) {
-    if (proxy !== undefined) agent.createConnection = tunnelThrough(proxy, address.node);
+    if (proxy !== undefined) agent.createConnection = proxy.tunnelTo(address.node);
     explainCertificates(agent);
   }
   const target = { agent, carry: request, socketPath, authority };
   const way: Target =
     !secure && proxy !== undefined
-      ? { ...target, ...proxy, prefix: origin, advice: unreachable(proxy) }
+      ? { ...target, ...proxy, prefix: origin }
       : { ...target, host, port, prefix: address.prefix, headers: [], advice: undefined };
   return request => send(way, request);
 }

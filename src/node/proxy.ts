@@ -6,9 +6,11 @@ import type { Connect } from './connect.ts';
 export interface HttpProxy {
   readonly host: string;
   readonly port: number;
-  /** For errors; without its password. */
-  readonly name: string;
   readonly headers: readonly string[];
+  /** What to say when it cannot be reached. */
+  readonly advice: string;
+  /** Opens connections to a node through a tunnel (`CONNECT`). */
+  tunnelTo(node: string): Connect;
 }
 
 /** A proxy that does not answer within this time is given up. */
@@ -31,16 +33,17 @@ export function parseProxy(address: string, where = 'proxy'): HttpProxy {
     throw new InvalidInputError(where, problem);
   }
   const login = `${decodeURIComponent(url.username)}:${decodeURIComponent(url.password)}`;
-  return {
+  const proxy: HttpProxy = {
     host: url.hostname.replace(/^\[|\]$/g, ''),
     port: Number(url.port || 80),
-    name: url.host,
     headers: login === ':' ? [] : ['Proxy-Authorization', `Basic ${Buffer.from(login).toString('base64')}`],
+    advice: `the proxy ${url.host} cannot be reached; nothing was sent`,
+    tunnelTo: node => tunnelThrough(proxy, url.host, node),
   };
+  return proxy;
 }
 
-/** Opens a connection to a node through a tunnel (`CONNECT`), for an agent of `node:https`. */
-export function tunnelThrough(proxy: HttpProxy, node: string): Connect {
+function tunnelThrough(proxy: HttpProxy, name: string, node: string): Connect {
   return (options, created) => {
     const fail = (advice: string, error: object): void => {
       created(Object.assign(error as Error, { advice }), undefined as never);
@@ -56,7 +59,7 @@ export function tunnelThrough(proxy: HttpProxy, node: string): Connect {
     asking.setTimeout(answersWithinMs, () =>
       asking.destroy(Object.assign(new Error(), { code: 'ETIMEDOUT' })),
     );
-    asking.on('error', error => fail(unreachable(proxy), error));
+    asking.on('error', error => fail(proxy.advice, error));
     asking.on('connect', ({ statusCode }, socket) => {
       asking.setTimeout(0);
       if (statusCode === 200) {
@@ -65,14 +68,10 @@ export function tunnelThrough(proxy: HttpProxy, node: string): Connect {
         return;
       }
       socket.destroy();
-      const why = `the proxy ${proxy.name} answered ${statusCode} to a request for a connection to ${node}`;
+      const why = `the proxy ${name} answered ${statusCode} to a request for a connection to ${node}`;
       fail(why, Object.assign(new Error(), { code: 'PROXY_REFUSED' }));
     });
     asking.end();
     return undefined;
   };
-}
-
-export function unreachable(proxy: HttpProxy): string {
-  return `the proxy ${proxy.name} cannot be reached; nothing was sent`;
 }

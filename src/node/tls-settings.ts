@@ -22,9 +22,10 @@ export function tlsSettings(tls: TlsOptions = {}, names: TlsNames = optionNames)
   }
   const trusted = ca === undefined ? undefined : [ca].flat().flatMap(text => trustedIn(text, names.ca));
   const own = cert === undefined ? undefined : clientCertificate(cert, reveal(key as string), names);
-  const { createSecureContext } = process.getBuiltinModule('node:tls');
   return {
-    ...((trusted ?? own) && { secureContext: createSecureContext({ ca: trusted, ...own }) }),
+    ...((trusted ?? own) && {
+      secureContext: process.getBuiltinModule('node:tls').createSecureContext({ ca: trusted, ...own }),
+    }),
     ...(servername !== undefined && { servername }),
     // Always said: Node would else ask the environment (NODE_TLS_REJECT_UNAUTHORIZED).
     rejectUnauthorized: insecureSkipVerify !== true,

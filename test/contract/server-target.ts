@@ -36,8 +36,7 @@ export async function startServers(flavor: FlavorId, options: StartOptions): Pro
       },
     };
   });
-  // the live tests use the other way, which is the default
-  const transport = nodeTransport({ useNodeHttp: false });
+  const transport = nodeTransport();
   const connect = connector(nodes, transport);
   let balancer: Promise<Balancer> | undefined;
   const subject: Subject = {

@@ -2,7 +2,7 @@ import type { OnReadOpts, Socket } from 'node:net';
 import type { ConnectionOptions, TLSSocket } from 'node:tls';
 import { explain } from '../explain-certificates.ts';
 import type { NodeAddress } from '../node-address.ts';
-import { type HttpProxy, tunnelThrough } from '../proxy.ts';
+import type { HttpProxy } from '../proxy.ts';
 
 /** Whoever wants a connection. */
 export interface Caller {
@@ -32,7 +32,7 @@ export function dialTo(address: NodeAddress, tls: ConnectionOptions, proxy: Http
     return caller => caller.created(null, connect({ ...place, onread: into(caller) }));
   }
   const { connect } = process.getBuiltinModule('node:tls');
-  const tunnel = proxy && tunnelThrough(proxy, address.node);
+  const tunnel = proxy?.tunnelTo(address.node);
   /** Of the last handshake: the next one is shorter with it. */
   let session: Buffer | undefined;
   return caller => {
