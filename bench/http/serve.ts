@@ -1,14 +1,11 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Server, type Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { createServer as createTlsServer } from 'node:tls';
 import { createCertificateAuthority } from '../../test/servers/certificate-authority.ts';
 import { answer } from '../http-server.ts';
-
-/** Where the server of the bench is. */
-export interface Served {
-  readonly http: number;
-  readonly https: number;
-  readonly caPem: string;
-}
+import type { Place } from './contestants.ts';
 
 const whole = Buffer.from(
   `HTTP/1.1 200 OK\r\nCache-Control: no-store\r\nContent-Type: application/json\r\n` +
@@ -17,7 +14,7 @@ const whole = Buffer.from(
 );
 
 /** Answers each GET with the same KV read, as OpenBao words it, at the cost of little more than the system calls. */
-export async function serve(): Promise<void> {
+export async function serve(): Promise<Record<'http' | 'https', Place>> {
   const authority = createCertificateAuthority();
   const { certificatePem: cert, keyPem: key } = authority.issue();
   const onSocket = (socket: Socket): void => {
@@ -27,11 +24,16 @@ export async function serve(): Promise<void> {
   };
   const http = await listen(createServer(onSocket));
   const https = await listen(createTlsServer({ cert, key }, onSocket));
-  process.send?.({ http, https, caPem: authority.caPem } satisfies Served);
-  process.once('disconnect', () => process.exit());
+  const folder = mkdtempSync(join(tmpdir(), 'bench-'));
+  process.once('exit', () => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, 'ca.pem'), authority.caPem);
+  return {
+    http: { address: `http://127.0.0.1:${http}`, env: {} },
+    https: { address: `https://127.0.0.1:${https}`, env: { NODE_EXTRA_CA_CERTS: join(folder, 'ca.pem') } },
+  };
 }
 
 async function listen(server: Server): Promise<number> {
-  await new Promise<void>(resolve => void server.listen(0, '127.0.0.1', resolve));
+  await new Promise<void>(resolve => void server.listen(0, '127.0.0.1', 4096, resolve).unref());
   return (server.address() as { port: number }).port;
 }
