@@ -10,10 +10,8 @@ const attached =
   '[\\u034f\\u115f\\u1160\\u17b4\\u17b5\\u180b-\\u180d\\u180f\\ufe00-\\ufe0f\\u{e0100}-\\u{e01ef}]';
 /** Such a character is invisible after letters of these scripts. The exception are keypad emoji. */
 const alone = '(?<![^\\p{ASCII}\\p{Script=Latin}\\p{Script=Greek}\\p{Script=Cyrillic}])(?!\\ufe0f\\u20e3)';
-const invisible: RegExp = new RegExp(
-  `${unprintable}|(?!${attached})\\p{Default_Ignorable_Code_Point}|${alone}${attached}`,
-  'u',
-);
+/** Compiled for the first name that is not plain ASCII, because that takes a millisecond. */
+let invisible: RegExp | undefined;
 
 /**
  * Builds the encoded path and query of a request, from `/v1` on.
@@ -37,6 +35,7 @@ export function buildPath(
 
 function encodeParameter(name: string, value: unknown, many: boolean): string {
   if (typeof value !== 'string') throw new InvalidInputError(name, 'must be a string');
+  if (plain.test(value)) return value;
   // Vault prints the paths of mounts with a slash at the end, and users copy them.
   const text = many ? value.replace(/^\/|\/$/g, '') : value;
   if (text === '') throw new InvalidInputError(name, 'must not be empty');
@@ -44,7 +43,6 @@ function encodeParameter(name: string, value: unknown, many: boolean): string {
     if (text.includes('/')) throw new InvalidInputError(name, 'must not contain a slash');
     return encodeSegment(name, text);
   }
-  if (plain.test(text)) return text;
   return text
     .split('/')
     .map((segment, index, all) =>
@@ -65,6 +63,10 @@ function encodeSegment(name: string, segment: string, where = ''): string {
       throw new InvalidInputError(name, `has a control character at position ${at + 1}`);
     }
   }
+  invisible ??= new RegExp(
+    `${unprintable}|(?!${attached})\\p{Default_Ignorable_Code_Point}|${alone}${attached}`,
+    'u',
+  );
   const unseen = invisible.exec(segment);
   if (unseen !== null) {
     const code = (unseen[0].codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0');

@@ -18,6 +18,7 @@ export function checkToken(token: unknown, where = 'token'): string {
 
 /** Returns the namespace without slashes at its ends. `''` is the root namespace. */
 export function checkNamespace(namespace: unknown, where = 'namespace'): string {
+  if (namespace === '') return namespace;
   if (typeof namespace === 'string') {
     const text = namespace.replace(/^\/+|\/+$/g, '');
     if (text === '' || (headerValue.test(text) && !/(^|\/)\.{0,2}(\/|$)/.test(text))) return text;

@@ -1,11 +1,12 @@
 import { fork } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { VaultClient } from '../../src/index.ts';
 import { nodeTransport } from '../../src/node/node-transport.ts';
 import { failure } from '../failure.ts';
-import { rawLoopback } from './loopback.ts';
+import { createCertificateAuthority } from '../servers/certificate-authority.ts';
+import { loopback, rawLoopback } from './loopback.ts';
 
 const status = '{"sealed":false}';
 const answer = `HTTP/1.1 200 OK\r\nContent-Length: ${status.length}\r\n\r\n${status}`;
@@ -60,4 +61,50 @@ test('a write is sent once, over a new connection, when the old one was closed w
   for (const until = performance.now() + 1200; performance.now() < until; );
   expect(await (await transport({ ...request, method: 'PUT', body: '{}' })).text()).toBe(status);
   await expect.poll(() => asked).toEqual(['GET', 'PUT']);
+});
+
+describe('requests that are sent at the same time', () => {
+  const authority = createCertificateAuthority();
+
+  async function connected() {
+    const { certificatePem: cert, keyPem: key } = authority.issue();
+    const methods: unknown[] = [];
+    const { origin, sockets } = await loopback(
+      ({ method }, response) => {
+        methods.push(method);
+        response.end(status);
+      },
+      { tls: { cert, key } },
+    );
+    const vault = new VaultClient({ address: origin, tls: { ca: authority.caPem } });
+    const read = async (): Promise<void> => {
+      for (let count = 0; count < 20; count++) await vault.sys.sealStatus();
+    };
+    await vault.sys.sealStatus();
+    await Promise.all(Array.from({ length: 8 }, read));
+    return { origin, sockets, methods, vault };
+  }
+
+  test('open no more connections than there are requests', async () => {
+    expect((await connected()).sockets.length).toBeLessThanOrEqual(8);
+  });
+
+  test('are answered while a test runner has replaced all timers', async () => {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    expect((await connected()).methods).toHaveLength(161);
+  });
+
+  test('are not written when their caller gives up first', async () => {
+    const { origin, methods } = await connected();
+    const transport = nodeTransport({ tls: { ca: authority.caPem } });
+    const read = { origin, method: 'GET', path: '/v1/x', headers: {}, streams: false };
+    await Promise.all([transport(read), transport(read)]);
+    const controller = new AbortController();
+    const both = [transport(read), transport({ ...read, method: 'PUT', signal: controller.signal })];
+    controller.abort();
+    expect((await Promise.allSettled(both)).map(each => each.status)).toEqual(['fulfilled', 'rejected']);
+    await transport(read);
+    expect(methods).not.toContain('PUT');
+  });
 });

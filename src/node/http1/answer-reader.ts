@@ -54,6 +54,7 @@ export class AnswerReader {
     return true;
   }
 
+  /** The body. Call it before the last piece is used again. */
   text(): string {
     const pieces = this.#pieces;
     return (pieces.length === 1 ? (pieces[0] as Buffer) : Buffer.concat(pieces)).toString();
@@ -95,8 +96,10 @@ export class AnswerReader {
   /** Takes what is there of the body or chunk; returns where it ends, if it does. */
   #take(bytes: Buffer, at: number): number | undefined {
     const end = Math.min(at + this.#left, bytes.length);
-    if (end > at) this.#pieces.push(Buffer.from(bytes.subarray(at, end)));
     this.#left -= end - at;
+    const piece = bytes.subarray(at, end);
+    const isLast = this.#left === 0 && this.head.length !== undefined;
+    if (end > at) this.#pieces.push(isLast ? piece : Buffer.from(piece));
     this.#bodyBytes += end - at;
     this.#checkSize(0);
     return this.#left === 0 ? end : undefined;

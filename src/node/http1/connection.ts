@@ -4,6 +4,9 @@ import type { AnswerHead } from './answer-head.ts';
 import type { Caller, Dial } from './dial.ts';
 import type { Exchange } from './exchange.ts';
 
+/** The system takes a request of this size at once, even if a TLS socket reports that only after the answer. */
+export const shortBytes: number = 16 * 1024;
+
 /** Whoever has connections is told what becomes of them. */
 export interface Owner {
   /** It can carry a request. */
@@ -39,12 +42,25 @@ export class Connection implements Caller {
     }
   }
 
+  /** Keeps the process running for a request that waits for it. */
+  reserve(exchange: Exchange): void {
+    this.meantFor = exchange;
+    this.#socket?.ref();
+  }
+
+  /** Takes a request; `write` sends it. */
   carry(exchange: Exchange): void {
-    const socket = this.#socket as Socket;
     this.#exchange = exchange;
     exchange.connection = this;
-    socket.ref();
+  }
+
+  write(): void {
+    const exchange = this.#exchange;
+    if (exchange === undefined) return; // closed in the meantime
+    const socket = this.#socket as Socket;
+    exchange.isSent = true;
     socket.write(exchange.bytes, exchange.encoding);
+    socket.ref();
   }
 
   /** Lets the process end although it is open. */
@@ -56,7 +72,7 @@ export class Connection implements Caller {
     if (this.isClosed) return;
     this.isClosed = true;
     this.#socket?.destroy();
-    if (!this.isOpen) Object.assign(reason as object, { unsent: true });
+    if (!this.#exchange?.isSent) Object.assign(reason as object, { unsent: true });
     this.#exchange?.fail(reason);
     this.#exchange = undefined;
     this.#owner.closed(this, reason);
@@ -83,7 +99,7 @@ export class Connection implements Caller {
   /** Takes what comes; `null` when the server has ended the connection. */
   read(bytes: Buffer | null): void {
     const exchange = this.#exchange;
-    if (exchange === undefined) {
+    if (!exchange?.isSent) {
       this.close(); // nobody asked for anything
       return;
     }
@@ -105,8 +121,8 @@ export class Connection implements Caller {
   #staysOpen({ keptMs }: AnswerHead): boolean {
     const socket = this.#socket as Socket;
     const leftMs = keptMs - 1000;
-    // Who answers before the whole request was sent would take its rest for the next one.
-    if (leftMs <= 0 || socket.writableLength > 0) return false;
+    // A server that answers before the whole request was sent would take its rest for the next one.
+    if (leftMs <= 0 || socket.writableLength > shortBytes) return false;
     if (keptMs < Number.POSITIVE_INFINITY && socket.timeout !== leftMs) socket.setTimeout(leftMs);
     return true;
   }

@@ -21,8 +21,9 @@ export class Exchange {
   readonly bytes: string;
   /** Faster than UTF-8, and the same for text without special characters. */
   readonly encoding: 'latin1' | 'utf8';
-  /** The connection that it was sent over; none while it waits for one. */
+  /** The connection that carries it; none while it waits for one. */
   connection: Connection | undefined;
+  isSent = false;
   readonly #answer: AnswerReader;
   readonly #asker: Asker;
   readonly #watch: Watch;
@@ -41,7 +42,7 @@ export class Exchange {
         asker.reject(reason);
         asker.pool.gaveUp(this);
       },
-      isUnsent: () => this.connection === undefined,
+      isUnsent: () => !this.isSent,
     });
   }
 

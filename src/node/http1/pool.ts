@@ -1,4 +1,4 @@
-import { Connection, type Owner } from './connection.ts';
+import { Connection, type Owner, shortBytes } from './connection.ts';
 import type { Dial } from './dial.ts';
 import type { Exchange } from './exchange.ts';
 
@@ -11,8 +11,10 @@ const lookEveryMs = 20_000;
 /** Unused for longer, a connection may have been closed by the server before the process has noticed. */
 const freshMs = 1000;
 
-/** Node's own, also where a test has put another in its place. */
-const { setImmediate: afterEvents } = globalThis;
+/** Like `setImmediate`, which the fake timers of test runners replace. */
+function afterEvents(): Promise<void> {
+  return process.getBuiltinModule('node:timers/promises').scheduler.yield();
+}
 
 /** The connections to one node, and the requests that wait for one. */
 export class Pool implements Owner {
@@ -22,6 +24,9 @@ export class Pool implements Owner {
   readonly #idle: Connection[] = [];
   /** Requests without a connection, the oldest first, each with the one that is to carry it. */
   readonly #waiting = new Map<Exchange, Connection | undefined>();
+  /** Connections that are not ready yet, and whose request has found another one. */
+  readonly #spare = new Set<Connection>();
+  readonly #unwritten: Connection[] = [];
   #count = 0;
   #looker: ReturnType<typeof setInterval> | undefined;
 
@@ -34,15 +39,18 @@ export class Pool implements Owner {
   send(exchange: Exchange): void {
     const connection = this.#idle.pop();
     if (connection === undefined) {
-      this.#waiting.set(exchange, undefined);
-      this.#openMore();
+      const [spare] = this.#spare;
+      this.#wait(exchange, spare);
+      if (spare === undefined) this.#openMore();
+      else this.#spare.delete(spare);
     } else if (performance.now() - connection.usedMs < freshMs) {
-      connection.carry(exchange);
+      this.#carry(connection, exchange);
     } else {
       // The process may have slept, or been busy. After two rounds of events it knows what came in the meantime.
-      this.#waiting.set(exchange, connection);
-      connection.meantFor = exchange;
-      afterEvents(() => afterEvents(() => connection.isClosed || this.ready(connection)));
+      this.#wait(exchange, connection);
+      void afterEvents()
+        .then(afterEvents)
+        .then(() => connection.isClosed || this.ready(connection));
     }
   }
 
@@ -55,6 +63,7 @@ export class Pool implements Owner {
 
   ready(connection: Connection): void {
     const own = connection.meantFor;
+    if (own !== undefined) this.#spare.delete(connection);
     connection.meantFor = undefined;
     const next = own !== undefined && this.#waiting.has(own) ? own : this.#oldest();
     if (next === undefined) {
@@ -64,13 +73,18 @@ export class Pool implements Owner {
       return;
     }
     // The connection that is being opened for it may find nothing to do: it must not hold up the process.
-    this.#waiting.get(next)?.rest();
+    const other = this.#waiting.get(next);
+    if (other !== undefined && other !== connection) {
+      other.rest();
+      this.#spare.add(other);
+    }
     this.#waiting.delete(next);
-    connection.carry(next);
+    this.#carry(connection, next);
   }
 
   closed(connection: Connection, reason: unknown): void {
     this.#count -= 1;
+    this.#spare.delete(connection);
     const at = this.#idle.indexOf(connection);
     if (at >= 0) this.#idle.splice(at, 1);
     const exchange = connection.meantFor;
@@ -82,6 +96,25 @@ export class Pool implements Owner {
     this.#openMore();
   }
 
+  /**
+   * While other requests are under way, all that begin in one round of events are written together after it. Reading and
+   * writing by turns takes almost twice the processor time.
+   */
+  #carry(connection: Connection, exchange: Exchange): void {
+    connection.carry(exchange);
+    if (this.#count - this.#idle.length === 1 || exchange.bytes.length > shortBytes) connection.write();
+    else if (this.#unwritten.push(connection) === 1) {
+      void afterEvents().then(() => {
+        for (const each of this.#unwritten.splice(0)) each.write();
+      });
+    }
+  }
+
+  #wait(exchange: Exchange, connection: Connection | undefined): void {
+    this.#waiting.set(exchange, connection);
+    connection?.reserve(exchange);
+  }
+
   #oldest(): Exchange | undefined {
     return this.#waiting.size === 0 ? undefined : this.#waiting.keys().next().value;
   }
@@ -91,8 +124,7 @@ export class Pool implements Owner {
       if (this.#count >= this.#most) return;
       if (connection !== undefined) continue;
       const opened = new Connection(this);
-      opened.meantFor = exchange;
-      this.#waiting.set(exchange, opened);
+      this.#wait(exchange, opened);
       this.#count += 1;
       opened.open(this.#dial);
     }
