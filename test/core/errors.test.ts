@@ -11,7 +11,12 @@ test('an error carries its code, whether a repeat may help, and its cause', () =
   const cause = new Error('why');
   const error = new VaultError('SEALED', 'GET /sys/leader: sealed', { retryable: true, cause });
   expect(error).toBeInstanceOf(Error);
-  expect({ ...error }).toEqual({ name: 'VaultError', code: 'SEALED', retryable: true });
+  expect({ ...error }).toEqual({
+    docs: expect.stringMatching(/\/errors#sealed$/),
+    name: 'VaultError',
+    code: 'SEALED',
+    retryable: true,
+  });
   expect(error.cause).toBe(cause);
   expect(Object.hasOwn(new VaultError('SEALED', 'x'), 'cause')).toBe(false);
 });
