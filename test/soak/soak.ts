@@ -2,7 +2,7 @@
  * A session under the worst that is still normal: three real nodes, tokens that live 20 seconds at most, 50 readers,
  * the leader killed every 30 seconds, and once all nodes sealed for a minute (a third of runs shorter than three).
  *
- *   npm run soak -- --minutes 3 --server openbao-2.7.2
+ *   npm run soak -- --minutes 3 --server openbao-2.7.2 --readers 50
  *
  * What the servers could do is judged by witnesses that do not use the client: one reads, the other looks for an
  * active node, without which nobody can log in even where standbys answer reads. Ends with 1 when a read failed
@@ -17,16 +17,22 @@ import { flavorIdOf, plainRequest, type ServerNode, unsealWith, waitUntil } from
 import { watchHeap } from './heap.ts';
 import { type Outage, startWitness } from './witness.ts';
 
-const { minutes: minutesText, server: serverName } = parseArgs({
+const {
+  minutes: minutesText,
+  server: serverName,
+  readers: readersText,
+} = parseArgs({
   options: {
     minutes: { type: 'string', default: '3' },
+    readers: { type: 'string', default: '50' },
     server: { type: 'string', default: 'openbao-2.7.2' },
   },
 }).values;
 const minutes = Number(minutesText);
 if (!(minutes >= 1)) throw new Error(`--minutes must be a number, 1 or more, not '${minutesText}'`);
 
-const readers = 50;
+const readers = Number(readersText);
+if (!(readers >= 1)) throw new Error(`--readers must be a number, 1 or more, not '${readersText}'`);
 const tokenSeconds = 20;
 const killEveryMs = 30_000;
 const sealMs = Math.min(60_000, (minutes * 60_000) / 3);
