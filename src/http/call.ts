@@ -69,6 +69,8 @@ export interface Call {
   readonly maxAnswerBytes?: number | undefined;
   /** See {@link RequestOptions.answerTimeoutMs}. */
   readonly answerTimeoutMs?: number | undefined;
+  /** Gets the server's certificate, if the transport can show it. Costs a new connection. */
+  readonly onCertificate?: ((certificate: unknown) => void) | undefined;
   readonly authority?: TokenAuthority | undefined;
   readonly namespace?: string | undefined;
   readonly origins?: readonly string[] | undefined;

@@ -180,6 +180,7 @@ export class Carrier {
           timeoutMs: outgoing.timeoutMs,
           maxTextBytes: outgoing.maxTextBytes,
           totalTimeoutMs: outgoing.totalTimeoutMs,
+          onCertificate: call.onCertificate,
         };
         carried = true; // from here on, what fails is the transport
         const response = await transport(request);

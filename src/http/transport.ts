@@ -21,6 +21,8 @@ export interface TransportRequest {
   readonly maxTextBytes?: number | undefined;
   /** Longest time in milliseconds until `text()` has the whole body. */
   readonly totalTimeoutMs?: number | undefined;
+  /** Asks for a new connection, and gets Node's `getPeerCertificate()` of it. A transport may ignore this. */
+  readonly onCertificate?: ((certificate: unknown) => void) | undefined;
 }
 
 /** An answer whose body was not read yet. Call either `text` or `stream`, once. */

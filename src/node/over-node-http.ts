@@ -6,6 +6,7 @@ import type {
   RequestOptions,
 } from 'node:http';
 import type { Socket } from 'node:net';
+import type { TLSSocket } from 'node:tls';
 import { watchedStream } from '../http/pulled-stream.ts';
 import { provablyUnsent, type TransportRequest, type TransportResponse } from '../http/transport.ts';
 import { Watch } from '../http/watch.ts';
@@ -100,6 +101,7 @@ function send(target: Target, request: TransportRequest): Promise<TransportRespo
     });
     outgoing.on('response', message => {
       incoming = message;
+      request.onCertificate?.((message.socket as Partial<TLSSocket>).getPeerCertificate?.());
       watch.again();
       resolve(new NodeResponse(message, watch, request));
     });

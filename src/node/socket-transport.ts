@@ -30,6 +30,11 @@ export function socketTransport({ tls, maxSockets = 256, useNodeHttp, proxyOf }:
     return overHttp1({ address, settings, maxSockets, proxy: through }, byNode);
   };
   return request => {
+    // A kept connection has the certificate of its day, and a resumed session has none.
+    if (request.onCertificate) {
+      const headers = { ...request.headers, Connection: 'close' };
+      return wayTo(request.origin)({ ...request, headers, streams: undefined });
+    }
     let way = ways.get(request.origin);
     if (way === undefined) {
       way = wayTo(request.origin);
