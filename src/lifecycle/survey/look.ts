@@ -1,0 +1,148 @@
+import type { VaultClient } from '../../client.ts';
+import type { NodeCall } from '../../cluster/ask-nodes.ts';
+import { isVaultError } from '../../core/errors.ts';
+import { runAtMost, waitFor } from '../../core/wait.ts';
+import type { Seen, SeenList, Unseen } from './seen.ts';
+import type { ClusterSurvey } from './survey.ts';
+
+export type Gap = ClusterSurvey['unseen'][number];
+
+interface ReadOptions<Value> {
+  readonly query?: object;
+  /** Refusals that are answers: for these statuses, the result is `value`. */
+  readonly absent?: { readonly statuses: readonly number[]; readonly value: Value };
+  /** True if only this node's own answer counts, and not the leader's after a redirect. */
+  readonly local?: boolean;
+}
+
+/** Requests at a time for one list. A survey must not add much load to a cluster in trouble. */
+const lanes = 4;
+
+/** Reads that share one deadline. Each is sent once, and a failure is a result. */
+export class Look {
+  readonly #call: NodeCall;
+  readonly #gaps: Gap[];
+
+  constructor(call: NodeCall, gaps: Gap[]) {
+    this.#call = call;
+    this.#gaps = gaps;
+  }
+
+  async see<Value>(
+    node: VaultClient,
+    path: string,
+    ask: (call: NodeCall) => Promise<Value>,
+  ): Promise<Seen<Value>> {
+    try {
+      return { value: await waitFor(ask(this.#call), this.#call) };
+    } catch (error) {
+      return this.#miss(node, path, this.#explain(path, error));
+    }
+  }
+
+  /** `GET`s a path. `keep` takes what the survey may hold from the answer's `data`. */
+  async read<Data, Value>(
+    node: VaultClient,
+    path: string,
+    keep: (data: Data) => Value,
+    { query, absent, local }: ReadOptions<NoInfer<Value>> = {},
+  ): Promise<Seen<Value>> {
+    let redirected = false;
+    const accept = (status: number): boolean => absent?.statuses.includes(status) === true;
+    const seen = await this.see(node, path, async call => {
+      const reply = await node.send({ ...call, route: 'GET /{+path}', params: { path }, query, accept });
+      redirected = reply.node !== node.nodes[0];
+      if (absent !== undefined && accept(reply.status)) return absent.value;
+      return keep(((reply.body as { readonly data?: unknown }).data ?? reply.body) as Data);
+    });
+    if (!(local && redirected)) return seen;
+    const reason = `${path}: this server answers it only while it is the leader`;
+    return this.#miss(node, path, { code: 'UNSUPPORTED_BY_SERVER', reason });
+  }
+
+  list(node: VaultClient, path: string): Promise<Seen<readonly string[]>> {
+    const keep = ({ keys = [] }: { readonly keys?: readonly string[] }): readonly string[] =>
+      keys.map(String);
+    return this.read(node, path, keep, { query: { list: true }, absent: { statuses: [404], value: [] } });
+  }
+
+  /** Lists a path and sees each entry. `null` is an entry that is gone or of no interest. */
+  async each<Value>(
+    node: VaultClient,
+    path: string,
+    see: (name: string) => Promise<Seen<Value | null>>,
+  ): Promise<SeenList<Value>> {
+    const { value: names, unseen } = await this.list(node, path);
+    if (unseen !== undefined) return [{ path, unseen }];
+    const found: SeenList<Value>[number][] = [];
+    let next = 0;
+    const lane = async (): Promise<void> => {
+      while (next < names.length && !this.#call.signal.aborted) {
+        const name = names[next++] as string;
+        const seen = await see(name);
+        if (seen.value !== null) found.push({ path: `${path}/${name}`, ...(seen as Seen<Value>) });
+      }
+    };
+    await Promise.all(Array.from({ length: lanes }, lane));
+    if (next < names.length) {
+      const reason = `${path}: no time for ${names.length - next} of ${names.length} entries; raise timeoutMs`;
+      found.push({ path, ...this.#miss(node, path, { code: 'TIMEOUT', reason }) });
+    }
+    return found.sort((a, b) => (a.path < b.path ? -1 : 1));
+  }
+
+  /** Lists a path and reads each entry. */
+  readAll<Data, Value>(
+    node: VaultClient,
+    path: string,
+    keep: (data: Data) => Value,
+  ): Promise<SeenList<Value>> {
+    const absent = { statuses: [404], value: null };
+    return this.each(node, path, name =>
+      this.read<Data, Value | null>(node, `${path}/${name}`, keep, { absent }),
+    );
+  }
+
+  #miss(node: VaultClient, path: string, unseen: Unseen): { readonly unseen: Unseen } {
+    this.#gaps.push({ node: node.nodes[0] as string, path, ...unseen });
+    return { unseen };
+  }
+
+  #explain(path: string, error: unknown): Unseen {
+    if (this.#call.signal.aborted)
+      return { code: 'TIMEOUT', reason: `${path}: no answer within ${this.#call.timeoutMs} ms` };
+    if (!isVaultError(error))
+      return { code: 'PROTOCOL', reason: `${path}: the answer has an unexpected shape` };
+    return { code: error.code, reason: `${path}: ${error.message.replace(/^[A-Z]+ \/\S+?:? /, '')}` };
+  }
+}
+
+/** Runs `work` with a {@link Look}. At the deadline its open reads become `TIMEOUT`, and the others are kept. */
+export async function lookWithin<Result>(
+  limitMs: number,
+  { signal, gaps }: { readonly signal: AbortSignal | undefined; readonly gaps: Gap[] },
+  work: (look: Look) => Promise<Result>,
+): Promise<Result> {
+  const timeoutMs = Math.max(1, Math.round(limitMs));
+  let working: Promise<Result> | undefined;
+  const begin = (during: AbortSignal): Promise<Result> => {
+    working = work(new Look({ signal: during, timeoutMs, repeat: 'never' }, gaps));
+    return working;
+  };
+  await runAtMost(timeoutMs, begin, { signal, where: 'surveyCluster' });
+  return await (working as Promise<Result>);
+}
+
+/** `Promise.all` for the fields of an object. */
+export async function allFields<Result extends object>(
+  fields: { readonly [Name in keyof Result]: Result[Name] | Promise<Result[Name]> },
+): Promise<Result> {
+  const values = await Promise.all(Object.values(fields));
+  return Object.fromEntries(Object.keys(fields).map((name, index) => [name, values[index]])) as Result;
+}
+
+/** Returns a function that keeps only these fields, so that no unknown field gets into a survey. */
+export function only<Data extends object>(...names: readonly (keyof Data)[]): (data: Data) => Data {
+  return data =>
+    Object.fromEntries(names.filter(name => name in data).map(name => [name, data[name]])) as Data;
+}

@@ -1,0 +1,59 @@
+import type { LeaderSurvey, SurveyedNode } from './survey.ts';
+import { isOpen } from './survey-node.ts';
+
+/**
+ * Gives each node the id of its raft member. No endpoint tells a node's id, so they are matched by the cluster address.
+ * A node that is down is matched by its host name, if no other node and no other member has it.
+ */
+export function matchMembers(
+  nodes: readonly SurveyedNode[],
+  { members, haNodes }: LeaderSurvey,
+  source: SurveyedNode | undefined,
+): readonly SurveyedNode[] {
+  const all = members.value;
+  if (!all) return nodes;
+  const byAddress = new Map(all.map(member => [member.address, member]));
+  const heard = new Map(haNodes.value?.map(node => [bare(node.api_address), bare(node.cluster_address)]));
+  const memberOnHost = aloneOnHost(all);
+  const nodeOnHost = aloneOnHost(nodes);
+  return nodes.map(node => {
+    if (node.clusterId !== undefined && node.clusterId !== source?.clusterId) return node;
+    const host = hostOf(node.address);
+    const reported = heard.get(bare(node.address));
+    const member =
+      byAddress.get(reported ?? bare(node.settings.value?.config.value?.clusterAddress ?? '')) ??
+      (node.state === 'active' && node.address === source?.address
+        ? all.find(({ leader }) => leader)
+        : undefined) ??
+      (reported === undefined && nodeOnHost.get(host) ? memberOnHost.get(host) : undefined);
+    if (member !== undefined) return { ...node, id: member.node_id };
+    // A removed node of OpenBao still calls itself a standby. If a member is unaccounted for, it may be that one.
+    const isExtra = reported !== undefined && isOpen(node) && isComplete(byAddress, heard);
+    return isExtra ? { ...node, state: 'removed' } : node;
+  });
+}
+
+function isComplete(members: ReadonlyMap<string, unknown>, heard: ReadonlyMap<string, string>): boolean {
+  const addresses = new Set(heard.values());
+  return [...members.keys()].every(address => addresses.has(address));
+}
+
+function aloneOnHost<Item extends { readonly address: string }>(
+  items: readonly Item[],
+): Map<string, Item | undefined> {
+  const hosts = new Map<string, Item | undefined>();
+  for (const item of items) {
+    const host = hostOf(item.address);
+    hosts.set(host, hosts.has(host) ? undefined : item);
+  }
+  return hosts;
+}
+
+/** `host:port` of an address with or without a scheme. */
+export function bare(address: string): string {
+  return address.replace(/^https?:\/\/|\/.*$/g, '');
+}
+
+export function hostOf(address: string): string {
+  return bare(address).replace(/:\d+$/, '').toLowerCase();
+}

@@ -1,0 +1,50 @@
+import { notAsked, type Seen } from './seen.ts';
+
+/** The certificate that a node shows to a new connection. */
+export interface NodeCertificate {
+  readonly subject: string;
+  readonly issuer: string;
+  /** Its DNS names and IP addresses. */
+  readonly names: readonly string[];
+  /** In ISO 8601. */
+  readonly notAfter: string;
+  /** SHA-256, as `openssl x509 -fingerprint -sha256` prints it. */
+  readonly fingerprint: string;
+}
+
+/** The result of Node's `getPeerCertificate()`. */
+interface PeerCertificate {
+  readonly subject?: object;
+  readonly issuer?: object;
+  readonly subjectaltname?: string;
+  readonly valid_to?: string;
+  readonly fingerprint256?: string;
+}
+
+export function nodeCertificate(shown: unknown): Seen<NodeCertificate> {
+  const {
+    subject,
+    issuer,
+    subjectaltname = '',
+    valid_to = '',
+    fingerprint256,
+  } = (shown ?? {}) as PeerCertificate;
+  const endMs = Date.parse(valid_to);
+  if (fingerprint256 === undefined || Number.isNaN(endMs))
+    return notAsked("the client's transport does not show certificates; the default transport on Node does");
+  return {
+    value: {
+      subject: nameOf(subject),
+      issuer: nameOf(issuer),
+      names: subjectaltname.split(', ').flatMap(name => /^(?:DNS|IP Address):(.+)/.exec(name)?.[1] ?? []),
+      notAfter: new Date(endMs).toISOString(),
+      fingerprint: fingerprint256,
+    },
+  };
+}
+
+function nameOf(parts: object | undefined): string {
+  return Object.entries(parts ?? {})
+    .map(([kind, value]) => `${kind}=${value}`)
+    .join(', ');
+}

@@ -1,0 +1,95 @@
+import type { VaultClient } from '../../client.ts';
+import { allFields, type Look } from './look.ts';
+import { notAsked, type Seen, type SeenList } from './seen.ts';
+import type { SurveyedNode } from './survey.ts';
+import { type SurveyedConfig, surveyedConfig } from './surveyed-config.ts';
+
+/** The machine of a node. */
+export interface SurveyedHost {
+  readonly swapBytes: number;
+  /** Its file systems, without images that are always full. */
+  readonly disks: readonly {
+    readonly path: string;
+    readonly usedBytes: number;
+    readonly freeBytes: number;
+  }[];
+}
+
+/** What can differ from node to node. */
+export interface NodeSettings {
+  readonly config: Seen<SurveyedConfig>;
+  readonly host: Seen<SurveyedHost>;
+  /** The levels that its loggers have now. */
+  readonly logLevels: Seen<readonly string[]>;
+  /** For each way to make key shares or a root token: whether an attempt is in progress. */
+  readonly ceremonies: SeenList<boolean>;
+  /** For each endpoint that should need a token: whether it answers without one. */
+  readonly withoutToken: SeenList<boolean>;
+}
+
+interface HostInfo {
+  readonly memory: { readonly swaptotal?: number; readonly swapTotal?: number };
+  readonly disk: readonly ({ path: string; fstype: string; used: number; free: number } | null)[] | null;
+}
+
+export function nodeSettings(vault: VaultClient, node: SurveyedNode, look: Look): Promise<NodeSettings> {
+  const hasRecoveryKeys = node.seal.value?.recovery_seal === true;
+  const classic = [
+    hasRecoveryKeys ? 'sys/rekey-recovery-key/init' : 'sys/rekey/init',
+    'sys/generate-root/attempt',
+  ];
+  const modern = [
+    `sys/rotate/${hasRecoveryKeys ? 'recovery' : 'root'}/init`,
+    'sys/generate-root-token/attempt',
+  ];
+  const isStarted = async (path: string): Promise<SeenList<boolean>[number]> => {
+    const absent = { statuses: [404, 405], value: false };
+    return {
+      path,
+      ...(await look.read(vault, path, (data: { started?: boolean }) => data.started === true, { absent })),
+    };
+  };
+  const isPublic = async (path: string): Promise<SeenList<boolean>[number]> => {
+    const anonymous = vault.withToken(undefined);
+    // A standby of OpenBao refuses with 400, because it cannot pass the request on.
+    const accept = (status: number): boolean => [400, 401, 403, 404, 405].includes(status);
+    const seen = await look.see(vault, path, async call => {
+      const reply = await anonymous.send({ ...call, route: `GET /${path}`, accept, expect: 'stream' });
+      await reply.stream?.cancel();
+      return reply.status === 200 && reply.node === node.address;
+    });
+    return { path, ...seen };
+  };
+  const local = { local: true };
+  // It would pass the request on, and the answer would be the leader's.
+  const forwards = node.product === 'vault' && node.state === 'standby';
+  return allFields<NodeSettings>({
+    config: look.read(vault, 'sys/config/state/sanitized', surveyedConfig, local),
+    host: look.read(vault, 'sys/host-info', surveyedHost, local),
+    logLevels: forwards
+      ? notAsked('sys/loggers: this server answers it only while it is the leader')
+      : look.read(
+          vault,
+          'sys/loggers',
+          (levels: object) => [...new Set(Object.values(levels).map(String))],
+          local,
+        ),
+    ceremonies: forwards
+      ? []
+      : Promise.all([...classic, ...(node.product === 'openbao' ? modern : [])].map(isStarted)),
+    withoutToken: Promise.all(
+      [...classic, 'sys/metrics', 'sys/in-flight-req', 'sys/pprof/symbol'].map(isPublic),
+    ),
+  });
+}
+
+function surveyedHost({ memory, disk }: HostInfo): SurveyedHost {
+  return {
+    swapBytes: Number(memory.swaptotal ?? memory.swapTotal ?? 0),
+    disks: (disk ?? []).flatMap(one =>
+      one === null || /squashfs|iso|erofs|udf/.test(one.fstype)
+        ? []
+        : { path: one.path, usedBytes: Number(one.used), freeBytes: Number(one.free) },
+    ),
+  };
+}

@@ -1,0 +1,116 @@
+import type { VaultClient } from '../../client.ts';
+import { eachNode } from '../../cluster/ask-nodes.ts';
+import { checkNumber } from '../../core/check-number.ts';
+import { systemClock } from '../../core/clock.ts';
+import { InvalidInputError } from '../../core/errors.ts';
+import { notify } from '../../core/notify.ts';
+import { type Gap, type Look, lookWithin } from './look.ts';
+import { matchMembers } from './match-members.ts';
+import { nodeSettings } from './node-settings.ts';
+import { notAsked } from './seen.ts';
+import type { ClusterSurvey, LeaderSurvey, SurveyedNode } from './survey.ts';
+import { surveyLeader, withoutLeader } from './survey-leader.ts';
+import { isOpen, statusOnly, surveyNode, surveyPosition } from './survey-node.ts';
+import { surveySettings } from './survey-settings.ts';
+
+/** Options of {@link surveyCluster}. */
+export interface SurveyOptions {
+  readonly signal?: AbortSignal | undefined;
+  /** The time for the whole survey. A node that is silent for half of it is `unreachable`. Default 10000. */
+  readonly timeoutMs?: number | undefined;
+  /** `status` reads nodes, members, autopilot and audit devices. `full`, the default, also reads the settings. */
+  readonly depth?: 'status' | 'full' | undefined;
+  /** Also looks up every token. That changes nothing, but takes one `POST` for each token. Default false. */
+  readonly lookUpTokens?: boolean | undefined;
+  /** Called when the state of a node is known. */
+  readonly onProgress?: ((node: Pick<SurveyedNode, 'address' | 'state'>) => void) | undefined;
+}
+
+/**
+ * Looks at every node of the client at the same time, and returns what the nodes and the leader say, and what could not
+ * be seen and why. It returns within `timeoutMs`, and does not throw for any state of the cluster. Pass the result to
+ * `auditCluster` or `planRecovery`.
+ *
+ * Wire: only `GET`, unless `lookUpTokens` is set; only to the client's nodes, in the root namespace. Token: none for the
+ * state of the nodes, one with `surveyPolicy()` for the rest. Retried: never.
+ *
+ * @throws {@link VaultError} `ABORTED` when the signal fires.
+ *
+ * @example
+ * ```ts
+ * const survey = await surveyCluster(vault, { depth: 'status' });
+ * for (const node of survey.nodes) console.log(node.address, node.state, node.lagEntries);
+ * ```
+ */
+export async function surveyCluster(vault: VaultClient, options: SurveyOptions = {}): Promise<ClusterSurvey> {
+  const { signal, timeoutMs = 10_000, depth = 'full', lookUpTokens, onProgress } = options;
+  if (typeof vault?.withNode !== 'function')
+    throw new InvalidInputError('vault', 'must be one VaultClient that has every node in "nodes"');
+  checkNumber('timeoutMs', timeoutMs, { unit: 'milliseconds' });
+  if (depth !== 'full' && depth !== 'status')
+    throw new InvalidInputError('depth', 'must be "status" or "full"');
+  const at = new Date(vault.clock.nowMs()).toISOString();
+  // Like every limit on a request, this one is in real time.
+  const endMs = systemClock.monotonicMs() + timeoutMs;
+  const gaps: Gap[] = [];
+
+  const found = await lookWithin(timeoutMs / 2, { signal, gaps }, look =>
+    Promise.all(
+      eachNode(vault.withNamespace('')).map(async client => {
+        const node = await surveyNode(client, look);
+        notify(onProgress, { address: node.address, state: node.state });
+        return { client, node };
+      }),
+    ),
+  );
+  const active = found.filter(({ node }) => node.state === 'active');
+  const source = active[0] ?? found.find(({ node }) => isOpen(node));
+  const storage = (source ?? found.find(({ node }) => node.seal.value))?.node.seal.value?.storage_type;
+
+  const ofCluster = async (look: Look): Promise<LeaderSurvey & Pick<ClusterSurvey, 'settings'>> => {
+    if (source === undefined) {
+      const closed = notAsked('no unsealed node answers');
+      return { ...withoutLeader(closed), settings: closed };
+    }
+    const [said, value] = await Promise.all([
+      surveyLeader(source.client, storage, look),
+      depth === 'full' ? surveySettings(source.client, look, lookUpTokens === true) : undefined,
+    ]);
+    return { ...said, settings: value === undefined ? statusOnly : { value } };
+  };
+  const ofNode = async ({ client, node }: (typeof found)[number], look: Look): Promise<SurveyedNode> => {
+    if (!isOpen(node)) return node;
+    const [position, value] = await Promise.all([
+      surveyPosition(client, look),
+      depth === 'full' ? nodeSettings(client, node, look) : undefined,
+    ]);
+    return { ...node, ...position, ...(value && { settings: { value } }) };
+  };
+  const [nodes, cluster] = await lookWithin(endMs - systemClock.monotonicMs(), { signal, gaps }, look =>
+    Promise.all([Promise.all(found.map(one => ofNode(one, look))), ofCluster(look)]),
+  );
+
+  const leader = active.length === 1 ? nodes.find(({ state }) => state === 'active') : undefined;
+  const [clusterId, otherId] = new Set(nodes.flatMap(node => node.clusterId ?? []));
+  return {
+    format: 1,
+    at,
+    product: (source?.node ?? nodes.find(node => node.product))?.product,
+    clusterId: otherId === undefined ? clusterId : undefined,
+    storage,
+    leader: leader?.address,
+    nodes: matchMembers(nodes, cluster, source?.node).map(node => ({
+      ...node,
+      lagEntries: lagOf(node, leader),
+    })),
+    ...cluster,
+    unseen: gaps,
+  };
+}
+
+function lagOf(node: SurveyedNode, leader: SurveyedNode | undefined): number | undefined {
+  if (leader?.appliedIndex === undefined || node.appliedIndex === undefined) return undefined;
+  return node.clusterId === leader.clusterId
+    ? Math.max(0, leader.appliedIndex - node.appliedIndex)
+    : undefined;
+}

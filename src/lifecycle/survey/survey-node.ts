@@ -1,0 +1,104 @@
+import type { VaultClient } from '../../client.ts';
+import type { Call } from '../../http/call.ts';
+import { isTrustFailure } from '../../http/transport.ts';
+import { type Health, readHealth } from '../../sys/health.ts';
+import type { SealStatus } from '../../sys/routes.ts';
+import type { Look } from './look.ts';
+import { nodeCertificate } from './node-certificate.ts';
+import { notAsked, type Unseen } from './seen.ts';
+import type { SurveyedNode } from './survey.ts';
+
+export const statusOnly: { readonly unseen: Unseen } = notAsked(
+  'a survey with depth "status" reads no settings',
+);
+
+/** Asks a node what it tells everyone. No token is sent, so a session that cannot log in delays nothing. */
+export async function surveyNode(client: VaultClient, look: Look): Promise<SurveyedNode> {
+  const node = client.withToken(undefined);
+  const address = node.nodes[0] as string;
+  const isSecure = address.startsWith('https:');
+  let shown: unknown;
+  let untrusted = false;
+  const onCertificate = (certificate: unknown): void => {
+    shown = certificate;
+  };
+  const sealStatus: Call = {
+    route: 'GET /sys/seal-status',
+    needs: ['sealed'],
+    ...(isSecure && { onCertificate }),
+  };
+  const [health, seal] = await Promise.all([
+    look.see(node, 'sys/health', async call => {
+      const sentMs = node.clock.nowMs();
+      const said = await readHealth(node, call);
+      return { said, skew: leastSkew(said.server_time_utc, sentMs, node.clock.nowMs()) };
+    }),
+    look.see(node, 'sys/seal-status', async call => {
+      try {
+        const { nonce: _, ...status } = (await node.send({ ...sealStatus, ...call })).body as SealStatus;
+        return status;
+      } catch (error) {
+        untrusted = isTrustFailure((error as Error).cause);
+        throw error;
+      }
+    }),
+  ]);
+  const certificate = !isSecure ? { value: null } : seal.unseen === undefined ? nodeCertificate(shown) : seal;
+  if (health.unseen !== undefined) {
+    const { code, reason: problem } = health.unseen;
+    const state = (code === 'NETWORK' || code === 'TIMEOUT') && !untrusted ? 'unreachable' : 'unclear';
+    return { address, state, problem, untrusted, seal, certificate, settings: health };
+  }
+  const { said, skew } = health.value;
+  const state = stateOf(said);
+  return {
+    address,
+    state,
+    problem: state === 'unclear' ? `sys/health: answered with status ${said.status}` : undefined,
+    untrusted,
+    product: productOf(said),
+    version: said.version || undefined,
+    clusterId: said.cluster_id || undefined,
+    clockSkewSeconds: skew,
+    cutOff: said.state === 'standby-without-active',
+    seal,
+    certificate,
+    settings: isOpen({ state }) ? statusOnly : notAsked(`the node is ${state}`),
+  };
+}
+
+/** Asks an unsealed node whom it follows, and how far it is. */
+export async function surveyPosition(
+  client: VaultClient,
+  look: Look,
+): Promise<Pick<SurveyedNode, 'follows' | 'appliedIndex'>> {
+  const node = client.withToken(undefined);
+  const { value } = await look.see(node, 'sys/leader', call => node.request('GET /sys/leader', call));
+  const index = value?.raft_applied_index;
+  return {
+    follows: value?.leader_address || undefined,
+    appliedIndex: index === undefined ? undefined : Number(index),
+  };
+}
+
+export function isOpen({ state }: Pick<SurveyedNode, 'state'>): boolean {
+  return state === 'active' || state === 'standby';
+}
+
+function stateOf({ state }: Health): SurveyedNode['state'] {
+  if (state === 'active' || state === 'sealed' || state === 'uninitialized' || state === 'removed')
+    return state;
+  return state === 'unknown' ? 'unclear' : 'standby';
+}
+
+/** Vault 2 has the field `enterprise`, and no OpenBao does. A listener of Vault can hide the version. */
+function productOf({ version = '', enterprise }: Health): 'openbao' | 'vault' {
+  return Number.parseInt(version, 10) >= 2 && enterprise === undefined ? 'openbao' : 'vault';
+}
+
+/** The server read its clock at some moment between the two times, and cut off the fraction. */
+function leastSkew(serverSeconds: number, sentMs: number, answeredMs: number): number | undefined {
+  if (!Number.isFinite(serverSeconds)) return undefined;
+  const ahead = serverSeconds - Math.floor(answeredMs / 1000);
+  return ahead > 0 ? ahead : Math.min(0, serverSeconds - Math.floor(sentMs / 1000));
+}

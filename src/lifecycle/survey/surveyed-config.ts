@@ -1,0 +1,102 @@
+/** A listener, as far as the checks need it. The server sends its raw configuration, which can hold secrets. */
+export interface SurveyedListener {
+  readonly type: string;
+  readonly address: string;
+  /** Its `tls_disable`, `disable_unauthed_*` and `unauthenticated_*` switches, where they are set. */
+  readonly switches: Readonly<Record<string, boolean>>;
+  readonly tlsMinVersion: string | undefined;
+  readonly cipherSuites: readonly string[];
+  /** The networks that may name a client's address, by `X-Forwarded-For` or the PROXY protocol. */
+  readonly trustedProxies: readonly string[];
+  /** The names of the headers that it adds to every answer, in lower case. */
+  readonly headers: readonly string[];
+}
+
+/** The configuration file of a node, as far as the checks need it. */
+export interface SurveyedConfig {
+  readonly apiAddress: string;
+  readonly clusterAddress: string;
+  /** The top-level options that are `true`, such as `raw_storage_endpoint`. */
+  readonly enabled: readonly string[];
+  /** 0 is the server's default of 768 hours. */
+  readonly defaultLeaseSeconds: number;
+  readonly maxLeaseSeconds: number;
+  readonly seals: readonly { readonly type: string; readonly disabled: boolean }[];
+  readonly listeners: readonly SurveyedListener[];
+  readonly hasTelemetry: boolean;
+  /** Only Vault tells it. */
+  readonly storagePath: string | undefined;
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** Keeps the known fields of `sys/config/state/sanitized`. */
+export function surveyedConfig(data: Fields): SurveyedConfig {
+  const storage = block(data['storage']);
+  const sinks =
+    /^(?:prometheus_retention_time|statsd_address|statsite_address|dogstatsd_addr|stackdriver_project_id|circonus_submission_url)$/;
+  return {
+    apiAddress: text(data['api_addr']) ?? text(storage['redirect_addr']) ?? '',
+    clusterAddress: text(data['cluster_addr']) ?? text(storage['cluster_addr']) ?? '',
+    enabled: Object.keys(data)
+      .filter(name => data[name] === true)
+      .sort(),
+    defaultLeaseSeconds: Number(data['default_lease_ttl'] ?? 0),
+    maxLeaseSeconds: Number(data['max_lease_ttl'] ?? 0),
+    seals: blocks(data['seals']).map(seal => ({
+      type: String(seal['type']),
+      disabled: isOn(seal['disabled']),
+    })),
+    listeners: blocks(data['listeners']).map(listener),
+    hasTelemetry: Object.entries(block(data['telemetry'])).some(([name, value]) => sinks.test(name) && value),
+    storagePath: text(block(storage['raft'])['path']),
+  };
+}
+
+function listener(stanza: Fields): SurveyedListener {
+  const own = block(stanza['config']);
+  const all = block([own, own['telemetry'], own['profiling'], own['inflight_requests_logging']].flat());
+  const switches = Object.keys(all).filter(name =>
+    /^(?:tls_disable$|disable_unauthed_|unauthenticated_)/.test(name),
+  );
+  return {
+    type: String(stanza['type']),
+    address: text(own['address']) ?? '127.0.0.1:8200',
+    switches: Object.fromEntries(switches.sort().map(name => [name, isOn(all[name])])),
+    tlsMinVersion: text(own['tls_min_version']),
+    cipherSuites: items(own['tls_cipher_suites']),
+    trustedProxies: [
+      ...items(own['x_forwarded_for_authorized_addrs']),
+      ...(own['proxy_protocol_behavior'] === 'use_always'
+        ? ['0.0.0.0/0']
+        : items(own['proxy_protocol_authorized_addrs'])),
+    ],
+    headers: Object.keys(block(block(own['custom_response_headers'])['default'])).map(name =>
+      name.toLowerCase(),
+    ),
+  };
+}
+
+/** Reads a switch as the servers do: `true`, `1` and `"true"` are all on. */
+export function isOn(value: unknown): boolean {
+  return /^(?:1|t|true)$/i.test(String(value));
+}
+
+function text(value: unknown): string | undefined {
+  return typeof value === 'string' && value !== '' ? value : undefined;
+}
+
+function items(value: unknown): readonly string[] {
+  return String(value ?? '')
+    .split(/[\s,]+/)
+    .filter(item => item !== '');
+}
+
+function blocks(value: unknown): readonly Fields[] {
+  return [value].flat().filter((item): item is Fields => typeof item === 'object' && item !== null);
+}
+
+/** HCL makes a list of every block. */
+function block(value: unknown): Fields {
+  return Object.fromEntries(blocks(value).flatMap(item => Object.entries(item)));
+}
