@@ -37,6 +37,38 @@ export function tokenFile(
   return credentialFile('token', path, options);
 }
 
+/**
+ * Reads a JWT from a file, anew for every login. When the file changes, a session whose last login failed tries again
+ * at once. A file that is missing or empty fails that login only.
+ */
+export function jwtFile(path: string, options: CredentialFileOptions = {}): CredentialSource {
+  return credentialFile('jwt', path, options);
+}
+
+/**
+ * Reads the token of the pod's service account, for `kubernetes` of `./auth/methods`. Kubernetes replaces the token
+ * before it expires, so the file is read anew for every login. Pass `path` for a projected token with its own audience.
+ */
+export function serviceAccountToken(
+  path = '/var/run/secrets/kubernetes.io/serviceaccount/token',
+  options: Pick<CredentialFileOptions, 'pollMs'> = {},
+): CredentialSource {
+  return credentialFile('service account token', path, options);
+}
+
+/**
+ * Reads a password from a file, anew for every login. Line breaks at its end are removed; spaces are part of the
+ * password. When the file changes, a session that waits for another password logs in at once.
+ */
+export function passwordFile(path: string, options: CredentialFileOptions = {}): CredentialSource {
+  return credentialFile('password', path, options);
+}
+
+/** Reads a role_id from a file, anew for every login, as {@link secretIdFile} reads a secret_id. */
+export function roleIdFile(path: string, options: CredentialFileOptions = {}): CredentialSource {
+  return credentialFile('role_id', path, options);
+}
+
 const largestBytes = 65_536;
 
 function credentialFile(what: string, path: string, options: CredentialFileOptions): CredentialSource {
@@ -71,7 +103,8 @@ function credentialFile(what: string, path: string, options: CredentialFileOptio
 async function readSettled(what: string, path: string, mayBeGone: boolean): Promise<string | undefined> {
   let text: string;
   try {
-    text = (await readSettledFile(path, largestBytes)).trim();
+    const content = await readSettledFile(path, largestBytes);
+    text = what === 'password' ? content.replace(/[\r\n]+$/, '') : content.trim();
   } catch (error) {
     const { code } = ((error as Error).cause ?? {}) as { code?: unknown };
     if (code === 'ENOENT' && mayBeGone) return undefined;

@@ -47,6 +47,8 @@ import type { Requester } from '../../routes.ts';
 export interface AuthMethod {
   /** The name in events and errors, for example `approle`. */
   readonly name: string;
+  /** How long a login may take, if it waits for a person. It replaces the default time limits of the session. */
+  readonly loginMs?: number;
   /** Logs in and returns the token. The session never calls it twice at a time. */
   login(context: LoginContext): Promise<GrantedToken>;
   /** Calls `changed` when there may be other credentials. Returns a function that stops this. */

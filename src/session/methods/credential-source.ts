@@ -2,7 +2,7 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { credentialText, Secret } from '../../core/secret.ts';
 import type { Requester } from '../../routes.ts';
 
-/** Returns a secret_id, a role_id or a token whenever a login needs it. `secretIdFile` of `./node` is one. */
+/** Returns a secret_id, a password or a token whenever a login needs it. `secretIdFile` of `./node` is one. */
 export interface CredentialSource {
   /** Returns the current value. Called for every login. */
   read(context: CredentialContext): string | Secret | Promise<string | Secret>;
@@ -35,10 +35,18 @@ export interface ReadyCredential {
   accepted(): void;
 }
 
-/** Returns a credential in one form. Checks what can be checked before it is read. */
-export function readyCredential(where: string, credential: Credential | undefined): ReadyCredential {
+/**
+ * Returns a credential in one form. Checks what can be checked before it is read.
+ *
+ * @param textOf - Checks a value and returns its text. By default, white space is refused.
+ */
+export function readyCredential(
+  where: string,
+  credential: Credential | undefined,
+  textOf: (where: string, value: unknown) => string = credentialText,
+): ReadyCredential {
   const constant = typeof credential === 'string' || credential instanceof Secret;
-  if (constant) asSecret(where, credential);
+  if (constant) textOf(where, credential);
   const source: CredentialSource = constant
     ? { read: () => credential }
     : typeof credential === 'function'
@@ -52,15 +60,11 @@ export function readyCredential(where: string, credential: Credential | undefine
   }
   return {
     constant,
-    read: async context => asSecret(where, await source.read(context)),
+    read: async context => new Secret(textOf(where, await source.read(context))),
     watch: changed => source.watch?.(changed) ?? (() => {}),
     accepted() {
       // The login succeeded: an error in the source must not lose its token.
       (async () => await source.accepted?.())().catch(() => {});
     },
   };
-}
-
-function asSecret(where: string, value: unknown): Secret {
-  return new Secret(credentialText(where, value));
 }

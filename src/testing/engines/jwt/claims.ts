@@ -75,14 +75,14 @@ function textClaim(claims: JsonObject, name: string): string {
   throw invalid(`json: cannot unmarshal ${kind} into Go struct field Claims.${name} of type string`);
 }
 
-function timeClaim(claims: JsonObject, name: string): number {
+export function timeClaim(claims: JsonObject, name: string): number {
   const value = claims[name];
   if (value === undefined || value === null) return 0;
   if (typeof value === 'number') return Math.trunc(value);
   throw invalid('go-jose/go-jose/jwt: expected number value to unmarshal NumericDate');
 }
 
-function audiencesOf(claims: JsonObject): readonly string[] {
+export function audiencesOf(claims: JsonObject): readonly string[] {
   const value = claims['aud'];
   if (value === undefined || value === null) return [];
   const list: unknown = typeof value === 'string' ? [value] : value;
@@ -142,7 +142,7 @@ function goValue(value: Json): string {
 }
 
 /** Compares with `*` as a wildcard anywhere. */
-function globMatches(glob: string, text: string): boolean {
+export function globMatches(glob: string, text: string): boolean {
   const pattern = glob.split('*').map(piece => piece.replace(/[.+?^${}()|[\]\\/]/g, '\\$&'));
   return new RegExp(`^${pattern.join('.*')}$`, 's').test(text);
 }

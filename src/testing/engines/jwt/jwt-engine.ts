@@ -2,11 +2,11 @@ import type { Answer, LoginGrant } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Engine } from '../../endpoint/engine.ts';
 import type { TokenEntry } from '../../records/token.ts';
-import { inCidrs } from '../../server/cidr.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import { Refusal, refuse, refuseMulti } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { listPage, pageFields } from '../list-page.ts';
+import { checkAddress, grantOf, limitsOf } from '../login-grant.ts';
 import { checkBoundClaims, checkToken, identityOf } from './claims.ts';
 import { configFields, configView, readConfig, writeConfig } from './jwt-config.ts';
 import { readRole, roleFields, roleView, writeRole } from './jwt-role.ts';
@@ -16,7 +16,7 @@ import { readPublicKey, verifyJwt } from './verify-jwt.ts';
 type LoginInput = { readonly role?: string; readonly jwt?: string };
 
 function logIn(call: Call<LoginInput, unknown>): Answer {
-  const { storage, core, request, mount, input } = call;
+  const { storage, core, request, input } = call;
   if (!core.facts.openbao && request.data['distributed_claim_access_token'] !== undefined) {
     throw new UnsupportedByFake('distributed_claim_access_token of auth/jwt/login');
   }
@@ -28,31 +28,18 @@ function logIn(call: Call<LoginInput, unknown>): Answer {
   if (role === undefined) throw refuse(`role ${goQuote(roleName)} could not be found`);
   if (role.role_type === 'oidc') throw refuse('role with oidc role_type is not allowed');
   if (!input.jwt) throw refuse('missing token');
-  if (!inCidrs(request.remoteAddress, role.token_bound_cidrs)) throw refuse('permission denied', 403);
+  checkAddress(call, role);
   const token = verifyJwt(input.jwt, config.jwt_validation_pubkeys.map(readPublicKey));
   checkToken(token, config, role, core.now());
   const { name, metadata, groups } = identityOf(token.claims, role);
   checkBoundClaims(token.claims, role);
   if (name === '') throw new Refusal(500, 'missing name in alias');
-  const where = mount.path
-    .replace(/^auth\//, '')
-    .replace(/\/$/, '')
-    .replaceAll('/', '-');
   return {
     login: {
-      policies: role.token_policies,
-      displayName: `${where}-${name}`,
+      ...grantOf(call, role, name),
       metadata,
       alias: { name, metadata },
       groupAliases: groups,
-      ttl: role.token_ttl,
-      maxTtl: role.token_max_ttl,
-      explicitMaxTtl: role.token_explicit_max_ttl,
-      period: role.token_period,
-      numUses: role.token_num_uses,
-      noDefaultPolicy: role.token_no_default_policy,
-      boundCidrs: role.token_strictly_bind_ip ? [request.remoteAddress] : role.token_bound_cidrs,
-      tokenType: role.token_type,
       internal: { role: role.name },
     },
   };
@@ -65,7 +52,7 @@ function renewed(entry: TokenEntry, storage: Call['storage']): Partial<LoginGran
   if (role === undefined) {
     throw refuseMulti(`failed to renew entry: role ${name} does not exist during renewal`);
   }
-  return { ttl: role.token_ttl, maxTtl: role.token_max_ttl, period: role.token_period };
+  return limitsOf(role);
 }
 
 const loginFields = { role: 'lower-string', jwt: 'string' } as const;

@@ -3,11 +3,11 @@ import type { Call } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
 import type { Storage } from '../../storage/storage.ts';
 import { goQuote } from '../../wire/go-quote.ts';
-import type { Json, JsonObject } from '../../wire/json.ts';
+import type { JsonObject } from '../../wire/json.ts';
 import { refuse } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
+import { mergeOldNames, oldTokenFields } from '../old-token-fields.ts';
 import {
-  addressesOf,
   mergeTokenSettings,
   newTokenSettings,
   type TokenSettings,
@@ -36,19 +36,15 @@ const ownFields = {
   user_claim: 'string',
   user_claim_json_pointer: 'bool',
   verbose_oidc_logging: 'bool',
-  // old names of token_*
-  bound_cidrs: 'comma-strings',
-  max_ttl: 'duration',
-  num_uses: 'int',
-  period: 'duration',
-  policies: 'comma-strings',
-  ttl: 'duration',
 } as const;
 
-export const roleFields: typeof tokenFields & typeof ownFields = { ...tokenFields, ...ownFields };
+export const roleFields: typeof tokenFields & typeof ownFields & typeof oldTokenFields = {
+  ...tokenFields,
+  ...ownFields,
+  ...oldTokenFields,
+};
 
 type RoleInput = InputOf<typeof roleFields>;
-type OldNames = Pick<RoleInput, 'bound_cidrs' | 'max_ttl' | 'num_uses' | 'period' | 'policies' | 'ttl'>;
 
 /** A role as it is stored. `old` has what was written under old names. */
 export type JwtRole = TokenSettings & {
@@ -117,7 +113,7 @@ export function writeRole(call: Call<RoleInput>, roleName: string): Answer | und
   const role: JwtRole = {
     ...before,
     ...settings,
-    ...oldNames(before, input),
+    ...mergeOldNames(before.old, input),
     role_type: roleType,
     bound_audiences: input.bound_audiences ?? before.bound_audiences,
     bound_subject: input.bound_subject ?? before.bound_subject,
@@ -186,23 +182,6 @@ function checkClaims(role: JwtRole): void {
       throw refuse(`multiple keys are mapped to metadata key ${goQuote(target)}`);
     }
   }
-}
-
-/** An old name sets the new one, unless that is sent too. Once used, it is also read back. */
-function oldNames(before: JwtRole, input: RoleInput): Partial<JwtRole> {
-  const old: { -readonly [K in keyof OldNames]: Json } = {};
-  const changed: Record<string, Json> = {};
-  for (const name of ['bound_cidrs', 'max_ttl', 'num_uses', 'period', 'policies', 'ttl'] as const) {
-    const given = name === 'bound_cidrs' ? input.bound_cidrs && addressesOf(input.bound_cidrs) : input[name];
-    const held = before.old[name];
-    if (input[`token_${name}`] !== undefined || given === undefined) {
-      if (held !== undefined && input[`token_${name}`] === undefined) old[name] = held;
-      continue;
-    }
-    old[name] = given;
-    changed[`token_${name}`] = given;
-  }
-  return { ...(changed as Partial<JwtRole>), old };
 }
 
 export function roleView(role: JwtRole, openbao: boolean): JsonObject {

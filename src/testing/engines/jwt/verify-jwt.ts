@@ -21,8 +21,8 @@ export interface VerifiedJwt {
   readonly claims: JsonObject;
 }
 
-/** Parses a compact token and verifies its signature. Throws the server's refusal. */
-export function verifyJwt(text: string, keys: readonly KeyObject[]): VerifiedJwt {
+/** Parses a compact token and verifies its signature, unless `any` key will do. Throws the server's refusal. */
+export function verifyJwt(text: string, keys: readonly KeyObject[] | 'any'): VerifiedJwt {
   const parts = text.replace(/\s/g, '').split('.');
   const [head, payload, tail] = parts;
   if (parts.length !== 3 || head === undefined || payload === undefined || tail === undefined) {
@@ -34,7 +34,7 @@ export function verifyJwt(text: string, keys: readonly KeyObject[]): VerifiedJwt
   const algorithm = typeof header['alg'] === 'string' ? header['alg'] : '';
   // critical extensions are not supported
   const isPlain = header['crit'] === undefined;
-  if (!isPlain || !keys.some(key => isSignedBy(key, algorithm, signed, signature))) {
+  if (!isPlain || (keys !== 'any' && !keys.some(key => isSignedBy(key, algorithm, signed, signature)))) {
     throw wrong('no known key successfully validated the token signature');
   }
   return { algorithm, claims: parseClaims(payloadBytes.toString('utf8')) };

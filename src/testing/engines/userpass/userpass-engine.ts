@@ -2,11 +2,11 @@ import type { Answer, LoginGrant } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Engine } from '../../endpoint/engine.ts';
 import type { TokenEntry } from '../../records/token.ts';
-import { inCidrs } from '../../server/cidr.ts';
 import { sanitizePolicies } from '../../server/sanitize-policies.ts';
 import { checkLockout, countFailure, forgetFailures } from '../../server/user-lockout.ts';
 import { Refusal, refuse, refuseMulti } from '../../wire/refusal.ts';
 import { listPage, pageFields } from '../list-page.ts';
+import { checkAddress, grantOf, limitsOf } from '../login-grant.ts';
 import {
   isPassword,
   knownUser,
@@ -22,7 +22,7 @@ import {
 } from './userpass-user.ts';
 
 function logIn(call: Call<{ readonly password?: string }, { readonly username: string }>): Answer {
-  const { storage, core, request, mount, input } = call;
+  const { storage, core, input } = call;
   const username = call.params.username.toLowerCase();
   checkLockout(call, username);
   if (!input.password) {
@@ -36,26 +36,13 @@ function logIn(call: Call<{ readonly password?: string }, { readonly username: s
     countFailure(call, username);
     throw refuse('invalid username or password');
   }
-  if (!inCidrs(request.remoteAddress, user.token_bound_cidrs)) throw refuse('permission denied', 403);
+  checkAddress(call, user);
   forgetFailures(call, username);
-  const where = mount.path
-    .replace(/^auth\//, '')
-    .replace(/\/$/, '')
-    .replaceAll('/', '-');
   return {
     login: {
-      policies: user.token_policies,
-      displayName: `${where}-${username}`,
+      ...grantOf(call, user, username),
       metadata: { username },
       alias: { name: username },
-      ttl: user.token_ttl,
-      maxTtl: user.token_max_ttl,
-      explicitMaxTtl: user.token_explicit_max_ttl,
-      period: user.token_period,
-      numUses: user.token_num_uses,
-      noDefaultPolicy: user.token_no_default_policy,
-      boundCidrs: user.token_strictly_bind_ip ? [request.remoteAddress] : user.token_bound_cidrs,
-      tokenType: user.token_type,
       internal: { username },
     },
   };
@@ -79,7 +66,7 @@ function renewed(
   if (held.join('\n') !== granted.join('\n')) {
     throw refuseMulti('failed to renew entry: policies have changed, not renewing');
   }
-  return { ttl: user.token_ttl, maxTtl: user.token_max_ttl, period: user.token_period };
+  return limitsOf(user);
 }
 
 const routes = endpoints({

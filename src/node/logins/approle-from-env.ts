@@ -1,0 +1,42 @@
+import { CredentialsError } from '../../auth/credentials-error.ts';
+import { InvalidInputError } from '../../core/errors.ts';
+import { appRole } from '../../session/methods/approle-method.ts';
+import type { AuthMethod } from '../../session/methods/auth-method.ts';
+import type { CredentialSource } from '../../session/methods/credential-source.ts';
+import { roleIdFile, secretIdFile } from '../credential-file.ts';
+import { type Environment, readSetting } from '../environment.ts';
+import { envCredential } from './env-credential.ts';
+
+/**
+ * Returns the AppRole login that the environment describes: `VAULT_ROLE_ID` and `VAULT_SECRET_ID`, or the files that
+ * `VAULT_ROLE_ID_FILE` and `VAULT_SECRET_ID_FILE` name, at the mount `VAULT_APPROLE_MOUNT`. `BAO_*` wins over `VAULT_*`.
+ * Without a role_id it is the login that fails, so `firstOf` goes on to its next method.
+ *
+ * @example
+ * ```ts
+ * await openSession(new VaultClient(fromEnv()), appRoleFromEnv());
+ * ```
+ *
+ * @throws {@link InvalidInputError} if both a value and its file are set.
+ */
+export function appRoleFromEnv(environment: Environment = process.env): AuthMethod {
+  const sourceOf = (
+    name: string,
+    fromFile: (path: string) => CredentialSource,
+  ): CredentialSource | undefined => {
+    const value = readSetting(environment, name);
+    const file = readSetting(environment, `${name}_FILE`);
+    if (value && file)
+      throw new InvalidInputError(value.variable, `and ${file.variable} are both set; unset one of them`);
+    return file ? fromFile(file.value) : value && envCredential(value.variable, environment);
+  };
+  return appRole({
+    roleId: sourceOf('ROLE_ID', roleIdFile) ?? noRoleId,
+    secretId: sourceOf('SECRET_ID', secretIdFile),
+    mount: readSetting(environment, 'APPROLE_MOUNT')?.value,
+  });
+}
+
+function noRoleId(): never {
+  throw new CredentialsError('approle: set VAULT_ROLE_ID or VAULT_ROLE_ID_FILE', { remedy: 'none' });
+}

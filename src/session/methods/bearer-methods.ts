@@ -1,0 +1,118 @@
+import { InvalidInputError, isVaultError } from '../../core/errors.ts';
+import type { Secret } from '../../core/secret.ts';
+import type { AuthMethod } from './auth-method.ts';
+import { type Credential, type ReadyCredential, readyCredential } from './credential-source.ts';
+import { type MountOption, mountOf, optionalText, requiredText } from './login-options.ts';
+import { type LoginRequest, sendLogin } from './send-login.ts';
+
+export interface JwtMethodOptions extends MountOption {
+  /** Default: the `default_role` of the mount. */
+  readonly role?: string | undefined;
+  /** A string, a function that is called for every login, or `jwtFile(path)` or `envCredential(name)` of `./node`. */
+  readonly jwt: Credential;
+}
+
+/**
+ * Returns the login method for a signed JWT, such as the ID token of a CI job, for {@link openSession}. The JWT is read
+ * anew for every login. A refused login is tried again later, or as soon as the JWT's file changes.
+ *
+ * Wire: `POST /auth/{jwt}/login`. Token: none. Retried: by the session.
+ *
+ * @example
+ * ```ts
+ * await openSession(vault, jwt({ role: 'deploy', jwt: envCredential('VAULT_ID_TOKEN') }));
+ * ```
+ */
+export function jwt(options: JwtMethodOptions): AuthMethod {
+  const mount = mountOf('jwt', options);
+  const role = optionalText('role', options.role);
+  return bearerMethod({ type: 'jwt', mount }, readyCredential('jwt', options.jwt), jwt => ({ role, jwt }));
+}
+
+export interface KubernetesMethodOptions extends MountOption {
+  readonly role: string;
+  /** The token of the service account. In a pod, pass `serviceAccountToken()` of `./node`. */
+  readonly jwt: Credential;
+}
+
+/**
+ * Returns the login method for a Kubernetes service account, for {@link openSession}. The token is read anew for every
+ * login. A denied login is tried again later, because the server also denies it when it cannot reach Kubernetes.
+ *
+ * Wire: `POST /auth/{kubernetes}/login`. Token: none. Retried: by the session.
+ *
+ * @example
+ * ```ts
+ * await openSession(vault, kubernetes({ role: 'app', jwt: serviceAccountToken() }));
+ * ```
+ */
+export function kubernetes(options: KubernetesMethodOptions): AuthMethod {
+  const mount = mountOf('kubernetes', options);
+  const role = requiredText('role', options.role);
+  if (options.jwt === undefined) {
+    throw new InvalidInputError(
+      'jwt',
+      'is missing; in a pod, pass serviceAccountToken() of "@org/vault-lifecycle/node"',
+    );
+  }
+  const ifDenied =
+    "check the role's service accounts, namespaces and audience, and that the server can call the TokenReview API";
+  return bearerMethod({ type: 'kubernetes', mount, ifDenied }, readyCredential('jwt', options.jwt), jwt => ({
+    role,
+    jwt,
+  }));
+}
+
+export interface GithubMethodOptions extends MountOption {
+  /** A personal access token with the scope `read:org`. */
+  readonly token: Credential;
+}
+
+/**
+ * Returns the login method for a member of a GitHub organization, for {@link openSession}. For a job of GitHub Actions,
+ * use {@link jwt}.
+ *
+ * Wire: `POST /auth/{github}/login`. Token: none. Retried: by the session.
+ *
+ * @example
+ * ```ts
+ * await openSession(vault, github({ token: envCredential('VAULT_AUTH_GITHUB_TOKEN') }));
+ * ```
+ */
+export function github(options: GithubMethodOptions): AuthMethod {
+  const mount = mountOf('github', options);
+  const refusals = /: 401 |not part of required org/;
+  return bearerMethod(
+    { type: 'github', mount, refusals },
+    readyCredential('token', options.token),
+    token => ({ token }),
+  );
+}
+
+/**
+ * Returns a method that logs in with a token of another system. A refused token may be sent again: that locks nobody
+ * out, and the cause may be on the server's side.
+ */
+export function bearerMethod(
+  request: Omit<LoginRequest, 'body'>,
+  source: ReadyCredential,
+  bodyOf: (token: Secret) => object,
+): AuthMethod {
+  let refused = false;
+  return {
+    name: request.type,
+    async login(context) {
+      const token = await source.read({ vault: context.vault, signal: context.signal, refused });
+      try {
+        const auth = await sendLogin(context, { ...request, body: bodyOf(token) });
+        refused = false;
+        source.accepted();
+        return auth;
+      } catch (error) {
+        refused = isVaultError(error, 'INVALID_REQUEST') || isVaultError(error, 'PERMISSION_DENIED');
+        throw error;
+      }
+    },
+    watch: changed => source.watch(changed),
+  };
+}

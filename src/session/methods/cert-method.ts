@@ -1,0 +1,27 @@
+import type { AuthMethod } from './auth-method.ts';
+import { type MountOption, mountOf, optionalText } from './login-options.ts';
+import { sendLogin } from './send-login.ts';
+
+export interface CertMethodOptions extends MountOption {
+  /** The role to log in to, which the server calls `name`. Default: any role that trusts the certificate. */
+  readonly role?: string | undefined;
+}
+
+/**
+ * Returns the login method for the TLS certificate of the client, for {@link openSession}. Give the certificate to the
+ * client as `tls: { cert, key }`, or use `clientCertificateFiles` of `./node` for one that is replaced from time to time.
+ *
+ * Wire: `POST /auth/{cert}/login`. Token: none. Retried: by the session.
+ *
+ * @example
+ * ```ts
+ * // VAULT_CLIENT_CERT and VAULT_CLIENT_KEY name the files.
+ * await openSession(new VaultClient(fromEnv()), cert({ role: 'web' }));
+ * ```
+ */
+export function cert(options: CertMethodOptions = {}): AuthMethod {
+  const mount = mountOf('cert', options);
+  const body = { name: optionalText('role', options.role) };
+  const refusals = /failed to verify client's certificate/;
+  return { name: 'cert', login: context => sendLogin(context, { type: 'cert', mount, body, refusals }) };
+}

@@ -1,0 +1,26 @@
+import { InvalidInputError } from '../../core/errors.ts';
+
+/** The option that all login methods have. */
+export interface MountOption {
+  /** The path below `auth/` where the method is mounted. Default: the name of the method. */
+  readonly mount?: string | undefined;
+}
+
+/** Returns `value` if it is a string that is not empty. */
+export function requiredText(where: string, value: unknown): string {
+  if (typeof value === 'string' && value !== '') return value;
+  throw new InvalidInputError(where, 'must be a non-empty string');
+}
+
+/** The same for an option that may be left out. */
+export function optionalText(where: string, value: unknown): string | undefined {
+  return value === undefined ? undefined : requiredText(where, value);
+}
+
+/** Returns the mount of a method. A last slash, as in the server's list of auth methods, is ignored. */
+export function mountOf(method: string, options: MountOption): string {
+  if (typeof options !== 'object' || options === null) {
+    throw new InvalidInputError(method, 'takes an object of options');
+  }
+  return optionalText('mount', options.mount)?.replace(/\/$/, '') ?? method;
+}

@@ -1,0 +1,71 @@
+import { toHex } from '../../core/bytes.ts';
+import { notify } from '../../core/notify.ts';
+import { sleep } from '../../core/wait.ts';
+import type { AuthMethod, LoginContext } from './auth-method.ts';
+import { type Credential, readyCredential } from './credential-source.ts';
+import { mountOf, optionalText } from './login-options.ts';
+import { type PasswordMethodOptions, passwordMethod } from './password-methods.ts';
+import { anonymous, sendLogin } from './send-login.ts';
+
+export interface OktaMethodOptions extends PasswordMethodOptions {
+  /** The code of Okta's own second factor, usually a function. Without it, Okta sends a push if it wants one. */
+  readonly totp?: Credential | undefined;
+  /** Whose factor to use, if the user has both. */
+  readonly provider?: 'OKTA' | 'GOOGLE' | undefined;
+  /** Called with the number that the person must choose in Okta Verify, if the push asks for one. */
+  readonly onChallenge?: ((number: number) => void) | undefined;
+}
+
+/**
+ * Returns the login method for a user of Okta, for {@link openSession}. A rejected password is never sent again, and a
+ * push that the person rejected is not repeated. If a person has to answer a push, set the session's `operationMs` and
+ * `openWithinMs` to the time that this may take.
+ *
+ * Wire: `POST /auth/{okta}/login/{username}`; with `onChallenge` also `GET /auth/{okta}/verify/{nonce}`, once a second.
+ * Token: none. Retried: by the session.
+ */
+export function okta(options: OktaMethodOptions): AuthMethod {
+  const mount = mountOf('okta', options);
+  const provider = optionalText('provider', options.provider);
+  const codes = options.totp === undefined ? undefined : readyCredential('totp', options.totp);
+  const { onChallenge } = options;
+  // E0000004 is Okta's code for a wrong name or password.
+  const rejection = /E0000004|authentication failed|multi-factor authentication denied/i;
+
+  return passwordMethod('okta', options, rejection, async (context, request) => {
+    const totp = await codes?.read({ vault: context.vault, signal: context.signal, refused: false });
+    const nonce = toHex(crypto.getRandomValues(new Uint8Array(16)));
+    const answered = new AbortController();
+    if (onChallenge !== undefined) {
+      challengeOf({ ...context, signal: answered.signal }, mount, nonce).then(
+        number => notify(onChallenge, number),
+        () => {}, // the login has ended without one
+      );
+    }
+    try {
+      return await sendLogin(context, { ...request, body: { ...request.body, totp, provider, nonce } });
+    } finally {
+      answered.abort();
+    }
+  });
+}
+
+/** Asks for the number of a push until there is one, or the signal fires. */
+async function challengeOf(
+  { vault, clock, signal }: LoginContext,
+  okta: string,
+  nonce: string,
+): Promise<number> {
+  const call = {
+    route: 'GET /auth/{+okta}/verify/{nonce}',
+    params: { okta, nonce },
+    authority: anonymous,
+    signal,
+  };
+  for (;;) {
+    await sleep(clock, 1000, { signal });
+    const reply = await vault.send(call).catch(() => undefined);
+    const number = (reply?.body as { data?: { correct_answer?: unknown } } | undefined)?.data?.correct_answer;
+    if (typeof number === 'number') return number;
+  }
+}

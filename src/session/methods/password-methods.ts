@@ -1,0 +1,100 @@
+import type { AuthInfo } from '../../core/envelope.ts';
+import { isVaultError } from '../../core/errors.ts';
+import { Secret } from '../../core/secret.ts';
+import { InvalidRequestError, type ResponseErrorFields } from '../../http/error-from-response.ts';
+import { type AuthMethod, type LoginContext, refusedAlready } from './auth-method.ts';
+import { type Credential, readyCredential } from './credential-source.ts';
+import { type MountOption, mountOf, requiredText } from './login-options.ts';
+import { type LoginRequest, sendLogin } from './send-login.ts';
+
+export interface PasswordMethodOptions extends MountOption {
+  readonly username: string;
+  /** A string, a function that is called for every login, or `passwordFile(path)` or `envCredential(name)` of `./node`. */
+  readonly password: Credential;
+}
+
+/**
+ * Returns the login method for a user of the server itself, for {@link openSession}. A rejected password is never sent
+ * again, because five rejected logins lock the user for 15 minutes.
+ *
+ * Wire: `POST /auth/{userpass}/login/{username}`. Token: none. Retried: by the session.
+ *
+ * @example
+ * ```ts
+ * await openSession(vault, userpass({ username: 'ada', password: passwordFile('/run/secrets/password') }));
+ * ```
+ */
+export function userpass(options: PasswordMethodOptions): AuthMethod {
+  return passwordMethod('userpass', options, /invalid username or password|invalid credentials/);
+}
+
+/**
+ * Returns the login method for a user of an LDAP directory or of Active Directory, for {@link openSession}. A rejected
+ * password is never sent again, so the account is not locked. If the directory is away, the session tries again later.
+ *
+ * Wire: `POST /auth/{ldap}/login/{username}`. Token: none. Retried: by the session.
+ */
+export function ldap(options: PasswordMethodOptions): AuthMethod {
+  return passwordMethod('ldap', options, /failed to bind as user|invalid credentials/);
+}
+
+/**
+ * Returns the login method for a user of a RADIUS server, for {@link openSession}. A rejected password is never sent
+ * again. If the RADIUS server is away, the session tries again later.
+ *
+ * Wire: `POST /auth/{radius}/login/{username}`. Token: none. Retried: by the session.
+ */
+export function radius(options: PasswordMethodOptions): AuthMethod {
+  return passwordMethod('radius', options, /access denied by the authentication server/);
+}
+
+/**
+ * Returns a method that logs in with a name and a password.
+ *
+ * @param rejection - The server's words for a wrong password. The status is the same when the directory is away.
+ */
+export function passwordMethod(
+  type: string,
+  options: PasswordMethodOptions,
+  rejection: RegExp,
+  send: (context: LoginContext, request: LoginRequest) => Promise<AuthInfo> = sendLogin,
+): AuthMethod {
+  const mount = mountOf(type, options);
+  const username = requiredText('username', options.username);
+  const source = readyCredential('password', options.password, passwordText);
+  let refused: Secret | undefined;
+
+  return {
+    name: type,
+    async login(context) {
+      const { vault, signal, reason } = context;
+      if (reason === 'asked') refused = undefined;
+      const password = await source.read({ vault, signal, refused: refused !== undefined });
+      if (password.reveal() === refused?.reveal())
+        throw refusedAlready(`${type}: this password`, source.constant);
+      try {
+        const auth = await send(context, { type, mount, username, body: { password } });
+        refused = undefined;
+        source.accepted();
+        return auth;
+      } catch (error) {
+        if (!isRejection(error, rejection, password)) throw error;
+        // The late answer to an aborted login says nothing about later ones.
+        if (!signal.aborted) refused = password;
+        throw new InvalidRequestError('CREDENTIALS_REJECTED', error, undefined);
+      }
+    },
+    watch: changed => source.watch(changed),
+  };
+}
+
+function isRejection(error: unknown, rejection: RegExp, password: Secret): error is ResponseErrorFields {
+  if (!isVaultError(error) || !('errors' in error)) return false;
+  // A password such as "user" was also removed from the server's own words.
+  return rejection.test(error.message.replaceAll('[not shown]', () => password.reveal()));
+}
+
+/** Unlike a token, a password may contain white space. */
+function passwordText(where: string, value: unknown): string {
+  return requiredText(where, value instanceof Secret ? value.reveal() : value);
+}

@@ -1,0 +1,56 @@
+import type { Call } from '../../endpoint/engine.ts';
+import type { InputOf } from '../../endpoint/fields.ts';
+import { refuse } from '../../wire/refusal.ts';
+import { UnsupportedByFake } from '../../wire/unsupported.ts';
+import { readPublicKey } from '../jwt/verify-jwt.ts';
+
+export const configFields = {
+  disable_iss_validation: 'bool',
+  disable_local_ca_jwt: 'bool',
+  issuer: 'string',
+  kubernetes_ca_cert: 'string',
+  kubernetes_host: 'string',
+  pem_keys: 'comma-strings',
+  token_reviewer_jwt: 'string',
+  use_annotations_as_alias_metadata: 'bool',
+} as const;
+
+/** What a login needs of the configuration. */
+export type KubernetesConfig = {
+  readonly disable_iss_validation: boolean;
+  readonly issuer: string;
+  readonly pem_keys: readonly string[];
+};
+
+const pem = /-----BEGIN .*-----END /s;
+
+/** Replaces the whole configuration, and stores it as it is read back. The fake acts as a server that runs in a pod. */
+export function writeConfig({ storage, input, core }: Call<InputOf<typeof configFields>>): undefined {
+  const { openbao } = core.facts;
+  const { kubernetes_host, kubernetes_ca_cert = '', pem_keys = [], disable_local_ca_jwt = false } = input;
+  if (!kubernetes_host) throw refuse('no host provided');
+  if (openbao && disable_local_ca_jwt && kubernetes_ca_cert === '') {
+    throw refuse('kubernetes_ca_cert must be given when disable_local_ca_jwt is true');
+  }
+  if (!openbao && kubernetes_ca_cert !== '' && !pem.test(kubernetes_ca_cert)) {
+    throw refuse('The provided CA PEM data contains no valid certificates');
+  }
+  if (input.use_annotations_as_alias_metadata) {
+    throw new UnsupportedByFake('use_annotations_as_alias_metadata of auth/kubernetes/config');
+  }
+  for (const key of pem_keys) {
+    if (!pem.test(key)) throw refuse('data does not contain any valid RSA or ECDSA public keys');
+    readPublicKey(key);
+  }
+  storage.put('config', {
+    disable_iss_validation: input.disable_iss_validation ?? true,
+    disable_local_ca_jwt,
+    issuer: input.issuer ?? '',
+    kubernetes_ca_cert,
+    kubernetes_host,
+    pem_keys,
+    token_reviewer_jwt_set: Boolean(input.token_reviewer_jwt),
+    ...(!openbao && { use_annotations_as_alias_metadata: false }),
+  });
+  return undefined;
+}

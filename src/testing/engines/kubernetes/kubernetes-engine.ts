@@ -1,0 +1,62 @@
+import { endpoints } from '../../endpoint/endpoints.ts';
+import type { Engine } from '../../endpoint/engine.ts';
+import { refuseMulti } from '../../wire/refusal.ts';
+import { listPage, pageFields } from '../list-page.ts';
+import { limitsOf } from '../login-grant.ts';
+import { configFields, type KubernetesConfig, writeConfig } from './kubernetes-config.ts';
+import { logIn } from './kubernetes-login.ts';
+import { readRole, roleFields, roleView, writeRole } from './kubernetes-role.ts';
+
+const routes = endpoints({
+  'GET /auth/{+kubernetes}/config': {
+    fields: {},
+    run({ storage }) {
+      const data = storage.get<KubernetesConfig>('config');
+      return data && { data };
+    },
+  },
+  'POST /auth/{+kubernetes}/config': {
+    fields: configFields,
+    fieldsOnly: { use_annotations_as_alias_metadata: ['vault-1.21'] },
+    run: writeConfig,
+  },
+  'LIST /auth/{+kubernetes}/role': {
+    fields: pageFields,
+    run: call => listPage(call, call.storage.list('role/')),
+  },
+  'GET /auth/{+kubernetes}/role/{name}': {
+    fields: {},
+    run({ storage, params, core }) {
+      const role = readRole(storage, params.name);
+      return role && { data: roleView(role, core.facts.openbao) };
+    },
+  },
+  'POST /auth/{+kubernetes}/role/{name}': {
+    fields: roleFields,
+    exists: ({ storage, params }) => readRole(storage, params.name) !== undefined,
+    run: call => writeRole(call, call.params.name),
+  },
+  'DELETE /auth/{+kubernetes}/role/{name}': {
+    fields: {},
+    run: ({ storage, params }) => void storage.delete(`role/${params.name.toLowerCase()}`),
+  },
+  'POST /auth/{+kubernetes}/login': {
+    fields: { role: 'string', jwt: 'string' },
+    unauthenticated: true,
+    run: logIn,
+  },
+});
+
+/** Logins of service accounts. The fake calls no cluster: with `pem_keys` it verifies signatures, without it trusts them. */
+export const kubernetesEngine: Engine = {
+  type: 'kubernetes',
+  class: 'auth',
+  routes,
+  renewed(entry, storage) {
+    const name = String(entry.internal?.['role']);
+    const role = readRole(storage, name);
+    if (role === undefined)
+      throw refuseMulti(`failed to renew entry: role ${name} does not exist during renewal`);
+    return limitsOf(role);
+  },
+};

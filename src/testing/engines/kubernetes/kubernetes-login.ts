@@ -1,0 +1,83 @@
+import type { Answer } from '../../endpoint/answer.ts';
+import type { Call } from '../../endpoint/engine.ts';
+import { goQuote } from '../../wire/go-quote.ts';
+import type { JsonObject } from '../../wire/json.ts';
+import { Refusal, refuse } from '../../wire/refusal.ts';
+import { audiencesOf, claimAt, globMatches, timeClaim } from '../jwt/claims.ts';
+import { readPublicKey, verifyJwt } from '../jwt/verify-jwt.ts';
+import { checkAddress, grantOf } from '../login-grant.ts';
+import type { KubernetesConfig } from './kubernetes-config.ts';
+import { type KubernetesRole, readRole } from './kubernetes-role.ts';
+
+const skewSeconds = 60;
+
+/** Makes every check that the server makes itself. The TokenReview that would follow counts as passed. */
+export function logIn(call: Call<{ readonly role?: string; readonly jwt?: string }, unknown>): Answer {
+  const { storage, core, input } = call;
+  if (!input.role) throw refuse('missing role');
+  if (!input.jwt) throw refuse('missing jwt');
+  const role = readRole(storage, input.role);
+  if (role === undefined) throw refuse(`invalid role name ${goQuote(input.role)}`);
+  checkAddress(call, role);
+  const config = storage.get<KubernetesConfig>('config');
+  if (config === undefined) throw refuse('could not load backend configuration', 500);
+  const claims = claimsOf(input.jwt, config);
+  const problem = problemOf(claims, config, role, core.now() / 1000);
+  if (problem !== undefined) throw refuse(problem, 403);
+
+  // Projected tokens nest their claims; the tokens in old secrets do not.
+  const claim = (projected: string, old: string): string =>
+    String(
+      claimAt(claims, `/kubernetes.io/${projected}`) ?? claims[`kubernetes.io/serviceaccount/${old}`] ?? '',
+    );
+  const name = claim('serviceaccount/name', 'service-account.name');
+  const uid = claim('serviceaccount/uid', 'service-account.uid');
+  const namespace = claim('namespace', 'namespace');
+  const unbound = [
+    !role.names.some(glob => globMatches(glob, name)) && 'service account name',
+    !role.namespaces.some(glob => globMatches(glob, namespace)) && 'namespace',
+  ].filter(Boolean);
+  if (unbound.length > 0) throw refuse(`${unbound.at(core.facts.openbao ? -1 : 0)} not authorized`, 403);
+  if (uid === '') throw refuse('could not parse UID from claims', 500);
+  const metadata = {
+    service_account_name: name,
+    service_account_namespace: namespace,
+    service_account_secret_name: String(claims['kubernetes.io/serviceaccount/secret.name'] ?? ''),
+    service_account_uid: uid,
+  };
+  return {
+    login: {
+      ...grantOf(call, role, `${namespace}-${name}`),
+      metadata: { role: input.role, ...metadata },
+      alias: { name: role.aliasSource === 'serviceaccount_uid' ? uid : `${namespace}/${name}`, metadata },
+      internal: { role: input.role },
+    },
+  };
+}
+
+function claimsOf(jwt: string, { pem_keys }: KubernetesConfig): JsonObject {
+  try {
+    return verifyJwt(jwt, pem_keys.length > 0 ? pem_keys.map(readPublicKey) : 'any').claims;
+  } catch (error) {
+    throw error instanceof Refusal ? refuse('permission denied', 403) : error;
+  }
+}
+
+function problemOf(
+  claims: JsonObject,
+  config: KubernetesConfig,
+  role: KubernetesRole,
+  now: number,
+): string | undefined {
+  if (!config.disable_iss_validation && config.issuer !== '' && claims['iss'] !== config.issuer) {
+    return 'invalid issuer (iss) claim';
+  }
+  if (role.audience !== '' && !audiencesOf(claims).includes(role.audience)) {
+    return 'invalid audience (aud) claim: audience claim does not match any expected audience';
+  }
+  if (now + skewSeconds < (timeClaim(claims, 'nbf') || timeClaim(claims, 'iat'))) {
+    return 'invalid not before (nbf) claim: token not yet valid';
+  }
+  const isExpired = now - skewSeconds > (timeClaim(claims, 'exp') || now);
+  return isExpired ? 'invalid expiration time (exp) claim: token is expired' : undefined;
+}

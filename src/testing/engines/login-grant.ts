@@ -1,0 +1,33 @@
+import type { LoginGrant } from '../endpoint/answer.ts';
+import type { Call } from '../endpoint/engine.ts';
+import { inCidrs } from '../server/cidr.ts';
+import { refuse } from '../wire/refusal.ts';
+import type { TokenSettings } from './token-fields.ts';
+
+/** Denies a login from an address that the role does not allow. */
+export function checkAddress({ request }: Pick<Call, 'request'>, settings: TokenSettings): void {
+  if (!inCidrs(request.remoteAddress, settings.token_bound_cidrs)) throw refuse('permission denied', 403);
+}
+
+/** The part of a login that follows from the token settings of its role. */
+export function grantOf(
+  { mount, request }: Pick<Call, 'mount' | 'request'>,
+  settings: TokenSettings,
+  displayName: string,
+): LoginGrant {
+  return {
+    ...limitsOf(settings),
+    policies: settings.token_policies,
+    displayName: mount.path.replace(/^auth\//, '').replaceAll('/', '-') + displayName,
+    explicitMaxTtl: settings.token_explicit_max_ttl,
+    numUses: settings.token_num_uses,
+    noDefaultPolicy: settings.token_no_default_policy,
+    boundCidrs: settings.token_strictly_bind_ip ? [request.remoteAddress] : settings.token_bound_cidrs,
+    tokenType: settings.token_type,
+  };
+}
+
+/** The settings that also apply at a renewal. */
+export function limitsOf(settings: TokenSettings): Pick<LoginGrant, 'ttl' | 'maxTtl' | 'period'> {
+  return { ttl: settings.token_ttl, maxTtl: settings.token_max_ttl, period: settings.token_period };
+}
