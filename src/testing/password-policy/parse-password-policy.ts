@@ -1,4 +1,4 @@
-import { HclError } from '../hcl/hcl-tree.ts';
+import { HclError } from '../../hcl/hcl-tree.ts';
 import { multiError } from '../wire/refusal.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 import { type GoMap, type GoValue, goKindOf, goText, goTypeName } from './go-value.ts';

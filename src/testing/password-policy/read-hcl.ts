@@ -1,6 +1,6 @@
-import { decodeString, goTypeOf, tokenText, wrongNode } from '../hcl/decode-hcl.ts';
-import { HclError, type HclItem, type HclValue } from '../hcl/hcl-tree.ts';
-import { parseHcl } from '../hcl/parse-hcl.ts';
+import { decodeString, goTypeOf, tokenText, wrongNode } from '../../hcl/decode-hcl.ts';
+import { HclError, type HclItem, type HclValue } from '../../hcl/hcl-tree.ts';
+import { parseHcl } from '../../hcl/parse-hcl.ts';
 import { goQuote } from '../wire/go-quote.ts';
 import type { GoInt, GoMap, GoSlice, GoValue } from './go-value.ts';
 

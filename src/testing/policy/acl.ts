@@ -1,9 +1,9 @@
+import { isWeaker, matches, type PathPattern, type Wildcards, wildcardsOf } from '../../hcl/path-pattern.ts';
 import { anyNames } from '../wire/any-names.ts';
 import type { Flavor } from '../wire/flavor.ts';
 import type { JsonObject } from '../wire/json.ts';
 import { firstRule, mergeRule, type Rule, type Verdict } from './acl-rule.ts';
 import type { AclQuestion, Operation } from './decision.ts';
-import type { PathPattern } from './path-pattern.ts';
 import type { Capability, Permissions } from './policy.ts';
 import { refusalOf } from './rule-refusal.ts';
 import { shownRule } from './shown-rule.ts';
@@ -15,14 +15,8 @@ export interface AclBlock {
   readonly permissions: Permissions;
 }
 
-interface SegmentRule {
+interface SegmentRule extends Wildcards {
   readonly rule: Rule;
-  readonly segments: readonly string[];
-  readonly isPrefix: boolean;
-  readonly firstWildcard: number;
-  readonly wildcards: number;
-  /** Without the `*` at its end. */
-  readonly path: string;
 }
 
 const neededFor: Readonly<Partial<Record<Operation, Capability>>> = {
@@ -86,17 +80,7 @@ export class CompiledAcl {
 
   #add(rules: PathPattern, rule: Rule): void {
     if (rules.hasSegmentWildcards) {
-      const isPrefix = rules.path.endsWith('*');
-      const path = isPrefix ? rules.path.slice(0, -1) : rules.path;
-      const segments = path.split('/');
-      this.#segments.push({
-        rule,
-        segments,
-        isPrefix,
-        firstWildcard: path.indexOf('+'),
-        wildcards: segments.filter(segment => segment === '+').length,
-        path,
-      });
+      this.#segments.push({ rule, ...wildcardsOf(rules) });
     } else if (rules.isPrefix) {
       this.#prefixes.push({ prefix: rules.path, rule });
     } else {
@@ -191,26 +175,6 @@ export class CompiledAcl {
 function shownCapabilities({ capabilities }: Rule): readonly string[] {
   const shown = shownOrder.filter(capability => capabilities.has(capability));
   return capabilities.has('deny') || shown.length === 0 ? ['deny'] : shown;
-}
-
-function matches({ segments, isPrefix }: SegmentRule, parts: readonly string[]): boolean {
-  if (parts.length < segments.length) return false;
-  if (!isPrefix && parts.length !== segments.length) return false;
-  const last = segments.length - 1;
-  return segments.every((segment, index) => {
-    const part = parts[index] ?? '';
-    if (segment === '+' || segment === part) return true;
-    return isPrefix && index === last && part.startsWith(segment);
-  });
-}
-
-/** Whether `b` takes precedence over `a`. */
-function isWeaker(a: SegmentRule, b: SegmentRule): boolean {
-  if (a.firstWildcard !== b.firstWildcard) return a.firstWildcard < b.firstWildcard;
-  if (a.isPrefix !== b.isPrefix) return a.isPrefix;
-  if (a.wildcards !== b.wildcards) return a.wildcards > b.wildcards;
-  if (a.path.length !== b.path.length) return a.path.length < b.path.length;
-  return a.path < b.path;
 }
 
 function allowing(rule: Rule, needed: Capability): Verdict {

@@ -1,3 +1,4 @@
+import { pathPattern } from '../../hcl/path-pattern.ts';
 import type { Facts, Flavor } from '../wire/flavor.ts';
 import type { JsonObject } from '../wire/json.ts';
 import { refuse } from '../wire/refusal.ts';
@@ -6,7 +7,6 @@ import { type AclBlock, CompiledAcl } from './acl.ts';
 import type { Verdict } from './acl-rule.ts';
 import type { Acl, AclQuestion, ParsedPolicy } from './decision.ts';
 import { PolicyError, parsePolicyText } from './parse-policy.ts';
-import { pathPattern } from './path-pattern.ts';
 import type { PathBlock } from './policy.ts';
 import { fillTemplate, type TemplateSubject } from './templates.ts';
 

@@ -6,8 +6,8 @@ import {
   tokenText,
   valuesOf,
   wrongNode,
-} from '../hcl/decode-hcl.ts';
-import { HclError, type HclItem, type HclValue } from '../hcl/hcl-tree.ts';
+} from '../../hcl/decode-hcl.ts';
+import { HclError, type HclItem, type HclValue } from '../../hcl/hcl-tree.ts';
 import type { Flavor } from '../wire/flavor.ts';
 import { goQuote } from '../wire/go-quote.ts';
 import { multiError } from '../wire/refusal.ts';

@@ -1,4 +1,4 @@
-import type { HclPlain } from '../hcl/decode-hcl.ts';
+import type { HclPlain } from '../../hcl/decode-hcl.ts';
 import type { Flavor } from '../wire/flavor.ts';
 import type { Json } from '../wire/json.ts';
 

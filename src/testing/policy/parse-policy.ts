@@ -9,15 +9,16 @@ import {
   isObject,
   tokenText,
   valuesOf,
-} from '../hcl/decode-hcl.ts';
-import { HclError, type HclItem, type HclObject, type HclValue } from '../hcl/hcl-tree.ts';
-import { parseHcl } from '../hcl/parse-hcl.ts';
+} from '../../hcl/decode-hcl.ts';
+import { HclError, type HclItem, type HclObject, type HclValue } from '../../hcl/hcl-tree.ts';
+import { parseHcl } from '../../hcl/parse-hcl.ts';
+import { pathPattern } from '../../hcl/path-pattern.ts';
+import { blockKeys, capabilityNames, oldStyle } from '../../hcl/policy-words.ts';
 import type { Flavor } from '../wire/flavor.ts';
 import { DurationError, parseServerDuration } from '../wire/go-duration.ts';
 import { goQuote } from '../wire/go-quote.ts';
 import { multiError } from '../wire/refusal.ts';
 import { readControlGroup } from './control-group.ts';
-import { pathPattern } from './path-pattern.ts';
 import type { Capability, ParameterRules, PathBlock } from './policy.ts';
 import { isTemplate } from './templates.ts';
 
@@ -34,49 +35,28 @@ interface Dialect {
   readonly refusesDuplicates: boolean;
 }
 
-const sharedKeys = [
-  'comment',
-  'policy',
-  'capabilities',
-  'allowed_parameters',
-  'denied_parameters',
-  'required_parameters',
-  'min_wrapping_ttl',
-  'max_wrapping_ttl',
-  'mfa_methods',
-];
-const openbaoKeys = [...sharedKeys, 'pagination_limit', 'expiration', 'list_scan_response_keys_filter_path'];
-const sharedCapabilities = ['create', 'read', 'update', 'delete', 'list', 'patch', 'sudo', 'deny'];
-
 const dialects: Readonly<Record<Flavor, Dialect>> = {
   'openbao-2.7': {
-    blockKeys: new Set([...openbaoKeys, 'control_group']),
-    capabilities: new Set([...sharedCapabilities, 'scan']),
+    blockKeys: new Set(blockKeys['openbao-2.7']),
+    capabilities: new Set(capabilityNames['openbao-2.7']),
     prefixesEveryError: true,
     refusesDuplicates: false,
   },
   'openbao-2.6': {
-    blockKeys: new Set(openbaoKeys),
-    capabilities: new Set([...sharedCapabilities, 'scan']),
+    blockKeys: new Set(blockKeys['openbao-2.6']),
+    capabilities: new Set(capabilityNames['openbao-2.6']),
     prefixesEveryError: false,
     refusesDuplicates: false,
   },
   'vault-1.21': {
-    blockKeys: new Set([...sharedKeys, 'control_group', 'subscribe_event_types']),
-    capabilities: new Set([...sharedCapabilities, 'subscribe', 'recover']),
+    blockKeys: new Set(blockKeys['vault-1.21']),
+    capabilities: new Set(capabilityNames['vault-1.21']),
     prefixesEveryError: false,
     refusesDuplicates: true,
   },
 };
 
 const topKeys: ReadonlySet<string> = new Set(['name', 'path']);
-
-const oldStyle: Readonly<Record<string, readonly Capability[]>> = {
-  deny: ['deny'],
-  read: ['read', 'list'],
-  write: ['create', 'read', 'update', 'delete', 'list'],
-  sudo: ['create', 'read', 'update', 'delete', 'list', 'sudo'],
-};
 
 /** Parses a policy (HCL 1 or JSON) as this flavor does. Throws {@link PolicyError} with the server's words. */
 export function parsePolicyText(text: string, flavor: Flavor): PathBlock[] {

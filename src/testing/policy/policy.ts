@@ -1,4 +1,4 @@
-import type { HclPlain } from '../hcl/decode-hcl.ts';
+import type { HclPlain } from '../../hcl/decode-hcl.ts';
 
 /** What a policy can allow. */
 export type Capability =

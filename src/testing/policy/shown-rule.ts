@@ -1,4 +1,4 @@
-import type { HclNumber, HclPlain } from '../hcl/decode-hcl.ts';
+import type { HclNumber, HclPlain } from '../../hcl/decode-hcl.ts';
 import type { Json, JsonObject } from '../wire/json.ts';
 import type { Rule } from './acl-rule.ts';
 import type { ParameterRules } from './policy.ts';

@@ -1,5 +1,5 @@
-import { tokenText } from '../hcl/decode-hcl.ts';
-import type { HclItem, HclValue } from '../hcl/hcl-tree.ts';
+import { tokenText } from '../../hcl/decode-hcl.ts';
+import type { HclItem, HclValue } from '../../hcl/hcl-tree.ts';
 import { DurationError, parseServerDuration } from '../wire/go-duration.ts';
 import { goQuote } from '../wire/go-quote.ts';
 import { ServerConfigError } from './server-config.ts';

@@ -1,5 +1,5 @@
+import type { HclItem } from '../../hcl/hcl-tree.ts';
 import type { Diagnostics } from '../cluster/world.ts';
-import type { HclItem } from '../hcl/hcl-tree.ts';
 import { blockOf, boolOf, lastOf, nameOf, secondsOf } from './field-values.ts';
 
 /** The diagnostic endpoints that a configuration enables. */

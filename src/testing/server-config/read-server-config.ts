@@ -1,6 +1,6 @@
+import { HclError, type HclItem } from '../../hcl/hcl-tree.ts';
+import { parseHcl } from '../../hcl/parse-hcl.ts';
 import type { DeclaredAudit } from '../cluster/world.ts';
-import { HclError, type HclItem } from '../hcl/hcl-tree.ts';
-import { parseHcl } from '../hcl/parse-hcl.ts';
 import type { Facts } from '../wire/flavor.ts';
 import { goQuote } from '../wire/go-quote.ts';
 import { blockOf, boolOf, labelsOf, lastOf, nameOf, secondsOf, textOf } from './field-values.ts';

@@ -1,0 +1,13 @@
+/** Parses HCL 1 and the paths of policies as the servers do. It must not know Node or the network. */
+export {
+  decodeParameters,
+  decodeString,
+  decodeStrings,
+  type HclPlain,
+  isObject,
+  tokenText,
+  valuesOf,
+} from './decode-hcl.ts';
+export { HclError, type HclItem } from './hcl-tree.ts';
+export { parseHcl } from './parse-hcl.ts';
+export { isWeaker, matches, pathPattern, type Wildcards, wildcardsOf } from './path-pattern.ts';

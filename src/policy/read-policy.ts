@@ -1,0 +1,95 @@
+import { InvalidInputError } from '../core/errors.ts';
+import {
+  decodeParameters,
+  decodeString,
+  decodeStrings,
+  HclError,
+  type HclItem,
+  type HclPlain,
+  isObject,
+  parseHcl,
+  pathPattern,
+  tokenText,
+  valuesOf,
+} from '../hcl/index.ts';
+import { blockKeys, capabilityNames, oldStyle } from '../hcl/policy-words.ts';
+
+/** One `path` block of a policy. */
+export interface PolicyBlock {
+  /** Without a leading `/`, which servers ignore. */
+  readonly path: string;
+  /** Includes those of the old `policy = "read"`. */
+  readonly capabilities: readonly string[];
+  /** From 1. It is 0 in a JSON policy. */
+  readonly line: number;
+  readonly allowedParameters?: Readonly<Record<string, readonly unknown[]>>;
+}
+
+/**
+ * Returns the `path` blocks of a policy in HCL or JSON.
+ *
+ * @throws {@link InvalidInputError} for a syntax error, and for a key or capability that neither product knows.
+ */
+export function readPolicy(text: string): readonly PolicyBlock[] {
+  if (typeof text !== 'string') throw new InvalidInputError('policy', 'must be a string of HCL or JSON');
+  try {
+    const items = parseHcl(text.replace(/^\uFEFF/, ''), false);
+    checkKeys(items, ['path', 'name']);
+    return items.filter(item => keyOf(item, 0) === 'path').map(readBlock);
+  } catch (error) {
+    if (error instanceof RangeError) throw new InvalidInputError('policy', 'is nested too deeply');
+    throw error instanceof HclError ? new InvalidInputError('policy', error.message) : error;
+  }
+}
+
+function readBlock(item: HclItem): PolicyBlock {
+  const pattern = pathPattern(keyOf(item, 1));
+  if (pattern === undefined) throw mistake(item, '"+*" is not allowed in a path; write "+/*" or "*"');
+  if (item.keys.length < 2 || !isObject(item.value))
+    throw mistake(item, 'write path "…" { capabilities = […] }');
+  const { items } = item.value;
+  checkKeys(items, Object.values(blockKeys).flat());
+  const capabilities = valuesOf(items, 'capabilities').flatMap(value => decodeStrings('capabilities', value));
+  const old = valuesOf(items, 'policy')
+    .map(value => decodeString('policy', value))
+    .at(-1);
+  if (old) {
+    checkWord(item, 'policy', old, Object.keys(oldStyle));
+    capabilities.push(...(oldStyle[old] ?? []));
+  }
+  for (const name of capabilities) checkWord(item, 'capability', name, Object.values(capabilityNames).flat());
+  const allowed = new Map<string, HclPlain[]>();
+  for (const value of valuesOf(items, 'allowed_parameters'))
+    decodeParameters('allowed_parameters', value, allowed);
+  return {
+    path: pattern.text,
+    capabilities,
+    line: lineOf(item),
+    ...(allowed.size > 0 && { allowedParameters: Object.fromEntries(allowed) }),
+  };
+}
+
+function checkKeys(items: readonly HclItem[], known: readonly string[]): void {
+  for (const item of items) checkWord(item, 'key', keyOf(item, 0), known);
+}
+
+function checkWord(item: HclItem, kind: string, word: string, known: readonly string[]): void {
+  if (known.includes(word)) return;
+  throw mistake(
+    item,
+    `unknown ${kind} ${JSON.stringify(word)}; use one of ${[...new Set(known)].join(', ')}`,
+  );
+}
+
+function keyOf({ keys }: HclItem, index: number): string {
+  const key = keys[index];
+  return key === undefined ? '' : tokenText(key);
+}
+
+function lineOf({ keys }: HclItem): number {
+  return keys[0]?.position.line ?? 0;
+}
+
+function mistake(item: HclItem, problem: string): HclError {
+  return new HclError(lineOf(item) > 0 ? `line ${lineOf(item)}: ${problem}` : problem);
+}
