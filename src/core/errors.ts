@@ -65,14 +65,14 @@ export class VaultError extends Error {
   override readonly name: string = 'VaultError';
   readonly code: VaultErrorCode;
   readonly retryable: boolean;
-  /** The place in the manual that explains this code. It is printed with the error. */
+  /** The place in the installed manual that explains this code. It is printed with the error. */
   readonly docs?: string;
 
   constructor(code: VaultErrorCode, message: string, options: VaultErrorOptions = {}) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.code = code;
     this.retryable = options.retryable ?? false;
-    this.docs = `https://org.github.io/vault-lifecycle/errors#${code.toLowerCase()}`;
+    this.docs = `@org/vault-lifecycle/docs/errors.md#${code.toLowerCase()}`;
     Object.defineProperty(this, brand, { value: true });
   }
 

@@ -12,7 +12,7 @@ test('an error carries its code, whether a repeat may help, and its cause', () =
   const error = new VaultError('SEALED', 'GET /sys/leader: sealed', { retryable: true, cause });
   expect(error).toBeInstanceOf(Error);
   expect({ ...error }).toEqual({
-    docs: expect.stringMatching(/\/errors#sealed$/),
+    docs: '@org/vault-lifecycle/docs/errors.md#sealed',
     name: 'VaultError',
     code: 'SEALED',
     retryable: true,
