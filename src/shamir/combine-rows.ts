@@ -22,7 +22,7 @@ export function combineRows(
   length: number,
 ): void {
   const count = rows.length;
-  const stride = Math.min(LONGEST_ROW, ((words.length / (count + 1)) >>> 1) * 2, wordsFor(length));
+  const stride = Math.min(LONGEST_ROW, Math.floor(words.length / (count + 1)), wordsFor(length));
   const last = (count - 1) * stride;
   const sum = count * stride;
   try {
@@ -59,7 +59,7 @@ function startSum(target: number, source: number, count: number, weight: number)
   addProduct(source, target, count, weight);
 }
 
-/** Adds `weight` times the row at word `source` to the row at word `target`; `count` words, which is even. */
+/** Adds `weight` times the row at word `source` to the row at word `target`; `count` words. */
 function addProduct(source: number, target: number, count: number, weight: number): void {
   if (weight === 0) return;
   if (weight === 1) {
@@ -73,45 +73,26 @@ function addProduct(source: number, target: number, count: number, weight: numbe
   const w5 = double(w4);
   const w6 = double(w5);
   const w7 = double(w6);
-  // Two words at a time: the loop is half of the work otherwise, and four no longer fit the registers.
-  for (let at = 0; at < count; at += 2) {
-    const from = source + at;
-    const to = target + at;
-    words[to] = words[to]! ^ product(words[from]!, weight, w1, w2, w3, w4, w5, w6, w7);
-    words[to + 1] = words[to + 1]! ^ product(words[from + 1]!, weight, w1, w2, w3, w4, w5, w6, w7);
+  // Bit b of four bytes at once, as 0 or 1 per byte, times weight * x^b. Each of these is below 256, so nothing carries
+  // into the neighbour. Not a function: the compiler does not always inline it, which halves the speed.
+  for (let at = 0; at < count; at++) {
+    const word = words[source + at]!;
+    words[target + at] =
+      words[target + at]! ^
+      Math.imul(word & LANES, weight) ^
+      Math.imul((word >>> 1) & LANES, w1) ^
+      Math.imul((word >>> 2) & LANES, w2) ^
+      Math.imul((word >>> 3) & LANES, w3) ^
+      Math.imul((word >>> 4) & LANES, w4) ^
+      Math.imul((word >>> 5) & LANES, w5) ^
+      Math.imul((word >>> 6) & LANES, w6) ^
+      Math.imul((word >>> 7) & LANES, w7);
   }
 }
 
-/**
- * Four bytes times one weight: bit b of all four at once, as 0 or 1 per byte, times weight * x^b. Each of these
- * is below 256, so nothing carries into the neighbour.
- */
-function product(
-  word: number,
-  w0: number,
-  w1: number,
-  w2: number,
-  w3: number,
-  w4: number,
-  w5: number,
-  w6: number,
-  w7: number,
-): number {
-  return (
-    Math.imul(word & LANES, w0) ^
-    Math.imul((word >>> 1) & LANES, w1) ^
-    Math.imul((word >>> 2) & LANES, w2) ^
-    Math.imul((word >>> 3) & LANES, w3) ^
-    Math.imul((word >>> 4) & LANES, w4) ^
-    Math.imul((word >>> 5) & LANES, w5) ^
-    Math.imul((word >>> 6) & LANES, w6) ^
-    Math.imul((word >>> 7) & LANES, w7)
-  );
-}
-
-/** Words that hold so many bytes, rounded up to an even number. */
+/** Words that hold so many bytes. */
 function wordsFor(size: number): number {
-  return ((size + 7) >>> 3) * 2;
+  return (size + 3) >>> 2;
 }
 
 /** Puts bytes of the row at a word. A short row is quicker in by hand than through a view of it. */

@@ -19,7 +19,7 @@ function makeTables(): readonly [Uint8Array, Uint8Array] {
 /** Puts log of the product of (x_i - x_j) over all j but i into `denominators[i]`. */
 function computeDenominators(nodes: Uint8Array): void {
   const count = nodes.length;
-  denominators.fill(0, 0, count);
+  denominators[0] = 0;
   for (let i = 1; i < count; i++) {
     const x = nodes[i]!;
     let sum = 0;

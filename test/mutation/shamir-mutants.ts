@@ -62,7 +62,7 @@ export const mutants: readonly Mutant[] = [
     'for (; at < size; at++) bytes',
     'for (; at + 1 < size; at++) bytes',
   ),
-  mutant('combine-rows', 'a piece too short for its bytes', '((size + 7) >>> 3) * 2', '(size >>> 3) * 2'),
+  mutant('combine-rows', 'a piece too short for its bytes', '(size + 3) >>> 2', 'size >>> 2'),
   mutant(
     'combine-rows',
     'the second piece reads the first again',
@@ -72,8 +72,8 @@ export const mutants: readonly Mutant[] = [
   mutant(
     'combine-rows',
     'a shortcut for words that are 0',
-    'const to = target + at;',
-    'const to = target + at;\n    if (words[from] === 0 && words[from + 1] === 0) continue;',
+    'const word = words[source + at]!;',
+    'const word = words[source + at]!;\n    if (word === 0) continue;',
   ),
 
   mutant(
