@@ -15,4 +15,14 @@ export interface RenewalConfig {
   readonly deniedMaxMs: number;
   /** The longest time for one login, renewal or lookup. */
   readonly operationMs: number;
+  /** Replaces `operationMs` for logins. */
+  readonly loginMs?: number | undefined;
+}
+
+/** Returns how long a login or a renewal may take. */
+export function limitMsOf(
+  kind: 'login' | 'renew',
+  { operationMs, loginMs = operationMs }: RenewalConfig,
+): number {
+  return kind === 'login' ? loginMs : operationMs;
 }

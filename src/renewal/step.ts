@@ -1,4 +1,4 @@
-import type { RenewalConfig } from './config.ts';
+import { limitMsOf, type RenewalConfig } from './config.ts';
 import type { Context, EventOf, RenewalEvent, Step } from './event.ts';
 import { lastCallMs, planBeside, planLogin } from './plan.ts';
 import {
@@ -140,7 +140,7 @@ function startWork(context: Context): void {
   }
   if (!beside) draft.plan = noPlan;
   const id = ++draft.lastWork;
-  draft.work = { id, kind: action, reason, untilMs: nowMs + config.operationMs, beside };
+  draft.work = { id, kind: action, reason, untilMs: nowMs + limitMsOf(action, config), beside };
   if (action === 'login') effects.push({ type: 'login', work: id, reason });
   else effects.push({ type: 'renew', work: id, serial: (token as HeldToken).serial });
 }

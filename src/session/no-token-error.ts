@@ -22,7 +22,10 @@ export function noTokenError(
   if (isVaultError(cause, 'APPROVAL_PENDING') || cause instanceof MfaRequiredError) return cause;
   if (trouble?.kind === 'denied') {
     // A wrong request, such as an expired JWT, is no lockout.
-    const noLock = trouble.code === 'INVALID_REQUEST' || cause instanceof AuthMountMissingError;
+    const noLock =
+      trouble.code === 'INVALID_REQUEST' ||
+      cause instanceof AuthMountMissingError ||
+      (isVaultError(cause) && 'noLockout' in cause);
     const lock = noLock ? '' : '; five rejected logins lock the role for 15 minutes';
     const then = next === undefined ? '' : `; the next attempt is at ${next}`;
     const message = `${where}: the server denies logins: ${why}${lock}${then}`;

@@ -40,7 +40,8 @@ export async function openSession<Client extends Requester>(
   if (typeof method?.login !== 'function') {
     throw new InvalidInputError('method', 'must be a login method, such as appRole(…)');
   }
-  const session = new LiveSession(vault, method, options);
+  const { openWithinMs = method.loginMs, waitMs = method.loginMs } = options;
+  const session = new LiveSession(vault, method, { ...options, openWithinMs, waitMs });
   try {
     await session.open();
   } catch (error) {

@@ -57,9 +57,12 @@ export class RenewalRunner {
     this.#base = vault.withAuthority({ current: () => undefined });
     this.#method = method;
     this.#options = options;
-    this.#config = renewalConfig(options, vault.random);
+    this.#config = {
+      ...renewalConfig(options, vault.random),
+      loginMs: options.operationMs ?? method.loginMs,
+    };
     const { operationMs } = this.#config;
-    this.report = new SessionReport(vault.clock, method.name, operationMs, () => this.state);
+    this.report = new SessionReport(vault.clock, method.name, this.#config, () => this.state);
     this.tokens = new SessionTokens(this.#base, event => this.report.emit(event), operationMs);
     this.#readClocks = clockJumps(vault.clock);
   }

@@ -3,6 +3,7 @@ import { type Clock, dateOf } from '../core/clock.ts';
 import { VaultError } from '../core/errors.ts';
 import { EventFeed } from '../core/event-feed.ts';
 import { approvalOf } from '../http/approval-pending.ts';
+import { limitMsOf, type RenewalConfig } from '../renewal/config.ts';
 import { type Failure, type LoginReason, never, type RenewalState, stuck } from '../renewal/state.ts';
 import { messageOf, noTokenError } from './no-token-error.ts';
 import type { SessionEvent, UntimedSessionEvent } from './session-event.ts';
@@ -18,14 +19,14 @@ export class SessionReport {
   accessor = '';
   readonly #clock: Clock;
   readonly #method: string;
-  readonly #operationMs: number;
+  readonly #limits: RenewalConfig;
   readonly #state: () => RenewalState;
   #lastError: unknown;
 
-  constructor(clock: Clock, method: string, operationMs: number, state: () => RenewalState) {
+  constructor(clock: Clock, method: string, limits: RenewalConfig, state: () => RenewalState) {
     this.#clock = clock;
     this.#method = method;
-    this.#operationMs = operationMs;
+    this.#limits = limits;
     this.#state = state;
   }
 
@@ -94,7 +95,7 @@ export class SessionReport {
 
   timedOut(kind: Work, reason: LoginReason): void {
     const what = kind === 'login' ? `the login by ${this.#method}` : 'the renewal';
-    const message = `session: ${what} did not finish within ${this.#operationMs} ms`;
+    const message = `session: ${what} did not finish within ${limitMsOf(kind, this.#limits)} ms`;
     const error = new VaultError('TIMEOUT', message, { retryable: true });
     this.note(kind, error);
     this.failed(kind, reason, error, { kind: 'transient', code: 'TIMEOUT' });
