@@ -78,5 +78,5 @@ export interface Engine {
   /** Called when a lease of this engine is renewed. Returns new limits, or throws a refusal. */
   readonly leaseRenewed?: (lease: RenewedLease) => Partial<SecretLease> | undefined;
   /** Called when a lease of this engine has ended. */
-  readonly leaseRevoked?: (lease: EngineLease) => void;
+  readonly leaseRevoked?: (lease: EngineLease, storage: Storage, nowMs: number) => void;
 }

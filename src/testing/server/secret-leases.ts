@@ -119,7 +119,7 @@ export class SecretLeases {
     store.delete(prefix + lease.id);
     if (lease.token !== '') store.delete(`${byToken}${lease.token}/${lease.id}`);
     const mount = this.#mountOf(lease);
-    if (mount) this.#parts.engineOf(mount)?.leaseRevoked?.(lease);
+    if (mount) this.#parts.engineOf(mount)?.leaseRevoked?.(lease, this.#parts.mounts.storage(mount), this.#parts.now());
   }
 
   /** Revokes all leases below a path that ends with `/`. */
