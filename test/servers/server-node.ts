@@ -24,12 +24,18 @@ export class ServerNode {
   readonly auditLogPath: string;
   readonly #binary: string;
   readonly #secrets: ReadonlySet<string>;
+  readonly #env: Readonly<Record<string, string>> | undefined;
   #child: ChildProcess | undefined;
   #lastWords = '';
 
   constructor(
     plan: NodePlan,
-    process: { binary: string; caPem?: string | undefined; secrets: ReadonlySet<string> },
+    process: {
+      binary: string;
+      caPem?: string | undefined;
+      secrets: ReadonlySet<string>;
+      env?: Readonly<Record<string, string>> | undefined;
+    },
   ) {
     this.id = plan.id;
     this.address = plan.address;
@@ -41,6 +47,7 @@ export class ServerNode {
     this.auditLogPath = join(plan.folder, auditLogName);
     this.caPem = process.caPem;
     this.#binary = process.binary;
+    this.#env = process.env;
     this.#secrets = process.secrets;
   }
 
@@ -57,7 +64,7 @@ export class ServerNode {
     // Nothing of this process's environment: VAULT_*, BAO_* and proxies would change what is tested.
     const child = spawn(this.#binary, ['server', `-config=${this.configPath}`], {
       cwd: this.folder,
-      env: { PATH: process.env['PATH'] ?? '', HOME: this.folder },
+      env: { PATH: process.env['PATH'] ?? '', HOME: this.folder, ...this.#env },
       stdio: ['ignore', log, log],
     });
     closeSync(log);

@@ -17,6 +17,10 @@ export interface StartOptions extends ConfigOptions {
   readonly nodes?: number | undefined;
   /** `true` makes a certificate authority for this cluster; pass one to share it. */
   readonly tls?: boolean | CertificateAuthority | undefined;
+  /** Returns the whole configuration of a node, in place of the one that the other options describe. */
+  readonly config?: ((node: NodePlan, all: readonly NodePlan[]) => string) | undefined;
+  /** Environment variables of every server. */
+  readonly env?: Readonly<Record<string, string>> | undefined;
   /** Where port numbers come from, for tests of this harness. */
   readonly nextPort?: (() => Promise<number>) | undefined;
 }
@@ -84,9 +88,11 @@ async function prepare(flavor: Flavor, binary: string, options: StartOptions): P
       writeFileSync(join(plan.folder, 'tls-cert.pem'), certificatePem);
       writeFileSync(join(plan.folder, 'tls-key.pem'), keyPem, { mode: 0o600 });
     }
-    const config = renderServerConfig(flavor, plan, plans, authority !== undefined, options);
+    const config =
+      options.config?.(plan, plans) ??
+      renderServerConfig(flavor, plan, plans, authority !== undefined, options);
     writeFileSync(join(plan.folder, 'config.hcl'), config);
-    return new ServerNode(plan, { binary, caPem: authority?.caPem, secrets });
+    return new ServerNode(plan, { binary, caPem: authority?.caPem, secrets, env: options.env });
   });
   const [first] = nodes;
   if (first === undefined) throw new Error(`a cluster needs at least one node, not ${count}`);

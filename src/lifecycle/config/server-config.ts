@@ -1,0 +1,51 @@
+import type { Duration } from '../../core/duration.ts';
+import type { SealConfig } from './seal-config.ts';
+
+/** The name and the addresses of one node. */
+export interface ConfiguredNode {
+  /** Its `node_id`. It must never change. */
+  readonly id: string;
+  /** Where clients and joining nodes reach it, such as `https://vault-1.example:8200`. Not a load balancer. */
+  readonly apiAddress: string;
+  /** Where the other nodes reach it for raft. Default: the host of `apiAddress`, one port higher. */
+  readonly clusterAddress?: string | undefined;
+}
+
+/** The facts from which the configuration of a node is written. Paths are those on the server's machine. */
+export interface ServerConfig {
+  readonly product: 'openbao' | 'vault';
+  /** Which of `nodes` this file is for. */
+  readonly nodeId: string;
+  /** All nodes of the cluster. */
+  readonly nodes: readonly ConfiguredNode[];
+  /** The directory for raft's data. Create it before the server starts. */
+  readonly dataDir: string;
+  readonly tls: {
+    readonly certFile: string;
+    readonly keyFile: string;
+    /** The CA of the other nodes' certificates, if the system does not trust it. */
+    readonly caFile?: string | undefined;
+    /** Default `tls13`. */
+    readonly minVersion?: 'tls12' | 'tls13' | undefined;
+  };
+  /** Host and port of the two listeners. Default: all interfaces, with the ports of the node's addresses. */
+  readonly listen?: { readonly api?: string | undefined; readonly cluster?: string | undefined } | undefined;
+  /** Default: Shamir. */
+  readonly seal?: SealConfig | undefined;
+  /** The seal that a migration leaves. Remove it when the migration is complete. */
+  readonly previousSeal?: SealConfig | undefined;
+  /**
+   * Files for the audit log, or `stdout`; best two, on different disks. Required for OpenBao, where `[]` means no audit log.
+   * Vault enables audit devices only through its API: use `audit` of `bootstrapCluster`.
+   */
+  readonly auditFiles?: readonly string[] | undefined;
+  /** Whether an empty node joins the others by itself. Default `true`. */
+  readonly retryJoin?: boolean | undefined;
+  readonly clusterName?: string | undefined;
+  /** Default `false`. */
+  readonly ui?: boolean | undefined;
+  /** Default `1h`. */
+  readonly defaultLeaseTtl?: Duration | undefined;
+  /** Default `720h`. A mount can be tuned to allow more. */
+  readonly maxLeaseTtl?: Duration | undefined;
+}
