@@ -19,10 +19,10 @@ export * from './bootstrap/bootstrap-cluster.ts';
 export type { BootstrapPlan } from './bootstrap/bootstrap-plan.ts';
 export * from './bootstrap/errors.ts';
 export { initCluster, type KeySink } from './bootstrap/init-cluster.ts';
+export * from './config/index.ts';
 export * from './credentials/rotate-secret-id.ts';
 export { addNode } from './members/add-node.ts';
 export * from './members/change-member.ts';
-export type { ClusterEvent, ClusterView, NodeView, WatchLimits } from './members/cluster-view.ts';
 export * from './members/explain-autopilot.ts';
 export { type JoinOptions, type JoinPlan, joinNode } from './members/join-node.ts';
 export type * from './members/membership-options.ts';
@@ -38,7 +38,6 @@ export type {
 } from './members/recovery-plan.ts';
 export { renderRunbook } from './members/render-runbook.ts';
 export { replaceNode } from './members/replace-node.ts';
-export * from './members/watch-cluster.ts';
 export { DrillFailedError } from './snapshots/drill-failed-error.ts';
 export { restoreDrill } from './snapshots/restore-drill.ts';
 export type * from './snapshots/restore-drill-plan.ts';
@@ -53,3 +52,5 @@ export {
   streamSink,
 } from './snapshots/snapshot-sink.ts';
 export type { SnapshotSource } from './snapshots/snapshot-source.ts';
+export * from './survey/index.ts';
+export * from './watch/index.ts';

@@ -6,7 +6,7 @@ import { listBackups } from '../../../src/lifecycle/backups/list-backups.ts';
 import { pruneBackups } from '../../../src/lifecycle/backups/prune-backups.ts';
 import { takeBackup } from '../../../src/lifecycle/backups/take-backup.ts';
 import { findGoodBackup, verifyBackup } from '../../../src/lifecycle/backups/verify-backup.ts';
-import { watchCluster } from '../../../src/lifecycle/members/watch-cluster.ts';
+import { watchCluster } from '../../../src/lifecycle/watch/watch-cluster.ts';
 import { failure } from '../../failure.ts';
 import { VirtualClock } from '../../virtual-clock.ts';
 import { MemoryStore } from '../memory-store.ts';

@@ -6,7 +6,7 @@ import {
   type Findings,
   type NodeView,
   type WatchLimits,
-} from '../../../src/lifecycle/members/cluster-view.ts';
+} from '../../../src/lifecycle/watch/cluster-view.ts';
 import type { AutopilotState } from '../../../src/raft/routes.ts';
 
 const limits: WatchLimits = { lagEntries: 100, clockSkewSeconds: 5, snapshotAgeMs: 1000 };

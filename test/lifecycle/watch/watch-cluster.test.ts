@@ -4,8 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import type { Clock } from '../../../src/core/clock.ts';
 import { type Transport, type TransportResponse, TransportTimeout } from '../../../src/http/transport.ts';
-import type { ClusterEvent, ClusterView } from '../../../src/lifecycle/members/cluster-view.ts';
-import { watchCluster } from '../../../src/lifecycle/members/watch-cluster.ts';
+import type { ClusterEvent, ClusterView } from '../../../src/lifecycle/watch/cluster-view.ts';
+import { watchCluster } from '../../../src/lifecycle/watch/watch-cluster.ts';
 
 setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;
