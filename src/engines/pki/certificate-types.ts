@@ -1,0 +1,72 @@
+import type { VaultErrorCode } from '../../core/errors.ts';
+import type { Secret } from '../../core/secret.ts';
+import type { SessionOptions } from '../../session/session-options.ts';
+import type { CertificateRequest } from './pki-types.ts';
+
+export interface CertificateOptions extends Pick<SessionOptions, 'backoff' | 'identity'> {
+  readonly role: string;
+  /** The path of the PKI engine. Default `pki`. */
+  readonly mount?: string | undefined;
+  readonly request: CertificateRequest;
+  /** How long to keep trying for the first certificate while the server is away or sealed. Default 30 000. */
+  readonly openWithinMs?: number | undefined;
+  /** The longest time for one attempt. Default 30 000, because large RSA keys take seconds. */
+  readonly operationMs?: number | undefined;
+  /** Called for every event, from the first attempt on. Its errors are ignored. */
+  readonly onEvent?: ((event: CertificateEvent) => void) | undefined;
+  /** Stops the renewals when it fires, and the wait for the first certificate. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** One certificate with its key, as PEM. Safe to log. */
+export interface CertificateVersion {
+  /** What to present to peers: the certificate, then its chain. */
+  readonly cert: string;
+  readonly key: Secret;
+  /** The issuer and the authorities above it, as far as the engine knows them. */
+  readonly ca: string;
+  readonly serialNumber: string;
+  readonly expiresAt: Date;
+}
+
+export type PlainCertificateEvent =
+  /** `current` is a new certificate. The server's `warnings` say, for example, that it shortened the lifetime. */
+  | {
+      readonly type: 'issued';
+      readonly serialNumber: string;
+      readonly expiresAt: Date;
+      readonly warnings: readonly string[];
+    }
+  /** An attempt failed, and `current` stays as it is. */
+  | { readonly type: 'issue-failed'; readonly code: VaultErrorCode; readonly message: string }
+  /** `current` has expired. Attempts go on. */
+  | { readonly type: 'expired'; readonly serialNumber: string }
+  | { readonly type: 'closed' };
+
+/** An event of a {@link RenewingCertificate}. It contains no secret. */
+export type CertificateEvent = PlainCertificateEvent & { readonly at: Date };
+
+export interface CertificateHealth {
+  /** Whether `current` has not expired, and is still being renewed. */
+  readonly ready: boolean;
+  /** `degraded`: it is valid, but the last attempt to replace it failed. */
+  readonly state: 'fresh' | 'degraded' | 'expired' | 'closed';
+  /** When the next attempt is due; `undefined` while one is running, or if none is planned. */
+  readonly renewsAt: Date | undefined;
+}
+
+/** A certificate that renews itself, from {@link certificate}. */
+export interface RenewingCertificate extends AsyncDisposable {
+  /** The newest certificate. Read it once to get a certificate and a key that belong together. */
+  readonly current: CertificateVersion;
+  /** The events from now on, for a `for await` loop. The loop ends after `closed`. */
+  readonly events: AsyncIterable<CertificateEvent>;
+  /** Calls `listener` for every event. Returns a function that unsubscribes it. */
+  onEvent(listener: (event: CertificateEvent) => void): () => void;
+  /** Returns the state, for a readiness probe. Sends no request. */
+  health(): CertificateHealth;
+  /** Replaces the certificate now, or joins the attempt that is running. Throws if that attempt fails. */
+  renew(options?: { readonly signal?: AbortSignal | undefined }): Promise<CertificateVersion>;
+  /** Stops the renewals. It does not revoke the certificate. May be called more than once. */
+  close(): void;
+}

@@ -1,0 +1,41 @@
+import { type Duration, durationMs } from '../../core/duration.ts';
+import { InvalidInputError } from '../../core/errors.ts';
+import type { Call } from '../../http/call.ts';
+import type { CertificateRequest, NameList, PkiIssueRequest } from './pki-types.ts';
+
+export const signedFields: readonly string[] = [
+  'data.certificate',
+  'data.issuing_ca',
+  'data.serial_number',
+  'data.expiration',
+];
+
+/** The request for a new key and its certificate. */
+export function issueCall(params: Call['params'], request: PkiIssueRequest): Call {
+  const needs = [...signedFields, 'data.private_key'];
+  return { route: 'POST /{+pki}/issue/{role}', params, body: certificateBody(request), needs };
+}
+
+/** Checks a request, and returns it as servers take it. */
+export function certificateBody(request: CertificateRequest): object {
+  if (typeof request !== 'object' || request === null || Array.isArray(request)) {
+    throw new InvalidInputError('request', 'must be an object such as { common_name: "app.example.com" }');
+  }
+  checkTtl(request.ttl);
+  return { ...request, alt_names: joinNames('alt_names', request.alt_names) };
+}
+
+/** Joins a list for a field that servers take only as a string. One item never becomes two names. */
+export function joinNames(where: string, names: NameList | undefined): string | undefined {
+  if (names === undefined || typeof names === 'string') return names;
+  if (!Array.isArray(names) || names.some(name => typeof name !== 'string' || !/^[^,]+$/.test(name))) {
+    throw new InvalidInputError(where, 'must be a list of non-empty strings without commas');
+  }
+  return names.join(',');
+}
+
+/** Servers round less than a second down to 0, which means the default of the role. */
+export function checkTtl(ttl: Duration | undefined): void {
+  const ttlMs = durationMs(ttl ?? 0, 'ttl');
+  if (ttlMs !== 0 && ttlMs < 1000) throw new InvalidInputError('ttl', 'must be at least one second');
+}

@@ -1,0 +1,127 @@
+import type { Duration } from '../../core/duration.ts';
+
+/** Several names: a list, or one string with commas. */
+export type NameList = string | readonly string[];
+
+/** The names and the lifetime of a certificate. The role decides which are allowed. */
+export interface CertificateRequest {
+  readonly common_name?: string | undefined;
+  /** More DNS names and email addresses. */
+  readonly alt_names?: NameList | undefined;
+  readonly ip_sans?: NameList | undefined;
+  readonly uri_sans?: NameList | undefined;
+  /** Each as `<oid>;UTF8:<value>`. */
+  readonly other_sans?: NameList | undefined;
+  readonly user_ids?: NameList | undefined;
+  readonly exclude_cn_from_sans?: boolean | undefined;
+  /** Default: the role's. The server shortens it to the role's `max_ttl`. */
+  readonly ttl?: Duration | undefined;
+}
+
+export interface PkiRequest extends CertificateRequest {
+  /** A fixed end instead of `ttl`, as `2030-01-01T00:00:00Z`. */
+  readonly not_after?: string | undefined;
+  /** Default `pem`. `der` is returned as base64. With `pem_bundle`, `certificate` contains the private key too. */
+  readonly format?: 'pem' | 'der' | 'pem_bundle' | undefined;
+  readonly remove_roots_from_chain?: boolean | undefined;
+}
+
+export interface PkiIssueRequest extends PkiRequest {
+  /** Default `der`, which means PKCS #1 or SEC 1, encoded as `format` says. */
+  readonly private_key_format?: 'der' | 'pkcs8' | undefined;
+}
+
+export interface PkiSignRequest extends PkiRequest {
+  /** A certificate signing request as PEM. */
+  readonly csr: string;
+}
+
+export interface SignedCertificate {
+  readonly certificate: string;
+  readonly issuing_ca: string;
+  /** The issuer first. Absent if `remove_roots_from_chain` leaves nothing. */
+  readonly ca_chain?: readonly string[];
+  /** Hex with colons. */
+  readonly serial_number: string;
+  /** Seconds since 1970. */
+  readonly expiration: number;
+}
+
+export interface IssuedCertificate extends SignedCertificate {
+  /** The server keeps no copy. */
+  readonly private_key: string;
+  readonly private_key_type: string;
+}
+
+export interface StoredCertificate {
+  readonly certificate: string;
+  /** Seconds since 1970; 0 if it is not revoked. */
+  readonly revocation_time: number;
+}
+
+/** The settings of a role that all servers have. */
+export interface PkiRole {
+  readonly issuer_ref: string;
+  /** Seconds; 0 for the mount's. */
+  readonly ttl: number;
+  readonly max_ttl: number;
+  /** Seconds by which a certificate is backdated, for peers whose clock is behind. */
+  readonly not_before_duration: number;
+  readonly not_after: string;
+  readonly allowed_domains: readonly string[];
+  readonly allowed_domains_template: boolean;
+  readonly allow_bare_domains: boolean;
+  readonly allow_subdomains: boolean;
+  readonly allow_glob_domains: boolean;
+  readonly allow_wildcard_certificates: boolean;
+  readonly allow_localhost: boolean;
+  readonly allow_any_name: boolean;
+  readonly allow_ip_sans: boolean;
+  readonly allowed_uri_sans: readonly string[];
+  readonly allowed_uri_sans_template: boolean;
+  readonly allowed_other_sans: readonly string[];
+  readonly allowed_serial_numbers: readonly string[];
+  readonly allowed_user_ids: readonly string[];
+  readonly enforce_hostnames: boolean;
+  readonly require_cn: boolean;
+  readonly cn_validations: readonly string[];
+  readonly use_csr_common_name: boolean;
+  readonly use_csr_sans: boolean;
+  readonly server_flag: boolean;
+  readonly client_flag: boolean;
+  readonly code_signing_flag: boolean;
+  readonly email_protection_flag: boolean;
+  readonly key_type: 'rsa' | 'ec' | 'ed25519' | 'any' | (string & {});
+  readonly key_bits: number;
+  readonly signature_bits: number;
+  readonly use_pss: boolean;
+  readonly key_usage: readonly string[];
+  readonly ext_key_usage: readonly string[];
+  readonly ext_key_usage_oids: readonly string[];
+  readonly policy_identifiers: readonly string[];
+  readonly basic_constraints_valid_for_non_ca: boolean;
+  readonly ou: readonly string[];
+  readonly organization: readonly string[];
+  readonly country: readonly string[];
+  readonly locality: readonly string[];
+  readonly province: readonly string[];
+  readonly street_address: readonly string[];
+  readonly postal_code: readonly string[];
+  /** Each certificate gets a lease, and is revoked together with the token that asked for it. */
+  readonly generate_lease: boolean;
+  /** The server keeps no copy of certificates. They cannot be listed, or revoked by serial number. */
+  readonly no_store: boolean;
+}
+
+export type PkiRoleInput = {
+  readonly [Name in keyof PkiRole]?:
+    | (Name extends 'ttl' | 'max_ttl' | 'not_before_duration' ? Duration : PkiRole[Name])
+    | undefined;
+};
+
+export interface PkiRootRequest
+  extends Pick<PkiRoleInput, 'ttl' | 'key_type' | 'key_bits' | 'ou' | 'organization' | 'country'> {
+  readonly common_name: string;
+  readonly issuer_name?: string | undefined;
+  readonly max_path_length?: number | undefined;
+}

@@ -1,0 +1,186 @@
+import { InvalidInputError } from '../../core/errors.ts';
+import type { CallOptions, Requester } from '../../routes.ts';
+import { Room } from '../room.ts';
+import { certificateBody, issueCall, signedFields } from './issue-call.ts';
+import type {
+  IssuedCertificate,
+  PkiIssueRequest,
+  PkiRole,
+  PkiRoleInput,
+  PkiRootRequest,
+  PkiSignRequest,
+  SignedCertificate,
+  StoredCertificate,
+} from './pki-types.ts';
+
+/**
+ * Returns the methods of a PKI engine, which issues, signs and revokes X.509 certificates. For a certificate that
+ * renews itself, use {@link certificate}.
+ *
+ * @example
+ * ```ts
+ * const issued = await pki(vault).issue('web', { common_name: 'app.example.com', ttl: '24h' });
+ * ```
+ */
+export function pki(vault: Requester, mount = 'pki'): Pki {
+  return new Pki(vault, mount);
+}
+
+/** A PKI engine, from {@link pki}. */
+export class Pki {
+  readonly #room: Room;
+
+  constructor(vault: Requester, mount: string) {
+    this.#room = new Room(vault, { pki: mount });
+  }
+
+  /**
+   * Returns a new private key and its certificate. The key exists nowhere else.
+   *
+   * Wire: `POST /{pki}/issue/{role}`. Token: update. Retried: only if nothing was sent.
+   */
+  async issue(role: string, request: PkiIssueRequest, options?: CallOptions): Promise<IssuedCertificate> {
+    const { route, ...parts } = issueCall({ role }, request);
+    return await this.#room.data(route, { ...options, ...parts });
+  }
+
+  /**
+   * Returns a certificate for a signing request, so that the private key stays where it was made.
+   *
+   * Wire: `POST /{pki}/sign/{role}`. Token: update. Retried: only if nothing was sent.
+   */
+  async sign(role: string, request: PkiSignRequest, options?: CallOptions): Promise<SignedCertificate> {
+    const body = { ...certificateBody(request), csr: onlyBlock('csr', 'CERTIFICATE REQUEST', request.csr) };
+    return await this.#room.data('POST /{+pki}/sign/{role}', {
+      ...options,
+      params: { role },
+      body,
+      needs: signedFields,
+    });
+  }
+
+  /**
+   * Revokes a certificate and returns when that first happened, in seconds since 1970. Returns `undefined` for a
+   * certificate that has expired: servers do not revoke those.
+   *
+   * Wire: `POST /{pki}/revoke`. Token: update. Retried: yes.
+   *
+   * @param which - Its serial number, or its PEM if the role has `no_store`.
+   */
+  async revoke(
+    which: { readonly serial_number: string } | { readonly certificate: string },
+    options?: CallOptions,
+  ): Promise<{ readonly revocation_time: number } | undefined> {
+    if (typeof which !== 'object' || which === null) {
+      throw new InvalidInputError('which', 'must be { serial_number } or { certificate }');
+    }
+    // The answer of `issue` fits here too, and its private key must not be sent.
+    const body =
+      'certificate' in which
+        ? { certificate: onlyBlock('certificate', 'CERTIFICATE', which.certificate) }
+        : { serial_number: withColons(which.serial_number) };
+    const answer = await this.#room.send<{ revocation_time: number }>('POST /{+pki}/revoke', {
+      ...options,
+      body,
+      repeat: 'safe',
+    });
+    return answer.data ?? undefined;
+  }
+
+  /**
+   * Returns a certificate and whether it is revoked. Wire: `GET /{pki}/cert/{serial}`. Token: none. Retried: yes.
+   *
+   * @param serialNumber - Hex, with or without colons.
+   * @throws {@link NotFoundError} if the server does not store it.
+   */
+  async readCertificate(serialNumber: string, options?: CallOptions): Promise<StoredCertificate> {
+    return await this.#stored(withColons(serialNumber), options);
+  }
+
+  /** Returns the serial numbers of stored certificates. Wire: `LIST /{pki}/certs`. Token: list. Retried: yes. */
+  listCertificates(options?: CallOptions): Promise<readonly string[]> {
+    return this.#room.listPages('LIST /{+pki}/certs', options);
+  }
+
+  /** Returns the certificate of the default issuer as PEM. Wire: `GET /{pki}/cert/ca`. Token: none. Retried: yes. */
+  async readCa(options?: CallOptions): Promise<string> {
+    return (await this.#stored('ca', options)).certificate;
+  }
+
+  /**
+   * Returns the default issuer and the authorities above it, as one PEM text. Wire: `GET /{pki}/cert/ca_chain`.
+   * Token: none. Retried: yes.
+   */
+  async readCaChain(options?: CallOptions): Promise<string> {
+    return (await this.#stored('ca_chain', options)).certificate;
+  }
+
+  /** Returns the revocation list of the default issuer as PEM. Wire: `GET /{pki}/cert/crl`. Token: none. Retried: yes. */
+  async readCrl(options?: CallOptions): Promise<string> {
+    return (await this.#stored('crl', options)).certificate;
+  }
+
+  /**
+   * Creates a root authority whose key never leaves the server. Each call adds one; the first is the default issuer.
+   *
+   * Wire: `POST /{pki}/root/generate/internal`. Token: update. Retried: only if nothing was sent.
+   */
+  async generateRoot(
+    request: PkiRootRequest,
+    options?: CallOptions,
+  ): Promise<SignedCertificate & { readonly issuer_id: string }> {
+    return await this.#room.data('POST /{+pki}/root/generate/internal', {
+      ...options,
+      body: certificateBody(request),
+      needs: signedFields,
+    });
+  }
+
+  /**
+   * Creates or replaces a role. Settings that are left out return to their defaults.
+   *
+   * Wire: `POST /{pki}/roles/{name}`. Token: update. Retried: yes.
+   */
+  async writeRole(name: string, role: PkiRoleInput, options?: CallOptions): Promise<void> {
+    await this.#room.set('POST /{+pki}/roles/{name}', { ...options, params: { name }, body: role });
+  }
+
+  /** Returns a role, or throws `NOT_FOUND`. Wire: `GET /{pki}/roles/{name}`. Token: read. Retried: yes. */
+  readRole(name: string, options?: CallOptions): Promise<PkiRole> {
+    return this.#room.data('GET /{+pki}/roles/{name}', { ...options, params: { name } });
+  }
+
+  /** Returns the names of the roles. Wire: `LIST /{pki}/roles`. Token: list. Retried: yes. */
+  listRoles(options?: CallOptions): Promise<readonly string[]> {
+    return this.#room.listPages('LIST /{+pki}/roles', options);
+  }
+
+  /** Deletes a role. Its certificates stay valid. Wire: `DELETE /{pki}/roles/{name}`. Token: delete. Retried: yes. */
+  async deleteRole(name: string, options?: CallOptions): Promise<void> {
+    await this.#room.set('DELETE /{+pki}/roles/{name}', { ...options, params: { name } });
+  }
+
+  #stored(serial: string, options: CallOptions | undefined): Promise<StoredCertificate> {
+    return this.#room.data('GET /{+pki}/cert/{serial}', {
+      ...options,
+      params: { serial },
+      needs: ['data.certificate'],
+    });
+  }
+}
+
+/** Node and openssl print serial numbers without the colons that servers need. */
+function withColons(serial: string): string {
+  if (typeof serial !== 'string' || !/^[\da-f]{2}([:-]?[\da-f]{2})*$/i.test(serial)) {
+    throw new InvalidInputError('serial_number', 'must be pairs of hex digits, such as "39:dd:2e"');
+  }
+  return serial.toLowerCase().replaceAll(/(\w\w)[:-]?(?=\w)/g, '$1:');
+}
+
+/** Returns the first PEM block of a kind. The same file often holds the private key, which must not be sent. */
+function onlyBlock(where: string, label: string, text: string): string {
+  const form = new RegExp(`-----BEGIN (NEW )?${label}-----[^-]+-----END (NEW )?${label}-----`);
+  const block = typeof text === 'string' ? form.exec(text)?.[0] : undefined;
+  if (block !== undefined) return block;
+  throw new InvalidInputError(where, `must be a string with a PEM block "BEGIN ${label}"`);
+}

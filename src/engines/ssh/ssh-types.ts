@@ -1,0 +1,63 @@
+import type { Duration } from '../../core/duration.ts';
+
+export interface SshSignRequest {
+  /** The content of a `.pub` file. */
+  readonly public_key: string;
+  /** User names, or host names for a host certificate. Default: the role's `default_user`. */
+  readonly valid_principals?: string | readonly string[] | undefined;
+  /** Default `user`. */
+  readonly cert_type?: 'user' | 'host' | undefined;
+  /** Default: the role's. More than its `max_ttl` is refused. */
+  readonly ttl?: Duration | undefined;
+  /** What sshd logs. The role needs `allow_user_key_ids`. */
+  readonly key_id?: string | undefined;
+  /** For example `{ 'permit-pty': '' }`. Replaces the role's defaults. */
+  readonly extensions?: Readonly<Record<string, string>> | undefined;
+  readonly critical_options?: Readonly<Record<string, string>> | undefined;
+}
+
+export interface SshCertificate {
+  /** The content of a `-cert.pub` file. */
+  readonly signed_key: string;
+  /** Hex. */
+  readonly serial_number: string;
+}
+
+/** A role that signs keys. Its lists are strings with commas, and `*` allows everything. */
+export interface SshRole {
+  readonly allow_user_certificates: boolean;
+  readonly allow_host_certificates: boolean;
+  readonly allowed_users: string;
+  readonly allowed_users_template: boolean;
+  readonly default_user: string;
+  readonly default_user_template: boolean;
+  readonly allowed_domains: string;
+  readonly allowed_domains_template: boolean;
+  readonly allow_bare_domains: boolean;
+  readonly allow_subdomains: boolean;
+  readonly allowed_extensions: string;
+  readonly default_extensions: Readonly<Record<string, string>>;
+  readonly default_extensions_template: boolean;
+  readonly allowed_critical_options: string;
+  readonly default_critical_options: Readonly<Record<string, string>>;
+  readonly allow_user_key_ids: boolean;
+  readonly key_id_format: string;
+  readonly allowed_user_key_lengths: Readonly<Record<string, readonly number[]>>;
+  readonly algorithm_signer: string;
+  /** Seconds; 0 for the mount's. */
+  readonly ttl: number;
+  readonly max_ttl: number;
+  readonly not_before_duration: number;
+}
+
+export type SshRoleInput = {
+  readonly [Name in keyof SshRole]?:
+    | (Name extends 'ttl' | 'max_ttl' | 'not_before_duration' ? Duration : SshRole[Name])
+    | undefined;
+};
+
+export interface SshCaRequest {
+  /** Default: RSA with 4096 bits. */
+  readonly key_type?: 'rsa' | 'ec' | 'ed25519' | undefined;
+  readonly key_bits?: number | undefined;
+}

@@ -1,0 +1,98 @@
+import { InvalidInputError } from '../../core/errors.ts';
+import type { CallOptions, Requester } from '../../routes.ts';
+import { checkTtl, joinNames } from '../pki/issue-call.ts';
+import { Room } from '../room.ts';
+import type { SshCaRequest, SshCertificate, SshRole, SshRoleInput, SshSignRequest } from './ssh-types.ts';
+
+/**
+ * Returns the methods of an SSH engine, which signs the public keys of users and hosts.
+ *
+ * @example
+ * ```ts
+ * const { signed_key } = await ssh(vault).sign('ops', { public_key: 'ssh-ed25519 AAAA…', valid_principals: ['ada'] });
+ * ```
+ */
+export function ssh(vault: Requester, mount = 'ssh'): Ssh {
+  return new Ssh(vault, mount);
+}
+
+/** An SSH engine, from {@link ssh}. */
+export class Ssh {
+  readonly #room: Room;
+
+  constructor(vault: Requester, mount: string) {
+    this.#room = new Room(vault, { ssh: mount });
+  }
+
+  /**
+   * Returns an OpenSSH certificate for a public key.
+   *
+   * Wire: `POST /{ssh}/sign/{role}`. Token: update. Retried: yes; the server stores nothing.
+   *
+   * @throws {@link InvalidInputError} for a private key, which is not sent.
+   */
+  async sign(role: string, request: SshSignRequest, options?: CallOptions): Promise<SshCertificate> {
+    const key = typeof request?.public_key === 'string' ? request.public_key.trim() : '';
+    if (!/^(\S+ )?AAAA[\w+/=]+( .*)?$/.test(key)) {
+      throw new InvalidInputError(
+        'public_key',
+        'must be the one line of a .pub file, not its path or the private key',
+      );
+    }
+    checkTtl(request.ttl);
+    const body = {
+      ...request,
+      public_key: key,
+      valid_principals: joinNames('valid_principals', request.valid_principals),
+    };
+    return await this.#room.data('POST /{+ssh}/sign/{role}', {
+      ...options,
+      params: { role },
+      body,
+      needs: ['data.signed_key'],
+      repeat: 'safe',
+    });
+  }
+
+  /**
+   * Creates the signing key and returns its public half. If there is one already, Vault refuses, and OpenBao signs
+   * with the new one from then on.
+   *
+   * Wire: `POST /{ssh}/config/ca`. Token: update. Retried: only if nothing was sent.
+   */
+  generateCa(request: SshCaRequest = {}, options?: CallOptions): Promise<string> {
+    return this.#room.field('public_key', 'POST /{+ssh}/config/ca', {
+      ...options,
+      body: { ...request, generate_signing_key: true },
+    });
+  }
+
+  /** Returns the public key for sshd's `TrustedUserCAKeys`. Wire: `GET /{ssh}/config/ca`. Token: read. Retried: yes. */
+  readCa(options?: CallOptions): Promise<string> {
+    return this.#room.field('public_key', 'GET /{+ssh}/config/ca', options);
+  }
+
+  /** Creates or replaces a role that signs keys. Wire: `POST /{ssh}/roles/{name}`. Token: update. Retried: yes. */
+  async writeRole(name: string, role: SshRoleInput, options?: CallOptions): Promise<void> {
+    await this.#room.set('POST /{+ssh}/roles/{name}', {
+      ...options,
+      params: { name },
+      body: { key_type: 'ca', ...role },
+    });
+  }
+
+  /** Returns a role, or throws `NOT_FOUND`. Wire: `GET /{ssh}/roles/{name}`. Token: read. Retried: yes. */
+  async readRole(name: string, options?: CallOptions): Promise<SshRole> {
+    return await this.#room.data('GET /{+ssh}/roles/{name}', { ...options, params: { name } });
+  }
+
+  /** Returns the names of the roles. Wire: `LIST /{ssh}/roles`. Token: list. Retried: yes. */
+  listRoles(options?: CallOptions): Promise<readonly string[]> {
+    return this.#room.listPages('LIST /{+ssh}/roles', options);
+  }
+
+  /** Deletes a role. Its certificates stay valid. Wire: `DELETE /{ssh}/roles/{name}`. Token: delete. Retried: yes. */
+  async deleteRole(name: string, options?: CallOptions): Promise<void> {
+    await this.#room.set('DELETE /{+ssh}/roles/{name}', { ...options, params: { name } });
+  }
+}

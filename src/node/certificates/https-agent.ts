@@ -1,0 +1,37 @@
+import type { Agent, AgentOptions, RequestOptions } from 'node:https';
+import type { Duplex } from 'node:stream';
+import type { CertificateVersion, RenewingCertificate } from '../../engines/pki/certificate-types.ts';
+import { contextOptions, followCertificate, type WithCertificate } from './follow-certificate.ts';
+
+/**
+ * Returns a `node:https` agent that presents the newest certificate as a client. After a renewal, running requests end
+ * on their connections, and later ones use new connections.
+ *
+ * @param options - Those of `https.Agent`. `keepAlive` is true by default.
+ */
+export function httpsAgent(
+  certificate: RenewingCertificate,
+  options: WithCertificate<AgentOptions> = {},
+): Agent {
+  const https = process.getBuiltinModule('node:https');
+  const { createSecureContext } = process.getBuiltinModule('node:tls');
+  const agent = new https.Agent({ keepAlive: true, ...options });
+  const versions = new WeakMap<Duplex, CertificateVersion>();
+  const connect = agent.createConnection.bind(agent);
+  const keepAlive = agent.keepSocketAlive.bind(agent);
+  agent.createConnection = (request, callback) => {
+    const { current } = certificate;
+    // As an option of the agent, the key would be printed with every request that somebody logs.
+    const secureContext = createSecureContext(contextOptions(current, request));
+    const socket = connect({ ...request, secureContext } as RequestOptions, callback);
+    if (socket) versions.set(socket, current);
+    return socket;
+  };
+  agent.keepSocketAlive = socket => versions.get(socket) === certificate.current && keepAlive(socket);
+  followCertificate(certificate, ({ cert }) => {
+    // Node pools connections and TLS sessions by this. A resumed session would show the old certificate.
+    agent.options.cert = cert;
+    for (const socket of Object.values(agent.freeSockets).flat()) socket?.destroy();
+  });
+  return agent;
+}

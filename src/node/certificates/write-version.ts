@@ -1,0 +1,79 @@
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { chmod, mkdir, mkdtemp, open, readdir, readlink, rename, rm, symlink } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
+import type { CertificateVersion } from '../../engines/pki/certificate-types.ts';
+import { diskError, findTaken, syncFile, syncFolder } from '../disk-file.ts';
+import { shownPath } from '../shown-path.ts';
+
+const prefix = '.certificate-';
+const versionName = /^\.certificate-[A-Za-z0-9]{6}$/;
+
+/** Writes the files into a new folder, then points the link `current` at it with one rename. */
+export async function writeVersion(folder: string, version: CertificateVersion): Promise<void> {
+  checkPair(version);
+  try {
+    await mkdir(folder, { recursive: true, mode: 0o755 });
+    const link = join(folder, 'current');
+    const previous = await linkedVersion(link);
+    // The previous one stays: a reader may have followed the link a moment ago.
+    for (const name of await readdir(folder)) {
+      if (versionName.test(name) && name !== previous)
+        await rm(join(folder, name), { recursive: true, force: true });
+    }
+    const made = await mkdtemp(join(folder, prefix));
+    await fill(made, version);
+    await symlink(basename(made), join(made, 'link'), 'dir');
+    await rename(join(made, 'link'), link);
+    await syncFolder(folder);
+  } catch (error) {
+    if (isVaultError(error)) throw error;
+    const { message, cause } = diskError(`cannot write to ${shownPath(folder)}`, error);
+    throw new InvalidInputError('folder', message, { cause });
+  }
+}
+
+function checkPair({ cert, key }: CertificateVersion): void {
+  let cause: unknown;
+  try {
+    if (new X509Certificate(cert).checkPrivateKey(createPrivateKey(key.reveal()))) return;
+  } catch (error) {
+    cause = error;
+  }
+  throw new VaultError(
+    'PROTOCOL',
+    'certificateFiles: the key does not fit the certificate; nothing was written',
+    { cause },
+  );
+}
+
+async function linkedVersion(link: string): Promise<string | undefined> {
+  const taken = await findTaken('folder', link);
+  if (taken === undefined) return undefined;
+  const name = taken.isSymbolicLink() ? await readlink(link) : '';
+  if (versionName.test(name)) return name;
+  throw new InvalidInputError(
+    'folder',
+    `${shownPath(link)} belongs to something else; choose another folder`,
+  );
+}
+
+async function fill(folder: string, { cert, key, ca }: CertificateVersion): Promise<void> {
+  const files = [
+    ['cert.pem', cert, 0o644],
+    ['ca.pem', ca, 0o644],
+    ['key.pem', key.reveal(), 0o600],
+    ['bundle.pem', cert + key.reveal(), 0o600],
+  ] as const;
+  for (const [name, text, mode] of files) {
+    const file = await open(join(folder, name), 'wx', mode);
+    try {
+      await file.writeFile(text);
+      await syncFile(file);
+    } finally {
+      await file.close();
+    }
+  }
+  await chmod(folder, 0o755);
+  await syncFolder(folder);
+}
