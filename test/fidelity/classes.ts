@@ -1,3 +1,4 @@
+import { X509Certificate } from 'node:crypto';
 import type { Flavor } from '../../src/testing/wire/flavor.ts';
 
 /** Where a leaf stands. */
@@ -48,8 +49,23 @@ const classes: readonly VolatileClass[] = [
     what: / sys\/(namespaces|locked-users)/,
     label: () => 'namespace-id',
   },
+  { form: /^v-.+-[0-9A-Za-z]{20}-\d{10}$/, key: /^username$/, label: value => `user-${value.slice(0, -32)}` },
+  {
+    form: /^\S+$/,
+    key: /^password$/,
+    what: / database\/(static-)?creds\//,
+    label: value => `password-of-${value.length}`,
+  },
   { form: /^hmac-sha256:[0-9a-f]{64}$/, label: () => 'hmac' },
   { form: /^vault:v\d+:[\w+/=-]+$/, label: value => `${value.split(':', 2).join('-')}-of-${near(value)}` },
+  { form: /^-----BEGIN /, what: / pki[\w-]*\//, label: pemContents },
+  { form: /^[0-9a-f]{2}(:[0-9a-f]{2}){17,19}$/, label: () => 'serial' },
+  { form: /^[0-9a-f]{12,16}$/, key: /^serial_number$/, what: / ssh\//, label: () => 'ssh-serial' },
+  {
+    form: /^ssh-\S+ AAAA\S+\n$/,
+    what: / ssh\//,
+    label: value => `${value.split(/[ @]/)[0]}-of-${value.length}`,
+  },
   {
     form: /^-----BEGIN /,
     label: value => `pem-${(/BEGIN ([A-Z ]+)-/.exec(value)?.[1] ?? '').replaceAll(' ', '-')}`,
@@ -75,6 +91,28 @@ const classes: readonly VolatileClass[] = [
   { form: /^20\d\d-\d\d-\d\dT\d\d:\d\d:\d\dZ$/, key: /^build_date$/, label: () => 'build-date' },
 ];
 
+/** The blocks of a PEM text, and what each certificate says: a wrong name, key or purpose is a difference. */
+function pemContents(value: string): string {
+  const blocks = [...value.matchAll(/-----BEGIN ([\w ]+)-----[^-]+-----END \1-----/g)].map(([pem, kind]) => {
+    if (kind !== 'CERTIFICATE') return kind;
+    const { subject, issuer, subjectAltName, publicKey, keyUsage, ca, infoAccess, validFrom, validTo } =
+      new X509Certificate(pem);
+    const minutes = Math.floor((Date.parse(validTo) - Date.parse(validFrom)) / 60_000);
+    return [
+      subject,
+      'by',
+      issuer,
+      subjectAltName,
+      publicKey.asymmetricKeyType,
+      keyUsage,
+      ca ? 'ca' : 'leaf',
+      infoAccess,
+      `${minutes}m`,
+    ].join();
+  });
+  return `pem-${blocks.join('-and-')}${value.endsWith('\n') ? '-newline' : ''}`.replaceAll(/\W+/g, '-');
+}
+
 /** Signatures of ECDSA and serialized keys differ by some bytes. */
 function near(value: string): number {
   const version = /^vault:v\d+:/.exec(value)?.[0].length ?? 0;
@@ -98,7 +136,10 @@ export const timeForm: RegExp = /^[12]\d{3}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[
 /** Numbers that are seconds since 1970. A transit key's versions have nothing else. */
 export function isUnixTime(text: string, { key, what }: Place): boolean {
   if (!/^[12]\d{9}$/.test(text)) return false;
-  return /time|date|utc/.test(key) || (/ transit[\w-]*\/keys\//.test(what) && /^\d+$/.test(key));
+  return (
+    /time|date|utc|^(expiration|not_before)$/.test(key) ||
+    (/ transit[\w-]*\/keys\//.test(what) && /^\d+$/.test(key))
+  );
 }
 
 /** Numbers that tell how far a raft log is, how often the barrier was used, or how a standby hears. */
@@ -119,6 +160,7 @@ export function isRunningDown(key: string): boolean {
 /** What is volatile inside longer texts. */
 export const insideText: readonly { readonly form: RegExp; label(value: string): string }[] = [
   { form: new RegExp(uuid, 'g'), label: () => 'uuid' },
+  { form: /(?<=notAfter (?:of )?|CA certificate at )20\d\d-[\d:.T-]+Z/g, label: () => 'end-of-validity' },
   { form: /127\.0\.0\.1:\d+/g, label: () => 'address' },
   { form: /(?<=\/)h[0-9a-f]{64}\b/g, label: () => 'lease' },
   { form: /(?<=\/)(?=[0-9]*[A-Za-z])(?=\w*[A-Z])(?=\w*[a-z])[0-9A-Za-z]{24}$/g, label: () => 'accessor' },
@@ -130,6 +172,7 @@ export function isUnordered(place: Place): boolean {
     (place.key === 'keys' && /^(LIST|GET) (auth\/token\/accessors|auth\/\S+\/secret-id)/.test(place.what)) ||
     (place.key === 'keys' && /^(LIST|GET) identity\/\S+\/(id|name)\b/.test(place.what)) ||
     (place.key === 'keys' && /^(LIST|SCAN|GET) sys\/leases\/lookup/.test(place.what)) ||
+    (place.key === 'keys' && /^LIST pki\/certs/.test(place.what)) ||
     // in the order of ids that are not shown
     (place.key === 'keys' && /^(LIST|SCAN|GET) (\S+\/)?sys\/namespaces/.test(place.what))
   );

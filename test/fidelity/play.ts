@@ -36,7 +36,7 @@ export async function play(
 ): Promise<Played> {
   const running = await target.start(flavor, scenario.server, startMs);
   try {
-    const saved = new Map([['root', running.rootToken]]);
+    const saved = new Map([['root', running.rootToken], ...(running.names ?? [])]);
     const startedMs = running.nowMs();
     const exchanges: Exchange[] = [];
     for (const [index, step] of scenario.steps.entries()) {

@@ -71,7 +71,7 @@ class Renamer {
     this.#exact = exact ?? [];
     const body =
       read === undefined ? this.#text(answer.text, place) : writeJson(this.#tree(read.tree, place));
-    const bodyRenamed = this.#touched;
+    const bodyRenamed = this.#touched || body.startsWith('<pem-');
     this.#otherLeaves += 1 + answer.headers.length;
     const headers = answer.headers.map(([name, value]): readonly [string, string] => {
       const hidden = name === 'content-length' && (bodyRenamed || answer.text === '') && value !== '0';

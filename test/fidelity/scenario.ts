@@ -3,7 +3,7 @@ import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Flavor } from '../../src/testing/wire/flavor.ts';
 
-export type ServerKind = 'dev' | 'raft' | 'raft-3';
+export type ServerKind = 'dev' | 'dev-postgres' | 'raft' | 'raft-3';
 
 export interface Until {
   readonly status?: number;
@@ -75,12 +75,12 @@ export function parseScenario(file: string, text: string): Scenario {
   refuseOthers(parsed, ['title', 'server', 'flavors', 'steps'], problem => where('', problem));
   const { title, server = 'dev', flavors = allFlavors, steps } = parsed;
   if (typeof title !== 'string' || title === '') throw where('', '"title" must be a text');
-  if (server !== 'dev' && server !== 'raft' && server !== 'raft-3') {
-    throw where('', '"server" must be "dev", "raft" or "raft-3"');
+  if (server !== 'dev' && server !== 'dev-postgres' && server !== 'raft' && server !== 'raft-3') {
+    throw where('', '"server" must be "dev", "dev-postgres", "raft" or "raft-3"');
   }
   if (!isFlavors(flavors)) throw where('', `"flavors" must be some of ${allFlavors.join(', ')}`);
   if (!Array.isArray(steps) || steps.length === 0) throw where('', '"steps" must be a list with steps');
-  const saved = new Set(['root']);
+  const saved = new Set(server === 'dev-postgres' ? ['root', 'postgres'] : ['root']);
   const read = steps.map((step: unknown, index) =>
     readStep(step, saved, problem => where(` step ${index + 1}`, problem)),
   );

@@ -1,0 +1,140 @@
+import { createPrivateKey, createPublicKey, type KeyObject } from 'node:crypto';
+import { endpoints } from '../../endpoint/endpoints.ts';
+import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import type { InputOf } from '../../endpoint/fields.ts';
+import { refuse } from '../../wire/refusal.ts';
+import { UnsupportedByFake } from '../../wire/unsupported.ts';
+import { type Signer, writeCertificate, writeSigningRequest } from '../../x509/documents.ts';
+import { alternativeNames, basicConstraints, keyUsage } from '../../x509/extensions.ts';
+import { distinguishedName } from '../../x509/names.ts';
+import { certificateData, encoded, keyData, serialOf } from './certificate-answer.ts';
+import { checkRequest, endOf, namesOf, readCsr, requestFields } from './certificate-request.ts';
+import { rebuildCrl } from './crl.ts';
+import { importIssuers } from './import-issuers.ts';
+import { addIssuer, chainOf, signingIssuer, urlExtensions } from './issuers.ts';
+import { subjectFields } from './pki-role.ts';
+import { type KeyKind, newPrivateKey } from './private-key.ts';
+import { urlWarnings } from './url-routes.ts';
+
+const authorityFields = {
+  ...requestFields,
+  ...subjectFields,
+  max_path_length: 'int',
+  not_before_duration: 'duration',
+} as const;
+const generateFields = {
+  ...authorityFields,
+  key_type: 'string',
+  key_bits: 'int',
+  key_name: 'string',
+  issuer_name: 'string',
+} as const;
+
+type AuthorityInput = InputOf<typeof authorityFields>;
+
+const noSubject =
+  'This issuer certificate was generated without a Subject; this makes it likely that issuing leaf certs with this certificate will cause TLS validation libraries to reject this certificate.';
+const forIntermediates =
+  'Since this certificate is an intermediate, it might be useful to regenerate this certificate after fixing this problem for the root mount.';
+
+/** Makes and stores the key of an authority. `exported` is its PEM, if the caller asked for it. */
+function generateKey(call: Call<AuthorityInput & KeyKind, { readonly type: string }>): {
+  keyId: string;
+  signer: Signer;
+  exported: string | undefined;
+} {
+  const { input, core, storage } = call;
+  const { type } = call.params;
+  if (type === 'existing' || type === 'kms') throw new UnsupportedByFake(`a PKI authority of type ${type}`);
+  if (type !== 'internal' && type !== 'exported')
+    throw refuse('the "exported" path parameter must be "internal", "existing", exported" or "kms"');
+  checkRequest(call);
+  const pem = newPrivateKey(input, core.random);
+  const keyId = core.random.uuid();
+  storage.put(`key/${keyId}`, pem);
+  const signer = { name: distinguishedName(input.common_name ?? '', input), key: createPrivateKey(pem) };
+  return { keyId, signer, exported: type === 'exported' ? pem : undefined };
+}
+
+function certify(
+  call: Call<AuthorityInput>,
+  signer: Signer,
+  commonName: string,
+  publicKey: KeyObject,
+): { pem: string; warnings: string[] } {
+  const { input, core, storage } = call;
+  const { notAfterMs, warnings } = endOf(call);
+  const subject = distinguishedName(commonName, input);
+  const pem = writeCertificate(signer, {
+    serial: core.random.bytes(20),
+    subject,
+    publicKey,
+    notBeforeMs: core.now() - (input.not_before_duration || 30) * 1000,
+    notAfterMs,
+    extensions: [
+      ...keyUsage(['CertSign', 'CRLSign']),
+      ...basicConstraints(true, input.max_path_length),
+      ...urlExtensions(storage),
+      ...alternativeNames(namesOf(input, commonName)),
+    ],
+  });
+  storage.put(`certs/${serialOf(pem)}`, pem);
+  return {
+    pem,
+    warnings: [
+      ...(subject.equals(distinguishedName('')) ? [noSubject] : []),
+      ...urlWarnings(storage),
+      ...(core.facts.openbao ? warnings : []),
+    ],
+  };
+}
+
+export const authorityRoutes: RouteTable = endpoints({
+  'POST /{+pki}/root/generate/{type}': {
+    fields: generateFields,
+    run(call) {
+      const { common_name = '', issuer_name = '', key_name = '' } = call.input;
+      const { keyId, signer, exported } = generateKey(call);
+      const { pem, warnings } = certify(call, signer, common_name, createPublicKey(signer.key));
+      const id = call.core.random.uuid();
+      addIssuer(call.storage, { id, name: issuer_name, pem, keyId });
+      rebuildCrl(call.storage, call.core.now());
+      const data = certificateData(call.input, { pem, chain: [], key: exported });
+      return { data: { ...data, issuer_id: id, issuer_name, key_id: keyId, key_name }, warnings };
+    },
+  },
+  'POST /{+pki}/intermediate/generate/{type}': {
+    fields: generateFields,
+    run(call) {
+      const { input, storage } = call;
+      const { keyId, signer, exported } = generateKey(call);
+      const csr = writeSigningRequest(signer, alternativeNames(namesOf(input, input.common_name ?? '')));
+      return {
+        data: { csr: encoded(input, csr), key_id: keyId, ...(exported && keyData(input, exported)) },
+        warnings: urlWarnings(storage).map(text => `${text} ${forIntermediates}`),
+      };
+    },
+  },
+  'POST /{+pki}/root/sign-intermediate': {
+    fields: { ...authorityFields, csr: 'string', issuer_ref: 'string' },
+    run(call) {
+      const { input, storage } = call;
+      checkRequest(call);
+      const issuer = signingIssuer(storage, input.issuer_ref);
+      const csr = readCsr(input.csr);
+      const { pem, warnings } = certify(
+        call,
+        issuer.signer,
+        input.common_name || csr.commonName,
+        csr.publicKey,
+      );
+      const chain = chainOf(storage, issuer);
+      const ca_chain = [pem, ...chain].map(each => encoded(input, each));
+      return { data: { ...certificateData(input, { pem, chain }), ca_chain }, warnings };
+    },
+  },
+  'POST /{+pki}/intermediate/set-signed': {
+    fields: { certificate: 'string' },
+    run: call => importIssuers(call, call.input.certificate ?? ''),
+  },
+});

@@ -1,0 +1,112 @@
+import { isIP } from 'node:net';
+import { domainToASCII } from 'node:url';
+import type { Call } from '../../endpoint/engine.ts';
+import type { InputOf } from '../../endpoint/fields.ts';
+import { goDuration } from '../../wire/go-time.ts';
+import { refuse } from '../../wire/refusal.ts';
+import { fromPem } from '../../x509/der.ts';
+import { readSigningRequest, type SigningRequest } from '../../x509/documents.ts';
+import type { AlternativeNames } from '../../x509/names.ts';
+import { requireDefaults, splitList, withZeroes } from './settings.ts';
+
+export const requestFields = {
+  common_name: 'string',
+  alt_names: 'string',
+  not_after: 'string',
+  format: 'string',
+  private_key_format: 'string',
+  ip_sans: 'comma-strings',
+  uri_sans: 'comma-strings',
+  exclude_cn_from_sans: 'bool',
+  remove_roots_from_chain: 'bool',
+  ttl: 'duration',
+} as const;
+
+export type RequestInput = InputOf<typeof requestFields>;
+
+const unsupported = withZeroes(
+  {
+    not_before: 'string',
+    serial_number: 'string',
+    key_ref: 'string',
+    skid: 'string',
+    other_sans: 'comma-strings',
+    user_ids: 'comma-strings',
+    key_usage: 'comma-strings',
+    ext_key_usage: 'comma-strings',
+    permitted_dns_domains: 'comma-strings',
+    excluded_dns_domains: 'comma-strings',
+    use_pss: 'bool',
+    use_csr_values: 'bool',
+  },
+  {},
+);
+
+export function checkRequest(call: Call<RequestInput>): void {
+  requireDefaults(call, call.request.data, unsupported);
+  if (!['pem', 'der', 'pem_bundle'].includes(call.input.format ?? 'pem')) {
+    throw refuse('the "format" path parameter must be "pem", "der", or "pem_bundle"');
+  }
+}
+
+export function readCsr(pem = ''): SigningRequest {
+  if (pem === '') throw refuse('"csr" is empty');
+  const bytes = fromPem(pem);
+  if (bytes.length === 0) throw refuse('csr contains no data');
+  try {
+    return readSigningRequest(bytes);
+  } catch {
+    throw refuse('certificate request could not be parsed: asn1: syntax error');
+  }
+}
+
+function toAscii(name: string): string {
+  return /^[ -~]*$/.test(name) ? name : domainToASCII(name);
+}
+
+export function isHostname(name: string): boolean {
+  return toAscii(name)
+    .replace(/^\*\./, '')
+    .replace(/\.$/, '')
+    .split('.')
+    .every(label => /^(?!-)[a-z\d-]+(?<!-)$/i.test(label));
+}
+
+/** The alternative names of a request, or of its CSR. Servers drop those that are neither host nor email address. */
+export function namesOf(input: RequestInput, commonName: string, csr?: AlternativeNames): AlternativeNames {
+  const { names, ips, uris } = csr ?? {
+    names: splitList(input.alt_names?.toLowerCase()),
+    ips: input.ip_sans ?? [],
+    uris: input.uri_sans ?? [],
+  };
+  const wrong = ips.find(ip => !isIP(ip));
+  if (wrong !== undefined) throw refuse(`the value "${wrong}" is not a valid IP address`);
+  const all = input.exclude_cn_from_sans ? names : [commonName, ...names];
+  const kept = [...all.filter(isHostname).map(toAscii), ...all.filter(name => name.includes('@'))];
+  return { names: [...new Set(kept)].sort(), ips, uris };
+}
+
+/** When a certificate ends: as asked, within the limits of its role and its mount. */
+export function endOf(
+  { input, core, mount }: Call<RequestInput>,
+  role?: { readonly ttl: number; readonly max_ttl: number; readonly not_after: string },
+): { readonly notAfterMs: number; readonly warnings: readonly string[] } {
+  const fixed = role?.not_after || input.not_after;
+  if (fixed) {
+    if (input.ttl)
+      throw refuse(
+        'Either ttl or not_after should be provided. Both should not be provided in the same request.',
+      );
+    const notAfterMs = Date.parse(fixed);
+    if (Number.isNaN(notAfterMs))
+      throw refuse(
+        `parsing time "${fixed}" as "2006-01-02T15:04:05Z07:00": cannot parse "${fixed}" as "2006"`,
+      );
+    return { notAfterMs, warnings: [] };
+  }
+  const { defaultSeconds, maxSeconds } = core.mounts.ttls(mount);
+  const ttlMs = (input.ttl || role?.ttl || defaultSeconds) * 1000;
+  const maxMs = (role?.max_ttl || maxSeconds) * 1000;
+  const warning = `TTL "${goDuration(ttlMs)}" is longer than permitted maxTTL "${goDuration(maxMs)}", so maxTTL is being used`;
+  return { notAfterMs: core.now() + Math.min(ttlMs, maxMs), warnings: ttlMs > maxMs ? [warning] : [] };
+}

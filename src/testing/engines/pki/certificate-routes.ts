@@ -1,0 +1,77 @@
+import type { Answer } from '../../endpoint/answer.ts';
+import { type EndpointSpec, endpoints } from '../../endpoint/endpoints.ts';
+import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import { refuse } from '../../wire/refusal.ts';
+import { fromPem } from '../../x509/der.ts';
+import { listPage, pageFields } from '../list-page.ts';
+import type { Revocation } from './crl.ts';
+import { chainOf, findIssuer, noDefaultIssuer } from './issuers.ts';
+import { revocationTimes, revoke, storedSerial } from './revocation.ts';
+import { unsupportedRoute } from './settings.ts';
+
+type Published = 'ca' | 'ca_chain' | 'crl';
+
+function published(call: Call<unknown>, what: Published): string | undefined {
+  const issuer = findIssuer(call.storage);
+  if (issuer === undefined || what === 'ca') return issuer?.pem;
+  return what === 'crl' ? call.storage.get<string>('crl') : chainOf(call.storage, issuer).join('\n');
+}
+
+function download(
+  what: Published,
+  format: 'pem' | 'der',
+  contentType: string,
+): EndpointSpec<string, Record<never, never>> {
+  return {
+    fields: {},
+    unauthenticated: true,
+    run(call) {
+      const pem = published(call, what) ?? '';
+      return {
+        status: pem === '' ? 204 : 200,
+        raw: { contentType, body: format === 'pem' ? Buffer.from(pem) : fromPem(pem) },
+      };
+    },
+  };
+}
+
+function readPublished(call: Call<unknown>, what: Published): Answer {
+  const certificate = published(call, what);
+  if (certificate === undefined) throw refuse(noDefaultIssuer);
+  return {
+    data: { certificate, ...revocationTimes(), ...(what === 'ca_chain' && { ca_chain: certificate }) },
+  };
+}
+
+export const certificateRoutes: RouteTable = endpoints({
+  'GET /{+pki}/ca': download('ca', 'der', 'application/pkix-cert'),
+  'GET /{+pki}/ca/pem': download('ca', 'pem', 'application/pem-certificate-chain'),
+  'GET /{+pki}/ca_chain': download('ca_chain', 'pem', 'application/pkix-cert'),
+  'GET /{+pki}/crl': download('crl', 'der', 'application/pkix-crl'),
+  'GET /{+pki}/crl/pem': download('crl', 'pem', 'application/x-pem-file'),
+  'GET /{+pki}/cert/{serial}': {
+    fields: {},
+    unauthenticated: true,
+    run(call) {
+      const { serial } = call.params;
+      if (serial === 'ca' || serial === 'ca_chain' || serial === 'crl') return readPublished(call, serial);
+      if (serial.endsWith('-crl')) return unsupportedRoute(call);
+      const certificate = call.storage.get<string>(`certs/${storedSerial(serial)}`);
+      if (certificate === undefined) return undefined;
+      const revocation = call.storage.get<Revocation>(`revoked/${storedSerial(serial)}`);
+      return {
+        data: {
+          certificate,
+          ...revocationTimes(revocation),
+          ...(revocation && { issuer_id: revocation.issuerId }),
+        },
+      };
+    },
+  },
+  'LIST /{+pki}/certs': { fields: pageFields, run: call => listPage(call, call.storage.list('certs/')) },
+  'LIST /{+pki}/certs/revoked': {
+    fields: pageFields,
+    run: call => listPage(call, call.storage.list('revoked/')),
+  },
+  'POST /{+pki}/revoke': { fields: { serial_number: 'string', certificate: 'string' }, run: revoke },
+});

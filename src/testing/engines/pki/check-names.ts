@@ -1,0 +1,62 @@
+import { refuse } from '../../wire/refusal.ts';
+import type { AlternativeNames } from '../../x509/names.ts';
+import { globMatches } from '../jwt/claims.ts';
+import { isHostname } from './certificate-request.ts';
+import type { Role } from './pki-role.ts';
+
+export interface AskedNames extends AlternativeNames {
+  readonly commonName: string;
+  readonly via: 'CSR' | 'the API';
+}
+
+/** Refuses names that the role does not allow. */
+export function checkNames(
+  role: Role,
+  { commonName, names, ips, uris, via }: AskedNames,
+  isOpenBao: boolean,
+): void {
+  if (commonName === '' && role.require_cn) {
+    throw refuse(
+      'the common_name field is required, or must be provided in a CSR with "use_csr_common_name" set to true, unless "require_cn" is set to false',
+    );
+  }
+  if (commonName !== '' && !allows(role, commonName))
+    throw refuse(`common name ${commonName} not allowed by this role`);
+  const other = names.find(name => !allows(role, name));
+  if (other !== undefined) {
+    throw refuse(
+      `${other.includes('@') ? 'email address' : 'subject alternate name'} ${other} not allowed by this role`,
+    );
+  }
+  if (ips.length > 0 && !role.allow_ip_sans) {
+    const inVault = via === 'CSR' ? 'some via CSR' : `[${ips.join(' ')}]`;
+    throw refuse(
+      `IP Subject Alternative Names are not allowed in this role, but was provided ${isOpenBao ? `via ${via}` : inVault}`,
+    );
+  }
+  if (uris.every(uri => role.allowed_uri_sans.some(glob => globMatches(glob, uri)))) return;
+  throw refuse(
+    role.allowed_uri_sans.length === 0
+      ? `URI Subject Alternative Names are not allowed in this role, but were provided via ${via}`
+      : `URI Subject Alternative Names were provided via ${via} which are not valid for this role`,
+  );
+}
+
+function allows(role: Role, given: string): boolean {
+  const name = given.toLowerCase();
+  const host = name.slice(name.indexOf('@') + 1);
+  if (host.includes('*') && !role.allow_wildcard_certificates) return false;
+  if (role.enforce_hostnames && !isHostname(host)) return false;
+  if (role.allow_any_name) return true;
+  const isBelow = (domain: string): boolean => role.allow_subdomains && host.endsWith(`.${domain}`);
+  if (role.allow_localhost && ['localhost', 'localdomain'].some(local => host === local || isBelow(local)))
+    return true;
+  return role.allowed_domains
+    .map(domain => domain.toLowerCase())
+    .some(
+      domain =>
+        isBelow(domain) ||
+        (role.allow_bare_domains && [name, host].includes(domain)) ||
+        (role.allow_glob_domains && domain.includes('*') && globMatches(domain, name)),
+    );
+}

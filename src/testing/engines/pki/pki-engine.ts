@@ -1,0 +1,43 @@
+import { endpoints } from '../../endpoint/endpoints.ts';
+import type { Engine } from '../../endpoint/engine.ts';
+import { authorityRoutes } from './authority-routes.ts';
+import { certificateRoutes } from './certificate-routes.ts';
+import { issueRoutes } from './issue-routes.ts';
+import { roleRoutes } from './pki-role.ts';
+import { revokeCertificate } from './revocation.ts';
+import { unsupportedRoute } from './settings.ts';
+import { urlRoutes } from './url-routes.ts';
+
+/** Servers answer these without a token, so a 403 would hide that the fake does not support them. */
+const publicPaths = [
+  'issuers',
+  'issuer/{+path}',
+  'cert/{serial}/{+path}',
+  'crl/{+path}',
+  'ocsp',
+  'ocsp/{+path}',
+  'acme/{+path}',
+];
+const unsupported = { fields: {}, unauthenticated: true, run: unsupportedRoute };
+const unsupportedRoutes = endpoints<Record<string, Record<never, never>>>(
+  Object.fromEntries(publicPaths.map(path => [`LIST /{+pki}/${path}`, unsupported])),
+);
+
+/** Issues, signs and revokes X.509 certificates. */
+export const pkiEngine: Engine = {
+  type: 'pki',
+  class: 'secret',
+  routes: {
+    ...authorityRoutes,
+    ...urlRoutes,
+    ...roleRoutes,
+    ...issueRoutes,
+    ...certificateRoutes,
+    ...unsupportedRoutes,
+  },
+  unmatched: unsupportedRoute,
+  leaseRevoked(lease, storage, nowMs) {
+    const pem = storage.get<string>(`certs/${lease.internal?.['serial']}`);
+    if (pem !== undefined) revokeCertificate(storage, pem, nowMs);
+  },
+};

@@ -1,0 +1,165 @@
+import { endpoints } from '../../endpoint/endpoints.ts';
+import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import { refuse } from '../../wire/refusal.ts';
+import { listPage, pageFields } from '../list-page.ts';
+import { findIssuer } from './issuers.ts';
+import { keyBits } from './private-key.ts';
+import {
+  type FieldsOnly,
+  openbao,
+  requireDefaults,
+  type Settings,
+  shownSettings,
+  withZeroes,
+} from './settings.ts';
+
+export const subjectFields = {
+  country: 'comma-strings',
+  province: 'comma-strings',
+  locality: 'comma-strings',
+  street_address: 'comma-strings',
+  postal_code: 'comma-strings',
+  organization: 'comma-strings',
+  ou: 'comma-strings',
+} as const;
+
+const appliedFields = {
+  issuer_ref: 'string',
+  key_type: 'string',
+  not_after: 'string',
+  key_bits: 'int',
+  ttl: 'duration',
+  max_ttl: 'duration',
+  not_before_duration: 'duration',
+  allowed_domains: 'comma-strings',
+  allowed_uri_sans: 'comma-strings',
+  key_usage: 'comma-strings',
+  ext_key_usage: 'comma-strings',
+  allow_any_name: 'bool',
+  allow_bare_domains: 'bool',
+  allow_glob_domains: 'bool',
+  allow_ip_sans: 'bool',
+  allow_localhost: 'bool',
+  allow_subdomains: 'bool',
+  allow_wildcard_certificates: 'bool',
+  enforce_hostnames: 'bool',
+  require_cn: 'bool',
+  use_csr_common_name: 'bool',
+  use_csr_sans: 'bool',
+  server_flag: 'bool',
+  client_flag: 'bool',
+  code_signing_flag: 'bool',
+  email_protection_flag: 'bool',
+  basic_constraints_valid_for_non_ca: 'bool',
+  generate_lease: 'bool',
+  no_store: 'bool',
+} as const;
+
+/** Stored and shown. A role that changes one of them cannot issue on the fake. */
+const storedFields = {
+  not_before: 'string',
+  not_before_bound: 'string',
+  not_after_bound: 'string',
+  serial_number_source: 'string',
+  allowed_ip_sans_cidr: 'comma-strings',
+  allowed_other_sans: 'comma-strings',
+  allowed_serial_numbers: 'comma-strings',
+  allowed_user_ids: 'comma-strings',
+  cn_validations: 'comma-strings',
+  ext_key_usage_oids: 'comma-strings',
+  policy_identifiers: 'comma-strings',
+  allow_globs_in_identity_templates: 'bool',
+  allow_token_displayname: 'bool',
+  allowed_domains_template: 'bool',
+  allowed_uri_sans_template: 'bool',
+  use_pss: 'bool',
+} as const;
+
+const fieldsOnly: FieldsOnly = {
+  allow_globs_in_identity_templates: openbao,
+  allowed_ip_sans_cidr: openbao,
+  not_after_bound: openbao,
+  not_before: openbao,
+  not_before_bound: openbao,
+  serial_number_source: ['vault-1.21'],
+};
+
+export type Role = Settings<typeof appliedFields & typeof subjectFields>;
+
+const storedDefaults = withZeroes(storedFields, {
+  not_before_bound: 'permit',
+  not_after_bound: 'permit',
+  serial_number_source: 'json-csr',
+  cn_validations: ['email', 'hostname'],
+});
+
+const defaults: Role = withZeroes(
+  { ...appliedFields, ...subjectFields },
+  {
+    issuer_ref: 'default',
+    key_type: 'rsa',
+    not_before_duration: 30,
+    key_usage: ['DigitalSignature', 'KeyAgreement', 'KeyEncipherment'],
+    allow_ip_sans: true,
+    allow_localhost: true,
+    allow_wildcard_certificates: true,
+    enforce_hostnames: true,
+    require_cn: true,
+    use_csr_common_name: true,
+    use_csr_sans: true,
+    server_flag: true,
+    client_flag: true,
+  },
+);
+
+/** Returns a role to issue with. */
+export function usableRole(call: Call<unknown>, name: string): Role {
+  const role = call.storage.get<Role>(`role/${name}`);
+  if (role === undefined) throw refuse(`unknown role: ${name}`);
+  requireDefaults(call, role, storedDefaults);
+  return role;
+}
+
+function warningsOf({ storage, core }: Call<unknown>, role: Role): string[] {
+  const warnings: string[] = [];
+  if (role.issuer_ref === 'default' && findIssuer(storage) === undefined) {
+    warnings.push(
+      'Issuing Certificate was set to default, but no default issuing certificate (configurable at /config/issuers) is currently set',
+    );
+  }
+  if (role.generate_lease) {
+    warnings.push(
+      `it is encouraged to disable generate_lease and rely on PKI's native capabilities when possible; this option can cause ${core.facts.openbao ? 'instance' : 'Vault'}-wide issues with large numbers of issued certificates`,
+    );
+  }
+  return warnings;
+}
+
+export const roleRoutes: RouteTable = endpoints({
+  'LIST /{+pki}/roles': { fields: pageFields, run: call => listPage(call, call.storage.list('role/')) },
+  'GET /{+pki}/roles/{name}': {
+    fields: {},
+    run(call) {
+      const role = call.storage.get<Role>(`role/${call.params.name}`);
+      return role && { data: shownSettings(call, role, fieldsOnly) };
+    },
+  },
+  'POST /{+pki}/roles/{name}': {
+    fields: { ...appliedFields, ...subjectFields, ...storedFields, signature_bits: 'int' },
+    fieldsOnly,
+    run(call) {
+      const role = { ...defaults, ...storedDefaults, signature_bits: 0, ...call.input };
+      if (role.max_ttl > 0 && role.ttl > role.max_ttl)
+        throw refuse('"ttl" value must be less than "max_ttl" value');
+      role.key_bits = keyBits(role);
+      role.generate_lease &&= !role.no_store;
+      if (role.key_type === 'rsa' && call.core.facts.flavor !== 'openbao-2.7') role.signature_bits ||= 256;
+      call.storage.put(`role/${call.params.name}`, role);
+      return { data: shownSettings(call, role, fieldsOnly), warnings: warningsOf(call, role) };
+    },
+  },
+  'DELETE /{+pki}/roles/{name}': {
+    fields: {},
+    run: ({ storage, params }) => void storage.delete(`role/${params.name}`),
+  },
+});

@@ -1,0 +1,61 @@
+import type { Answer } from '../../endpoint/answer.ts';
+import type { Call } from '../../endpoint/engine.ts';
+import type { Storage } from '../../storage/storage.ts';
+import { goTime } from '../../wire/go-time.ts';
+import type { JsonObject } from '../../wire/json.ts';
+import { refuse } from '../../wire/refusal.ts';
+import { expiryMsOf, serialOf } from './certificate-answer.ts';
+import { type Revocation, rebuildCrl } from './crl.ts';
+import { parseCertificate } from './import-issuers.ts';
+import { allIssuers, isSignedBy } from './issuers.ts';
+
+export function storedSerial(serial: string): string {
+  return serial.toLowerCase().replaceAll('-', ':');
+}
+
+export function revocationTimes(revocation?: Revocation): JsonObject {
+  return {
+    revocation_time: Math.floor((revocation?.atMs ?? 0) / 1000),
+    revocation_time_rfc3339: revocation ? goTime(revocation.atMs) : '',
+  };
+}
+
+/** Returns `undefined` for a certificate that has expired, or does within two seconds. */
+export function revokeCertificate(storage: Storage, pem: string, atMs: number): Revocation | undefined {
+  const serial = serialOf(pem);
+  const issuers = allIssuers(storage);
+  const itself = issuers.find(issuer => issuer.pem === pem);
+  if (itself) throw refuse(`adding issuer (id: ${itself.id}) to its own CRL is not allowed`);
+  const issuer = issuers.find(each => isSignedBy(pem, each.pem));
+  if (!issuer)
+    throw refuse('unable to verify signature on presented cert from any present issuer in this mount');
+  const known = storage.get<Revocation>(`revoked/${serial}`);
+  if (known || expiryMsOf(pem) < atMs + 2000) return known;
+  const revocation = { pem, atMs, issuerId: issuer.id };
+  storage.put(`certs/${serial}`, pem);
+  storage.put(`revoked/${serial}`, revocation);
+  rebuildCrl(storage, atMs);
+  return revocation;
+}
+
+export function revoke({
+  input,
+  storage,
+  core,
+}: Call<{ readonly serial_number?: string; readonly certificate?: string }>): Answer {
+  const { serial_number = '', certificate } = input;
+  if (!serial_number && !certificate)
+    throw refuse('The serial number or certificate to revoke must be provided.');
+  if (serial_number && certificate)
+    throw refuse('Must provide either the certificate or the serial to revoke; not both.');
+  const pem = certificate
+    ? parseCertificate(certificate).toString().trim()
+    : storage.get<string>(`certs/${storedSerial(serial_number)}`);
+  if (pem === undefined) throw refuse(`certificate with serial ${serial_number} not found.`);
+  const revocation = revokeCertificate(storage, pem, core.now());
+  if (revocation) return { data: { ...revocationTimes(revocation), state: 'revoked' } };
+  return {
+    data: null,
+    warnings: [`certificate with serial ${serialOf(pem)} already expired; refusing to add to CRL`],
+  };
+}

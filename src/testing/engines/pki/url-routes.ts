@@ -1,0 +1,37 @@
+import { endpoints } from '../../endpoint/endpoints.ts';
+import type { RouteTable } from '../../endpoint/engine.ts';
+import type { Storage } from '../../storage/storage.ts';
+import { type Urls, urlExtensions } from './issuers.ts';
+import { requireDefaults, withZeroes } from './settings.ts';
+
+const fields = {
+  issuing_certificates: 'comma-strings',
+  crl_distribution_points: 'comma-strings',
+  delta_crl_distribution_points: 'comma-strings',
+  ocsp_servers: 'comma-strings',
+  enable_templating: 'bool',
+} as const;
+
+/** What servers say about each new authority until `config/urls` is written. */
+export function urlWarnings(storage: Storage): string[] {
+  if (urlExtensions(storage).length > 0) return [];
+  return [
+    "This mount hasn't configured any authority information access (AIA) fields; this may make it harder for systems to find missing certificates in the chain or to validate revocation status of certificates. Consider updating /config/urls or the newly generated issuer with this information.",
+  ];
+}
+
+export const urlRoutes: RouteTable = endpoints({
+  'GET /{+pki}/config/urls': {
+    fields: {},
+    run: ({ storage }) => ({ data: withZeroes(fields, storage.get<Urls>('urls') ?? {}) }),
+  },
+  'POST /{+pki}/config/urls': {
+    fields,
+    run(call) {
+      requireDefaults(call, call.input, { enable_templating: false, delta_crl_distribution_points: [] });
+      const data = withZeroes(fields, { ...call.storage.get<Urls>('urls'), ...call.input });
+      call.storage.put('urls', data);
+      return { data };
+    },
+  },
+});

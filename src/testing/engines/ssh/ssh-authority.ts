@@ -1,0 +1,82 @@
+import { createPublicKey } from 'node:crypto';
+import type { Answer } from '../../endpoint/answer.ts';
+import { endpoints } from '../../endpoint/endpoints.ts';
+import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import { refuse } from '../../wire/refusal.ts';
+import { type KeyKind, newPrivateKey } from '../pki/private-key.ts';
+import { requireDefaults } from '../pki/settings.ts';
+import { lineOf, publicKeyOf } from './ssh-format.ts';
+
+type Authority = { readonly id: string; readonly privateKey: string; readonly publicKey: string };
+
+/** The newest first. Vault has one at most. */
+function authorities({ storage }: Call<unknown>): readonly Authority[] {
+  return storage.get<readonly Authority[]>('authorities') ?? [];
+}
+
+/** Without one, OpenBao has the same answer on every route, and Vault a different one on each. */
+export function defaultAuthority(call: Call<unknown>): Authority | undefined {
+  const [newest] = authorities(call);
+  if (newest === undefined && call.core.facts.openbao) throw refuse('no default issuer currently configured');
+  return newest;
+}
+
+function readAuthority(call: Call<unknown>): Answer {
+  const authority = defaultAuthority(call);
+  if (authority === undefined) throw refuse("keys haven't been configured yet");
+  return {
+    data: {
+      public_key: authority.publicKey,
+      ...(call.core.facts.openbao && { issuer_id: authority.id, issuer_name: '' }),
+    },
+  };
+}
+
+/** Servers take the names of OpenSSH too. */
+function kindOf({ key_type = 'rsa', key_bits = 0 }: KeyKind): KeyKind {
+  const curve = /^ecdsa-sha2-nistp(\d+)$/.exec(key_type);
+  if (curve) return { key_type: 'ec', key_bits: Number(curve[1]) };
+  const type = key_type.replace(/^ssh-/, '');
+  return { key_type: type, key_bits: key_bits || (type === 'rsa' ? 4096 : 0) };
+}
+
+export const authorityRoutes: RouteTable = endpoints({
+  'GET /{+ssh}/config/ca': { fields: {}, run: readAuthority },
+  'POST /{+ssh}/config/ca': {
+    fields: {
+      key_type: 'string',
+      key_bits: 'int',
+      generate_signing_key: 'bool',
+      private_key: 'string',
+      public_key: 'string',
+    },
+    run(call) {
+      const { input, core, storage } = call;
+      requireDefaults(call, input, { private_key: '', public_key: '', generate_signing_key: true });
+      const older = authorities(call);
+      if (older.length > 0 && !core.facts.openbao)
+        throw refuse('keys are already configured; delete them before reconfiguring');
+      const privateKey = newPrivateKey(kindOf(input), core.random);
+      const publicKey = lineOf(publicKeyOf(createPublicKey(privateKey)));
+      storage.put('authorities', [{ id: core.random.uuid(), privateKey, publicKey }, ...older]);
+      return readAuthority(call);
+    },
+  },
+  'DELETE /{+ssh}/config/ca': {
+    fields: {},
+    run(call) {
+      const { length } = authorities(call);
+      call.storage.delete('authorities');
+      if (!call.core.facts.openbao) return undefined;
+      return { data: null, warnings: [`Deleted ${length} issuers, including default issuer if configured.`] };
+    },
+  },
+  'GET /{+ssh}/public_key': {
+    fields: {},
+    unauthenticated: true,
+    run(call) {
+      const authority = defaultAuthority(call);
+      return authority && { raw: { contentType: 'text/plain', body: Buffer.from(authority.publicKey) } };
+    },
+  },
+});

@@ -1,0 +1,115 @@
+import { endpoints } from '../../endpoint/endpoints.ts';
+import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import { refuse } from '../../wire/refusal.ts';
+import { UnsupportedByFake } from '../../wire/unsupported.ts';
+import { listPage, pageFields } from '../list-page.ts';
+import {
+  type FieldsOnly,
+  openbao,
+  requireDefaults,
+  type Settings,
+  shownSettings,
+  withZeroes,
+} from '../pki/settings.ts';
+
+const appliedFields = {
+  key_type: 'string',
+  allowed_users: 'string',
+  default_user: 'string',
+  allowed_domains: 'string',
+  allowed_extensions: 'string',
+  allowed_critical_options: 'string',
+  algorithm_signer: 'string',
+  default_extensions: 'map',
+  default_critical_options: 'map',
+  ttl: 'duration',
+  max_ttl: 'duration',
+  not_before_duration: 'duration',
+  allow_user_certificates: 'bool',
+  allow_host_certificates: 'bool',
+  allow_bare_domains: 'bool',
+  allow_subdomains: 'bool',
+  allow_empty_principals: 'bool',
+  allow_user_key_ids: 'bool',
+} as const;
+
+/** Stored and shown. A role that changes one of them cannot sign on the fake. */
+const storedFields = {
+  issuer_ref: 'string',
+  key_id_format: 'string',
+  allowed_user_key_lengths: 'map',
+  allowed_users_template: 'bool',
+  allowed_domains_template: 'bool',
+  default_user_template: 'bool',
+  default_extensions_template: 'bool',
+  allow_commas_in_identity_templates: 'bool',
+  allow_wildcards_in_identity_templates: 'bool',
+} as const;
+
+const storedDefaults = withZeroes(storedFields, { issuer_ref: 'default' });
+
+const fieldsOnly: FieldsOnly = {
+  issuer_ref: openbao,
+  allow_commas_in_identity_templates: openbao,
+  allow_wildcards_in_identity_templates: ['openbao-2.7'],
+};
+
+export type Role = Settings<typeof appliedFields & typeof storedFields>;
+
+/** Returns a role to sign with. */
+export function usableRole(call: Call<unknown>, name: string): Role {
+  const role = call.storage.get<Role>(`role/${name}`);
+  if (role === undefined) throw refuse(`Unknown role: ${name}`);
+  requireDefaults(call, role, storedDefaults);
+  return role;
+}
+
+function checkRole(role: Role): void {
+  if (role.key_type === 'otp') throw new UnsupportedByFake('one-time passwords of the ssh engine');
+  if (role.key_type !== 'ca') throw refuse(role.key_type === '' ? 'missing key type' : 'invalid key type');
+  if (!role.allow_user_certificates && !role.allow_host_certificates) {
+    throw refuse("Either 'allow_user_certificates' or 'allow_host_certificates' must be set to 'true'");
+  }
+  if (role.max_ttl > 0 && role.ttl > role.max_ttl)
+    throw refuse('"ttl" value must be less than "max_ttl" when both are specified');
+}
+
+export const roleRoutes: RouteTable = endpoints({
+  'LIST /{+ssh}/roles': {
+    fields: pageFields,
+    run(call) {
+      const page = listPage(call, call.storage.list('role/'));
+      const keys = (page.data?.['keys'] ?? []) as readonly string[];
+      const infos = keys.map(name => {
+        const { key_type, issuer_ref } = call.storage.get(`role/${name}`) as Role;
+        return [name, shownSettings(call, { key_type, issuer_ref }, fieldsOnly)];
+      });
+      return keys.length === 0 ? page : { ...page, data: { keys, key_info: Object.fromEntries(infos) } };
+    },
+  },
+  'GET /{+ssh}/roles/{name}': {
+    fields: {},
+    run(call) {
+      const role = call.storage.get<Role>(`role/${call.params.name}`);
+      return role && { data: shownSettings(call, role, fieldsOnly) };
+    },
+  },
+  'POST /{+ssh}/roles/{name}': {
+    fields: { ...appliedFields, ...storedFields },
+    fieldsOnly,
+    run({ storage, params, input }) {
+      const role = {
+        ...storedDefaults,
+        ...withZeroes(appliedFields, { algorithm_signer: 'default', not_before_duration: 30 }),
+        ...input,
+      };
+      checkRole(role);
+      storage.put(`role/${params.name}`, role);
+      return undefined;
+    },
+  },
+  'DELETE /{+ssh}/roles/{name}': {
+    fields: {},
+    run: ({ storage, params }) => void storage.delete(`role/${params.name}`),
+  },
+});

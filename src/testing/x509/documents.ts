@@ -1,0 +1,116 @@
+import { createPrivateKey, createPublicKey, type KeyObject, sign } from 'node:crypto';
+import {
+  childAt,
+  childrenOf,
+  contentOf,
+  der,
+  fromPem,
+  integer,
+  objectId,
+  sequence,
+  time,
+  toPem,
+} from './der.ts';
+import {
+  alternativeNamesId,
+  authorityKeyId,
+  findExtension,
+  subjectKeyId,
+  subjectKeyIdId,
+} from './extensions.ts';
+import { type AlternativeNames, readCommonName, readGeneralNames } from './names.ts';
+
+export interface Signer {
+  readonly name: Buffer;
+  readonly key: KeyObject;
+  readonly keyId?: Buffer | undefined;
+}
+
+export interface CertificateContent {
+  /** Random bytes. The first is changed so that the number is positive and keeps its length. */
+  readonly serial: Uint8Array;
+  readonly subject: Buffer;
+  readonly publicKey: KeyObject;
+  readonly notBeforeMs: number;
+  readonly notAfterMs: number;
+  readonly extensions: readonly Buffer[];
+}
+
+export interface SigningRequest extends AlternativeNames {
+  readonly commonName: string;
+  readonly publicKey: KeyObject;
+}
+
+const extensionRequest = objectId('2a864886f70d01090e');
+
+/** The signer behind an authority's certificate and key. */
+export function signerOf(certificatePem: string, keyPem: string): Signer {
+  const content = childAt(fromPem(certificatePem), 0);
+  const id = findExtension(childAt(content, -1, 0), subjectKeyIdId);
+  return { name: childAt(content, 5), key: createPrivateKey(keyPem), keyId: id && contentOf(id) };
+}
+
+export function writeCertificate(signer: Signer, content: CertificateContent): string {
+  const [first = 0, ...rest] = content.serial;
+  return signed('CERTIFICATE', signer.key, [
+    der(0xa0, integer(2)),
+    integer((first & 0x3f) | 0x40, ...rest),
+    algorithmOf(signer.key),
+    signer.name,
+    sequence(time(content.notBeforeMs), time(content.notAfterMs)),
+    content.subject,
+    content.publicKey.export({ type: 'spki', format: 'der' }),
+    der(
+      0xa3,
+      sequence(...content.extensions, ...subjectKeyId(content.publicKey), ...authorityKeyId(signer.keyId)),
+    ),
+  ]);
+}
+
+/** A revocation list that is valid for three days, the default of the servers. */
+export function writeCrl(
+  signer: Signer,
+  nowMs: number,
+  revoked: readonly { readonly pem: string; readonly atMs: number }[],
+): string {
+  const entries = revoked.map(({ pem, atMs }) => sequence(childAt(fromPem(pem), 0, 1), time(atMs)));
+  return signed('X509 CRL', signer.key, [
+    integer(1),
+    algorithmOf(signer.key),
+    signer.name,
+    time(nowMs),
+    time(nowMs + 72 * 3_600_000),
+    ...(entries.length === 0 ? [] : [sequence(...entries)]),
+    ...authorityKeyId(signer.keyId).map(id => der(0xa0, sequence(id))),
+  ]);
+}
+
+export function writeSigningRequest({ name, key }: Signer, extensions: readonly Buffer[]): string {
+  const attributes =
+    extensions.length === 0 ? [] : [sequence(extensionRequest, der(0x31, sequence(...extensions)))];
+  const publicKey = createPublicKey(key).export({ type: 'spki', format: 'der' });
+  return signed('CERTIFICATE REQUEST', key, [integer(0), name, publicKey, der(0xa0, ...attributes)]);
+}
+
+/** Throws if the bytes are no signing request. Does not check the signature. */
+export function readSigningRequest(bytes: Buffer): SigningRequest {
+  const attribute = childrenOf(childAt(bytes, 0, 3)).find(each => childAt(each, 0).equals(extensionRequest));
+  const names = attribute && findExtension(childAt(attribute, 1, 0), alternativeNamesId);
+  return {
+    ...readGeneralNames(names === undefined ? [] : childrenOf(names)),
+    commonName: readCommonName(childAt(bytes, 0, 1)),
+    publicKey: createPublicKey({ key: childAt(bytes, 0, 2), type: 'spki', format: 'der' }),
+  };
+}
+
+/** Ed25519, or RSA or ECDSA with SHA-256. */
+function algorithmOf({ asymmetricKeyType }: KeyObject): Buffer {
+  if (asymmetricKeyType === 'rsa') return sequence(objectId('2a864886f70d01010b'), der(0x05));
+  return sequence(objectId(asymmetricKeyType === 'ec' ? '2a8648ce3d040302' : '2b6570'));
+}
+
+function signed(label: string, key: KeyObject, parts: readonly Buffer[]): string {
+  const content = sequence(...parts);
+  const signature = sign(key.asymmetricKeyType === 'ed25519' ? null : 'sha256', content, key);
+  return toPem(label, sequence(content, algorithmOf(key), der(0x03, Buffer.from([0]), signature)));
+}
