@@ -1,0 +1,67 @@
+import { expect, it, vi } from 'vitest';
+import { type SshCaRequest, ssh } from '../../src/engines/ssh/index.ts';
+import { workshop } from '../certificates/tools.ts';
+import { failure, refusal } from './refusal.ts';
+import { sharedNode, unique } from './shared.ts';
+
+// RSA keys and other programs take seconds on a busy machine.
+vi.setConfig({ testTimeout: 120_000 });
+
+async function setUp(authority: SshCaRequest, keyType: string) {
+  const { root } = await sharedNode();
+  const mount = unique('ssh');
+  await root.sys.mounts.enable(mount, { type: 'ssh' });
+  const engine = ssh(root, mount);
+  const { run, read } = workshop();
+  run(`ssh-keygen -t ${keyType} -N "" -f id`);
+  return { engine, run, read, ca: await engine.generateCa(authority), public_key: read('id.pub') };
+}
+
+it.each([
+  ['ed25519', 0, 'ecdsa'],
+  ['ec', 521, 'ed25519'],
+  ['rsa', 2048, 'ed25519'],
+] as const)('ssh signs with an %s authority what ssh-keygen accepts', async (key_type, key_bits, keyType) => {
+  const { engine, run, ca, public_key } = await setUp({ key_type, key_bits }, keyType);
+  expect(await engine.readCa()).toBe(ca);
+  await engine.writeRole('ops', {
+    allow_user_certificates: true,
+    allowed_users: 'ada,bob',
+    default_extensions: { 'permit-pty': '' },
+  });
+  const signed = await engine.sign('ops', {
+    public_key: `\ufeff${public_key.trim()}\r\n`,
+    valid_principals: ['ada', 'bob'],
+    critical_options: { 'force-command': 'uptime' },
+  });
+  // It checks the signature when it reads a certificate.
+  const shown = run('ssh-keygen -L -f cert', { cert: signed.signed_key }).replaceAll(/\s+/g, ' ');
+  expect(shown).toContain(
+    'Principals: ada bob Critical Options: force-command uptime Extensions: permit-pty',
+  );
+  expect(shown).toContain(`Serial: ${BigInt(`0x${signed.serial_number}`)}`);
+  for (const key of [ca, public_key])
+    expect(shown).toContain(run('ssh-keygen -l -f key', { key }).split(' ')[1]);
+  await refusal('INVALID_REQUEST', engine.sign('ops', { public_key, valid_principals: 'eve' }));
+});
+
+it('ssh signs host keys by a role, and never sends a private key', async () => {
+  const { engine, run, read, public_key } = await setUp({ key_type: 'ed25519' }, 'ed25519');
+  await engine.writeRole('hosts', {
+    allow_host_certificates: true,
+    allowed_domains: 'example.com',
+    allow_subdomains: true,
+    ttl: '1h',
+  });
+  const { signed_key } = await engine.sign('hosts', {
+    public_key,
+    cert_type: 'host',
+    valid_principals: 'a.example.com',
+  });
+  expect(run('ssh-keygen -L -f cert', { cert: signed_key })).toContain('host certificate');
+  expect((await failure(engine.sign('hosts', { public_key: read('id') }))).code).toBe('INVALID_INPUT');
+  expect(await engine.readRole('hosts')).toMatchObject({ ttl: 3600 });
+  expect(await engine.listRoles()).toEqual(['hosts']);
+  await engine.deleteRole('hosts');
+  expect(await engine.listRoles()).toEqual([]);
+});
