@@ -1,5 +1,6 @@
-import type { Stats } from 'node:fs';
+import { fsync, type Stats } from 'node:fs';
 import { type FileHandle, link, lstat, open, rename } from 'node:fs/promises';
+import { promisify } from 'node:util';
 import { InvalidInputError, VaultError } from '../core/errors.ts';
 import { shownPath, withoutPath } from './shown-path.ts';
 
@@ -28,7 +29,7 @@ export class BatchedFile {
   async sync(): Promise<void> {
     await this.#send();
     await this.#onItsWay;
-    await this.file.sync();
+    await syncFile(this.file);
   }
 
   /** Lets the file go, whatever state it is in. */
@@ -109,11 +110,16 @@ export async function giveName(
   }
 }
 
+/** Puts what was written on the disk. Yarn's Plug'n'Play replaces `FileHandle` by a class whose `sync` throws. */
+export async function syncFile(file: FileHandle): Promise<void> {
+  await (process.versions['pnp'] === undefined ? file.sync() : promisify(fsync)(file.fd));
+}
+
 /** Makes a new name in a folder, or its absence, outlive a power cut, where the file system lets one ask for it. */
 export async function syncFolder(path: string): Promise<void> {
   const folder = await open(path, 'r');
   try {
-    await folder.sync();
+    await syncFile(folder);
   } catch (error) {
     if (!unknownThere.has((error as { code?: string }).code ?? '')) throw error;
   } finally {

@@ -1,8 +1,9 @@
 import { createHash, randomBytes } from 'node:crypto';
-import { readFileSync, readlinkSync } from 'node:fs';
+import { futimes, readFileSync, readlinkSync } from 'node:fs';
 import { type FileHandle, readdir, stat, unlink } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { basename, dirname, join } from 'node:path';
+import { promisify } from 'node:util';
 
 /** How often a file that is being written gets a sign of life, also while nothing comes. */
 const signEveryMs = 60_000;
@@ -19,7 +20,8 @@ export function partialPath(path: string): string {
 export function giveSigns(file: FileHandle): () => void {
   const timer = setInterval(() => {
     const now = new Date();
-    file.utimes(now, now).catch(() => {});
+    // `file.utimes` throws under Yarn's Plug'n'Play.
+    promisify(futimes)(file.fd, now, now).catch(() => {});
   }, signEveryMs).unref();
   return () => clearInterval(timer);
 }

@@ -3,7 +3,7 @@ import { mkdir, open, readdir, readFile, rename, rm, rmdir } from 'node:fs/promi
 import { basename, dirname, join, resolve } from 'node:path';
 import { InvalidInputError } from '../../core/errors.ts';
 import { KeysExistError } from '../../lifecycle/index.ts';
-import { syncFolder, unlessMissing } from '../disk-file.ts';
+import { syncFile, syncFolder, unlessMissing } from '../disk-file.ts';
 
 /** The texts to write, by the names of their files. */
 export type Envelopes = ReadonlyMap<string, string>;
@@ -130,7 +130,7 @@ async function writeFiles(folder: string, files: Envelopes): Promise<void> {
     const file = await open(join(folder, name), 'w', 0o600);
     try {
       await file.writeFile(text);
-      await file.sync();
+      await syncFile(file);
     } finally {
       await file.close();
     }

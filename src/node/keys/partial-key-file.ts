@@ -2,7 +2,7 @@ import { constants } from 'node:fs';
 import { type FileHandle, open, readdir, readFile, unlink } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { InvalidInputError } from '../../core/errors.ts';
-import { findTaken, giveName, syncFolder, unlessMissing } from '../disk-file.ts';
+import { findTaken, giveName, syncFile, syncFolder, unlessMissing } from '../disk-file.ts';
 
 /** Room for the keys, held until they come. */
 const reservation = ' '.repeat(1 << 16);
@@ -105,7 +105,7 @@ async function fill(file: FileHandle, text: string): Promise<void> {
     for (let at = 0; at < bytes.length; )
       at += (await file.write(bytes, at, bytes.length - at, at)).bytesWritten;
     await file.truncate(bytes.length);
-    await file.sync();
+    await syncFile(file);
   } finally {
     bytes.fill(0);
   }
