@@ -1,4 +1,6 @@
 import { InvalidInputError } from '../../core/errors.ts';
+import { type RecoveryOptions, situationOf } from '../survey/recovery-situation.ts';
+import type { ClusterSurvey } from '../survey/survey.ts';
 import { findShares, fromNothing, fromSurvivors } from './recover-without-quorum.ts';
 import {
   names,
@@ -10,12 +12,50 @@ import {
 } from './recovery-plan.ts';
 
 /**
+ * Decides what to do with a cluster in trouble, from a survey: the mildest thing that can bring it back. Pure; sends
+ * nothing and changes nothing. `renderRunbook` makes a page of it. A node counts as lost only if `lost` names it.
+ *
+ * @throws {@link InvalidInputError} when `lost` names an unknown or a running node, or when the plan needs a node's id
+ *   and neither `survey` nor `earlier` has it.
+ *
+ * @example
+ * ```ts
+ * console.log(renderRunbook(planRecovery(await surveyCluster(vault), { lost: ['node3'] })));
+ * ```
+ */
+export function planRecovery(survey: ClusterSurvey, options?: RecoveryOptions): RecoveryPlan;
+/**
  * Decides what to do with a cluster in trouble: the mildest thing that can bring it back. Pure; sends nothing and
  * changes nothing. `renderRunbook` makes a page of it.
  *
  * @throws {@link InvalidInputError} when there are no nodes.
  */
-export function planRecovery(situation: RecoverySituation): RecoveryPlan {
+export function planRecovery(situation: RecoverySituation): RecoveryPlan;
+export function planRecovery(
+  known: ClusterSurvey | RecoverySituation,
+  options: RecoveryOptions = {},
+): RecoveryPlan {
+  if (!Array.isArray(known?.nodes))
+    throw new InvalidInputError(
+      'nodes',
+      'is missing; pass the result of "await surveyCluster(vault)", or { nodes }',
+    );
+  if (!('haNodes' in known)) return mildestPlan(known);
+  const situation = situationOf(known, options);
+  try {
+    return mildestPlan(situation);
+  } catch (error) {
+    // Only peers.json needs a cluster address, and it is never guessed.
+    if (!(error instanceof InvalidInputError) || situation.nodes.every(node => node.clusterAddress))
+      throw error;
+    throw new InvalidInputError(
+      'survey',
+      'does not show the node_id and the cluster address that peers.json needs; pass a survey from before as "earlier", or describe the nodes yourself',
+    );
+  }
+}
+
+function mildestPlan(situation: RecoverySituation): RecoveryPlan {
   const { nodes, sharesAtHand = true } = situation;
   // These may never have had a vote; whether they have shows when the others are open.
   const outside = nodes.filter(({ state }) => state === 'removed' || state === 'uninitialized');

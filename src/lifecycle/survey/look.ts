@@ -9,6 +9,8 @@ export type Gap = ClusterSurvey['unseen'][number];
 
 interface ReadOptions<Value> {
   readonly query?: object;
+  /** Fields without which the answer is not a server's. */
+  readonly needs?: readonly string[];
   /** Refusals that are answers: for these statuses, the result is `value`. */
   readonly absent?: { readonly statuses: readonly number[]; readonly value: Value };
   /** True if only this node's own answer counts, and not the leader's after a redirect. */
@@ -45,12 +47,19 @@ export class Look {
     node: VaultClient,
     path: string,
     keep: (data: Data) => Value,
-    { query, absent, local }: ReadOptions<NoInfer<Value>> = {},
+    { query, needs, absent, local }: ReadOptions<NoInfer<Value>> = {},
   ): Promise<Seen<Value>> {
     let redirected = false;
     const accept = (status: number): boolean => absent?.statuses.includes(status) === true;
     const seen = await this.see(node, path, async call => {
-      const reply = await node.send({ ...call, route: 'GET /{+path}', params: { path }, query, accept });
+      const reply = await node.send({
+        ...call,
+        route: 'GET /{+path}',
+        params: { path },
+        query,
+        needs,
+        accept,
+      });
       redirected = reply.node !== node.nodes[0];
       if (absent !== undefined && accept(reply.status)) return absent.value;
       return keep(((reply.body as { readonly data?: unknown }).data ?? reply.body) as Data);

@@ -12,24 +12,26 @@ export function surveyLeader(
   storage: string | undefined,
   look: Look,
 ): Promise<LeaderSurvey> {
+  const isRaft = storage === undefined || storage === 'raft';
   const ofRaft = async <Data, Value>(
     path: string,
+    field: string,
     keep: (data: Data) => Value,
   ): Promise<Seen<Value | null>> =>
-    storage === undefined || storage === 'raft' ? await look.read(vault, path, keep) : { value: null };
+    isRaft ? await look.read(vault, path, keep, { needs: [`data.${field}`] }) : { value: null };
   return allFields<LeaderSurvey>({
-    members: ofRaft('sys/storage/raft/configuration', (data: { config: RaftConfiguration }) => [
-      ...data.config.servers,
-    ]),
-    autopilot: ofRaft('sys/storage/raft/autopilot/state', (data: AutopilotState) => ({
-      ...data,
-      servers: { ...data.servers },
-    })),
+    members: ofRaft(
+      'sys/storage/raft/configuration',
+      'config.servers',
+      (data: { config: RaftConfiguration }) => data.config.servers,
+    ),
+    autopilot: ofRaft('sys/storage/raft/autopilot/state', 'servers', (data: AutopilotState) => data),
     autopilotConfiguration: ofRaft(
       'sys/storage/raft/autopilot/configuration',
+      'max_trailing_logs',
       (data: AutopilotConfiguration) => data,
     ),
-    haNodes: ofRaft('sys/ha-status', (data: { nodes: readonly HaNode[] }) => [...data.nodes]),
+    haNodes: ofRaft('sys/ha-status', 'nodes', (data: { nodes: readonly HaNode[] }) => data.nodes),
     auditDevices: look.read(vault, 'sys/audit', (data: AuditDevices) => Object.values(data).map(auditDevice)),
   });
 }

@@ -1,6 +1,5 @@
 import type { AutopilotConfiguration, AutopilotState, RaftServer } from '../../raft/routes.ts';
 import type { HaNode, SealStatus } from '../../sys/routes.ts';
-import type { NodeView } from '../members/cluster-view.ts';
 import type { NodeCertificate } from './node-certificate.ts';
 import type { NodeSettings } from './node-settings.ts';
 import type { Seen, Unseen } from './seen.ts';
@@ -13,7 +12,7 @@ export interface SurveyedNode {
   /** Its `node_id`, if it could be matched with a raft member. */
   readonly id?: string | undefined;
   /** `unclear`: something answers at this address, but not as a server does, or its certificate is refused. */
-  readonly state: NodeView['state'];
+  readonly state: 'active' | 'standby' | 'sealed' | 'uninitialized' | 'removed' | 'unreachable' | 'unclear';
   /** Why it is `unreachable` or `unclear`. */
   readonly problem?: string | undefined;
   /** True if the TLS handshake failed. */

@@ -1,0 +1,80 @@
+import { checkAuditOptions, checkSurvey, endOf } from './audit-options.ts';
+import { auditChecks } from './checks/audit-devices.ts';
+import { configurationChecks } from './checks/configuration.ts';
+import { keyChecks } from './checks/keys.ts';
+import { listenerChecks } from './checks/listeners.ts';
+import { loginChecks } from './checks/logins.ts';
+import { nodeChecks } from './checks/nodes.ts';
+import { operationChecks } from './checks/operations.ts';
+import { policyChecks } from './checks/policies.ts';
+import { raftChecks } from './checks/raft.ts';
+import { sealChecks } from './checks/seals.ts';
+import { tokenChecks } from './checks/tokens.ts';
+import { versionChecks } from './checks/versions.ts';
+import type { AuditOptions, Finding } from './finding.ts';
+import { type Check, Inspection, lines, severities } from './inspection.ts';
+import type { ClusterSurvey } from './survey.ts';
+
+/**
+ * Judges a survey, and returns one finding for each check: failures first, the worst at the top. What the survey could
+ * not see, for example after a 403, is `unknown` and never `pass`. Pure: it sends nothing, and takes the time of the
+ * survey for now.
+ *
+ * @throws {@link InvalidInputError} for an entry of `ignore` without a known id, a reason or an end date.
+ *
+ * @example
+ * ```ts
+ * const findings = auditCluster(await surveyCluster(vault), {
+ *   ignore: [{ id: 'QTA-1', reason: 'the load balancer limits requests', until: '2027-06-30' }],
+ * });
+ * for (const { id, result, ignored, evidence } of findings) if (result === 'fail' && !ignored) console.log(id, evidence);
+ * ```
+ */
+export function auditCluster(survey: ClusterSurvey, options: AuditOptions = {}): readonly Finding[] {
+  checkSurvey('survey', survey);
+  const checks = allChecks();
+  const limits = checkAuditOptions(
+    options,
+    checks.map(({ id }) => id),
+  );
+  const findings = checks.map(check => {
+    const inspection = new Inspection(survey, options, limits);
+    check.run(inspection);
+    return applyIgnore(inspection.conclude(check), options, new Date(survey.at));
+  });
+  return findings.sort((a, b) => rank(a) - rank(b));
+}
+
+export function allChecks(): readonly Check[] {
+  return [
+    nodeChecks,
+    sealChecks,
+    raftChecks,
+    keyChecks,
+    tokenChecks,
+    auditChecks,
+    listenerChecks,
+    configurationChecks,
+    versionChecks,
+    policyChecks,
+    loginChecks,
+    operationChecks,
+  ].flat();
+}
+
+function applyIgnore(finding: Omit<Finding, 'ignored'>, { ignore = [] }: AuditOptions, now: Date): Finding {
+  const [entry] = ignore
+    .filter(({ id }) => id === finding.id)
+    .map(({ reason, until }) => ({ reason, end: endOf(until) }))
+    .sort((a, b) => b.end.getTime() - a.end.getTime());
+  if (entry === undefined || finding.result === 'pass') return { ...finding, ignored: undefined };
+  const until = entry.end.toISOString();
+  if (entry.end >= now) return { ...finding, ignored: { reason: entry.reason, until } };
+  const note = lines([`it was ignored until ${until}: ${entry.reason}`]);
+  return { ...finding, evidence: [...finding.evidence, ...note], ignored: undefined };
+}
+
+function rank({ result, severity, ignored }: Finding): number {
+  const group = ['fail', 'unknown', 'manual', 'ignored', 'pass'].indexOf(ignored ? 'ignored' : result);
+  return group * severities.length + severities.indexOf(severity);
+}

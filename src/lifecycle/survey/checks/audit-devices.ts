@@ -1,0 +1,136 @@
+import type { Check, Inspection } from '../inspection.ts';
+
+const secretField =
+  /password|passphrase|^(?:client_)?(?:token|secret)$|^secret_(?:id|key)$|private_key|^(?:jwt|plaintext|data)$/i;
+
+export const auditChecks: readonly Check[] = [
+  {
+    id: 'AUD-1',
+    severity: 'critical',
+    title: 'Requests are audited',
+    advice: 'Add two audit devices. OpenBao takes them as audit blocks in the configuration of every node.',
+    run(it) {
+      if (it.see(it.survey.auditDevices)?.length === 0)
+        it.fail('there is no audit device', {
+          command: enable(it, 'file', 'file_path=/var/log/vault/audit.log'),
+        });
+    },
+  },
+  {
+    id: 'AUD-2',
+    severity: 'high',
+    title: 'One failing audit device does not stop the cluster',
+    advice:
+      'Add a device that writes somewhere else. OpenBao takes it as an audit block in the configuration.',
+    run(it) {
+      const [target, other] = new Set(it.see(it.survey.auditDevices)?.map(device => device.target));
+      if (target !== undefined && other === undefined)
+        it.fail(`the audit log goes only to ${target}`, {
+          command:
+            target === 'stdout'
+              ? enable(it, 'syslog')
+              : enable(it, '-path=stdout', 'file', 'file_path=stdout'),
+        });
+    },
+  },
+  {
+    id: 'AUD-3',
+    severity: 'critical',
+    title: 'The audit log holds no secret in clear',
+    advice: 'First add a device without log_raw. Treat every secret in the old log as leaked.',
+    run(it) {
+      for (const { path, logRaw } of it.see(it.survey.auditDevices) ?? [])
+        if (logRaw) it.fail(`the device ${path} has log_raw`, { command: ['delete', `sys/audit/${path}`] });
+    },
+  },
+  {
+    id: 'AUD-4',
+    severity: 'medium',
+    title: 'The audit devices have safe options',
+    advice: 'Options cannot be changed: add a file device with the default options, then remove the old one.',
+    run(it) {
+      const devices = it.see(it.survey.auditDevices) ?? [];
+      if (devices.length > 0 && devices.every(({ type }) => type !== 'file'))
+        it.fail('no device writes to a file');
+      for (const { path, hmacAccessor, hasPrefix, target } of devices) {
+        if (!hmacAccessor) it.fail(`the device ${path} logs token accessors in clear`);
+        if (hasPrefix) it.fail(`the device ${path} has a prefix`);
+        if (target === 'discard' || target === '/dev/null')
+          it.fail(`the device ${path} discards its log`, { severity: 'high' });
+      }
+    },
+  },
+  {
+    id: 'AUD-5',
+    severity: 'high',
+    title: 'No mount exempts a secret field from hashing',
+    run(it) {
+      for (const { path, config } of [it.settings?.mounts, it.settings?.authMethods].flatMap(
+        all => it.see(all) ?? [],
+      )) {
+        for (const option of ['audit_non_hmac_request_keys', 'audit_non_hmac_response_keys'] as const) {
+          const fields = config[option] ?? [];
+          const secret = fields.filter(field => secretField.test(field));
+          const command = [
+            'write',
+            `sys/mounts/${path}tune`,
+            `${option}=${fields.filter(field => !secret.includes(field))}`,
+          ];
+          if (secret.length > 0) it.fail(`${path} has ${secret.join(', ')} in ${option}`, { command });
+        }
+      }
+    },
+  },
+  {
+    id: 'AUD-6',
+    severity: 'high',
+    title: 'Audit writes succeed',
+    advice: "The leader's log names the device. Mend its disk or its receiver.",
+    run(it) {
+      const failures = it.see(it.settings?.metrics)?.auditFailures ?? 0;
+      if (failures > 0) it.fail(`${failures} audit writes failed in the leader's last metrics interval`);
+    },
+  },
+  {
+    id: 'AUD-7',
+    severity: 'high',
+    title: 'The API cannot make the server write files of its choice',
+    advice: 'Remove the option from the configuration, and restart the node.',
+    run(it) {
+      for (const [name, { enabled }] of it.configs())
+        for (const option of ['unsafe_allow_api_audit_creation', 'allow_audit_log_prefixing'])
+          if (enabled.includes(option)) it.fail(`${name} has ${option}`);
+    },
+  },
+  {
+    id: 'AUD-8',
+    severity: 'critical',
+    title: 'The leader answers audited requests',
+    advice:
+      "An audit device or the storage probably hangs or is full. Read the leader's log, and check its disks.",
+    run(it) {
+      const { nodes, auditDevices, members, autopilot, unseen } = it.survey;
+      const leader = nodes.find(({ state }) => state === 'active');
+      // sys/leader is not audited, and is asked at the same time: if it fails too, the node or the network is slow.
+      const answers =
+        leader && !unseen.some(({ node, path }) => node === leader.address && path === 'sys/leader');
+      const { code, reason } = auditDevices.unseen ?? {};
+      // A request without a token is audited too. If it is refused in time, it is the client's login that hangs.
+      const probe = leader?.settings.value?.withoutToken.find(({ path }) => path === 'sys/metrics');
+      const isLogin = code === 'TIMEOUT' && probe?.value === false;
+      if (
+        answers &&
+        !isLogin &&
+        !members.value &&
+        !autopilot.value &&
+        (code === 'TIMEOUT' || code === 'SERVER_ERROR')
+      )
+        it.fail(`${leader.address} tells its status, but fails requests that are audited: ${reason}`);
+      else if (it.see(auditDevices) && !leader) it.unknown('no node is active');
+    },
+  },
+];
+
+function enable(it: Inspection, ...device: readonly string[]): readonly string[] | undefined {
+  return it.survey.product === 'vault' ? ['audit', 'enable', ...device] : undefined;
+}

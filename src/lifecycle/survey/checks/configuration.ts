@@ -1,0 +1,115 @@
+import type { Check, Inspection } from '../inspection.ts';
+
+const hour = 3600;
+
+export const configurationChecks: readonly Check[] = [
+  {
+    id: 'CFG-1',
+    severity: 'high',
+    title: 'Raw storage and introspection are off',
+    advice: 'Remove the option from the configuration, and restart the node.',
+    run: it => refuse(it, /^(?:raw_storage|introspection)_endpoint$/),
+  },
+  {
+    id: 'CFG-2',
+    severity: 'medium',
+    title: 'No node logs at debug or trace level',
+    advice: 'Also set log_level = "info" in the configuration.',
+    run(it) {
+      for (const [name, levels, { address }] of it.ofNodeSettings(({ logLevels }) => logLevels))
+        for (const level of levels)
+          if (level === 'debug' || level === 'trace')
+            it.fail(`${name} logs at level ${level}`, {
+              command: ['write', `-address=${address}`, 'sys/loggers', 'level=info'],
+            });
+    },
+  },
+  {
+    id: 'CFG-3',
+    severity: 'medium',
+    title: 'Leases are short by default',
+    advice:
+      'Set default_lease_ttl = "1h" and max_lease_ttl = "720h" in the configuration, and restart the node.',
+    run(it) {
+      for (const [name, config] of it.configs()) {
+        const longest = config.maxLeaseSeconds / hour || 768;
+        const usual = Math.min(longest, config.defaultLeaseSeconds / hour || 768);
+        if (usual > 24) it.fail(`${name}: a lease lasts ${usual} hours by default`);
+        if (longest > 768) it.fail(`${name}: a lease may last ${longest} hours`);
+      }
+    },
+  },
+  {
+    id: 'CFG-4',
+    severity: 'medium',
+    title: 'No safeguard is turned off',
+    advice: 'Remove the option from the configuration, and restart the node.',
+    run: it =>
+      refuse(it, /^(?:disable_(?:cache|clustering|sealwrap|printable_check)$|unsafe_(?!allow_api_audit))/),
+  },
+  {
+    id: 'CFG-5',
+    severity: 'high',
+    title: 'Not every web site may call the API',
+    advice: 'Turn CORS off, or list your own sites in allowed_origins.',
+    run(it) {
+      if (it.see(it.settings?.corsOrigins)?.includes('*'))
+        it.fail('CORS allows the origin *', { command: ['delete', 'sys/config/cors'] });
+    },
+  },
+  {
+    id: 'CFG-6',
+    severity: 'low',
+    title: 'The web UI is off or has an HSTS header',
+    run(it) {
+      const header = 'strict-transport-security';
+      for (const [name, { enabled, listeners }] of it.configs()) {
+        if (!enabled.includes('enable_ui')) continue;
+        if (listeners.every(({ type, headers }) => type !== 'tcp' || headers.includes(header))) continue;
+        if (it.see(it.settings?.uiHeaders)?.every(own => own.toLowerCase() !== header))
+          it.fail(`${name} serves the UI, and no ${header} header is configured`, {
+            command: ['write', `sys/config/ui/headers/${header}`, 'values=max-age=31536000'],
+          });
+      }
+    },
+  },
+  {
+    id: 'CFG-7',
+    severity: 'low',
+    title: 'Telemetry is configured',
+    advice: 'Add telemetry { prometheus_retention_time = "1m" } to the configuration, and restart the node.',
+    run(it) {
+      for (const [name, { hasTelemetry }] of it.configs())
+        if (!hasTelemetry) it.fail(`${name} has no telemetry`);
+    },
+  },
+  {
+    id: 'CFG-8',
+    severity: 'low',
+    title: 'All nodes are configured alike',
+    advice: 'Write all configurations from one source, and restart the nodes that differ.',
+    run(it) {
+      const all = Array.from(
+        it.configs(),
+        ([name, { enabled, seals, defaultLeaseSeconds, maxLeaseSeconds }]) => ({
+          name,
+          options: [
+            ...enabled,
+            ...seals.map(({ type }) => `seal "${type}"`),
+            `default_lease_ttl = ${defaultLeaseSeconds}`,
+            `max_lease_ttl = ${maxLeaseSeconds}`,
+          ],
+        }),
+      );
+      for (const option of new Set(all.flatMap(({ options }) => options))) {
+        const names = all.filter(({ options }) => options.includes(option)).map(({ name }) => name);
+        if (names.length < all.length) it.fail(`${option} is only on ${names.join(', ')}`);
+      }
+    },
+  },
+];
+
+function refuse(it: Inspection, options: RegExp): void {
+  for (const [name, { enabled }] of it.configs())
+    for (const option of enabled) if (options.test(option)) it.fail(`${name} has ${option}`);
+}

@@ -1,0 +1,57 @@
+import type { Check } from '../inspection.ts';
+
+export const keyChecks: readonly Check[] = [
+  {
+    id: 'KEY-1',
+    severity: 'medium',
+    title: 'No copy of the key shares is left in storage',
+    advice: 'First make sure that every holder can decrypt their share.',
+    run(it) {
+      for (const [path, exists] of it.each(it.settings?.shareBackups))
+        if (exists) it.fail(`${path} holds encrypted key shares`, { command: ['delete', path] });
+    },
+  },
+  {
+    id: 'KEY-2',
+    severity: 'high',
+    title: 'No rekey or root token generation is in progress',
+    advice: 'Find out who started it. Cancel it if nobody is working on it.',
+    run(it) {
+      if (it.survey.leader === undefined) it.unknown('the attempts on the leader');
+      for (const [name, { ceremonies }, node] of it.ofNodes(({ settings }) => settings))
+        for (const [path, started] of it.each(ceremonies, node))
+          if (started)
+            it.fail(`${name}: ${path} is in progress`, {
+              command: ['delete', `-address=${node.address}`, path],
+            });
+    },
+  },
+  {
+    id: 'KEY-3',
+    severity: 'high',
+    title: 'Rekey and root token generation need a token',
+    advice:
+      'OpenBao: see LSN-2. Vault 2: remove enable_unauthenticated_access. Vault 1: upgrade, or block the paths in a proxy.',
+    run(it) {
+      for (const [name, { withoutToken }, node] of it.ofNodes(({ settings }) => settings))
+        for (const [path, answers] of it.each(withoutToken.filter(isCeremony), node))
+          if (answers) it.fail(`${name} answers ${path} without a token`);
+    },
+  },
+  {
+    id: 'KEY-4',
+    severity: 'low',
+    title: 'The encryption key is rotated',
+    run(it) {
+      const installedAt = it.see(it.settings?.keyInstalledAt);
+      if (installedAt !== undefined && it.daysSince(installedAt) > it.limits.keyAgeDays)
+        it.fail(`the key is in use since ${installedAt}`, { command: ['operator', 'rotate'] });
+      if (it.see(it.settings?.rotatesKey) === false)
+        it.fail('automatic rotation is off', { command: ['write', 'sys/rotate/config', 'enabled=true'] });
+    },
+  },
+];
+
+export function isCeremony({ path }: { readonly path: string }): boolean {
+  return /^sys\/(?:rekey|generate-root)/.test(path);
+}

@@ -1,0 +1,147 @@
+import { type Check, type Inspection, nameOf } from '../inspection.ts';
+import { hostOf } from '../match-members.ts';
+import type { SurveyedListener } from '../surveyed-config.ts';
+import { isCeremony } from './keys.ts';
+
+export const listenerChecks: readonly Check[] = [
+  {
+    id: 'TLS-1',
+    severity: 'critical',
+    title: 'The client reaches every node over TLS',
+    advice:
+      'Give the listener a certificate, and use https:// addresses. Replace the tokens that were sent in clear.',
+    run(it) {
+      for (const { address } of it.survey.nodes)
+        if (address.startsWith('http:'))
+          it.fail(`${address} is not encrypted`, { severity: isLoopback(address) ? 'high' : 'critical' });
+    },
+  },
+  {
+    id: 'TLS-2',
+    severity: 'high',
+    title: 'Every listener has modern TLS',
+    advice:
+      'Set tls_cert_file and tls_key_file. Remove tls_disable, tls_min_version and tls_cipher_suites. Restart the node.',
+    run(it) {
+      for (const [name, { switches, tlsMinVersion, cipherSuites }] of listeners(it)) {
+        if (switches['tls_disable']) it.fail(`${name} has tls_disable`);
+        if (tlsMinVersion === 'tls10' || tlsMinVersion === 'tls11')
+          it.fail(`${name} accepts ${tlsMinVersion}`);
+        for (const suite of cipherSuites)
+          if (/RC4|3DES|CBC|^TLS_RSA_/.test(suite)) it.fail(`${name} accepts ${suite}`);
+      }
+    },
+  },
+  {
+    id: 'TLS-3',
+    severity: 'medium',
+    title: 'Every certificate is trusted and far from its end',
+    advice: 'Put a new certificate into tls_cert_file and tls_key_file, and send the server SIGHUP.',
+    run(it) {
+      for (const node of it.survey.nodes)
+        if (node.untrusted) it.fail(`${nameOf(node)}: the TLS handshake failed`, { severity: 'high' });
+      for (const [name, certificate] of it.ofNodes(node => node.certificate)) {
+        if (certificate === null) {
+          it.unknown(`${name} is reached without TLS`);
+          continue;
+        }
+        const daysLeft = -it.daysSince(certificate.notAfter);
+        if (daysLeft < it.limits.certificateDays)
+          it.fail(`the certificate of ${name} is valid until ${certificate.notAfter}`, {
+            severity: daysLeft < 7 ? 'high' : 'medium',
+          });
+        if (certificate.subject === certificate.issuer) it.fail(`the certificate of ${name} is self-signed`);
+      }
+    },
+  },
+  {
+    id: 'TLS-4',
+    severity: 'high',
+    title: 'Every node advertises an address that others can use',
+    advice: "Set api_addr and cluster_addr to https:// and the node's own name, and restart it.",
+    run(it) {
+      for (const [name, { apiAddress, clusterAddress }, node] of it.configs()) {
+        if (apiAddress.startsWith('http:')) it.fail(`${name} sends clients to ${apiAddress}, without TLS`);
+        // A cluster on one machine works with these addresses.
+        const severity = isLoopback(node.address) || node.address.startsWith('unix:') ? 'low' : 'high';
+        for (const address of [apiAddress, clusterAddress].filter(isLoopback))
+          it.fail(`${name} advertises ${address}, which only its own machine reaches`, { severity });
+      }
+    },
+  },
+  {
+    id: 'TLS-5',
+    severity: 'low',
+    title: 'The certificates of all nodes have the same issuer',
+    advice: 'Finish the change of the CA, or make sure that every client trusts both.',
+    run(it) {
+      const issuers = new Map(
+        Array.from(
+          it.ofNodes(node => node.certificate),
+          ([name, shown]) => [shown?.issuer, name],
+        ),
+      );
+      if (issuers.has(undefined)) it.unknown(`${issuers.get(undefined)} is reached without TLS`);
+      if (issuers.size > 1)
+        for (const [issuer, name] of issuers) it.fail(`${name}: ${issuer ?? 'no certificate'}`);
+    },
+  },
+  {
+    id: 'LSN-1',
+    severity: 'medium',
+    title: 'No listener is configured to give diagnostics to everyone',
+    advice: 'Remove the option from the listener, restart the node, and give the scraper a token.',
+    run(it) {
+      for (const [name, { switches }] of listeners(it))
+        for (const [option, isOn] of Object.entries(switches))
+          if (isOn && option.startsWith('unauthenticated_')) it.fail(`${name} has ${option}`);
+    },
+  },
+  {
+    id: 'LSN-2',
+    severity: 'high',
+    title: 'No listener is configured to open key ceremonies to everyone',
+    advice: 'Remove the option from the listener, and restart the node.',
+    run(it) {
+      for (const [name, { switches }] of listeners(it))
+        for (const [option, isOn] of Object.entries(switches))
+          if (!isOn && option.startsWith('disable_unauthed_')) it.fail(`${name} has ${option} = false`);
+    },
+  },
+  {
+    id: 'LSN-3',
+    severity: 'high',
+    title: 'Only your proxies may name the address of a client',
+    advice:
+      'List only your proxies in x_forwarded_for_authorized_addrs or proxy_protocol_authorized_addrs. Restart the node.',
+    run(it) {
+      for (const [name, { trustedProxies }] of listeners(it))
+        for (const network of trustedProxies)
+          if (network.endsWith('/0')) it.fail(`${name} trusts ${network}`);
+    },
+  },
+  {
+    id: 'LSN-4',
+    severity: 'medium',
+    title: 'Diagnostics need a token',
+    advice: 'Remove the unauthenticated_*_access options from the listener, and restart the node.',
+    run(it) {
+      for (const [name, { withoutToken }, node] of it.ofNodes(({ settings }) => settings))
+        for (const [path, answers] of it.each(
+          withoutToken.filter(entry => !isCeremony(entry)),
+          node,
+        ))
+          if (answers) it.fail(`${name} answers ${path} without a token`);
+    },
+  },
+];
+
+function* listeners(it: Inspection): Iterable<[string, SurveyedListener]> {
+  for (const [name, config] of it.configs())
+    for (const listener of config.listeners)
+      if (listener.type === 'tcp') yield [`the listener ${listener.address} of ${name}`, listener];
+}
+
+function isLoopback(address: string): boolean {
+  return /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/.test(hostOf(address));
+}

@@ -1,0 +1,81 @@
+import { type Check, nameOf } from '../inspection.ts';
+import { isOpen } from '../survey-node.ts';
+
+export const nodeChecks: readonly Check[] = [
+  {
+    id: 'NODE-1',
+    severity: 'high',
+    title: 'Every node answers and is part of the cluster',
+    advice: 'Start the node or mend the network to it. planRecovery(survey) returns the steps.',
+    run(it) {
+      for (const node of it.survey.nodes) {
+        if (node.cutOff) it.fail(`${nameOf(node)} cannot reach the leader`);
+        else if (!isOpen(node) && node.state !== 'sealed')
+          it.fail(`${nameOf(node)} is ${node.state}${node.problem ? `: ${node.problem}` : ''}`);
+      }
+    },
+  },
+  {
+    id: 'NODE-2',
+    severity: 'critical',
+    title: 'The cluster has a leader',
+    advice:
+      'Do not initialize, wipe or restore anything yet. planRecovery(survey) returns the mildest steps.',
+    run(it) {
+      const { nodes, autopilot } = it.survey;
+      // Only a leader answers for autopilot, also through a standby.
+      if (nodes.some(({ state }) => state === 'active') || autopilot.value) return;
+      const named = nodes.find(({ follows }) => follows && nodes.every(({ address }) => address !== follows));
+      if (named && autopilot.unseen?.code === 'PERMISSION_DENIED')
+        it.unknown(`it follows ${named.follows}, which is not among the nodes of the client`, named);
+      else
+        it.fail(
+          `no node is active; ${nodes.filter(isOpen).length} of ${nodes.length} answer and are unsealed`,
+        );
+    },
+  },
+  {
+    id: 'TIM-1',
+    severity: 'medium',
+    title: 'The clocks agree',
+    advice: 'Turn on NTP on the node, and on this machine: timedatectl set-ntp true',
+    run(it) {
+      for (const node of it.survey.nodes) {
+        const skew = node.clockSkewSeconds;
+        if (skew === undefined) it.unknown('it did not tell its time', node);
+        else if (Math.abs(skew) > it.limits.clockSkewSeconds)
+          it.fail(`${nameOf(node)} is ${Math.abs(skew)} s ${skew > 0 ? 'ahead of' : 'behind'} this machine`, {
+            severity: Math.abs(skew) > 60 ? 'high' : 'medium',
+          });
+      }
+    },
+  },
+  {
+    id: 'HST-1',
+    severity: 'medium',
+    title: 'Every disk has room',
+    advice: 'Free space or grow the disk. Look at the audit log and at old snapshots first.',
+    run(it) {
+      for (const [name, { disks }, node] of it.ofNodeSettings(({ host }) => host)) {
+        if (disks.length === 0) it.unknown('sys/host-info lists no disk', node);
+        for (const { path, freeBytes, usedBytes } of disks) {
+          const percent = (100 * freeBytes) / (freeBytes + usedBytes);
+          if (percent < it.limits.diskFreePercent)
+            it.fail(`${name}: ${path} has ${Math.floor(percent)}% free (${Math.floor(freeBytes / 1e6)} MB)`, {
+              severity: percent < 5 ? 'high' : 'medium',
+            });
+        }
+      }
+    },
+  },
+  {
+    id: 'HST-2',
+    severity: 'medium',
+    title: 'No host has swap',
+    advice: 'Encrypt the swap, or set MemorySwapMax=0 in the systemd unit, or run: swapoff -a',
+    run(it) {
+      for (const [name, { swapBytes }] of it.ofNodeSettings(({ host }) => host))
+        if (swapBytes > 0) it.fail(`${name} has ${Math.ceil(swapBytes / 1e6)} MB of swap`);
+    },
+  },
+];

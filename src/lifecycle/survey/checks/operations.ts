@@ -1,0 +1,113 @@
+import type { Check } from '../inspection.ts';
+
+export const operationChecks: readonly Check[] = [
+  {
+    id: 'MNT-1',
+    severity: 'medium',
+    title: 'Secrets engines have safe options',
+    advice:
+      'KV 2 has other API paths: change policies and clients with it. An exportable key must be replaced.',
+    run(it) {
+      for (const { path, type, version } of it.see(it.settings?.mounts) ?? [])
+        if (type === 'kv' && version !== '2')
+          it.fail(`${path} is KV 1, which keeps no old versions`, {
+            command: ['kv', 'enable-versioning', '--', path],
+          });
+      for (const [path, options] of it.each(it.settings?.transitKeys))
+        for (const option of options)
+          it.fail(`${path} has ${option}`, {
+            command:
+              option === 'deletion_allowed'
+                ? ['write', '--', `${path}/config`, `${option}=false`]
+                : undefined,
+          });
+      for (const [path, options] of it.each(it.settings?.pkiRoles))
+        for (const option of options)
+          it.fail(`${path} has ${option}`, { command: ['patch', '--', path, `${option}=false`] });
+    },
+  },
+  {
+    id: 'LEA-1',
+    severity: 'medium',
+    title: 'Leases are few, and can be revoked',
+    advice:
+      'Find the mount that makes them. Shorten its TTLs, or mend its connection and revoke the leases again.',
+    run(it) {
+      const stuck = it.see(it.settings?.irrevocableLeases) ?? 0;
+      if (stuck > 0) it.fail(`${stuck} leases could not be revoked`);
+      const metrics = it.see(it.settings?.metrics);
+      if (metrics === undefined) return;
+      if (metrics.leases === undefined) it.unknown('sys/metrics has no count of leases yet');
+      else if (metrics.leases > it.limits.leases) it.fail(`there are ${metrics.leases} leases`);
+    },
+  },
+  {
+    id: 'QTA-1',
+    severity: 'low',
+    title: 'Requests have a rate limit',
+    advice: 'Choose a rate above what your busiest client needs in a second.',
+    run(it) {
+      if (it.see(it.settings?.rateLimits)?.length === 0)
+        it.fail('there is no rate limit quota', {
+          command: ['write', 'sys/quotas/rate-limit/global', 'rate=1000'],
+        });
+    },
+  },
+  {
+    id: 'BKP-1',
+    severity: 'high',
+    title: 'There is a recent verified backup',
+    advice: 'Take one now with takeBackup, and find out why the schedule did not.',
+    run(it) {
+      const { clusterId } = it.survey;
+      const all = it.options.backups?.backups;
+      const newest = all
+        ?.filter(backup => backup.clusterId === clusterId)
+        .map(({ takenAt }) => takenAt)
+        .sort()
+        .at(-1);
+      if (all === undefined) it.manual('check your backups, or pass the result of listBackups as "backups"');
+      else if (clusterId === undefined) it.unknown('the id of the cluster');
+      else if (newest === undefined) it.fail('there is no verified backup of this cluster');
+      else if (it.daysSince(newest) * 24 > it.limits.backupAgeHours)
+        it.fail(`the newest backup is of ${newest}`);
+    },
+  },
+  {
+    id: 'BKP-2',
+    severity: 'high',
+    title: 'A restore was tried lately',
+    advice: 'Restore the newest backup on a throw-away server with restoreDrill.',
+    run(it) {
+      const { lastDrillAt } = it.options;
+      if (lastDrillAt === undefined) it.manual('run restoreDrill, and pass its date as "lastDrillAt"');
+      else if (it.daysSince(lastDrillAt) > it.limits.drillAgeDays)
+        it.fail(`the last drill was ${Math.floor(it.daysSince(lastDrillAt))} days ago`);
+    },
+  },
+  {
+    id: 'OUT-1',
+    severity: 'info',
+    title: 'The hosts are hardened',
+    run: it =>
+      it.manual('check the user of the server, file modes, core dumps, SSH, the firewall, and other tenants'),
+  },
+  {
+    id: 'OUT-2',
+    severity: 'info',
+    title: 'The audit log reaches a store that cannot be changed',
+    run: it => it.manual('make a request, and find it in that store'),
+  },
+  {
+    id: 'OUT-3',
+    severity: 'info',
+    title: 'Every holder still has a working key share',
+    run: it => it.manual('run rehearseShares at least once a year'),
+  },
+  {
+    id: 'OUT-4',
+    severity: 'info',
+    title: 'Restarts, load and the runbook were tried',
+    run: it => it.manual('restart each node in turn, test with your peak load, and print the runbook'),
+  },
+];

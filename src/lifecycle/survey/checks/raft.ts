@@ -1,0 +1,143 @@
+import { durationMs } from '../../../core/duration.ts';
+import { type Check, type Inspection, nameOf } from '../inspection.ts';
+import type { SurveyedNode } from '../survey.ts';
+
+export const raftChecks: readonly Check[] = [
+  {
+    id: 'RFT-1',
+    severity: 'high',
+    title: 'The cluster has at least three voters',
+    advice: 'Run three or five nodes with storage "raft". addNode adds one.',
+    run(it) {
+      const { storage = '', members } = it.survey;
+      const count = voters(it);
+      if (count !== undefined && count < 3)
+        it.fail(count === 1 ? 'there is 1 voter' : `there are ${count} voters`);
+      else if (/^(?:inmem|file)/.test(storage)) it.fail(`the storage "${storage}" holds only one node`);
+      else if (members.value === null)
+        it.manual(`check that the storage "${storage}" survives the loss of a machine`);
+    },
+  },
+  {
+    id: 'RFT-2',
+    severity: 'medium',
+    title: 'The number of voters is odd',
+    advice: 'Add a voter with addNode, or remove one with removeNode.',
+    run(it) {
+      const count = voters(it);
+      if (count !== undefined && count % 2 === 0)
+        it.fail(`${count} voters tolerate no more failures than ${count - 1}`);
+    },
+  },
+  {
+    id: 'RFT-3',
+    severity: 'high',
+    title: 'Every member is healthy, and one may fail',
+    advice: 'Restart no healthy node now. Bring back the others, or add voters.',
+    run(it) {
+      const state = it.see(it.survey.autopilot);
+      if (!state) return;
+      for (const { id, healthy, last_contact } of Object.values(state.servers))
+        if (!healthy) it.fail(`autopilot calls ${id} unhealthy; the last contact was ${last_contact} ago`);
+      if (state.failure_tolerance < 1) it.fail('the cluster stops if one more voter fails');
+    },
+  },
+  {
+    id: 'RFT-4',
+    severity: 'high',
+    title: 'The members are the expected ones',
+    advice: 'Add a missing node with addNode. Find out whose a stranger is, then remove it with removeNode.',
+    run(it) {
+      const { nodes, members } = it.survey;
+      const { expectedMembers } = it.options;
+      const ids = it.see(members)?.map(({ node_id }) => node_id);
+      if (ids === undefined) {
+        if (members.value === null && expectedMembers?.length)
+          it.fail('the storage is not raft, so there are no members');
+      } else if (expectedMembers === undefined) {
+        const known = new Set(nodes.map(({ id }) => id));
+        for (const id of ids)
+          if (!known.has(id)) it.unknown(`the member ${id} matches no node of the client`);
+      } else {
+        for (const id of ids)
+          if (!expectedMembers.includes(id)) it.fail(`${id} is a member, and is not expected`);
+        for (const id of expectedMembers)
+          if (!ids.includes(id)) it.fail(`${id} is expected, and is not a member`);
+      }
+    },
+  },
+  {
+    id: 'RFT-5',
+    severity: 'medium',
+    title: 'Autopilot removes dead members, and not too soon',
+    run(it) {
+      const config = it.see(it.survey.autopilotConfiguration);
+      const count = voters(it);
+      if (!config || count === undefined) return;
+      const threshold = config.dead_server_last_contact_threshold;
+      const command = [
+        'operator',
+        'raft',
+        'autopilot',
+        'set-config',
+        '-cleanup-dead-servers=true',
+        `-min-quorum=${Math.max(3, count)}`,
+        '-dead-server-last-contact-threshold=24h',
+      ];
+      if (!config.cleanup_dead_servers) it.fail('dead members are never removed', { command });
+      else if (config.min_quorum < count)
+        it.fail(`autopilot may shrink ${count} voters to ${config.min_quorum}`, { command });
+      else if (durationMs(threshold) < 300_000)
+        it.fail(`a member is removed after only ${threshold}`, { command });
+    },
+  },
+  {
+    id: 'RFT-6',
+    severity: 'medium',
+    title: 'All nodes run one version and keep up',
+    advice: 'Finish the upgrade. For a node that lags, check its disk and its network to the leader.',
+    run(it) {
+      reportDifferences(it, 'runs', node => node.version);
+      const most = it.see(it.survey.autopilotConfiguration)?.max_trailing_logs;
+      if (most === undefined) return;
+      for (const node of it.survey.nodes) {
+        if (node.lagEntries === undefined) it.unknown('its lag is not known', node);
+        else if (node.lagEntries > most)
+          it.fail(`${nameOf(node)} is ${node.lagEntries} entries behind the leader`);
+      }
+    },
+  },
+  {
+    id: 'RFT-7',
+    severity: 'critical',
+    title: 'The nodes are one cluster with one leader',
+    advice:
+      'Look again in 30 s: an election looks like this. If it stays, stop the writes and follow planRecovery(survey).',
+    run(it) {
+      reportDifferences(it, 'is in the cluster', node => node.clusterId);
+      const active = it.survey.nodes.filter(({ state }) => state === 'active');
+      if (active.length > 1) it.fail(`${active.map(nameOf).join(' and ')} each say that they lead`);
+      const leader = active[0]?.follows;
+      for (const node of it.survey.nodes)
+        if (node.state === 'standby' && leader && node.follows && node.follows !== leader)
+          it.fail(`${nameOf(node)} follows ${node.follows}, and ${leader} leads`, { severity: 'high' });
+    },
+  },
+];
+
+function voters(it: Inspection): number | undefined {
+  return it.see(it.survey.members)?.filter(({ voter }) => voter).length;
+}
+
+function reportDifferences(
+  it: Inspection,
+  verb: string,
+  part: (node: SurveyedNode) => string | undefined,
+): void {
+  const { nodes } = it.survey;
+  const differ = new Set(nodes.flatMap(node => part(node) ?? [])).size > 1;
+  for (const node of nodes) {
+    if (part(node) === undefined) it.unknown(`the node is ${node.state}, and did not tell`, node);
+    else if (differ) it.fail(`${nameOf(node)} ${verb} ${part(node)}`);
+  }
+}

@@ -1,0 +1,89 @@
+import type { SealStatus } from '../../../sys/routes.ts';
+import type { Check, Inspection } from '../inspection.ts';
+
+export const sealChecks: readonly Check[] = [
+  {
+    id: 'SEAL-1',
+    severity: 'critical',
+    title: 'The data survives a restart',
+    advice: 'Build a cluster with storage "raft", and copy the secrets over before this server stops.',
+    run(it) {
+      for (const [name, { storage_type }, node] of it.ofNodes(({ seal }) => seal)) {
+        if (storage_type === undefined) it.unknown('it did not tell its storage', node);
+        else if (storage_type.startsWith('inmem')) it.fail(`${name} keeps its data in memory only`);
+      }
+    },
+  },
+  {
+    id: 'SEAL-2',
+    severity: 'critical',
+    title: 'No single key share opens the cluster',
+    advice: 'Make 5 shares with a threshold of 3, with rekeyCluster.',
+    run(it) {
+      for (const { t, n, recovery_seal } of schemes(it)) {
+        if (t !== 1 || n === 0) continue;
+        if (recovery_seal) it.fail('one recovery share is enough to make a root token', { severity: 'high' });
+        else it.fail('one key share is enough to unseal');
+      }
+    },
+  },
+  {
+    id: 'SEAL-3',
+    severity: 'medium',
+    title: 'A key share may get lost',
+    advice: 'Make more shares than the threshold, with rekeyCluster.',
+    run(it) {
+      for (const { t, n } of schemes(it)) if (n > 0 && t === n) it.fail(`${t} of ${n} shares are needed`);
+    },
+  },
+  {
+    id: 'SEAL-4',
+    severity: 'high',
+    title: 'Every node is unsealed',
+    advice:
+      'Each holder runs the command once. With auto-unseal, mend the access to the KMS and restart the node.',
+    run(it) {
+      for (const [name, { migration, warnings }, { state, address }] of it.ofNodes(({ seal }) => seal)) {
+        const command = ['operator', 'unseal', `-address=${address}`, ...(migration ? ['-migrate'] : [])];
+        if (migration) it.fail(`${name} is in the middle of a seal migration`, { command });
+        else if (state === 'sealed') it.fail(`${name} is sealed`, { command });
+        for (const warning of warnings ?? []) it.fail(`${name} warns: ${warning}`);
+      }
+    },
+  },
+  {
+    id: 'SEAL-5',
+    severity: 'high',
+    title: 'A cluster with auto-unseal has recovery keys',
+    advice: 'The command prints the new shares once. Hand them to their holders.',
+    run(it) {
+      const command = ['write', 'sys/rotate/recovery/init', 'secret_shares=5', 'secret_threshold=3'];
+      for (const { n, recovery_seal } of schemes(it))
+        if (recovery_seal && n === 0)
+          it.fail('there are no recovery keys, so nobody can make a root token', { command });
+    },
+  },
+  {
+    id: 'SEAL-6',
+    severity: 'medium',
+    title: 'No seal is left over or kept on the host',
+    advice:
+      'Remove a disabled seal block after the migration. Move from a static seal to a KMS or to transit.',
+    run(it) {
+      for (const [name, { seals }] of it.configs()) {
+        for (const { type, disabled } of seals) {
+          if (disabled) it.fail(`${name} still has the disabled seal "${type}"`);
+          else if (type === 'static') it.fail(`${name} unseals with a static key`);
+        }
+      }
+    },
+  },
+];
+
+/** A node that waits to join reports numbers that are not the cluster's. */
+function schemes(it: Inspection): readonly Omit<SealStatus, 'nonce'>[] {
+  const found = it.survey.nodes.flatMap(({ seal }) => (seal.value?.initialized ? seal.value : []));
+  if (found.length === 0) it.unknown('no initialized node answers');
+  const open = found.filter(({ sealed }) => !sealed);
+  return open.length > 0 ? open : found;
+}

@@ -1,0 +1,117 @@
+import { InvalidInputError } from '../../core/errors.ts';
+import type { RaftServer } from '../../raft/routes.ts';
+import type { RecoverySituation, TroubledNode } from '../members/recovery-plan.ts';
+import { checkNames, checkSurvey } from './audit-options.ts';
+import type { ClusterSurvey, SurveyedNode } from './survey.ts';
+
+/** What `planRecovery` cannot learn from a survey. */
+export interface RecoveryOptions extends Omit<RecoverySituation, 'nodes'> {
+  /** The ids or addresses of the nodes whose disks will not come back. */
+  readonly lost?: readonly string[] | undefined;
+  /** A survey from before the trouble. A cluster without a leader often cannot list its members. */
+  readonly earlier?: ClusterSurvey | undefined;
+}
+
+/** Describes the nodes of a survey. One that matches no member has its address for an id, and no cluster address. */
+export function situationOf(survey: ClusterSurvey, options: RecoveryOptions): RecoverySituation {
+  const { lost = [], earlier, snapshot, sharesAtHand } = options;
+  checkSurveys(survey, earlier);
+  checkNames('lost', lost);
+  const members = survey.members.value ?? earlier?.members.value ?? [];
+  const surveyed = survey.nodes.map(node => troubledNode(node, members, earlier));
+  const others = members
+    .filter(member => surveyed.every(({ id }) => id !== member.node_id))
+    .map(member => unsurveyedMember(member, survey));
+  const nodes = countOnce(surveyed, others, lost);
+  for (const [index, name] of lost.entries()) {
+    const node = nodes.find(one => isAmong(one, [name]));
+    if (node === undefined)
+      throw new InvalidInputError(
+        `lost[${index}]`,
+        `matches no node; there are ${nodes.map(({ id }) => id).join(', ')}`,
+      );
+    if (surveyed.includes(node) && (node.state === 'active' || node.state === 'standby'))
+      throw new InvalidInputError(
+        `lost[${index}]`,
+        `${node.id} answers and is unsealed; stop it first if it is to be given up`,
+      );
+  }
+  return {
+    nodes: nodes.map(node => (isAmong(node, lost) ? { ...node, state: 'lost' } : node)),
+    snapshot,
+    sharesAtHand,
+  };
+}
+
+function checkSurveys(survey: ClusterSurvey, earlier: ClusterSurvey | undefined): void {
+  checkSurvey('survey', survey);
+  if (earlier === undefined) return;
+  checkSurvey('earlier', earlier);
+  if (earlier.clusterId && survey.clusterId && earlier.clusterId !== survey.clusterId)
+    throw new InvalidInputError(
+      'earlier',
+      `is a survey of the cluster ${earlier.clusterId}, not of ${survey.clusterId}`,
+    );
+}
+
+function troubledNode(
+  node: SurveyedNode,
+  members: readonly RaftServer[],
+  earlier: ClusterSurvey | undefined,
+): TroubledNode {
+  const before = earlier?.nodes.find(({ address }) => address === node.address);
+  const id = node.id ?? before?.id;
+  const member = members.find(({ node_id }) => node_id === id);
+  const state = node.state === 'unclear' ? 'unreachable' : node.state;
+  return {
+    id: id ?? node.address,
+    address: node.address,
+    clusterAddress: member?.address ?? '',
+    state,
+    // A node whose id is known and not listed was removed.
+    voter: member?.voter ?? id === undefined,
+    appliedIndex: node.appliedIndex,
+    clusterId: node.clusterId,
+    storagePath:
+      node.settings.value?.config.value?.storagePath ?? before?.settings.value?.config.value?.storagePath,
+  };
+}
+
+function unsurveyedMember(
+  { node_id: id, address, voter }: RaftServer,
+  { autopilot, haNodes }: ClusterSurvey,
+): TroubledNode {
+  const heard = haNodes.value?.find(node => node.cluster_address === `https://${address}`);
+  const open = autopilot.value?.leader === id ? 'active' : 'standby';
+  const state = autopilot.value?.servers[id]?.healthy ? open : 'unreachable';
+  return { id, address: heard?.api_address ?? address, clusterAddress: address, voter, state };
+}
+
+/** A node without a member and a member without a node can be the same machine. Counted twice, it would change the quorum. */
+function countOnce(
+  surveyed: readonly TroubledNode[],
+  others: readonly TroubledNode[],
+  lost: readonly string[],
+): readonly TroubledNode[] {
+  const nameless = surveyed.filter(
+    ({ id, address, state }) => id === address && state !== 'uninitialized' && state !== 'removed',
+  );
+  if (others.length === 0 || nameless.length === 0) return [...surveyed, ...others];
+  if (new Set(surveyed.flatMap(node => node.clusterId ?? [])).size > 1) return surveyed;
+  const areTheSame = nameless.length === others.length;
+  if (nameless.every(node => node.state === 'unreachable' && !isAmong(node, lost))) {
+    // Autopilot calls a dead member healthy for some seconds.
+    const members = areTheSame ? others.map(node => ({ ...node, state: 'unreachable' as const })) : others;
+    return [...surveyed.filter(node => !nameless.includes(node)), ...members];
+  }
+  if (areTheSame && others.every(({ voter }) => voter)) return surveyed;
+  const [addresses, ids] = [nameless, others].map(list => list.map(({ id }) => id).join(', '));
+  throw new InvalidInputError(
+    'survey',
+    `does not show which of the members ${ids} are at ${addresses}; pass a survey from before as "earlier", or describe the nodes yourself`,
+  );
+}
+
+function isAmong({ id, address }: TroubledNode, names: readonly string[]): boolean {
+  return names.includes(id) || names.includes(address);
+}

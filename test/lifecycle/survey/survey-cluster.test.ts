@@ -1,0 +1,88 @@
+import { afterEach, expect, it, vi } from 'vitest';
+import { VaultClient } from '../../../src/client.ts';
+import { auditCluster, surveyCluster } from '../../../src/lifecycle/survey/index.ts';
+import { finding } from './findings.ts';
+import { onFake } from './on-fake.ts';
+
+afterEach(() => void vi.useRealTimers());
+
+it('a dead, a hanging and a sealed node are states, and the leader is still asked in time', async () => {
+  vi.useFakeTimers();
+  const { cluster, vault } = onFake(7);
+  await surveyCluster(vault, { depth: 'status' }); // the fake loads its endpoints in real time
+  cluster.kill('node2');
+  cluster.pause('node3');
+  cluster.seal('node4');
+  const told: string[] = [];
+  const surveying = surveyCluster(vault, {
+    depth: 'status',
+    timeoutMs: 4000,
+    onProgress: ({ state }) => told.push(state),
+  });
+  await vi.advanceTimersByTimeAsync(1999);
+  expect(told).toHaveLength(6);
+  await vi.advanceTimersByTimeAsync(1);
+  const { nodes, members } = await surveying;
+  expect(nodes.slice(0, 5).map(({ state }) => state)).toEqual([
+    'active',
+    'unreachable',
+    'unreachable',
+    'sealed',
+    'standby',
+  ]);
+  expect(nodes[2]?.problem).toContain('within 2000 ms');
+  expect(members.value).toHaveLength(7);
+});
+
+it('a login that hangs costs what needs a token, and is not blamed on the leader', async () => {
+  vi.useFakeTimers();
+  const { vault } = onFake();
+  await surveyCluster(vault);
+  const surveying = surveyCluster(vault.withAuthority({ current: () => new Promise(() => {}) }));
+  await vi.advanceTimersByTimeAsync(10_000);
+  const survey = await surveying;
+  expect(survey).toMatchObject({ leader: vault.nodes[0], members: { unseen: { code: 'TIMEOUT' } } });
+  expect(finding(auditCluster(survey), 'AUD-8').result).toBe('unknown');
+});
+
+it('the signal ends it, also with a transport that ignores signals', async () => {
+  const vault = new VaultClient({ address: 'http://127.0.0.1:8200', transport: () => new Promise(() => {}) });
+  await expect(surveyCluster(vault, { signal: AbortSignal.timeout(5) })).rejects.toMatchObject({
+    code: 'ABORTED',
+  });
+});
+
+it('an answer of another shape is a gap and not a crash', async () => {
+  const { cluster, vault } = onFake();
+  cluster.faults.on({ path: 'sys/storage/*' }).respond(200, { data: {} });
+  const survey = await surveyCluster(vault, { timeoutMs: 60_000 });
+  expect(survey.members.unseen?.code).toBe('PROTOCOL');
+  const findings = auditCluster(survey);
+  for (const id of ['RFT-1', 'RFT-3', 'RFT-5', 'RFT-6']) expect(finding(findings, id).result).toBe('unknown');
+});
+
+it('a standby that lags is found', async () => {
+  const { cluster, vault } = onFake();
+  await vault.raft.autopilot.configure({ max_trailing_logs: 2 });
+  cluster.lag('node3', 5);
+  for (let number = 0; number < 8; number++) await vault.write(`cubbyhole/${number}`, { number });
+  const findings = auditCluster(await surveyCluster(vault, { depth: 'status', timeoutMs: 60_000 }));
+  expect(finding(findings, 'RFT-6').evidence).toEqual(['node3 is 5 entries behind the leader']);
+});
+
+it('300 nodes take three requests each, and five for the cluster', { timeout: 120_000 }, async () => {
+  const { cluster, vault } = onFake(300);
+  const survey = await surveyCluster(vault, { depth: 'status', timeoutMs: 100_000 });
+  expect(survey.nodes.map(({ id }) => id)).toEqual(cluster.nodes.map(({ id }) => id));
+  expect(cluster.requests.match({ method: 'GET' })).toHaveLength(905);
+});
+
+it.each([
+  [{ timeoutMs: 0 }, 'timeoutMs'],
+  [{ timeoutMs: Number.NaN }, 'timeoutMs'],
+  [{ depth: 'deep' as 'full' }, 'must be "status" or "full"'],
+])('%o is refused before anything is sent', async (options, message) => {
+  const { cluster, vault } = onFake(1);
+  await expect(surveyCluster(vault, options)).rejects.toThrow(message);
+  expect(cluster.requests.match({})).toEqual([]);
+});
