@@ -8,6 +8,7 @@ export {
   tokenText,
   valuesOf,
 } from './decode-hcl.ts';
+export { hclString } from './hcl-string.ts';
 export { HclError, type HclItem } from './hcl-tree.ts';
 export { parseHcl } from './parse-hcl.ts';
 export { isWeaker, matches, pathPattern, type Wildcards, wildcardsOf } from './path-pattern.ts';

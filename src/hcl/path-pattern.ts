@@ -27,11 +27,11 @@ export interface Wildcards {
   readonly path: string;
 }
 
-export function wildcardsOf({ text, hasSegmentWildcards }: PathPattern): Wildcards {
+export function wildcardsOf(text: string): Wildcards {
   const isPrefix = text.endsWith('*');
   const path = isPrefix ? text.slice(0, -1) : text;
   const segments = path.split('/');
-  const firstWildcard = hasSegmentWildcards ? path.indexOf('+') : path.length;
+  const firstWildcard = pathPattern(text)?.hasSegmentWildcards ? path.indexOf('+') : path.length;
   return { segments, isPrefix, firstWildcard, wildcards: segments.filter(part => part === '+').length, path };
 }
 

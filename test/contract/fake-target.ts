@@ -43,6 +43,7 @@ function subjectOf(fake: Fake, nodes: readonly SubjectNode[], fetch: typeof glob
   };
   return {
     nodes,
+    fake,
     vault: connect(),
     connect,
     fetch,

@@ -2,6 +2,7 @@ import { inject } from 'vitest';
 import type { VaultClient, VaultClientOptions } from '../../src/client.ts';
 import type { Clock } from '../../src/core/clock.ts';
 import type { Transport } from '../../src/http/transport.ts';
+import type { Fake } from '../../src/testing/index.ts';
 import { type Target, type TargetId, targets } from './target-ids.ts';
 
 /** One node of whatever is tested. */
@@ -31,11 +32,15 @@ export interface StartOptions {
   readonly allowApiAudit?: boolean;
   /** OpenBao: standbys forward reads. */
   readonly disableStandbyReads?: boolean;
+  /** More HCL for a real server. */
+  readonly extra?: string;
 }
 
 /** What a test speaks to: nodes that were started together, uninitialized. */
 export interface Subject {
   readonly nodes: readonly SubjectNode[];
+  /** The fake, if it is one: for setting up what surrounds a real server, such as its database. */
+  readonly fake?: Fake;
   /** A client of all nodes, without a token. */
   readonly vault: VaultClient;
   /** A client of its own; what it sends and says is watched for secrets. */

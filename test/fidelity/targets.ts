@@ -1,4 +1,6 @@
 import { spawn } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createFakeCluster, createFakeVault, type Fake } from '../../src/testing/index.ts';
 import type { Flavor } from '../../src/testing/wire/flavor.ts';
@@ -13,7 +15,9 @@ import {
   unsealWith,
   waitUntil,
 } from '../servers/index.ts';
+import { postgresPlugin } from '../servers/postgres-plugin.ts';
 import { createDoomedFolder, removeDoomedFolder } from '../servers/reaper.ts';
+import { startPostgres } from '../servers/start-postgres.ts';
 import { type RawAnswer, type RawRequest, rawFetch, rawRequest } from './raw-request.ts';
 import type { ServerKind } from './scenario.ts';
 
@@ -21,6 +25,8 @@ import type { ServerKind } from './scenario.ts';
 export interface Running {
   /** The root token, empty while there is none. */
   readonly rootToken: string;
+  /** What else a scenario may name: the address of `postgres`. */
+  readonly names?: ReadonlyMap<string, string>;
   ask(node: number, request: RawRequest): Promise<RawAnswer>;
   passTime(ms: number): Promise<void>;
   nowMs(): number;
@@ -44,6 +50,9 @@ export function realIdOf(flavor: Flavor): FlavorId {
   return realIds[flavor];
 }
 
+/** The fake never connects to a database. */
+const fakeNames = new Map([['postgres', '127.0.0.1:0']]);
+
 /** Each request through `fetch`, without a port. */
 export const fakeInProcess: Target = {
   name: 'fake in process',
@@ -52,6 +61,7 @@ export const fakeInProcess: Target = {
     const { fake, urls, rootToken, fetch } = makeFake(flavor, kind, startMs);
     return {
       ...timeOf(fake),
+      names: fakeNames,
       rootToken,
       ask: (node, request) => rawFetch(fetch, urls[node - 1] ?? '', request),
       stop: async () => await fake[Symbol.asyncDispose](),
@@ -68,6 +78,7 @@ export const fakeOverLoopback: Target = {
     const { urls } = await fake.listen();
     return {
       ...timeOf(fake),
+      names: fakeNames,
       rootToken,
       ask: (node, request) => rawRequest(urls[node - 1] ?? '', request),
       stop: async () => await fake[Symbol.asyncDispose](),
@@ -79,7 +90,10 @@ export const fakeOverLoopback: Target = {
 export const realServer: Target = {
   name: 'real server',
   real: true,
-  start: (flavor, kind) => (kind === 'dev' ? startDev(flavor) : startRaft(flavor, kind)),
+  start(flavor, kind) {
+    if (kind === 'dev-postgres') return startWithPostgres(flavor);
+    return kind === 'dev' ? startDev(flavor) : startRaft(flavor, kind);
+  },
 };
 
 function makeFake(
@@ -87,7 +101,7 @@ function makeFake(
   kind: ServerKind,
   startMs: number = Date.now(),
 ): { fake: Fake; urls: readonly string[]; rootToken: string; fetch: typeof globalThis.fetch } {
-  if (kind === 'dev') {
+  if (kind === 'dev' || kind === 'dev-postgres') {
     const fake = createFakeVault({ flavor, rootToken: 'root', seed: 'fidelity', now: standing(startMs) });
     return { fake, urls: [fake.url], rootToken: 'root', fetch: fake.fetch };
   }
@@ -165,7 +179,22 @@ async function formInOrder(cluster: ServerCluster): Promise<string> {
   return rootToken;
 }
 
-async function startDev(flavor: Flavor): Promise<Running> {
+async function startWithPostgres(flavor: Flavor): Promise<Running> {
+  const plugin = await postgresPlugin(realIdOf(flavor));
+  const [server, postgres] = await Promise.all([startDev(flavor, plugin?.extra), startPostgres()]);
+  await plugin?.register(server.address, server.rootToken);
+  return {
+    ...server,
+    names: new Map([['postgres', postgres.address]]),
+    async stop() {
+      // ends the process of the plugin, which would outlive a killed server
+      await plainRequest(server, 'POST', 'sys/seal', { token: server.rootToken });
+      await Promise.all([server.stop(), postgres.stop()]);
+    },
+  };
+}
+
+async function startDev(flavor: Flavor, config?: string): Promise<Running & { readonly address: string }> {
   const id = realIdOf(flavor);
   const available = serverAvailable(id);
   if (!available.ok) throw new Error(`${id} cannot be started: ${available.reason}`);
@@ -173,6 +202,10 @@ async function startDev(flavor: Flavor): Promise<Running> {
   const port = await freePort();
   const address = `http://127.0.0.1:${port}`;
   const flags = [`-dev-listen-address=127.0.0.1:${port}`, '-dev-root-token-id=root', '-dev-no-store-token'];
+  if (config !== undefined) {
+    writeFileSync(join(folder, 'dev.hcl'), config);
+    flags.push(`-config=${join(folder, 'dev.hcl')}`);
+  }
   const child = spawn(available.path, ['server', '-dev', ...flags], {
     cwd: folder,
     env: { PATH: process.env['PATH'] ?? '', HOME: folder },
@@ -203,5 +236,11 @@ async function startDev(flavor: Flavor): Promise<Running> {
     await stop();
     throw error;
   }
-  return { ...realTime, rootToken: 'root', ask: (_node, request) => rawRequest(address, request), stop };
+  return {
+    ...realTime,
+    address,
+    rootToken: 'root',
+    ask: (_node, request) => rawRequest(address, request),
+    stop,
+  };
 }

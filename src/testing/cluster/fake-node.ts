@@ -59,6 +59,7 @@ export class FakeNode {
       onAuditLine: line => world.onAuditLine(Object.assign(line, { node: this.id })),
       engines: world.engines,
       stubs: world.stubs,
+      databaseListeners: world.databaseListeners,
     });
   }
 

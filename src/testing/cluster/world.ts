@@ -1,6 +1,8 @@
 import type { BuggifySite } from '../controls/buggify.ts';
+import type { DatabaseListener } from '../controls/database-users.ts';
 import type { FakeClock } from '../controls/fake-clock.ts';
 import type { Faults } from '../controls/faults.ts';
+import type { NeededAccess } from '../controls/request-log.ts';
 import type { Random } from '../controls/seeded-random.ts';
 import type { Engine } from '../endpoint/engine.ts';
 import type { AuditLine } from '../server/audit-broker.ts';
@@ -106,6 +108,9 @@ export interface World {
   readonly declaredAudit: readonly DeclaredAudit[];
   readonly diagnostics: Diagnostics;
   readonly engines: EngineCatalog;
+  readonly databaseListeners: ReadonlySet<DatabaseListener>;
+  /** Called when policies have allowed the present request. */
+  onAllowed(access: NeededAccess): void;
   /** Engines that a test has mounted, by the uuid of their mounts. */
   readonly stubs: ReadonlyMap<string, Engine>;
   readonly nodes: readonly FakeNode[];

@@ -22,6 +22,35 @@ export interface ServedRequest extends LoggedRequest {
   status: number | undefined;
 }
 
+/** What a policy must grant for one request. */
+export interface NeededAccess {
+  /** As in a policy of the token's namespace. Ends with `/` for list and scan. */
+  readonly path: string;
+  readonly capabilities: readonly (
+    | 'create'
+    | 'read'
+    | 'update'
+    | 'patch'
+    | 'delete'
+    | 'list'
+    | 'scan'
+    | 'sudo'
+  )[];
+}
+
+/** Kept beside the requests, which tests compare as they are. */
+const accessOf = new WeakMap<LoggedRequest, NeededAccess>();
+
+export function noteAccess(request: LoggedRequest, access: NeededAccess): void {
+  accessOf.set(request, access);
+}
+
+/** Sealing and stepping down are checked outside the mount table. */
+function privilegedAccess({ path, status }: LoggedRequest): NeededAccess | undefined {
+  const isPrivileged = status === 204 && /^\/v1\/sys\/(seal|step-down)$/.test(path);
+  return isPrivileged ? { path: path.slice('/v1/'.length), capabilities: ['update', 'sudo'] } : undefined;
+}
+
 export function servedRequest(
   { method, target, headers, body }: WireRequest,
   node: string,
@@ -60,6 +89,14 @@ export class RequestLog {
   match(match: RequestMatch): readonly LoggedRequest[] {
     checkMatch('requests.match', match);
     return this.#entries.filter(entry => requestMatches(match, entry));
+  }
+
+  /**
+   * Returns the path and capabilities that each logged request needed, for `leastPolicy`. Requests that were denied, or
+   * that need no policy, are left out.
+   */
+  needs(match: RequestMatch = {}): readonly NeededAccess[] {
+    return this.match(match).flatMap(entry => accessOf.get(entry) ?? privilegedAccess(entry) ?? []);
   }
 
   /** Deletes all logged requests. */

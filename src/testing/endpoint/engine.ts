@@ -37,6 +37,9 @@ export interface Call<I = InputOf<Fields>, P = Readonly<Record<string, string>>>
   allowed(operation: Operation, path: string): boolean;
 }
 
+/** One mount of an engine, during a request or between two. */
+export type Place = Pick<Call, 'core' | 'mount' | 'storage'>;
+
 /** The handler of one route. */
 export interface Endpoint {
   readonly fields: Fields;
@@ -76,7 +79,9 @@ export interface Engine {
   /** Called when a token of this auth method is renewed. Returns new limits, or throws a refusal. */
   readonly renewed?: (entry: TokenEntry, storage: Storage, core: Core) => Partial<LoginGrant> | undefined;
   /** Called when a lease of this engine is renewed. Returns new limits, or throws a refusal. */
-  readonly leaseRenewed?: (lease: RenewedLease) => Partial<SecretLease> | undefined;
-  /** Called when a lease of this engine has ended. */
-  readonly leaseRevoked?: (lease: EngineLease, storage: Storage, nowMs: number) => void;
+  readonly leaseRenewed?: (lease: RenewedLease, place: Place) => Partial<SecretLease> | undefined;
+  /** Called when a lease of this engine has ended. Throws a refusal if its secret still works. */
+  readonly leaseRevoked?: (lease: EngineLease, storage: Storage, nowMs: number, place: Place) => void;
+  /** Does the periodic work that is due. Returns when it wants to be called again. */
+  readonly timePassed?: (place: Place) => number;
 }

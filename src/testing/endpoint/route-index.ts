@@ -189,7 +189,7 @@ export function routeIndexOf(engine: Engine, flavor: Flavor): RouteIndex {
   let index = known.get(flavor);
   if (index === undefined) {
     const isAuth = engine.class === 'auth';
-    const names = isAuth || engine.type === 'transit' ? 'plain' : 'any';
+    const names = isAuth || ['transit', 'database'].includes(engine.type) ? 'plain' : 'any';
     index = new RouteIndex(engine.routes, isAuth ? 2 : 1, flavor, names);
     known.set(flavor, index);
   }

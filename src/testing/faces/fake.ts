@@ -11,6 +11,7 @@ import {
   checkMembers,
   either,
 } from '../controls/check-argument.ts';
+import type { DatabaseUserChange } from '../controls/database-users.ts';
 import type { FakeClock } from '../controls/fake-clock.ts';
 import type { Faults } from '../controls/faults.ts';
 import type { RequestLog } from '../controls/request-log.ts';
@@ -23,6 +24,7 @@ import type { Facts, Flavor } from '../wire/flavor.ts';
 import { type AuditTap, auditTap } from './audit-tap.ts';
 import { type Inspector, inspector } from './inspector.ts';
 import { type SeedState, seedState } from './seed-state.ts';
+import { type DirectoryUsers, setDirectory } from './set-directory.ts';
 import { mountStub, type StubEngine, type StubHandler } from './stub-engine.ts';
 
 /** Options of both `createFakeVault` and `createFakeCluster`. */
@@ -128,6 +130,24 @@ export class Fake implements AsyncDisposable {
     return this.harness.events.listen(listener);
   }
 
+  /**
+   * Calls `listener` whenever a database engine creates, renews or revokes a user, or rotates a password. It stands for
+   * the database: if it throws, the change fails. It must not be async. Returns a function that unsubscribes it.
+   */
+  onDatabaseUser(listener: (change: DatabaseUserChange) => void): () => void {
+    checkArgument('onDatabaseUser', listener, aFunction);
+    this.harness.databaseListeners.add(listener);
+    return () => void this.harness.databaseListeners.delete(listener);
+  }
+
+  /**
+   * Sets the users that an `ldap`, `radius`, `okta` or `github` auth method finds, in place of the directory that a real
+   * server would ask. Enable the method at `path` first. Each call replaces the users of the last.
+   */
+  setDirectory(path: string, users: DirectoryUsers): void {
+    setDirectory(this.harness, path, users);
+  }
+
   /** Remembers the whole state for `reset`. It is cheap, however much is stored. */
   mark(): StateMark {
     this.harness.life.check('mark');
@@ -159,9 +179,9 @@ export class Fake implements AsyncDisposable {
   }
 
   /**
-   * Mounts your own engine at a path such as `database` or `auth/ldap`, for what the fake does not support. The fake
+   * Mounts your own engine at a path such as `aws` or `auth/kerberos`, for what the fake does not support. The fake
    * checks tokens and policies, audits and wraps; the handler answers. A `reset` to an earlier mark removes the
-   * engine.
+   * engine. If a type without routes in the fake is mounted there already, the handler answers for that mount.
    *
    * @throws {@link InvalidInputError} if the path is taken, or if no node is active.
    */

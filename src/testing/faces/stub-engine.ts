@@ -101,7 +101,7 @@ export interface StubEngine {
   revoke?(lease: StubLeaseView): void;
 }
 
-/** Mounts a test's own engine on the active node. */
+/** Mounts a test's own engine on the active node, or supplies the routes of a mount that has none. */
 export function mountStub(harness: Harness, path: string, engine: StubEngine | StubHandler): void {
   const stub: StubEngine = typeof engine === 'function' ? { handle: engine } : engine;
   const full = `${path.replace(/^\/+|\/+$/g, '')}/`;
@@ -114,6 +114,10 @@ export function mountStub(harness: Harness, path: string, engine: StubEngine | S
     throw new InvalidInputError('stubEngine', 'no node is active; initialize and unseal first');
   const { mounts } = node.core;
   const taken = mounts.all().find(mount => full.startsWith(mount.path) || mount.path.startsWith(full));
+  if (taken?.path === full && !harness.engines.serves(taken) && !harness.stubs.has(taken.uuid)) {
+    harness.stubs.set(taken.uuid, engineOf(stub, taken.type, isAuth));
+    return;
+  }
   if (taken !== undefined)
     throw new InvalidInputError(
       'stubEngine',

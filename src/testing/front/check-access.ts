@@ -3,6 +3,7 @@ import type { Decision } from '../policy/decision.ts';
 import { inCidrs } from '../server/cidr.ts';
 import { multiError, Refusal, refuseMulti } from '../wire/refusal.ts';
 import type { LogicalExchange } from './logical-exchange.ts';
+import { neededAccess } from './needed-access.ts';
 
 const denied: Decision = { allowed: false, root: false, sudo: false, granting: [] };
 const open: Decision = { allowed: true, root: false, sudo: false, granting: [] };
@@ -12,6 +13,9 @@ const open: Decision = { allowed: true, root: false, sudo: false, granting: [] }
  * because it is audited first.
  */
 export function checkAccess(exchange: LogicalExchange): Refusal | undefined {
+  const { core, mount } = exchange;
+  // Without the engine, nobody knows which paths need a token. The next step says that the fake lacks it.
+  if (mount && mount.type !== 'ns_identity' && core.servingEngineOf(mount) === undefined) return undefined;
   return checkToken(exchange) ?? checkPolicies(exchange);
 }
 
@@ -63,7 +67,10 @@ function checkPolicies(exchange: LogicalExchange): Refusal | undefined {
   const needsSudo = endpoint?.sudo === true && operation !== 'help';
   const isAllowed = decision.allowed && (!needsSudo || decision.root || decision.sudo);
   exchange.decision = isAllowed ? decision : denied;
-  return isAllowed ? undefined : refuseMulti('permission denied', 403);
+  if (!isAllowed) return refuseMulti('permission denied', 403);
+  const access = neededAccess(exchange, caller, path);
+  if (access) exchange.node.world.onAllowed(access);
+  return undefined;
 }
 
 function orRefusal<T>(work: () => T): T | Refusal {

@@ -11,11 +11,18 @@ import {
   type WorldEvent,
 } from '../cluster/world.ts';
 import { Buggify, type BuggifySite } from '../controls/buggify.ts';
+import type { DatabaseListener } from '../controls/database-users.ts';
 import { EventLog } from '../controls/event-log.ts';
 import { FakeClock } from '../controls/fake-clock.ts';
 import { type Disk, Faults } from '../controls/faults.ts';
 import { Life } from '../controls/life.ts';
-import { RequestLog, type ServedRequest, servedRequest } from '../controls/request-log.ts';
+import {
+  type NeededAccess,
+  noteAccess,
+  RequestLog,
+  type ServedRequest,
+  servedRequest,
+} from '../controls/request-log.ts';
 import { type Random, seededRandom } from '../controls/seeded-random.ts';
 import { noStrike, type Strike } from '../controls/strike.ts';
 import type { Engine } from '../endpoint/engine.ts';
@@ -72,6 +79,7 @@ export class Harness implements World {
   readonly diagnostics: Diagnostics;
   readonly engines: EngineCatalog = engineCatalog;
   readonly stubs: Map<string, Engine> = new Map();
+  readonly databaseListeners: Set<DatabaseListener> = new Set();
   readonly declaredAudit: readonly DeclaredAudit[];
   readonly nodes: FakeNode[] = [];
   readonly groups: RaftGroup[] = [];
@@ -88,6 +96,8 @@ export class Harness implements World {
   readonly #unsupported: 'throw' | 'respond-501';
   /** How much later the present request is answered, because of a slow disk. */
   #slowMs = 0;
+  /** The request that is being served. Seeding has none. */
+  #present: ServedRequest | undefined;
 
   constructor(options: HarnessOptions) {
     const facts = factsOf(options.flavor);
@@ -174,6 +184,10 @@ export class Harness implements World {
     this.events.add(event);
   }
 
+  onAllowed(access: NeededAccess): void {
+    if (this.#present) noteAccess(this.#present, access);
+  }
+
   slow(byMs: number): void {
     this.#slowMs = byMs;
   }
@@ -192,7 +206,7 @@ export class Harness implements World {
     const request = servedRequest(wire, node.id, this.clock.now());
     this.requests.add(request);
     const strike = this.faults.strike(request);
-    const served = this.#serve(node, wire, strike);
+    const served = this.#serve({ node, wire, request, strike });
     return served.outcome.kind === 'wait' || served.lateMs > 0
       ? this.#answerLater({ node, wire, request, strike }, served, signal)
       : finished(request, strike, served.outcome);
@@ -209,7 +223,7 @@ export class Harness implements World {
       let { outcome, lateMs } = served;
       while (outcome.kind === 'wait') {
         await (outcome.ready ?? this.clock.nextChange(outcome.untilMs, leave.signal));
-        ({ outcome, lateMs } = this.#serve(node, wire, strike));
+        ({ outcome, lateMs } = this.#serve({ node, wire, request, strike }));
       }
       if (lateMs > 0) await this.clock.sleep(this.clock.now() + lateMs, leave.signal);
       return finished(request, strike, outcome);
@@ -218,13 +232,14 @@ export class Harness implements World {
     }
   }
 
-  #serve(node: FakeNode, wire: WireRequest, { instead, delayMs }: Strike): Served {
+  #serve({ node, wire, request, strike: { instead, delayMs } }: Sent): Served {
     this.#slowMs = 0;
-    const outcome = instead ?? this.#outcomeOf(node, wire);
+    const outcome = instead ?? this.#outcomeOf(node, wire, request);
     return { outcome, lateMs: delayMs + this.#slowMs };
   }
 
-  #outcomeOf(node: FakeNode, wire: WireRequest): WireOutcome {
+  #outcomeOf(node: FakeNode, wire: WireRequest, request: ServedRequest): WireOutcome {
+    this.#present = request;
     try {
       return serveRequest(node, wire);
     } catch (error) {
@@ -233,6 +248,8 @@ export class Harness implements World {
       if (!(error instanceof UnsupportedByFake)) throw error;
       if (this.#unsupported === 'throw') throw error.toError();
       return { kind: 'response', response: jsonReply(501, { errors: [error.toError().message] }) };
+    } finally {
+      this.#present = undefined;
     }
   }
 }

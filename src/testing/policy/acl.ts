@@ -80,7 +80,7 @@ export class CompiledAcl {
 
   #add(rules: PathPattern, rule: Rule): void {
     if (rules.hasSegmentWildcards) {
-      this.#segments.push({ rule, ...wildcardsOf(rules) });
+      this.#segments.push({ rule, ...wildcardsOf(rules.text) });
     } else if (rules.isPrefix) {
       this.#prefixes.push({ prefix: rules.path, rule });
     } else {

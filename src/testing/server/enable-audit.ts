@@ -73,7 +73,7 @@ function checkOptions(core: ServerCore, type: string, options: Readonly<Record<s
       : vault(`unable to parse ${JSON.stringify(name)}: invalid configuration`);
   }
   if (type !== 'file') return;
-  const file = options['file_path'] ?? '';
+  const file = options['file_path'] ?? options['path'] ?? '';
   if (file === '')
     throw facts.openbao
       ? refuse('file_path is required')
@@ -88,9 +88,7 @@ function checkOptions(core: ServerCore, type: string, options: Readonly<Record<s
   if (mode !== undefined && (Number.parseInt(mode, 8) & 0o111) !== 0) {
     throw vault(`file mode may not be executable: ${mode}`);
   }
-  const shared = core.audit
-    .devices()
-    .some(device => device.type === 'file' && device.options?.['file_path'] === file);
-  if (shared && file !== 'stdout' && file !== 'discard')
+  // Vault compares only this option, so two devices without it collide too
+  if (core.audit.devices().some(device => device.options?.['file_path'] === options['file_path']))
     throw refuse('file_path already in use: invalid configuration');
 }

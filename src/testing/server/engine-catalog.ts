@@ -27,13 +27,15 @@ export class EngineCatalog {
     for (const part of this.#lazy.values()) void part.loaded;
   }
 
-  /** Whether a mount type exists. Starts loading its code if necessary. */
-  has(mountClass: 'secret' | 'auth', type: string): boolean {
-    if (type === 'kv') return mountClass === 'secret';
-    const kind = kindOf({ class: mountClass, type });
-    const part = this.#lazy.get(kind);
-    void part?.loaded;
-    return this.#loaded.has(kind) || part !== undefined;
+  /** Whether the fake has the routes of a mount. */
+  serves(mount: Mount): boolean {
+    const kind = kindOfMount(mount);
+    return this.#loaded.has(kind) || this.#lazy.has(kind);
+  }
+
+  /** Starts loading the code of a mount type, if the fake has any. */
+  load(mountClass: 'secret' | 'auth', type: string): void {
+    void this.#lazy.get(kindOf({ class: mountClass, type }))?.loaded;
   }
 
   /**

@@ -1,12 +1,12 @@
 import type { Random } from '../controls/seeded-random.ts';
 import type { SecretLease } from '../endpoint/answer.ts';
-import type { Engine } from '../endpoint/engine.ts';
+import type { Engine, Place } from '../endpoint/engine.ts';
 import type { LogicalRequest } from '../endpoint/logical-request.ts';
 import type { Mount } from '../records/mount.ts';
 import type { TokenEntry } from '../records/token.ts';
 import type { CoreStore } from '../storage/store.ts';
 import type { JsonObject } from '../wire/json.ts';
-import { refuse } from '../wire/refusal.ts';
+import { Refusal, refuse } from '../wire/refusal.ts';
 import { calculateTtl } from './calculate-ttl.ts';
 import type { MountTable } from './mount-table.ts';
 
@@ -30,12 +30,17 @@ export type StoredLease = {
   readonly internal?: JsonObject;
 };
 
+interface RevokeOptions {
+  readonly mayFail?: boolean;
+}
+
 export interface SecretLeasesParts {
   readonly store: CoreStore;
   readonly random: Random;
   readonly mounts: MountTable;
   now(): number;
   engineOf(mount: Mount): Engine | undefined;
+  placeOf(mount: Mount): Place;
 }
 
 /** Leases for secrets. They end when they are revoked, when they expire, and with their token. */
@@ -53,7 +58,7 @@ export class SecretLeases {
     caller: TokenEntry,
     spec: SecretLease,
   ): { readonly lease: StoredLease; readonly warnings: readonly string[] } {
-    const { store, random, mounts } = this.#parts;
+    const { random, mounts } = this.#parts;
     const nowMs = this.#parts.now();
     const maxTtl = spec.maxTtl ?? 0;
     const limits = mounts.ttls(request.mount);
@@ -78,8 +83,7 @@ export class SecretLeases {
       renewable: spec.renewable,
       ...(spec.internal && { internal: spec.internal }),
     };
-    this.#put(lease);
-    if (lease.token !== '') store.put(`${byToken}${lease.token}/${lease.id}`, true);
+    this.#add(lease);
     return { lease, warnings: granted.warnings };
   }
 
@@ -98,7 +102,7 @@ export class SecretLeases {
     if (mount === undefined) throw refuse('lease not found');
     const nowMs = this.#parts.now();
     const { ttl: wanted = lease.ttl, maxTtl = lease.maxTtl } =
-      engine?.leaseRenewed?.({ ...lease, increment }) ?? {};
+      engine?.leaseRenewed?.({ ...lease, increment }, this.#parts.placeOf(mount)) ?? {};
     const { ttl, warnings } = calculateTtl({
       increment,
       ttl: wanted,
@@ -114,19 +118,29 @@ export class SecretLeases {
     return { lease: renewed, warnings };
   }
 
-  revoke(lease: StoredLease): void {
+  /** If the engine refuses, the lease ends all the same, unless `mayFail`: then it stays, and the refusal is thrown. */
+  revoke(lease: StoredLease, { mayFail = false }: RevokeOptions = {}): void {
     const { store } = this.#parts;
     store.delete(prefix + lease.id);
     if (lease.token !== '') store.delete(`${byToken}${lease.token}/${lease.id}`);
     const mount = this.#mountOf(lease);
-    if (mount) this.#parts.engineOf(mount)?.leaseRevoked?.(lease, this.#parts.mounts.storage(mount), this.#parts.now());
+    if (mount === undefined) return;
+    const place = this.#parts.placeOf(mount);
+    try {
+      this.#parts.engineOf(mount)?.leaseRevoked?.(lease, place.storage, this.#parts.now(), place);
+    } catch (error) {
+      if (!(error instanceof Refusal)) throw error;
+      if (!mayFail) return;
+      this.#add(lease);
+      throw error;
+    }
   }
 
   /** Revokes all leases below a path that ends with `/`. */
-  revokeBelow(path: string): void {
+  revokeBelow(path: string, options?: RevokeOptions): void {
     for (const id of this.#parts.store.keys(prefix + path)) {
       const lease = this.#stored(path + id);
-      if (lease) this.revoke(lease);
+      if (lease) this.revoke(lease, options);
     }
   }
 
@@ -162,6 +176,11 @@ export class SecretLeases {
 
   #mountOf(lease: StoredLease): Mount | undefined {
     return this.#parts.mounts.all().find(({ uuid }) => uuid === lease.mount);
+  }
+
+  #add(lease: StoredLease): void {
+    this.#put(lease);
+    if (lease.token !== '') this.#parts.store.put(`${byToken}${lease.token}/${lease.id}`, true);
   }
 
   #put(lease: StoredLease): void {

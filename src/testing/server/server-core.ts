@@ -1,8 +1,9 @@
+import type { DatabaseListener } from '../controls/database-users.ts';
 import type { FakeClock } from '../controls/fake-clock.ts';
 import type { Random } from '../controls/seeded-random.ts';
 import type { LoginGrant } from '../endpoint/answer.ts';
 import type { Core } from '../endpoint/core.ts';
-import type { Endpoint, Engine } from '../endpoint/engine.ts';
+import type { Endpoint, Engine, Place } from '../endpoint/engine.ts';
 import { endpointOf, routeIndexOf } from '../endpoint/route-index.ts';
 import type { Operation } from '../policy/decision.ts';
 import type { PolicyAcl } from '../policy/index.ts';
@@ -31,6 +32,7 @@ export interface ServerCoreParts {
   readonly activeSinceMs: () => number;
   readonly onAuditLine: (line: AuditLine) => void;
   readonly engines: EngineCatalog;
+  readonly databaseListeners: ReadonlySet<DatabaseListener>;
   /** Engines that a test has mounted, by the uuid of their mounts. */
   readonly stubs: ReadonlyMap<string, Engine>;
 }
@@ -56,6 +58,8 @@ export class ServerCore implements Core {
   readonly #parts: ServerCoreParts;
   readonly #top: ServerCore;
   readonly #children = new Map<string, ServerCore>();
+  /** No engine has periodic work before this time. 0: not known. */
+  #nextWorkMs = 0;
 
   constructor(parts: ServerCoreParts, top?: ServerCore, namespace: Namespace = rootNamespace) {
     const { store, facts, random, clock } = parts;
@@ -77,6 +81,7 @@ export class ServerCore implements Core {
       mounts: this.mounts,
       now: () => clock.now(),
       engineOf: mount => this.engineOf(mount),
+      placeOf: mount => this.#placeOf(mount),
     });
     this.audit = top?.audit ?? new AuditBroker(store, facts, parts.onAuditLine);
     this.tokens =
@@ -118,6 +123,10 @@ export class ServerCore implements Core {
     return this.clock.now();
   }
 
+  get databaseListeners(): ReadonlySet<DatabaseListener> {
+    return this.#parts.databaseListeners;
+  }
+
   get activeSinceMs(): number {
     return this.#parts.activeSinceMs();
   }
@@ -138,6 +147,7 @@ export class ServerCore implements Core {
     this.#children.clear();
     this.tokens.forget();
     this.leases.forget();
+    this.wakeEngines();
   }
 
   /** The engine of a mount, to tell it that something happened. `undefined` if its code was never needed. */
@@ -158,16 +168,34 @@ export class ServerCore implements Core {
     return endpointOf(routeIndexOf(engine, this.facts.flavor).find(path.slice(mount.path.length), operation));
   }
 
-  /** Revokes expired tokens and leases. */
+  /** Revokes expired tokens and leases, and lets engines do their periodic work. */
   expire(): void {
     const now = this.clock.now();
     if (now >= this.tokens.nextExpiryMs) this.tokens.expire();
-    if (now >= this.leases.nextExpiryMs) this.leases.expire();
+    this.#catchUp(now);
+    for (const child of this.#children.values()) child.#catchUp(now);
   }
 
-  /** Whether a mount type can be mounted. */
-  knowsType(mountClass: 'secret' | 'auth', type: string): boolean {
-    return this.#parts.engines.has(mountClass, type);
+  /** Called when the periodic work of an engine may be due earlier than it said. */
+  wakeEngines(): void {
+    this.#nextWorkMs = 0;
+  }
+
+  /** Starts loading the code of a mount type. */
+  loadEngine(mountClass: 'secret' | 'auth', type: string): void {
+    this.#parts.engines.load(mountClass, type);
+  }
+
+  #catchUp(now: number): void {
+    if (now >= this.leases.nextExpiryMs) this.leases.expire();
+    if (now < this.#nextWorkMs) return;
+    this.#nextWorkMs = Math.min(
+      ...this.mounts.all().flatMap(mount => this.engineOf(mount)?.timePassed?.(this.#placeOf(mount)) ?? []),
+    );
+  }
+
+  #placeOf(mount: Mount): Place {
+    return { core: this, mount, storage: this.mounts.storage(mount) };
   }
 
   #onRevoked(entry: TokenEntry): void {

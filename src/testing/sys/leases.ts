@@ -74,7 +74,7 @@ const routes = endpoints({
   'POST /sys/leases/revoke-force/{+prefix}': {
     fields: {},
     sudo: true,
-    run: call => revokePrefix(coreOf(call), call.params.prefix, true),
+    run: call => revokePrefix(coreOf(call), call.params.prefix, 'force'),
   },
   'POST /sys/leases/tidy': {
     fields: {},
@@ -171,14 +171,18 @@ function revoke(
 ): Answer | undefined {
   if (!leaseId) throw refuse('lease_id must be specified');
   const secret = core.leases.find(leaseId);
-  if (secret) core.leases.revoke(secret);
+  if (secret) core.leases.revoke(secret, { mayFail: sync !== false });
   const entry = tokenOf(core, leaseId);
   if (entry) core.tokens.revoke(entry);
   return sync === false ? { status: 202 } : undefined;
 }
 
-function revokePrefix(core: ServerCore, below: string, sync: boolean | undefined): Answer | undefined {
-  core.leases.revokeBelow(asFolder(below));
+function revokePrefix(
+  core: ServerCore,
+  below: string,
+  sync: boolean | 'force' | undefined,
+): Answer | undefined {
+  core.leases.revokeBelow(asFolder(below), { mayFail: (sync ?? true) === true });
   for (const id of core.store.keys(prefix + asFolder(below))) {
     const entry = tokenOf(core, asFolder(below) + id);
     if (entry) core.tokens.revoke(entry);

@@ -224,9 +224,7 @@ describe('what the fake does not support', () => {
     ['vault-1.21', 'github', 'nonsense'],
   ] as const)('differs from mount types that %s does not have either', async (flavor, real, none) => {
     const vault = createFakeVault({ flavor });
-    await expect(ask(vault, 'POST', `sys/auth/${real}`, { type: real })).rejects.toMatchObject({
-      code: 'UNSUPPORTED_BY_FAKE',
-    });
+    expect(await ask(vault, 'POST', `sys/auth/${real}`, { type: real })).toMatchObject({ status: 204 });
     expect(await ask(vault, 'POST', `sys/auth/${none}`, { type: none })).toMatchObject({
       status: 400,
       body: { errors: [`plugin not found in the catalog: ${none}`] },
@@ -302,13 +300,11 @@ describe('what is seeded', () => {
     expect(cluster.leader()).toBeDefined();
   });
 
-  it('is refused with a reason for a misspelt field and for an unsupported engine', () => {
+  it('is refused with a reason for a misspelt field and for an unknown engine', () => {
     const vault = createFakeVault();
     const misspelt = { approle: { app: { tokenTtl: '10m' } } };
     expect(() => vault.seed(misspelt)).toThrow('seed: auth/approle/role/app: unknown field "tokenTtl"');
-    expect(() => vault.seed({ mounts: { pki: 'pki' } })).toThrow(
-      expect.objectContaining({ code: 'UNSUPPORTED_BY_FAKE' }),
-    );
+    expect(() => vault.seed({ mounts: { pki: 'pkl' } })).toThrow('plugin not found in the catalog: pkl');
   });
 });
 

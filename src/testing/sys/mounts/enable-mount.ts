@@ -2,15 +2,15 @@ import { coreOf } from '../../cluster/node-of.ts';
 import type { Answer } from '../../endpoint/answer.ts';
 import type { Call } from '../../endpoint/engine.ts';
 import type { Mount } from '../../records/mount.ts';
+import { shipsWith } from '../../server/shipped-plugins.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { refuse } from '../../wire/refusal.ts';
-import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { mountConfig } from './mount-config.ts';
 import { pathsOf } from './mount-paths.ts';
-import { isOnlyReal } from './mount-types.ts';
 
 interface MountInput {
   readonly type?: string;
+  readonly plugin_name?: string;
   readonly description?: string;
   readonly config?: JsonObject;
   readonly options?: Readonly<Record<string, string>>;
@@ -27,8 +27,8 @@ export function enableMount(
 ): Answer | undefined {
   const core = coreOf(call);
   const { facts, mounts } = core;
-  const { shown, full } = pathsOf(kind, path);
-  const asked = input.type ?? '';
+  const { full } = pathsOf(kind, path);
+  const asked = input.type === 'plugin' ? pluginName(input) : (input.type ?? '');
   const config = mountConfig(kind, input.config ?? {}, facts.systemTtls.maxSeconds);
   if (asked === '') throw refuse('backend type must be specified as a string');
   let type = asked;
@@ -54,13 +54,10 @@ export function enableMount(
   if (kind === 'secret' && /^(identity|cubbyhole|system|token)$/.test(type)) {
     throw refuse(`mount type of ${JSON.stringify(type)} is not mountable`);
   }
-  if (!core.knowsType(kind, type)) {
-    if (isOnlyReal(facts, kind, type))
-      throw new UnsupportedByFake(
-        `POST /sys/${kind === 'auth' ? 'auth' : 'mounts'}/${shown.slice(0, -1)} of type ${type}`,
-      );
+  if (!shipsWith(facts, kind, type)) {
     throw refuse(`plugin not found in the catalog: ${asked}`);
   }
+  core.loadEngine(kind, type);
   const mount = mounts.add({
     path: full,
     type,
@@ -73,6 +70,13 @@ export function enableMount(
   });
   core.engineOf(mount)?.mounted?.(mounts.storage(mount), core);
   return undefined;
+}
+
+/** The old way to name a type: `type: "plugin"`, and the name beside it. */
+function pluginName({ plugin_name, config }: MountInput): string {
+  const name = config?.['plugin_name'] || plugin_name;
+  if (!name) throw refuse('plugin_name must be provided for plugin backend');
+  return String(name);
 }
 
 const protectedMount = /^(sys|auth|audit|identity|cubbyhole)\//;
@@ -106,7 +110,7 @@ export function disableMount(call: Pick<Call, 'core'>, kind: Mount['class'], pat
     const entry = core.tokens.findByAccessor(accessor);
     if (entry?.path.startsWith(full)) core.tokens.revoke(entry);
   }
-  core.leases.revokeBelow(full);
+  core.leases.revokeBelow(full, { mayFail: true });
   core.mounts.remove(mount);
   return undefined;
 }

@@ -1,7 +1,7 @@
 import type { Mount } from '../../records/mount.ts';
 import type { JsonObject } from '../../wire/json.ts';
 
-const builtIn = new Set(['system', 'identity', 'cubbyhole', 'token', 'ns_token']);
+const builtIn = new Set(['system', 'identity', 'cubbyhole', 'token', 'ns_token', 'database']);
 
 /** A mount as lists show it. */
 export function mountInfo(mount: Mount): JsonObject {

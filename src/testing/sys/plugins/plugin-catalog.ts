@@ -1,44 +1,8 @@
-import type { Facts, Flavor } from '../../wire/flavor.ts';
+import { type PluginType, pluginNames } from '../../server/shipped-plugins.ts';
+import type { Facts } from '../../wire/flavor.ts';
 import type { JsonObject } from '../../wire/json.ts';
 
-export type PluginType = 'auth' | 'database' | 'secret';
-
 export const pluginTypes: readonly PluginType[] = ['auth', 'database', 'secret'];
-
-const databases = [
-  'cassandra-database-plugin',
-  'influxdb-database-plugin',
-  'mysql-aurora-database-plugin',
-  'mysql-database-plugin',
-  'mysql-legacy-database-plugin',
-  'mysql-rds-database-plugin',
-  'postgresql-database-plugin',
-  'redis-database-plugin',
-  'valkey-database-plugin',
-];
-
-/** Built-in plugins. For Vault, those of a minimal build. */
-const builtIn: Readonly<Record<Flavor, Readonly<Record<PluginType, readonly string[]>>>> = {
-  'openbao-2.7': {
-    auth: ['approle', 'cert', 'jwt', 'kubernetes', 'oidc', 'userpass'],
-    database: databases,
-    secret: ['kubernetes', 'kv', 'pki', 'rabbitmq', 'ssh', 'totp', 'transit'],
-  },
-  'openbao-2.6': {
-    auth: ['approle', 'cert', 'jwt', 'kerberos', 'kubernetes', 'ldap', 'oidc', 'radius', 'userpass'],
-    database: databases,
-    secret: ['kubernetes', 'kv', 'ldap', 'openldap', 'pki', 'rabbitmq', 'ssh', 'totp', 'transit'],
-  },
-  'vault-1.21': {
-    auth: ['approle', 'cert', 'jwt', 'oidc', 'userpass'],
-    database: [],
-    secret: ['kv', 'pki', 'ssh', 'transit'],
-  },
-};
-
-export function pluginNames(facts: Facts, type: PluginType): readonly string[] {
-  return builtIn[facts.flavor][type];
-}
 
 export function pluginVersion(facts: Facts, type: PluginType, name: string): string {
   if (type === 'secret' && name === 'kv') return facts.kvPluginVersion;

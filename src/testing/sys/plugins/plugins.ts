@@ -2,10 +2,11 @@ import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { RouteTable } from '../../endpoint/engine.ts';
 import { noList } from '../../endpoint/no-list.ts';
+import { type PluginType, pluginNames } from '../../server/shipped-plugins.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
 import { refuse, refuseMulti } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
-import { type PluginType, pluginInfo, pluginNames, pluginTypes, pluginVersion } from './plugin-catalog.ts';
+import { pluginInfo, pluginTypes, pluginVersion } from './plugin-catalog.ts';
 import { reloadMounts, reloadPlugin } from './plugin-reload.ts';
 
 const vault = ['vault-1.21'] as const;

@@ -1,0 +1,100 @@
+import type { Duration } from '../../core/duration.ts';
+
+/** How the server reaches a database. Fields that are not listed here go to the plugin. */
+export interface DatabaseConnectionInput {
+  /** For example `postgresql-database-plugin`. Required for a new connection. */
+  readonly plugin_name?: string;
+  readonly plugin_version?: string;
+  /** Write `{{username}}` and `{{password}}` in it. Otherwise the password cannot be rotated. */
+  readonly connection_url?: string;
+  readonly username?: string;
+  /** Secret. */
+  readonly password?: string;
+  /** The roles that may use this connection; `*` is a wildcard. Default: none. */
+  readonly allowed_roles?: readonly string[];
+  /** Whether the server connects before it stores the settings. Default true. */
+  readonly verify_connection?: boolean;
+  readonly root_rotation_statements?: readonly string[];
+  /** The name of the password policy for all passwords of this connection. */
+  readonly password_policy?: string;
+  readonly username_template?: string;
+  readonly [pluginField: string]: unknown;
+}
+
+/** A stored connection, without its password. */
+export interface DatabaseConnection {
+  readonly plugin_name: string;
+  readonly plugin_version: string;
+  /** The plugin's fields, such as `connection_url` and `username`. */
+  readonly connection_details: Readonly<Record<string, unknown>>;
+  readonly allowed_roles: readonly string[];
+  readonly root_credentials_rotate_statements: readonly string[];
+  readonly password_policy: string;
+}
+
+/** A role that creates a database user for each lease. */
+export interface DatabaseRole {
+  /** The name of the connection. */
+  readonly db_name: string;
+  /** May use `{{name}}`, `{{password}}` and `{{expiration}}`. */
+  readonly creation_statements: readonly string[];
+  /** If empty, the plugin uses its own. */
+  readonly revocation_statements: readonly string[];
+  readonly renew_statements: readonly string[];
+  readonly rollback_statements: readonly string[];
+  /** Seconds. 0: the mount's. */
+  readonly default_ttl: number;
+  readonly max_ttl: number;
+  readonly credential_type: 'password' | 'rsa_private_key' | 'client_certificate';
+  readonly credential_config?: Readonly<Record<string, unknown>>;
+}
+
+/** The fields to set. A new role needs `db_name`. */
+export interface DatabaseRoleInput extends Partial<Omit<DatabaseRole, 'default_ttl' | 'max_ttl'>> {
+  readonly default_ttl?: Duration;
+  readonly max_ttl?: Duration;
+}
+
+/** What a role with the `credential_type` `password` returns. */
+export interface DatabaseCredentials {
+  readonly username: string;
+  /** Secret. */
+  readonly password: string;
+}
+
+/** When the password of a static role changes. */
+export interface DatabaseRotation {
+  /** RFC 3339. */
+  readonly last_vault_rotation: string;
+  /** Seconds. Absent if there is a schedule. */
+  readonly rotation_period?: number;
+  readonly rotation_schedule?: string;
+  readonly rotation_window?: number;
+}
+
+/** A role that rotates the password of an existing database user. */
+export interface DatabaseStaticRole
+  extends DatabaseRotation,
+    Pick<DatabaseRole, 'db_name' | 'credential_type' | 'credential_config'> {
+  readonly username: string;
+  /** If empty, the plugin uses its own. */
+  readonly rotation_statements: readonly string[];
+}
+
+/** The fields to set. A new role also needs `db_name`, and a period or a schedule. */
+export interface DatabaseStaticRoleInput extends Partial<Omit<DatabaseStaticRole, keyof DatabaseRotation>> {
+  /** Cannot be changed later. */
+  readonly username: string;
+  /** At least 5 seconds. */
+  readonly rotation_period?: Duration;
+  /** Vault only: a cron expression, instead of `rotation_period`. */
+  readonly rotation_schedule?: string;
+  /** Vault only: how long after the scheduled time a rotation may still happen. */
+  readonly rotation_window?: Duration;
+}
+
+/** The current password of a static role. It has no lease. */
+export interface DatabaseStaticCredentials extends DatabaseCredentials, DatabaseRotation {
+  /** Seconds until the next rotation is due. */
+  readonly ttl: number;
+}

@@ -1,0 +1,259 @@
+import { type Duration, durationMs } from '../../core/duration.ts';
+import type { Envelope, KeyList } from '../../core/envelope.ts';
+import { InvalidInputError } from '../../core/errors.ts';
+import type { Call } from '../../http/call.ts';
+import { type ListOptions, listPages } from '../../http/list-keys.ts';
+import type { CallOptions, Requester } from '../../routes.ts';
+import type { LeaseIssue } from '../../secrets/lease.ts';
+import type {
+  DatabaseConnection,
+  DatabaseConnectionInput,
+  DatabaseCredentials,
+  DatabaseRole,
+  DatabaseRoleInput,
+  DatabaseStaticCredentials,
+  DatabaseStaticRole,
+  DatabaseStaticRoleInput,
+} from './database-types.ts';
+
+/**
+ * Returns the methods of a database engine, which creates database users with a lease and rotates the passwords of
+ * existing ones.
+ *
+ * @example
+ * ```ts
+ * const leases = new LeaseSet(session);
+ * const user = await leases.issue(database(session.vault).leased('app'));
+ * console.log('connect as', user.data.username);
+ * ```
+ */
+export function database(vault: Requester, mount = 'database'): Database {
+  return new Database(vault, mount);
+}
+
+/** A database engine, from {@link database}. */
+export class Database {
+  readonly #vault: Requester;
+  readonly #mount: string;
+
+  constructor(vault: Requester, mount: string) {
+    this.#vault = vault;
+    this.#mount = mount;
+  }
+
+  /**
+   * Creates a database user and returns it with its lease. The user is dropped when the lease or the token ends.
+   *
+   * Wire: `GET /{database}/creds/{name}`. Token: read. Retried: only if nothing was sent.
+   */
+  credentials<Data = DatabaseCredentials>(role: string, options?: CallOptions): Promise<Envelope<Data>> {
+    return this.#send('GET /{+database}/creds/{name}', role, {
+      ...options,
+      repeat: 'unsent',
+      needs: ['lease_id', 'data.username'],
+    });
+  }
+
+  /**
+   * Returns the argument for `LeaseSet.issue`, which keeps a user of this role alive and replaces it in time. Sends
+   * nothing. If the set belongs to a session, create the engine with `session.vault`.
+   */
+  leased<Data = DatabaseCredentials>(
+    role: string,
+  ): { readonly name: string; readonly issue: LeaseIssue<Data> } {
+    return { name: `${this.#mount}/creds/${role}`, issue: call => this.credentials<Data>(role, call) };
+  }
+
+  /**
+   * Returns the current password of a static role, and the seconds until it changes.
+   *
+   * Wire: `GET /{database}/static-creds/{name}`. Token: read. Retried: yes.
+   */
+  staticCredentials<Data = DatabaseStaticCredentials>(role: string, options?: CallOptions): Promise<Data> {
+    return this.#read('GET /{+database}/static-creds/{name}', role, options);
+  }
+
+  /**
+   * Creates a connection, or changes the given fields. After {@link rotateRoot}, leave out `password`.
+   *
+   * Wire: `POST /{database}/config/{name}`. Token: create, or update if it exists. Retried: only if nothing was sent.
+   */
+  async writeConnection(
+    name: string,
+    connection: DatabaseConnectionInput,
+    options?: CallOptions,
+  ): Promise<void> {
+    await this.#send('POST /{+database}/config/{name}', name, {
+      ...options,
+      body: checked('connection', connection),
+      repeat: 'unsent',
+    });
+  }
+
+  /**
+   * Returns a connection, or throws `NOT_FOUND`.
+   *
+   * Wire: `GET /{database}/config/{name}`. Token: read. Retried: yes.
+   */
+  readConnection(name: string, options?: CallOptions): Promise<DatabaseConnection> {
+    return this.#read('GET /{+database}/config/{name}', name, options);
+  }
+
+  /**
+   * Returns the names of the connections.
+   *
+   * Wire: `LIST /{database}/config`. Token: list. Retried: yes.
+   */
+  listConnections(options?: ListOptions): Promise<readonly string[]> {
+    return this.#list('LIST /{+database}/config', options);
+  }
+
+  /**
+   * Deletes a connection with its password. Revoke its leases first: their users cannot be dropped without it.
+   *
+   * Wire: `DELETE /{database}/config/{name}`. Token: delete. Retried: yes.
+   */
+  async deleteConnection(name: string, options?: CallOptions): Promise<void> {
+    await this.#send('DELETE /{+database}/config/{name}', name, { ...options, repeat: 'safe' });
+  }
+
+  /**
+   * Closes a connection and opens it again with the stored settings.
+   *
+   * Wire: `POST /{database}/reset/{name}`. Token: update. Retried: yes.
+   */
+  async resetConnection(name: string, options?: CallOptions): Promise<void> {
+    await this.#send('POST /{+database}/reset/{name}', name, { ...options, repeat: 'safe' });
+  }
+
+  /**
+   * Replaces the password of the connection's own user. Nobody can read the new one, so keep another administrator.
+   *
+   * Wire: `POST /{database}/rotate-root/{name}`. Token: update. Retried: only if nothing was sent.
+   */
+  async rotateRoot(connection: string, options?: CallOptions): Promise<void> {
+    await this.#send('POST /{+database}/rotate-root/{name}', connection, { ...options, repeat: 'unsent' });
+  }
+
+  /**
+   * Creates a role, or changes the given fields.
+   *
+   * Wire: `POST /{database}/roles/{name}`. Token: create, or update if it exists. Retried: yes.
+   */
+  async writeRole(name: string, role: DatabaseRoleInput, options?: CallOptions): Promise<void> {
+    await this.#send('POST /{+database}/roles/{name}', name, {
+      ...options,
+      body: checked('role', role),
+      repeat: 'safe',
+    });
+  }
+
+  /**
+   * Returns a role, or throws `NOT_FOUND`.
+   *
+   * Wire: `GET /{database}/roles/{name}`. Token: read. Retried: yes.
+   */
+  readRole(name: string, options?: CallOptions): Promise<DatabaseRole> {
+    return this.#read('GET /{+database}/roles/{name}', name, options);
+  }
+
+  /**
+   * Returns the names of the roles.
+   *
+   * Wire: `LIST /{database}/roles`. Token: list. Retried: yes.
+   */
+  listRoles(options?: ListOptions): Promise<readonly string[]> {
+    return this.#list('LIST /{+database}/roles', options);
+  }
+
+  /**
+   * Deletes a role. Its users stay until their leases end, and those cannot be renewed.
+   *
+   * Wire: `DELETE /{database}/roles/{name}`. Token: delete. Retried: yes.
+   */
+  async deleteRole(name: string, options?: CallOptions): Promise<void> {
+    await this.#send('DELETE /{+database}/roles/{name}', name, { ...options, repeat: 'safe' });
+  }
+
+  /**
+   * Creates a static role, or changes the given fields. Creating it replaces the user's password at once.
+   *
+   * Wire: `POST /{database}/static-roles/{name}`. Token: create, or update if it exists. Retried: only if nothing was sent.
+   */
+  async writeStaticRole(name: string, role: DatabaseStaticRoleInput, options?: CallOptions): Promise<void> {
+    await this.#send('POST /{+database}/static-roles/{name}', name, {
+      ...options,
+      body: checked('role', role),
+      repeat: 'unsent',
+    });
+  }
+
+  /**
+   * Returns a static role, or throws `NOT_FOUND`.
+   *
+   * Wire: `GET /{database}/static-roles/{name}`. Token: read. Retried: yes.
+   */
+  readStaticRole(name: string, options?: CallOptions): Promise<DatabaseStaticRole> {
+    return this.#read('GET /{+database}/static-roles/{name}', name, options);
+  }
+
+  /**
+   * Returns the names of the static roles.
+   *
+   * Wire: `LIST /{database}/static-roles`. Token: list. Retried: yes.
+   */
+  listStaticRoles(options?: ListOptions): Promise<readonly string[]> {
+    return this.#list('LIST /{+database}/static-roles', options);
+  }
+
+  /**
+   * Deletes a static role. The user stays, with its last password.
+   *
+   * Wire: `DELETE /{database}/static-roles/{name}`. Token: delete. Retried: yes.
+   */
+  async deleteStaticRole(name: string, options?: CallOptions): Promise<void> {
+    await this.#send('DELETE /{+database}/static-roles/{name}', name, { ...options, repeat: 'safe' });
+  }
+
+  /**
+   * Replaces the password of a static role now.
+   *
+   * Wire: `POST /{database}/rotate-role/{name}`. Token: update. Retried: only if nothing was sent.
+   */
+  async rotateStaticRole(name: string, options?: CallOptions): Promise<void> {
+    await this.#send('POST /{+database}/rotate-role/{name}', name, { ...options, repeat: 'unsent' });
+  }
+
+  async #read<Data>(route: string, name: string, options: CallOptions | undefined): Promise<Data> {
+    return (await this.#send<Data>(route, name, { ...options, needs: ['data'] })).data;
+  }
+
+  #list(route: string, options: ListOptions | undefined): Promise<readonly string[]> {
+    return listPages(
+      this.#vault,
+      query => this.#send<KeyList>(route, undefined, { ...options, query }),
+      options,
+    );
+  }
+
+  async #send<Data>(
+    route: string,
+    name: string | undefined,
+    call: Omit<Call, 'route'>,
+  ): Promise<Envelope<Data>> {
+    const { body } = await this.#vault.send({ ...call, route, params: { database: this.#mount, name } });
+    return body as Envelope<Data>;
+  }
+}
+
+const durations = ['default_ttl', 'max_ttl', 'rotation_period', 'rotation_window'];
+
+function checked(where: string, fields: object): object {
+  if (typeof fields !== 'object' || fields === null || Array.isArray(fields)) {
+    throw new InvalidInputError(where, 'must be an object with the fields to set');
+  }
+  for (const [name, value] of Object.entries(fields)) {
+    if (value !== undefined && durations.includes(name)) durationMs(value as Duration, name);
+  }
+  return fields;
+}

@@ -1,0 +1,3 @@
+/** The database engine: users with a lease, and passwords that rotate. */
+export { type Database, database } from './database.ts';
+export type * from './database-types.ts';

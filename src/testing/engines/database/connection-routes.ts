@@ -1,0 +1,136 @@
+import type { Answer } from '../../endpoint/answer.ts';
+import { endpoints } from '../../endpoint/endpoints.ts';
+import type { Call, Place, RouteTable } from '../../endpoint/engine.ts';
+import type { InputOf } from '../../endpoint/fields.ts';
+import { frameWarnings } from '../../endpoint/frame-warnings.ts';
+import { shipsWith } from '../../server/shipped-plugins.ts';
+import { multiError, refuse } from '../../wire/refusal.ts';
+import { UnsupportedByFake } from '../../wire/unsupported.ts';
+import { listPage, pageFields } from '../list-page.ts';
+import { changeUser } from './change-user.ts';
+import { newPassword } from './new-password.ts';
+import { type Connection, connectionOf, Failure } from './records.ts';
+
+const fields = {
+  plugin_name: 'string',
+  plugin_version: 'string',
+  verify_connection: 'bool',
+  allowed_roles: 'comma-strings',
+  root_rotation_statements: 'strings',
+  password_policy: 'string',
+} as const;
+
+/** Vault shows these, and only Vault Enterprise lets them be set. */
+const enterpriseFields = {
+  disable_automated_rotation: false,
+  rotation_period: 0,
+  rotation_schedule: '',
+  rotation_window: 0,
+  skip_static_role_import_rotation: false,
+};
+
+const passwordInUrl = /^(\w+:\/\/[^:/@{]*:)[^/@{]*@/;
+
+export const connectionRoutes: RouteTable = endpoints({
+  'LIST /{database}/config': {
+    fields: pageFields,
+    run: call => listPage(call, call.storage.list('config/')),
+  },
+  'GET /{database}/config/{name}': { fields: {}, run: call => read(call, call.params.name) },
+  'POST /{database}/config/{name}': {
+    fields,
+    freeForm: true,
+    exists: ({ storage, params }) => storage.get(`config/${params.name}`) !== undefined,
+    run: call => write(call, call.params.name),
+  },
+  'DELETE /{database}/config/{name}': {
+    fields: {},
+    run: ({ storage, params }) => void storage.delete(`config/${params.name}`),
+  },
+  'POST /{database}/reset/{name}': { fields: {}, run: call => void connectionOf(call, call.params.name) },
+  'POST /{database}/rotate-root/{name}': { fields: {}, run: call => rotateRoot(call, call.params.name) },
+  'POST /{database}/reload/{plugin_name}': {
+    fields: {},
+    only: ['vault-1.21'],
+    run(call) {
+      const { plugin_name } = call.params;
+      const connections = call.storage
+        .list('config/')
+        .filter(name => connectionOf(call, name).plugin_name === plugin_name);
+      return { data: { connections, count: connections.length } };
+    },
+  },
+});
+
+function read({ core, storage }: Place, name: string): Answer | undefined {
+  const connection = storage.get<Connection>(`config/${name}`);
+  if (connection === undefined) return undefined;
+  const { verify_connection, ...shown } = connection;
+  const {
+    password: _password,
+    private_key: _key,
+    connection_url: url,
+    ...details
+  } = shown.connection_details;
+  const connection_url = typeof url === 'string' ? url.replace(passwordInUrl, '$1xxxxx@') : url;
+  return {
+    data: {
+      ...shown,
+      connection_details: { ...details, connection_url },
+      ...(!core.facts.openbao && { ...enterpriseFields, verify_connection }),
+    },
+  };
+}
+
+function write(
+  { core: { facts }, storage, input, request }: Call<InputOf<typeof fields>>,
+  name: string,
+): Answer | undefined {
+  const old = storage.get<Connection>(`config/${name}`);
+  const plugin_name = input.plugin_name ?? old?.plugin_name ?? '';
+  if (plugin_name === '') throw refuse('empty plugin name');
+  if (!shipsWith(facts, 'database', plugin_name)) {
+    const missing = `plugin not found in the catalog: ${plugin_name}`;
+    throw refuse(`error creating database object: invalid database version: ${multiError(missing, missing)}`);
+  }
+  const enterprise = Object.keys(enterpriseFields).find(key => request.data[key]);
+  if (enterprise && !facts.openbao) throw new UnsupportedByFake(`${enterprise} of a database connection`);
+  const given = Object.fromEntries(
+    Object.entries(request.data).filter(([key]) => !Object.hasOwn(fields, key)),
+  );
+  const connection_details = { ...old?.connection_details, ...given };
+  const url = String(connection_details['connection_url'] ?? '');
+  if (url === '' && plugin_name.includes('sql'))
+    throw refuse('error creating database object: connection_url cannot be empty');
+  storage.put(`config/${name}`, {
+    plugin_name,
+    plugin_version: input.plugin_version ?? old?.plugin_version ?? '',
+    connection_details,
+    allowed_roles: input.allowed_roles ?? old?.allowed_roles ?? [],
+    root_credentials_rotate_statements:
+      input.root_rotation_statements ?? old?.root_credentials_rotate_statements ?? [],
+    password_policy: input.password_policy ?? old?.password_policy ?? '',
+    verify_connection: input.verify_connection ?? old?.verify_connection ?? true,
+  } satisfies Connection);
+  if (!passwordInUrl.test(url)) return undefined;
+  const warnings = [
+    'Password found in connection_url, use a templated url to enable root rotation and prevent read access to password information.',
+    // OpenBao calls the plugin's fields ignored, although it stores them
+    ...(facts.openbao ? frameWarnings(Object.keys(given).sort(), []) : []),
+  ];
+  return { data: null, warnings };
+}
+
+function rotateRoot(place: Place, name: string): undefined {
+  const connection = connectionOf(place, name);
+  const { connection_details: details, root_credentials_rotate_statements: statements } = connection;
+  const username = String(details['username'] ?? '');
+  if (username === '') throw new Failure('unable to rotate root credentials: no username in configuration');
+  const password = newPassword(place.core, connection);
+  changeUser(
+    place,
+    { connection: name, role: undefined, username, statements },
+    { type: 'rotate', password },
+  );
+  place.storage.put(`config/${name}`, { ...connection, connection_details: { ...details, password } });
+}

@@ -1,0 +1,63 @@
+import type { Place } from '../../endpoint/engine.ts';
+import type { JsonObject } from '../../wire/json.ts';
+import { multiError, Refusal } from '../../wire/refusal.ts';
+
+export type Connection = {
+  readonly plugin_name: string;
+  readonly plugin_version: string;
+  readonly connection_details: JsonObject;
+  readonly allowed_roles: readonly string[];
+  readonly root_credentials_rotate_statements: readonly string[];
+  readonly password_policy: string;
+  readonly verify_connection: boolean;
+};
+
+/** What both kinds of roles have. */
+export type AnyRole = {
+  readonly db_name: string;
+  readonly credential_type: string;
+  readonly credential_config?: Readonly<Record<string, string>>;
+};
+
+export type Role = AnyRole & {
+  readonly creation_statements: readonly string[];
+  readonly revocation_statements: readonly string[];
+  readonly renew_statements: readonly string[];
+  readonly rollback_statements: readonly string[];
+  readonly default_ttl: number;
+  readonly max_ttl: number;
+};
+
+export type StaticRole = AnyRole & {
+  readonly username: string;
+  readonly rotation_period: number;
+  readonly rotation_statements: readonly string[];
+  readonly password: string;
+  readonly rotatedMs: number;
+};
+
+/** An error of the engine or the database. The routes of leases put other words around its `reason`. */
+export class Failure extends Refusal {
+  readonly reason: string;
+
+  constructor(reason: string) {
+    super(500, multiError(reason));
+    this.reason = reason;
+  }
+}
+
+/** A stored connection. With `role`, it must allow that role. */
+export function connectionOf({ storage }: Place, name: string, role?: string): Connection {
+  const connection = storage.get<Connection>(`config/${name}`);
+  if (connection === undefined)
+    throw new Failure(`failed to find entry for connection with name: ${JSON.stringify(name)}`);
+  if (role !== undefined && !connection.allowed_roles.some(glob => globPattern(glob).test(role))) {
+    throw new Failure(`${JSON.stringify(role)} is not an allowed role`);
+  }
+  return connection;
+}
+
+/** Unlike in the parameters of a policy, `*` may stand anywhere. */
+function globPattern(glob: string): RegExp {
+  return new RegExp(`^${glob.replace(/[^\w*]/g, '\\$&').replace(/\*+/g, '.*')}$`);
+}

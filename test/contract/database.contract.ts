@@ -1,0 +1,170 @@
+import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { type Database, database } from '../../src/engines/database/index.ts';
+import { LeaseSet } from '../../src/secrets/index.ts';
+import type { Fake } from '../../src/testing/index.ts';
+import { postgresPlugin } from '../servers/postgres-plugin.ts';
+import {
+  createUserSql,
+  findPostgres,
+  type Postgres,
+  postgresConnection,
+  startPostgres,
+} from '../servers/start-postgres.ts';
+import { failure, refusal } from './refusal.ts';
+import { type ReadySubject, sharedNode, startReady, unique } from './shared.ts';
+import { target } from './target.ts';
+
+type Users = Pick<Postgres, 'connection' | 'canLogIn' | 'stop'>;
+
+/** The users of a new PostgreSQL, kept by the fake's callback. */
+function usersOf(fake: Fake): Users {
+  const connection = postgresConnection('127.0.0.1:0');
+  const passwords = new Map(['vault', 'legacy'].map(name => [name, connection.password]));
+  const stop = fake.onDatabaseUser(change => {
+    if (change.type !== 'create' && !passwords.has(change.username)) throw new Error('role does not exist');
+    if ('password' in change) passwords.set(change.username, change.password);
+    if (change.type === 'revoke') passwords.delete(change.username);
+  });
+  return {
+    connection,
+    canLogIn: async ({ username, password }) => passwords.get(username) === password,
+    stop: async () => stop(),
+  };
+}
+
+describe('the database engine', () => {
+  const { flavor } = target();
+  const mount = `team/${unique('database')}`;
+  const role = { db_name: 'pg', creation_statements: [createUserSql], default_ttl: '1h', max_ttl: 7200 };
+  let subject: ReadySubject;
+  let users: Users;
+  let db: Database;
+
+  if (flavor !== undefined && findPostgres() === undefined) {
+    const reason = 'PostgreSQL is missing: install it to test the database engine on real servers';
+    console.log(`NOT RUN: ${reason}`);
+    beforeEach(({ skip }) => skip(reason));
+  } else {
+    beforeAll(async () => {
+      const plugin = flavor && (await postgresPlugin(flavor));
+      subject = await (plugin ? startReady({ storage: 'inmem', extra: plugin.extra }) : sharedNode());
+      await plugin?.register((await subject.active()).address, subject.rootToken);
+      users = subject.fake ? usersOf(subject.fake) : await startPostgres();
+      await subject.root.sys.mounts.enable(mount, { type: 'database' });
+      db = database(subject.root, mount);
+      await db.writeConnection('pg', { ...users.connection, allowed_roles: ['app*', 'legacy'] });
+      await db.writeRole('app', role);
+      return async () => {
+        // also ends the process of the plugin
+        await subject.root.sys.mounts.disable(mount);
+        await users.stop();
+        if (plugin) await subject.stop();
+      };
+    }, 600_000);
+  }
+
+  it('creates a user who can log in until the lease is revoked', async () => {
+    const { data, lease_id, lease_duration } = await db.credentials('app');
+    expect(lease_duration).toBe(3600);
+    expect(await users.canLogIn(data)).toBe(true);
+    expect(await subject.root.sys.leases.renew(lease_id, { increment: '10m' })).toMatchObject({
+      lease_duration: 600,
+    });
+    await subject.root.sys.leases.revoke(lease_id);
+    expect(await users.canLogIn(data)).toBe(false);
+  });
+
+  it('drops the users of a LeaseSet when it closes', async () => {
+    const leases = new LeaseSet(subject.root);
+    const { data } = await leases.issue(db.leased('app'));
+    expect(await users.canLogIn(data)).toBe(true);
+    await leases.close();
+    expect(await users.canLogIn(data)).toBe(false);
+  });
+
+  it('creates one user only if the answer is lost', async () => {
+    await db.writeRole('app-lost', role);
+    const losing = subject.connect({
+      token: subject.rootToken,
+      async transport(request) {
+        const response = await subject.transport(request);
+        if (!request.path.includes('/creds/')) return response;
+        throw Object.assign(new Error('socket hang up'), { code: 'ECONNRESET' });
+      },
+    });
+    expect(await failure(database(losing, mount).credentials('app-lost'))).toMatchObject({ code: 'NETWORK' });
+    const { body } = await subject.root.send({ route: `LIST /sys/leases/lookup/${mount}/creds/app-lost` });
+    expect(body).toMatchObject({ data: { keys: [expect.any(String)] } });
+  });
+
+  it('changes only the given fields of a role, and lists and deletes it', async () => {
+    await db.writeRole('other', role);
+    await db.writeRole('other', { default_ttl: '5m' });
+    expect(await db.readRole('other')).toMatchObject({ ...role, default_ttl: 300 });
+    expect(await db.listRoles({ after: 'b' })).toEqual(['other']);
+    expect((await refusal('SERVER_ERROR', db.credentials('other'))).message).toContain('not an allowed role');
+    await db.deleteRole('other');
+    await refusal('NOT_FOUND', db.readRole('other'));
+    await refusal('INVALID_REQUEST', db.credentials('other'));
+  });
+
+  it('shows a connection without its password, and cannot drop users once it is deleted', async () => {
+    const connection = { ...users.connection, allowed_roles: ['*'] };
+    await db.writeConnection('second', connection);
+    const { connection_url, username } = connection;
+    expect((await db.readConnection('second')).connection_details).toEqual({ connection_url, username });
+    expect(await db.listConnections()).toEqual(['pg', 'second']);
+    await db.writeRole('app-second', { ...role, db_name: 'second' });
+    const { data, lease_id } = await db.credentials('app-second');
+    await db.deleteConnection('second');
+    await refusal('INVALID_REQUEST', subject.root.sys.leases.revoke(lease_id));
+    expect(await users.canLogIn(data)).toBe(true);
+    await db.writeConnection('second', connection);
+    await subject.root.sys.leases.revoke(lease_id);
+    expect(await users.canLogIn(data)).toBe(false);
+  });
+
+  it('rotates a static password at once, on request and after its period', async () => {
+    await db.writeStaticRole('legacy', { db_name: 'pg', username: 'legacy', rotation_period: '1h' });
+    expect(await users.canLogIn({ ...users.connection, username: 'legacy' })).toBe(false);
+    const first = await db.staticCredentials('legacy');
+    await db.rotateStaticRole('legacy');
+    const second = await db.staticCredentials('legacy');
+    expect([await users.canLogIn(first), await users.canLogIn(second)]).toEqual([false, true]);
+    await db.writeStaticRole('legacy', { username: 'legacy', rotation_period: 5 });
+    expect(await db.readStaticRole('legacy')).toMatchObject({ db_name: 'pg', rotation_period: 5 });
+    await subject.eventually('a third password works', async () => {
+      const third = await db.staticCredentials('legacy');
+      return third.password !== second.password && (await users.canLogIn(third));
+    });
+    expect(await db.listStaticRoles()).toEqual(['legacy']);
+    await db.deleteStaticRole('legacy');
+    expect(await db.listStaticRoles()).toEqual([]);
+  });
+
+  it('stores no static role for a user that the database lacks', async () => {
+    await refusal(
+      'SERVER_ERROR',
+      db.writeStaticRole('app-none', { db_name: 'pg', username: 'none', rotation_period: '1h' }),
+    );
+    await refusal('NOT_FOUND', db.readStaticRole('app-none'));
+  });
+
+  it('keeps working after its own password was rotated', async () => {
+    await db.rotateRoot('pg');
+    expect(await users.canLogIn(users.connection)).toBe(false);
+    await db.writeConnection('pg', { allowed_roles: ['*'] });
+    await db.resetConnection('pg');
+    expect(await users.canLogIn((await db.credentials('app')).data)).toBe(true);
+  });
+
+  it('refuses wrong arguments before it sends them', async () => {
+    expect(await failure(db.writeRole('app', { default_ttl: 'an hour' }))).toMatchObject({
+      code: 'INVALID_INPUT',
+    });
+    expect(await failure(db.writeConnection('pg', undefined as never))).toMatchObject({
+      code: 'INVALID_INPUT',
+    });
+    expect(await failure(db.credentials('../config/pg'))).toMatchObject({ code: 'INVALID_INPUT' });
+  });
+});
