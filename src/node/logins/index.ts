@@ -1,3 +1,9 @@
 /** The ways to log in that need Node: the environment, certificate files, a browser, and the identities of clouds. */
 export { appRoleFromEnv } from './approle-from-env.ts';
+export type { AwsCredentials } from './aws-credentials.ts';
+export { type AwsMethodOptions, aws } from './aws-method.ts';
+export { type AzureMethodOptions, type AzureWorkload, azure } from './azure-method.ts';
+export { type ClientCertificateFilesOptions, clientCertificateFiles } from './client-certificate-files.ts';
 export { envCredential } from './env-credential.ts';
+export { type GcpMethodOptions, gcp } from './gcp-method.ts';
+export { type OidcMethodOptions, oidc } from './oidc-method.ts';

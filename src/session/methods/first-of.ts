@@ -26,14 +26,21 @@ import type { AuthMethod } from './auth-method.ts';
 export function firstOf(...methods: readonly AuthMethod[]): AuthMethod {
   if (methods.length === 0) throw new InvalidInputError('methods', 'must name at least one');
   const name = `firstOf(${methods.map(method => method.name).join(', ')})`;
+  const loginMs = methods.reduce((sum, method) => sum + (method.loginMs ?? 0), 0);
+  // A person who did not log in is not asked again each time that another method is tried.
+  const givenUp = new Map<AuthMethod, unknown>();
   return {
     name,
+    ...(loginMs > 0 && { loginMs }),
     async login(context) {
+      if (context.reason === 'asked') givenUp.clear();
       const refusals: string[] = [];
+      let noLockout = true;
       let askAgain = false;
       let denied: VaultError | undefined;
       for (const method of methods) {
         try {
+          if (givenUp.has(method)) throw givenUp.get(method);
           return await method.login(context);
         } catch (error) {
           if (context.signal.aborted) throw error;
@@ -42,13 +49,22 @@ export function firstOf(...methods: readonly AuthMethod[]): AuthMethod {
           // If it were skipped, every later login would need another approval.
           if (isVaultError(error, 'APPROVAL_PENDING') || error instanceof MfaRequiredError) throw error;
           if (kind !== 'hopeless') askAgain = true;
-          if (kind === 'denied') denied = error as VaultError;
+          else if (method.loginMs !== undefined) givenUp.set(method, error);
+          if (kind === 'denied') {
+            denied = error as VaultError;
+            noLockout &&= 'noLockout' in denied;
+          }
           context.skipped(method.name, error);
           refusals.push(isVaultError(error) ? error.message : `${method.name}: its source failed`);
         }
       }
       const message = `none of the methods worked: ${refusals.join('; ')}`;
-      if (denied !== undefined) throw new VaultError('LOGIN_FAILED', message, { cause: denied });
+      if (denied !== undefined) {
+        throw Object.assign(
+          new VaultError('LOGIN_FAILED', message, { cause: denied }),
+          noLockout && { noLockout },
+        );
+      }
       throw new CredentialsError(message, { remedy: askAgain ? 'ask-again' : 'none' });
     },
     watch(changed) {

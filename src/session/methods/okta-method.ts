@@ -18,7 +18,7 @@ export interface OktaMethodOptions extends PasswordMethodOptions {
 
 /**
  * Returns the login method for a user of Okta, for {@link openSession}. A rejected password is never sent again, and a
- * push that the person rejected is not repeated. If a person has to answer a push, set the session's `operationMs` and
+ * push that was rejected or ignored is not repeated. If a person has to answer a push, set the session's `operationMs` and
  * `openWithinMs` to the time that this may take.
  *
  * Wire: `POST /auth/{okta}/login/{username}`; with `onChallenge` also `GET /auth/{okta}/verify/{nonce}`, once a second.
@@ -30,7 +30,7 @@ export function okta(options: OktaMethodOptions): AuthMethod {
   const codes = options.totp === undefined ? undefined : readyCredential('totp', options.totp);
   const { onChallenge } = options;
   // E0000004 is Okta's code for a wrong name or password.
-  const rejection = /E0000004|authentication failed|multi-factor authentication denied/i;
+  const rejection = /E0000004|authentication failed|multi-factor authentication/i;
 
   return passwordMethod('okta', options, rejection, async (context, request) => {
     const totp = await codes?.read({ vault: context.vault, signal: context.signal, refused: false });

@@ -2,11 +2,11 @@ import { AuthMountMissingError } from '../../auth/auth-mount-missing-error.ts';
 import { completeLogin } from '../../auth/mfa.ts';
 import type { AuthInfo } from '../../core/envelope.ts';
 import { isVaultError } from '../../core/errors.ts';
-import type { TokenAuthority } from '../../http/call.ts';
+import type { Call, TokenAuthority } from '../../http/call.ts';
 import {
   InvalidRequestError,
   PermissionDeniedError,
-  type ResponseErrorFields,
+  type ResponseError,
 } from '../../http/error-from-response.ts';
 import type { LoginContext } from './auth-method.ts';
 
@@ -15,7 +15,7 @@ export interface LoginRequest {
   readonly type: string;
   readonly mount: string;
   /** For the methods that have it in the path. */
-  readonly username?: string;
+  readonly username?: string | undefined;
   readonly body: object;
   /** What to check after a 403, for which servers often give no reason. */
   readonly ifDenied?: string | undefined;
@@ -26,35 +26,41 @@ export interface LoginRequest {
 /** Sends a request without a token. */
 export const anonymous: TokenAuthority = { current: () => undefined };
 
-/** A 403 of a method that locks nobody out. */
-class LoginDeniedError extends PermissionDeniedError {
-  readonly noLockout = true;
-}
-
 /** Sends one login, with its second factor if the server wants one. It is repeated only if it never reached a server. */
 export async function sendLogin(context: LoginContext, request: LoginRequest): Promise<AuthInfo> {
   const { vault, signal, mfa } = context;
-  const { type, mount, username, body, ifDenied, refusals } = request;
-  const path = `/auth/{+${type}}/login${username === undefined ? '' : '/{username}'}`;
-  const route = `POST ${path}`;
-  const call = { params: { [type]: mount, username }, authority: anonymous, signal };
+  const { type, body } = request;
+  const call = callOf('POST', request, signal);
   let auth: AuthInfo;
   try {
-    const reply = await vault.send({ ...call, route, body, needs: ['auth.client_token'], repeat: 'unsent' });
+    const reply = await vault.send({ ...call, body, needs: ['auth.client_token'], repeat: 'unsent' });
     auth = (reply.body as { auth: AuthInfo }).auth;
   } catch (error) {
-    const refusal = error as ResponseErrorFields;
-    if (isVaultError(error, 'SERVER_ERROR') && refusals?.test(error.message)) {
-      throw new InvalidRequestError('INVALID_REQUEST', refusal, undefined);
-    }
-    if (!isVaultError(error, 'PERMISSION_DENIED')) throw error;
-    // A read, which logs nobody in and locks nobody out, is denied only if nothing is mounted.
-    const probe = `GET ${path.replace('{username}', 'mount-check')}`;
-    const answer = await vault.send({ ...call, route: probe, repeat: 'never' }).catch((why: unknown) => why);
-    if (isVaultError(answer, 'PERMISSION_DENIED')) throw new AuthMountMissingError(refusal);
-    throw type === 'userpass' || type === 'ldap'
-      ? error
-      : new LoginDeniedError(error.code, refusal, ifDenied);
+    if (!isVaultError(error) || !('errors' in error)) throw error;
+    const refusal = await explained(context, request, error as ResponseError);
+    // Servers lock users out of these two only. The session may try other credentials of the rest at once.
+    throw type === 'userpass' || type === 'ldap' ? refusal : Object.assign(refusal, { noLockout: true });
   }
-  return await completeLogin(vault, route, auth, { signal, mfa });
+  return await completeLogin(vault, call.route, auth, { signal, mfa });
+}
+
+function callOf(method: string, { type, mount, username }: LoginRequest, signal: AbortSignal): Call {
+  const route = `${method} /auth/{+${type}}/login${username === undefined ? '' : '/{username}'}`;
+  return { route, params: { [type]: mount, username }, authority: anonymous, signal };
+}
+
+async function explained(
+  { vault, signal }: LoginContext,
+  request: LoginRequest,
+  error: ResponseError,
+): Promise<ResponseError> {
+  if (error.code === 'SERVER_ERROR' && request.refusals?.test(error.message)) {
+    return new InvalidRequestError('INVALID_REQUEST', error, undefined);
+  }
+  if (error.code !== 'PERMISSION_DENIED') return error;
+  // A read for a user who is not locked out is denied only if nothing is mounted.
+  const probe = callOf('GET', { ...request, username: request.username && 'mount-check' }, signal);
+  const answer = await vault.send({ ...probe, repeat: 'never' }).catch((why: unknown) => why);
+  if (isVaultError(answer, 'PERMISSION_DENIED')) return new AuthMountMissingError(error);
+  return new PermissionDeniedError(error.code, error, request.ifDenied);
 }

@@ -1,0 +1,90 @@
+import { CredentialsError } from '../../auth/credentials-error.ts';
+import { InvalidInputError, VaultError } from '../../core/errors.ts';
+import { abortedError } from '../../core/on-abort.ts';
+import { transportErrorCode } from '../../http/transport.ts';
+import type { Environment } from '../environment.ts';
+import { nodeTransport } from '../node-transport.ts';
+import { proxyFromEnv } from '../proxy-from-env.ts';
+
+export interface ProviderRequest {
+  readonly url: string;
+  readonly method?: 'PUT';
+  readonly headers?: Readonly<Record<string, string>>;
+  /** Makes it a POST. */
+  readonly form?: Readonly<Record<string, string>>;
+  /** The proxy settings for a public service. A metadata service is never asked through a proxy. */
+  readonly proxies?: Environment;
+  readonly signal: AbortSignal;
+}
+
+/** Returns an address without its last slash, after checking it. */
+export function providerAddress(where: string, address: string): string {
+  if (/^https?:\/\/[^@/]+(?:\/|$)/.test(address) && URL.canParse(address)) return address.replace(/\/$/, '');
+  throw new InvalidInputError(
+    where,
+    'must be an address that starts with http:// or https://, without a password',
+  );
+}
+
+/**
+ * Asks a metadata service or an identity provider once, and follows no redirect. Of a refusal, only the status and the
+ * error code are shown: the rest may repeat a token.
+ *
+ * @param who - The start of a message, such as `aws: the metadata service`.
+ */
+export async function askProvider(who: string, request: ProviderRequest): Promise<string> {
+  const { form, method = form ? 'POST' : 'GET', proxies, signal } = request;
+  providerAddress(who, request.url);
+  const { origin, pathname, search } = new URL(request.url);
+  const transport = nodeTransport({
+    useNodeHttp: true,
+    proxy: proxies && proxyFromEnv(proxies)(origin)?.value,
+  });
+  // Outside of a cloud nothing answers, and `firstOf` must still have time for its next method.
+  const timeoutMs = proxies ? 8000 : 4000;
+  let status: number;
+  let text: string;
+  try {
+    const response = await transport({
+      method,
+      origin,
+      path: pathname + search,
+      headers: { ...request.headers, ...(form && { 'content-type': 'application/x-www-form-urlencoded' }) },
+      body: form && new URLSearchParams(form).toString(),
+      signal,
+      timeoutMs,
+      totalTimeoutMs: timeoutMs,
+      maxTextBytes: 1 << 20,
+    });
+    status = response.status;
+    text = await response.text();
+  } catch (error) {
+    if (signal.aborted) throw abortedError(signal, who);
+    const why = transportErrorCode(error) ?? 'no connection';
+    throw new CredentialsError(
+      `${who} at ${origin} does not answer (${why}); does this process run in that cloud?`,
+    );
+  }
+  if (status === 200) return text;
+  const code = (/\b(AADSTS\d+)/.exec(text) ?? /(?:<Code>|"error": ?")([A-Za-z_]{1,40})[<"]/.exec(text))?.[1];
+  const message = `${who} at ${origin} answered ${status}${code ? ` ${code}` : ''}`;
+  if (status === 429 || status >= 500) throw new VaultError('SERVER_ERROR', message, { retryable: true });
+  throw new CredentialsError(`${message}; check the identity that is assigned to this workload`);
+}
+
+/** Returns the members of a JSON object, after checking that the named ones are strings. Never quotes the text. */
+export function textsOf<Name extends string>(
+  who: string,
+  text: string,
+  names: readonly Name[],
+): Readonly<Record<Name, string>> {
+  let found: Record<string, unknown> | null = null;
+  try {
+    found = JSON.parse(text) as Record<string, unknown> | null;
+  } catch {
+    // reported below
+  }
+  const missing = names.find(name => typeof found?.[name] !== 'string');
+  if (missing !== undefined) throw new CredentialsError(`${who}: expected JSON with "${missing}"`);
+  return found as Record<Name, string>;
+}

@@ -1,0 +1,115 @@
+import { CredentialsError } from '../../auth/credentials-error.ts';
+import { reveal, type Secret } from '../../core/secret.ts';
+import type { CredentialContext } from '../../session/methods/credential-source.ts';
+import { jwtFile, tokenFile } from '../credential-file.ts';
+import type { Environment } from '../environment.ts';
+import { askProvider, textsOf } from './ask-provider.ts';
+
+/** Keys under the names that the AWS SDK has for them. */
+export interface AwsCredentials {
+  readonly accessKeyId: string;
+  readonly secretAccessKey: string | Secret;
+  readonly sessionToken?: string | Secret | undefined;
+}
+
+export interface AwsPlaces {
+  readonly environment: Environment;
+  readonly stsAddress: string;
+  readonly containerAddress: string;
+  readonly metadataAddress: string;
+}
+
+/** Finds the keys of this process, in the order of the AWS SDKs. A source that is set up and fails is not skipped. */
+export async function findAwsCredentials(
+  places: AwsPlaces,
+  context: CredentialContext,
+): Promise<AwsCredentials> {
+  const { environment, containerAddress } = places;
+  const { AWS_ACCESS_KEY_ID: accessKeyId, AWS_CONTAINER_CREDENTIALS_RELATIVE_URI: relative } = environment;
+  if (accessKeyId) {
+    const secretAccessKey = needed(environment, 'AWS_SECRET_ACCESS_KEY');
+    return { accessKeyId, secretAccessKey, sessionToken: environment['AWS_SESSION_TOKEN'] };
+  }
+  // Going on would log in as somebody else than the profile.
+  if (environment['AWS_PROFILE']) throw notFound('AWS_PROFILE is set, but profiles are not read');
+  if (environment['AWS_WEB_IDENTITY_TOKEN_FILE']) return await fromWebIdentity(places, context);
+  const url = relative ? containerAddress + relative : environment['AWS_CONTAINER_CREDENTIALS_FULL_URI'];
+  if (url) return await fromContainer(url, environment, context);
+  if (environment['AWS_EC2_METADATA_DISABLED']?.toLowerCase() === 'true') {
+    throw notFound('the environment has no keys, and AWS_EC2_METADATA_DISABLED is set');
+  }
+  return await fromInstance(places.metadataAddress, context.signal);
+}
+
+async function fromWebIdentity(
+  { environment, stsAddress }: AwsPlaces,
+  context: CredentialContext,
+): Promise<AwsCredentials> {
+  const form = {
+    Action: 'AssumeRoleWithWebIdentity',
+    Version: '2011-06-15',
+    RoleArn: needed(environment, 'AWS_ROLE_ARN'),
+    RoleSessionName: environment['AWS_ROLE_SESSION_NAME'] || 'vault-login',
+    WebIdentityToken: reveal(await jwtFile(needed(environment, 'AWS_WEB_IDENTITY_TOKEN_FILE')).read(context)),
+  };
+  const xml = await askProvider('aws: STS', {
+    url: stsAddress,
+    form,
+    proxies: environment,
+    signal: context.signal,
+  });
+  const element = (name: string): string => {
+    const text = new RegExp(`<${name}>([^<]+)<`).exec(xml)?.[1];
+    if (text === undefined) throw new CredentialsError(`aws: STS: expected XML with "${name}"`);
+    return text.trim();
+  };
+  return {
+    accessKeyId: element('AccessKeyId'),
+    secretAccessKey: element('SecretAccessKey'),
+    sessionToken: element('SessionToken'),
+  };
+}
+
+async function fromContainer(
+  url: string,
+  environment: Environment,
+  context: CredentialContext,
+): Promise<AwsCredentials> {
+  const who = 'aws: the container agent';
+  const { AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE: file, AWS_CONTAINER_AUTHORIZATION_TOKEN: token } =
+    environment;
+  const authorization = file ? reveal(await tokenFile(file).read(context)) : token;
+  const headers = authorization ? { authorization } : {};
+  return keysIn(who, await askProvider(who, { url, headers, signal: context.signal }));
+}
+
+/** IMDSv2. */
+async function fromInstance(address: string, signal: AbortSignal): Promise<AwsCredentials> {
+  const who = 'aws: the metadata service';
+  const lifetime = { 'x-aws-ec2-metadata-token-ttl-seconds': '60' };
+  const token = await askProvider(who, {
+    method: 'PUT',
+    url: `${address}/latest/api/token`,
+    headers: lifetime,
+    signal,
+  });
+  const headers = { 'x-aws-ec2-metadata-token': token.trim() };
+  const url = `${address}/latest/meta-data/iam/security-credentials/`;
+  const role = await askProvider(who, { url, headers, signal });
+  return keysIn(who, await askProvider(who, { url: url + role.trim(), headers, signal }));
+}
+
+function keysIn(who: string, text: string): AwsCredentials {
+  const keys = textsOf(who, text, ['AccessKeyId', 'SecretAccessKey', 'Token']);
+  return { accessKeyId: keys.AccessKeyId, secretAccessKey: keys.SecretAccessKey, sessionToken: keys.Token };
+}
+
+function needed(environment: Environment, name: string): string {
+  const value = environment[name];
+  if (!value) throw new CredentialsError(`aws: ${name} must be set too`);
+  return value;
+}
+
+function notFound(why: string): CredentialsError {
+  return new CredentialsError(`aws: ${why}; pass "credentials", for example a provider of the AWS SDK`);
+}

@@ -1,0 +1,106 @@
+import { InvalidInputError } from '../../core/errors.ts';
+import { credentialText, Secret } from '../../core/secret.ts';
+import type { AuthMethod } from '../../session/methods/auth-method.ts';
+import { type MountOption, mountOf, optionalText } from '../../session/methods/login-options.ts';
+import { sendLogin } from '../../session/methods/send-login.ts';
+import type { Environment } from '../environment.ts';
+import { providerAddress } from './ask-provider.ts';
+import { type AwsCredentials, type AwsPlaces, findAwsCredentials } from './aws-credentials.ts';
+import { signAwsRequest } from './sign-aws-request.ts';
+
+export interface AwsMethodOptions extends MountOption {
+  /** Default: the name of the IAM user or role. */
+  readonly role?: string | undefined;
+  /** The `iam_server_id_header_value` of the mount. It keeps the signed request from being used at another server. */
+  readonly serverId?: string | undefined;
+  /** The `sts_region` of the mount, not the region of this process. Default: the global endpoint, as on the server. */
+  readonly region?: string | undefined;
+  /** Keys, or a function that is called for every login, such as `fromIni()` of the AWS SDK. */
+  readonly credentials?: AwsCredentials | (() => AwsCredentials | Promise<AwsCredentials>) | undefined;
+  /** Default: the STS endpoint of `region`. */
+  readonly stsAddress?: string | undefined;
+  /** Default: `AWS_EC2_METADATA_SERVICE_ENDPOINT`, or `http://169.254.169.254`. */
+  readonly metadataAddress?: string | undefined;
+  /** The agent of ECS. Default `http://169.254.170.2`. */
+  readonly containerAddress?: string | undefined;
+  /** Default `process.env`. */
+  readonly environment?: Environment | undefined;
+}
+
+const question = 'Action=GetCallerIdentity&Version=2011-06-15';
+
+/**
+ * Returns the login method for an AWS IAM identity, for {@link openSession}. It signs a `GetCallerIdentity` request that
+ * the server passes on to STS; the secret key stays here. Without `credentials`, every login looks for keys in the
+ * environment (Lambda), a web identity (EKS), the container agent (ECS, EKS Pod Identity) and the metadata service (EC2).
+ *
+ * Wire: `POST /auth/{aws}/login`. Token: none. Retried: by the session.
+ *
+ * @example
+ * ```ts
+ * await openSession(vault, aws({ role: 'app', serverId: 'vault.example' }));
+ * ```
+ */
+export function aws(options: AwsMethodOptions = {}): AuthMethod {
+  const mount = mountOf('aws', options);
+  const role = optionalText('role', options.role);
+  const serverId = optionalText('serverId', options.serverId);
+  const { credentials, region = 'us-east-1' } = options;
+  if (!/^[a-z]+(?:-[a-z]+)+-\d+$/.test(region))
+    throw new InvalidInputError('region', 'must be a name such as eu-west-1');
+  const places = placesOf(options);
+  const { host, origin } = new URL(places.stsAddress);
+  const headers = {
+    'content-type': 'application/x-www-form-urlencoded; charset=utf-8',
+    host,
+    ...(serverId && { 'x-vault-aws-iam-server-id': serverId }),
+  };
+
+  return {
+    name: 'aws',
+    async login(context) {
+      const keys =
+        typeof credentials === 'function'
+          ? await credentials()
+          : (credentials ?? (await findAwsCredentials(places, { ...context, refused: false })));
+      credentialText('credentials.accessKeyId', keys?.accessKeyId);
+      credentialText('credentials.secretAccessKey', keys.secretAccessKey);
+      const signed = signAwsRequest(
+        { region, service: 'sts', headers, body: question, nowMs: context.clock.nowMs() },
+        keys,
+      );
+      // The server takes the host from the URL.
+      const sent = Object.entries(signed).filter(([name]) => name !== 'host');
+      const body = {
+        role,
+        iam_http_request_method: 'POST',
+        iam_request_url: btoa(`${origin}/`),
+        iam_request_body: btoa(question),
+        // As a Secret, a header is removed from errors: STS quotes the session token when it refuses a signature.
+        iam_request_headers: Object.fromEntries(
+          sent.map(([name, value]) => [
+            name,
+            /^authorization$|token$/.test(name) ? new Secret(value) : value,
+          ]),
+        ),
+      };
+      return await sendLogin(context, { type: 'aws', mount, body });
+    },
+  };
+}
+
+function placesOf(options: AwsMethodOptions): AwsPlaces {
+  const {
+    environment = process.env,
+    region,
+    stsAddress = `https://sts.${region ? `${region}.` : ''}amazonaws.com${region?.startsWith('cn-') ? '.cn' : ''}`,
+    containerAddress = 'http://169.254.170.2',
+    metadataAddress = environment['AWS_EC2_METADATA_SERVICE_ENDPOINT'] || 'http://169.254.169.254',
+  } = options;
+  return {
+    environment,
+    stsAddress: providerAddress('stsAddress', stsAddress),
+    containerAddress: providerAddress('containerAddress', containerAddress),
+    metadataAddress: providerAddress('metadataAddress', metadataAddress),
+  };
+}

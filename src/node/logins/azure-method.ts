@@ -1,0 +1,173 @@
+import { InvalidInputError } from '../../core/errors.ts';
+import { reveal } from '../../core/secret.ts';
+import type { AuthMethod, LoginContext } from '../../session/methods/auth-method.ts';
+import { type Credential, readyCredential } from '../../session/methods/credential-source.ts';
+import { type MountOption, mountOf, requiredText } from '../../session/methods/login-options.ts';
+import { sendLogin } from '../../session/methods/send-login.ts';
+import type { Environment } from '../environment.ts';
+import { pemBlocks } from '../pem.ts';
+import { watchedCredential } from '../watched-credential.ts';
+import { askProvider, providerAddress, textsOf } from './ask-provider.ts';
+import { rsaKey, signJwt } from './sign-jwt.ts';
+
+/** Where the workload runs, under the server's names. Roles can be bound to it. */
+export type AzureWorkload = {
+  readonly [Name in
+    | 'subscription_id'
+    | 'resource_group_name'
+    | 'vm_name'
+    | 'vmss_name'
+    | 'resource_id']?: string;
+};
+
+export interface AzureMethodOptions extends MountOption {
+  readonly role: string;
+  /** The `resource` of the mount. Default `https://management.azure.com/`. */
+  readonly resource?: string | undefined;
+  /** The application, or a user-assigned identity. Default: `AZURE_CLIENT_ID`. */
+  readonly clientId?: string | undefined;
+  /** Default: `AZURE_TENANT_ID`. */
+  readonly tenantId?: string | undefined;
+  /** A PEM file with the application's certificate and key. Default: `AZURE_CLIENT_CERTIFICATE_PATH`. */
+  readonly certificateFile?: string | undefined;
+  /** An access token that you get yourself, for example with `@azure/identity`. */
+  readonly jwt?: Credential | undefined;
+  /** Default on a virtual machine: what the metadata service says. */
+  readonly workload?: AzureWorkload | undefined;
+  /** Default: `AZURE_AUTHORITY_HOST`, or `https://login.microsoftonline.com`. */
+  readonly authorityAddress?: string | undefined;
+  /** Default `http://169.254.169.254`. */
+  readonly metadataAddress?: string | undefined;
+  /** Default `process.env`. */
+  readonly environment?: Environment | undefined;
+}
+
+type Prover = (context: LoginContext) => Promise<AzureWorkload & { readonly jwt: string }>;
+
+const defaultResource = 'https://management.azure.com/';
+
+/**
+ * Returns the login method for an identity of Azure, for {@link openSession}. Every login gets an access token from the
+ * first of these that is set up: `jwt`, a certificate, a workload identity (AKS), a managed identity (App Service,
+ * Container Apps, virtual machines).
+ *
+ * Wire: `POST /auth/{azure}/login`. Token: none. Retried: by the session.
+ *
+ * @example
+ * ```ts
+ * await openSession(vault, azure({ role: 'app' }));
+ * ```
+ */
+export function azure(options: AzureMethodOptions): AuthMethod {
+  const mount = mountOf('azure', options);
+  const role = requiredText('role', options.role);
+  const given = options.jwt === undefined ? undefined : readyCredential('jwt', options.jwt);
+  const prove: Prover = given
+    ? async ({ vault, signal }) => ({ jwt: reveal(await given.read({ vault, signal, refused: false })) })
+    : (asApplication(options) ?? asManagedIdentity(options));
+  return {
+    name: 'azure',
+    async login(context) {
+      const body = { ...options.workload, ...(await prove(context)), role };
+      const auth = await sendLogin(context, { type: 'azure', mount, body, refusals: /not authorized/ });
+      given?.accepted();
+      return auth;
+    },
+    watch: changed => given?.watch(changed) ?? (() => {}),
+  };
+}
+
+function asApplication(options: AzureMethodOptions): Prover | undefined {
+  const { environment = process.env, resource = defaultResource } = options;
+  const { certificateFile = environment['AZURE_CLIENT_CERTIFICATE_PATH'] } = options;
+  const path = certificateFile || environment['AZURE_FEDERATED_TOKEN_FILE'];
+  if (!path) return undefined;
+  const file = watchedCredential(certificateFile ? 'azure certificate' : 'azure token', path);
+  const client_id = requiredText(
+    'clientId or AZURE_CLIENT_ID',
+    options.clientId ?? environment['AZURE_CLIENT_ID'],
+  );
+  const tenant = requiredText(
+    'tenantId or AZURE_TENANT_ID',
+    options.tenantId ?? environment['AZURE_TENANT_ID'],
+  );
+  const { authorityAddress = environment['AZURE_AUTHORITY_HOST'] || 'https://login.microsoftonline.com' } =
+    options;
+  const url = `${providerAddress('authorityAddress', authorityAddress)}/${encodeURIComponent(tenant)}/oauth2/v2.0/token`;
+  const who = 'azure: Entra ID';
+
+  return async ({ vault, clock, signal }) => {
+    const text = reveal(await file.read({ vault, signal, refused: false }));
+    const form = {
+      grant_type: 'client_credentials',
+      client_id,
+      // A last slash is part of the audience, and stays.
+      scope: `${resource}/.default`,
+      client_assertion_type: 'urn:ietf:params:oauth:client-assertion-type:jwt-bearer',
+      client_assertion: certificateFile
+        ? assertion(text, { aud: url, iss: client_id, sub: client_id }, clock.nowMs())
+        : text,
+    };
+    const answer = await askProvider(who, { url, form, proxies: environment, signal });
+    return { jwt: textsOf(who, answer, ['access_token']).access_token };
+  };
+}
+
+function assertion(pem: string, claims: object, nowMs: number): string {
+  const { createHash, randomUUID, X509Certificate } = process.getBuiltinModule('node:crypto');
+  const key = rsaKey('certificateFile', pem);
+  const own = pemBlocks(pem)
+    .filter(({ label }) => label === 'CERTIFICATE')
+    .map(({ text }) => new X509Certificate(text))
+    .find(certificate => certificate.checkPrivateKey(key));
+  if (own === undefined)
+    throw new InvalidInputError('certificateFile', 'must also contain the certificate of its key');
+  const nbf = Math.floor(nowMs / 1000);
+  const thumbprint = createHash('sha256').update(own.raw).digest('base64url');
+  return signJwt(
+    key,
+    { alg: 'PS256', 'x5t#S256': thumbprint },
+    { ...claims, jti: randomUUID(), nbf, exp: nbf + 600 },
+  );
+}
+
+function asManagedIdentity(options: AzureMethodOptions): Prover {
+  const {
+    environment = process.env,
+    resource = defaultResource,
+    clientId = environment['AZURE_CLIENT_ID'],
+  } = options;
+  const { IDENTITY_ENDPOINT: endpoint, IDENTITY_HEADER: secret } = environment;
+  const address = providerAddress('metadataAddress', options.metadataAddress ?? 'http://169.254.169.254');
+  const query = new URLSearchParams({ resource, ...(clientId && { client_id: clientId }) });
+  const who = 'azure: the metadata service';
+  const headers = { metadata: 'true' };
+  const ofApp = endpoint &&
+    secret && {
+      url: `${endpoint}?api-version=2019-08-01&${query}`,
+      headers: { 'x-identity-header': secret },
+    };
+  const ofMachine = {
+    url: `${address}/metadata/identity/oauth2/token?api-version=2018-02-01&${query}`,
+    headers,
+  };
+
+  return async ({ signal }) => {
+    const answer = await askProvider(who, { ...(ofApp || ofMachine), signal });
+    const jwt = textsOf(who, answer, ['access_token']).access_token;
+    if (ofApp || options.workload) return { jwt };
+    const url = `${address}/metadata/instance/compute?api-version=2021-02-01`;
+    const machine = textsOf(who, await askProvider(who, { url, headers, signal }), [
+      'subscriptionId',
+      'resourceGroupName',
+      'name',
+      'vmScaleSetName',
+    ]);
+    return {
+      jwt,
+      subscription_id: machine.subscriptionId,
+      resource_group_name: machine.resourceGroupName,
+      ...(machine.vmScaleSetName ? { vmss_name: machine.vmScaleSetName } : { vm_name: machine.name }),
+    };
+  };
+}

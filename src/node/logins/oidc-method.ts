@@ -1,0 +1,142 @@
+import { AuthMountMissingError } from '../../auth/auth-mount-missing-error.ts';
+import { toHex } from '../../core/bytes.ts';
+import { checkInteger, checkNumber } from '../../core/check-number.ts';
+import type { AuthInfo } from '../../core/envelope.ts';
+import { InvalidInputError, isVaultError } from '../../core/errors.ts';
+import { waitAtMost } from '../../core/wait.ts';
+import type { ResponseErrorFields } from '../../http/error-from-response.ts';
+import type { AuthMethod, LoginContext } from '../../session/methods/auth-method.ts';
+import { type MountOption, mountOf, optionalText } from '../../session/methods/login-options.ts';
+import { anonymous } from '../../session/methods/send-login.ts';
+import { callbackPath, listenForOidc, oidcFailure } from './oidc-listener.ts';
+
+export interface OidcMethodOptions extends MountOption {
+  /** Default: the `default_role` of the mount. */
+  readonly role?: string | undefined;
+  /** Shows the link, or opens it in a browser. If it throws, the login fails. Default: prints it to standard error. */
+  readonly onLink?: ((link: string) => unknown) | undefined;
+  /** The port of the listener; 0 for any free one. Default 8250, as the command line tools have it. */
+  readonly port?: number | undefined;
+  /** The host in the redirect URI. Default `localhost`. */
+  readonly callbackHost?: 'localhost' | '127.0.0.1' | undefined;
+  /** How long the person has to log in. Default 120 000. */
+  readonly timeoutMs?: number | undefined;
+}
+
+/**
+ * Returns the login method for a person at a terminal, for {@link openSession}. It shows a link to the identity provider
+ * and waits on loopback for the browser to return. The role must allow `http://localhost:8250/oidc/callback`.
+ *
+ * The listener accepts only the `state` of this login. The server checks the nonce in the ID token, and a client nonce
+ * that the browser never sees.
+ *
+ * Wire: `POST /auth/{oidc}/oidc/auth_url`, then `GET /auth/{oidc}/oidc/callback`. Token: none. Retried: not after the link
+ * was shown; `session.login()` starts again.
+ *
+ * @example
+ * ```ts
+ * await openSession(vault, firstOf(tokenMethod(tokenFile()), oidc({ role: 'developer' })));
+ * ```
+ */
+export function oidc(options: OidcMethodOptions = {}): AuthMethod {
+  const mount = mountOf('oidc', options);
+  const role = optionalText('role', options.role);
+  const port = checkInteger('port', options.port ?? 8250, { min: 0, max: 65_535 });
+  const timeoutMs = checkNumber('timeoutMs', options.timeoutMs ?? 120_000, { unit: 'milliseconds' });
+  const { onLink = printLink, callbackHost = 'localhost' } = options;
+  if (typeof onLink !== 'function') throw new InvalidInputError('onLink', 'must be a function');
+  if (callbackHost !== 'localhost' && callbackHost !== '127.0.0.1') {
+    throw new InvalidInputError('callbackHost', 'must be "localhost" or "127.0.0.1"');
+  }
+
+  return {
+    name: 'oidc',
+    loginMs: timeoutMs + 30_000,
+    async login(context) {
+      const listener = await listenForOidc(port);
+      try {
+        const client_nonce = toHex(crypto.getRandomValues(new Uint8Array(20)));
+        const redirect_uri = `http://${callbackHost}:${listener.port}${callbackPath}`;
+        const { link, state } = await begin(context, mount, { role, redirect_uri, client_nonce });
+        // `onLink` may last as long as the browser runs, so only its failure is waited for.
+        const returned = new Promise<URLSearchParams>((resolve, reject) => {
+          listener.callback(state).then(resolve);
+          (async () => await onLink(link))().catch(cause => reject(oidcFailure('"onLink" failed', cause)));
+        });
+        const fields = await waitAtMost(timeoutMs, returned, { ...context, where: 'oidc' });
+        if (fields === undefined) throw oidcFailure(`nobody completed the login within ${timeoutMs} ms`);
+        const auth = await finish(context, mount, { state, code: codeIn(fields.value), client_nonce });
+        listener.close('Done. You can close this window and return to your terminal.', 200);
+        return auth;
+      } catch (error) {
+        listener.close('The login failed. Your terminal says why.', 400);
+        throw error;
+      }
+    },
+  };
+}
+
+async function begin(
+  { vault, signal }: LoginContext,
+  oidc: string,
+  body: Readonly<Record<'role' | 'redirect_uri' | 'client_nonce', string | undefined>>,
+): Promise<{ readonly link: string; readonly state: string }> {
+  const route = 'POST /auth/{+oidc}/oidc/auth_url';
+  const reply = await vault
+    .send({ route, params: { oidc }, body, authority: anonymous, repeat: 'safe', signal })
+    .catch((error: ResponseErrorFields) => {
+      throw isVaultError(error, 'PERMISSION_DENIED') ? new AuthMountMissingError(error) : error;
+    });
+  const text = (reply.body as { data?: { auth_url?: string } } | undefined)?.data?.auth_url;
+  if (!text) {
+    throw oidcFailure(
+      `the server returned no link; check that the role's allowed_redirect_uris has ${body.redirect_uri}, and that the server can reach the provider`,
+    );
+  }
+  const url = /^https?:/.test(text) && URL.canParse(text) ? new URL(text) : undefined;
+  const state = url?.searchParams.get('state');
+  if (!url || !state || !url.searchParams.get('nonce')) {
+    throw oidcFailure(
+      'the server returned no web link with a state and a nonce; the callback_mode of the role must be "client"',
+    );
+  }
+  return { link: url.href, state };
+}
+
+function codeIn(fields: URLSearchParams): string {
+  const code = fields.get('code');
+  if (code) return code;
+  const said = [fields.get('error') ?? 'it sent no code', fields.get('error_description')]
+    .filter(Boolean)
+    .join(': ');
+  throw oidcFailure(`the provider refused the login (${said.replace(/\p{C}/gu, ' ').slice(0, 300)})`);
+}
+
+async function finish(
+  { vault, signal }: LoginContext,
+  oidc: string,
+  query: Readonly<Record<'state' | 'code' | 'client_nonce', string>>,
+): Promise<AuthInfo> {
+  const route = 'GET /auth/{+oidc}/oidc/callback';
+  try {
+    const needs = ['auth.client_token'];
+    const reply = await vault.send({
+      route,
+      params: { oidc },
+      query,
+      needs,
+      authority: anonymous,
+      repeat: 'unsent',
+      signal,
+    });
+    return (reply.body as { auth: AuthInfo }).auth;
+  } catch (error) {
+    if (signal.aborted || !isVaultError(error) || error.code === 'APPROVAL_PENDING') throw error;
+    // Without a cause: some providers repeat the code that they refuse.
+    throw oidcFailure(error.message.replaceAll(query.code, '[not shown]'));
+  }
+}
+
+function printLink(link: string): void {
+  process.stderr.write(`Open this link to log in:\n\n  ${link}\n\n`);
+}

@@ -1,0 +1,35 @@
+import { reveal } from '../../core/secret.ts';
+import type { AwsCredentials } from './aws-credentials.ts';
+
+export interface AwsRequest {
+  readonly region: string;
+  readonly service: string;
+  /** With lower-case names, `host` among them. All are signed. */
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string;
+  readonly nowMs: number;
+}
+
+/** Signs a `POST /` with AWS Signature Version 4, and returns all its headers. */
+export function signAwsRequest(request: AwsRequest, credentials: AwsCredentials): Record<string, string> {
+  const { createHash, createHmac } = process.getBuiltinModule('node:crypto');
+  const hash = (text: string): string => createHash('sha256').update(text).digest('hex');
+  const { accessKeyId, secretAccessKey, sessionToken } = credentials;
+  const time = new Date(request.nowMs).toISOString().replace(/[-:]|\.\d+/g, '');
+  const headers = {
+    ...request.headers,
+    'x-amz-date': time,
+    ...(sessionToken && { 'x-amz-security-token': reveal(sessionToken) }),
+  };
+  const sorted = Object.entries(headers).sort(([a], [b]) => (a < b ? -1 : 1));
+  const names = sorted.map(([name]) => name).join(';');
+  const lines = sorted.map(([name, value]) => `${name}:${value.trim().replace(/ +/g, ' ')}`);
+  const canonical = ['POST', '/', '', ...lines, '', names, hash(request.body)].join('\n');
+  const scope = [time.slice(0, 8), request.region, request.service, 'aws4_request'];
+  const signed = ['AWS4-HMAC-SHA256', time, scope.join('/'), hash(canonical)].join('\n');
+  let key: Buffer = Buffer.from(`AWS4${reveal(secretAccessKey)}`);
+  for (const part of scope) key = createHmac('sha256', key).update(part).digest();
+  const signature = createHmac('sha256', key).update(signed).digest('hex');
+  const authorization = `AWS4-HMAC-SHA256 Credential=${accessKeyId}/${scope.join('/')}, SignedHeaders=${names}, Signature=${signature}`;
+  return { ...headers, authorization };
+}
