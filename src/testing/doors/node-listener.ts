@@ -1,5 +1,6 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
+import type { TLSSocket } from 'node:tls';
 import { type TlsOptions, Server as TlsServer } from 'node:tls';
 import { InvalidInputError } from '../../core/errors.ts';
 import type { FakeNode } from '../cluster/fake-node.ts';
@@ -153,6 +154,7 @@ export class NodeListener {
     entry.connection = serveHttp(this.#harness, this.#node, socket, {
       remoteAddress,
       remotePort,
+      clientChain: socket === raw ? undefined : clientChainOf(socket as TLSSocket),
       throws: false,
       lingerMs: 500,
       reset: () => {
@@ -186,4 +188,16 @@ function listenError(error: NodeJS.ErrnoException, { host, port }: Place): Inval
       ? `${port} is in use on ${host}; take another, or leave it out for a free one`
       : `${host}:${port} cannot be listened on (${error.code ?? 'error'})`;
   return new InvalidInputError('port', problem, { cause: error });
+}
+
+function clientChainOf(socket: TLSSocket): readonly Uint8Array[] {
+  const chain: Uint8Array[] = [];
+  // A root is its own issuer.
+  for (
+    let at = socket.getPeerCertificate(true);
+    at?.raw && !chain.includes(at.raw);
+    at = at.issuerCertificate
+  )
+    chain.push(at.raw);
+  return chain;
 }

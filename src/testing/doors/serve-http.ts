@@ -10,6 +10,8 @@ import { errorsReply } from '../wire/reply.ts';
 export interface Line {
   readonly remoteAddress: string;
   readonly remotePort: number;
+  /** The certificates that the client showed, its own first, as DER. Absent without TLS. */
+  readonly clientChain?: readonly Uint8Array[] | undefined;
   readonly reset: (error: unknown) => void;
   /** Errors of the fake are thrown to the caller. Otherwise they are answered as 501. */
   readonly throws: boolean;
@@ -38,8 +40,8 @@ export function serveHttp(harness: Harness, node: FakeNode, socket: Duplex, line
     exchange: ({ head, body }: ReadRequest, signal) => {
       const { method, target, headers } = head;
       if (target === '*' && method === 'OPTIONS') return optionsOutcome;
-      const { remoteAddress, remotePort } = line;
-      const wire = { method, target, headers, body, remoteAddress, remotePort };
+      const { remoteAddress, remotePort, clientChain } = line;
+      const wire = { method, target, headers, body, remoteAddress, remotePort, clientChain };
       try {
         const outcome = harness.exchange(node, wire, signal);
         return outcome instanceof Promise

@@ -33,7 +33,10 @@ export function serverTls(given: true | TlsFiles, names: readonly string[] = loc
     minVersion: 'TLSv1.2',
     ALPNProtocols: ['http/1.1'],
     handshakeTimeout: 10_000,
-    ...(clientCa !== undefined && { ca: clientCa, requestCert: true, rejectUnauthorized: true }),
+    // Servers always ask for a client certificate, for logins with one.
+    requestCert: true,
+    rejectUnauthorized: false,
+    ...(clientCa !== undefined && { ca: clientCa, rejectUnauthorized: true }),
   };
   try {
     createSecureContext(options);

@@ -1,7 +1,9 @@
 import type { LoginGrant } from '../endpoint/answer.ts';
 import type { Call } from '../endpoint/engine.ts';
+import type { TokenEntry } from '../records/token.ts';
 import { inCidrs } from '../server/cidr.ts';
-import { refuse } from '../wire/refusal.ts';
+import { sanitizePolicies } from '../server/sanitize-policies.ts';
+import { refuse, refuseMulti } from '../wire/refusal.ts';
 import type { TokenSettings } from './token-fields.ts';
 
 /** Denies a login from an address that the role does not allow. */
@@ -30,4 +32,11 @@ export function grantOf(
 /** The settings that also apply at a renewal. */
 export function limitsOf(settings: TokenSettings): Pick<LoginGrant, 'ttl' | 'maxTtl' | 'period'> {
   return { ttl: settings.token_ttl, maxTtl: settings.token_max_ttl, period: settings.token_period };
+}
+
+/** Refuses a renewal if a login would now get other policies than the token has. */
+export function checkSamePolicies(entry: TokenEntry, policies: readonly string[]): void {
+  const listed = (names: readonly string[]): string => sanitizePolicies(names, true).join('\n');
+  if (listed(entry.policies) !== listed(policies))
+    throw refuseMulti('failed to renew entry: policies have changed, not renewing');
 }

@@ -65,6 +65,7 @@ export class LogicalExchange {
       token: this.caller,
       remoteAddress: this.wire.remoteAddress,
       remotePort: this.wire.remotePort,
+      clientChain: this.wire.clientChain,
       wrapTtl,
       wrapFormat,
     };

@@ -8,6 +8,8 @@ export interface WireRequest {
   readonly body: Uint8Array;
   readonly remoteAddress: string;
   readonly remotePort: number;
+  /** The certificates that the client showed, its own first, as DER. Absent without TLS. */
+  readonly clientChain?: readonly Uint8Array[] | undefined;
 }
 
 /** One HTTP response. Header names are written as Vault writes them. */

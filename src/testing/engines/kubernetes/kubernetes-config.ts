@@ -39,7 +39,8 @@ export function writeConfig({ storage, input, core }: Call<InputOf<typeof config
     throw new UnsupportedByFake('use_annotations_as_alias_metadata of auth/kubernetes/config');
   }
   for (const key of pem_keys) {
-    if (!pem.test(key)) throw refuse('data does not contain any valid RSA or ECDSA public keys');
+    if (!pem.test(key))
+      throw refuse(`data does not contain any valid ${openbao ? '' : 'RSA or ECDSA '}public keys`);
     readPublicKey(key);
   }
   storage.put('config', {

@@ -33,11 +33,10 @@ export function logIn(call: Call<{ readonly role?: string; readonly jwt?: string
   const name = claim('serviceaccount/name', 'service-account.name');
   const uid = claim('serviceaccount/uid', 'service-account.uid');
   const namespace = claim('namespace', 'namespace');
-  const unbound = [
-    !role.names.some(glob => globMatches(glob, name)) && 'service account name',
-    !role.namespaces.some(glob => globMatches(glob, namespace)) && 'namespace',
-  ].filter(Boolean);
-  if (unbound.length > 0) throw refuse(`${unbound.at(core.facts.openbao ? -1 : 0)} not authorized`, 403);
+  if (!role.names.some(glob => globMatches(glob, name)))
+    throw refuse('service account name not authorized', 403);
+  if (!role.namespaces.some(glob => globMatches(glob, namespace)))
+    throw refuse('namespace not authorized', 403);
   if (uid === '') throw refuse('could not parse UID from claims', 500);
   const metadata = {
     service_account_name: name,

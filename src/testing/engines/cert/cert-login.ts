@@ -1,0 +1,72 @@
+import { X509Certificate } from 'node:crypto';
+import type { Answer } from '../../endpoint/answer.ts';
+import type { Call } from '../../endpoint/engine.ts';
+import type { JsonObject } from '../../wire/json.ts';
+import { refuse } from '../../wire/refusal.ts';
+import { UnsupportedByFake } from '../../wire/unsupported.ts';
+import { childAt, childrenOf, contentOf } from '../../x509/der.ts';
+import { findExtension, subjectKeyIdId } from '../../x509/extensions.ts';
+import { checkAddress, grantOf } from '../login-grant.ts';
+import type { LoginSettings } from '../login-settings.ts';
+import { hasNames, isValidAt, subjectPart, trustsChain } from './trusts-chain.ts';
+
+export function logIn(call: Call<{ readonly name?: string }, unknown>): Answer {
+  const { storage, core, request, input } = call;
+  const { openbao } = core.facts;
+  const chain = request.clientChain?.map(bytes => new X509Certificate(bytes));
+  const own = chain?.[0];
+  if (chain === undefined || own === undefined) {
+    if (openbao) throw refuse('no client certificate found');
+    throw refuse(chain ? 'client certificate must be supplied' : 'tls connection required');
+  }
+  if (!isValidAt(own, core.now())) {
+    throw refuse(
+      "failed to verify client's certificate: x509: certificate has expired or is not yet valid",
+      500,
+    );
+  }
+  let mismatch = 'invalid certificate or no client certificate supplied';
+  for (const cert_name of input.name ? [input.name] : storage.list('cert/')) {
+    const role = storage.get<LoginSettings>(`cert/${cert_name}`);
+    if (role === undefined || !trustsChain(role.own, chain, core.now())) continue;
+    mismatch = 'no chain matching all constraints could be found for this login certificate';
+    if (!hasNames(role.own, own)) continue;
+    const unchecked = ['ocsp_enabled', 'required_extensions', 'allowed_metadata_extensions'].find(
+      name => String(role.own[name] || '') !== '',
+    );
+    if (unchecked !== undefined) throw new UnsupportedByFake(`a certificate login with ${unchecked}`);
+    checkAddress(call, role);
+    const [common_name = ''] = subjectPart(own, 'CN');
+    if (common_name === '') throw refuse('missing name in alias', 500);
+    const metadata = {
+      ...keyIdsOf(own),
+      cert_name,
+      common_name,
+      serial_number: BigInt(`0x${own.serialNumber}`).toString(),
+    };
+    const inAlias = storage.get<JsonObject>('config')?.['enable_identity_alias_metadata'] === true;
+    const alias = { name: common_name, ...(inAlias && { metadata }) };
+    return {
+      login: {
+        ...grantOf(call, role, String(role.own['display_name'])),
+        metadata,
+        alias,
+        internal: { cert_name },
+      },
+    };
+  }
+  throw refuse(openbao ? mismatch : 'failed to match all constraints for this login certificate');
+}
+
+function keyIdsOf({ raw }: X509Certificate): Readonly<Record<string, string>> {
+  const extensions = childrenOf(childAt(raw, 0)).find(part => part[0] === 0xa3);
+  const idAt = (extension: string, ...path: readonly number[]): string => {
+    const value = extensions && findExtension(childAt(extensions, 0), extension);
+    return value
+      ? contentOf(childAt(value, ...path))
+          .toString('hex')
+          .replace(/..(?!$)/g, '$&:')
+      : '';
+  };
+  return { authority_key_id: idAt('551d23', 0), subject_key_id: idAt(subjectKeyIdId) };
+}

@@ -1,0 +1,23 @@
+import type { Storage } from '../../storage/storage.ts';
+import { UnsupportedByFake } from '../../wire/unsupported.ts';
+
+/** A user of the system that a real server would ask. */
+export type Account = {
+  readonly name: string;
+  readonly password: string;
+  readonly groups: readonly string[];
+};
+
+export function putAccounts(storage: Storage, accounts: readonly Account[]): void {
+  storage.put('directory', { accounts });
+}
+
+/** The account with this password, and with this name if one is given. Directories ignore the case of names. */
+export function findAccount(storage: Storage, password: string, name?: string): Account | undefined {
+  const directory = storage.get<{ readonly accounts: readonly Account[] }>('directory');
+  if (directory === undefined)
+    throw new UnsupportedByFake('a login at a directory whose users were not given with setDirectory');
+  return directory.accounts.find(
+    one => one.password === password && one.name.toLowerCase() === (name ?? one.name).toLowerCase(),
+  );
+}

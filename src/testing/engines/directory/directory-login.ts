@@ -1,0 +1,64 @@
+import type { Answer } from '../../endpoint/answer.ts';
+import type { Core } from '../../endpoint/core.ts';
+import type { Call, Engine } from '../../endpoint/engine.ts';
+import type { Storage } from '../../storage/storage.ts';
+import type { Refusal } from '../../wire/refusal.ts';
+import { checkAddress, checkSamePolicies, grantOf, limitsOf } from '../login-grant.ts';
+import type { LoginSettings } from '../login-settings.ts';
+
+export type Credentials = { readonly username: string; readonly password: string };
+
+export interface Member {
+  /** The name of the entity's alias. */
+  readonly name: string;
+  readonly groups: readonly string[];
+  readonly policies: readonly string[];
+  readonly metadata: Readonly<Record<string, string>>;
+}
+
+/** How one auth method asks its directory. */
+export interface Directory {
+  readonly unconfigured: Refusal;
+  /** Throws the server's refusal. */
+  memberOf(
+    credentials: Credentials,
+    mount: { readonly storage: Storage; readonly core: Core; readonly config: LoginSettings },
+  ): Member;
+}
+
+export function logInAt(
+  directory: Directory,
+  call: Call<unknown, unknown>,
+  credentials: Credentials,
+): Answer {
+  const { storage, core } = call;
+  const config = configOf(directory, storage);
+  checkAddress(call, config);
+  const { name, groups, policies, metadata } = directory.memberOf(credentials, { storage, core, config });
+  return {
+    login: {
+      ...grantOf(call, config, credentials.username || name),
+      policies: [...config.token_policies, ...policies],
+      metadata,
+      alias: { name },
+      groupAliases: groups,
+      internal: credentials,
+    },
+  };
+}
+
+/** Servers keep the password with the token, and ask the directory again at every renewal. */
+export function renewalAt(directory: Directory): NonNullable<Engine['renewed']> {
+  return (entry, storage, core) => {
+    const config = configOf(directory, storage);
+    const { policies } = directory.memberOf(entry.internal as Credentials, { storage, core, config });
+    checkSamePolicies(entry, [...config.token_policies, ...policies]);
+    return limitsOf(config);
+  };
+}
+
+function configOf({ unconfigured }: Directory, storage: Storage): LoginSettings {
+  const config = storage.get<LoginSettings>('config');
+  if (config === undefined) throw unconfigured;
+  return config;
+}

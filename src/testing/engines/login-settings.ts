@@ -1,0 +1,50 @@
+import type { Call } from '../endpoint/engine.ts';
+import type { Fields, FieldType } from '../endpoint/fields.ts';
+import type { Flavor } from '../wire/flavor.ts';
+import type { Json, JsonObject } from '../wire/json.ts';
+import { mergeOldNames } from './old-token-fields.ts';
+import {
+  mergeTokenSettings,
+  newTokenSettings,
+  type TokenSettings,
+  tokenFields,
+  tokenSettingsView,
+} from './token-fields.ts';
+
+/** For each field: its type, its default, and whether only Vault has it. A field without a default is never read back. */
+export type SettingsTable = Readonly<Record<string, readonly [FieldType, Json?, 'vault'?]>>;
+
+/** A configuration or role: token settings, and the fields of its table that were written. */
+export type LoginSettings = TokenSettings & { readonly old: JsonObject; readonly own: JsonObject };
+
+/** The fields of the endpoint that writes such settings. */
+export function fieldsOf(table: SettingsTable): {
+  readonly fields: Fields;
+  readonly fieldsOnly: Readonly<Record<string, readonly Flavor[]>>;
+} {
+  const rows = Object.entries(table);
+  return {
+    fields: { ...tokenFields, ...Object.fromEntries(rows.map(([name, [type]]) => [name, type])) },
+    fieldsOnly: Object.fromEntries(
+      rows.filter(([, [, , only]]) => only).map(([name]) => [name, ['vault-1.21']]),
+    ),
+  };
+}
+
+/** Applies a write to the settings at a key of the storage, without storing them. */
+export function mergeSettings({ storage, input, core }: Call, key: string): LoginSettings {
+  const before = storage.get<LoginSettings>(key);
+  return {
+    ...mergeTokenSettings(before ?? newTokenSettings, input, core.facts.openbao),
+    ...mergeOldNames(before?.old ?? {}, input),
+    own: { ...before?.own, ...input },
+  };
+}
+
+export function settingsView(table: SettingsTable, settings: LoginSettings, openbao: boolean): JsonObject {
+  const shown = Object.entries(table).filter(
+    ([, [, preset, only]]) => preset !== undefined && !(only && openbao),
+  );
+  const own = Object.fromEntries(shown.map(([name, [, preset]]) => [name, settings.own[name] ?? preset]));
+  return { ...own, ...tokenSettingsView(settings, openbao), ...settings.old };
+}

@@ -1,0 +1,36 @@
+import { InvalidInputError } from '../../core/errors.ts';
+import { settle } from '../cluster/settle.ts';
+import { putAccounts } from '../engines/directory/accounts.ts';
+import type { Harness } from '../front/harness.ts';
+
+/** Users by name. For GitHub, `password` is the user's token and `groups` are the teams. */
+export type DirectoryUsers = Readonly<
+  Record<string, { readonly password: string; readonly groups?: readonly string[] }>
+>;
+
+/** Replaces the users of the directory behind an auth method. */
+export function setDirectory(harness: Harness, path: string, users: DirectoryUsers): void {
+  harness.life.check('setDirectory');
+  if (typeof users !== 'object' || users === null || Array.isArray(users)) {
+    throw new InvalidInputError('setDirectory users', 'must be an object with a member for each user');
+  }
+  const accounts = Object.entries(users).map(([name, user]) => {
+    const { password, groups = [] } = user ?? {};
+    if (typeof password === 'string' && Array.isArray(groups))
+      return { name, password, groups: groups.map(String) };
+    throw new InvalidInputError(
+      `setDirectory users.${name}`,
+      'must have a string "password", and may have a list "groups"',
+    );
+  });
+  settle(harness);
+  const node = harness.nodes.find(one => one.isActive);
+  if (node === undefined)
+    throw new InvalidInputError('setDirectory', 'no node is active; initialize and unseal first');
+  const mount = node.core.mounts.at(`auth/${String(path).replace(/^auth\/|\/$/g, '')}/`);
+  if (mount === undefined || !/^(?:ldap|radius|okta|github)$/.test(mount.type)) {
+    throw new InvalidInputError('setDirectory path', 'must be where ldap, radius, okta or github is enabled');
+  }
+  putAccounts(node.core.mounts.storage(mount), accounts);
+  node.group?.changes.spread();
+}
