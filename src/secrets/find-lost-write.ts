@@ -43,7 +43,8 @@ function isApplied(patch: unknown, stored: unknown): boolean {
   );
 }
 
-function isSame(one: unknown, other: unknown): boolean {
+/** Returns whether two JSON values are equal, whatever the order of their fields. */
+export function isSame(one: unknown, other: unknown): boolean {
   if (Array.isArray(one))
     return (
       Array.isArray(other) &&

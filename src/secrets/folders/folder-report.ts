@@ -1,0 +1,51 @@
+import { VaultError } from '../../core/errors.ts';
+
+/** What a copy or a move did. Paths are those of the source, from the top of its mount. */
+export interface FolderReport {
+  /** Secrets that are at the target now, including those that were there already. */
+  readonly done: readonly string[];
+  /** Secrets whose newest version is deleted or destroyed. They were not touched. */
+  readonly skipped: readonly string[];
+}
+
+export interface LeftSecret {
+  /** Ends in a slash for a folder that could not be listed. */
+  readonly path: string;
+  /**
+   * - `conflict`: the target has other data.
+   * - `changed`: someone wrote to the source during the move.
+   * - `failed`: see `error`.
+   * - `not-tried`: an outage or the signal stopped the work before.
+   */
+  readonly reason: 'conflict' | 'changed' | 'failed' | 'not-tried';
+  readonly error?: VaultError;
+}
+
+/**
+ * A copy or a move did not finish. Each secret in `left` is at the source, the target, or both; the same call continues
+ * from there. The code is `ABORTED` if your signal stopped it, otherwise `NOT_CONVERGED`.
+ */
+export class FolderIncompleteError extends VaultError implements FolderReport {
+  override readonly name: string = 'FolderIncompleteError';
+  readonly done: readonly string[];
+  readonly skipped: readonly string[];
+  readonly left: readonly LeftSecret[];
+
+  constructor(where: string, { done, skipped }: FolderReport, left: readonly LeftSecret[]) {
+    const counts = new Map<string, number>();
+    for (const { reason, error } of left) {
+      const label = error?.code ?? reason;
+      counts.set(label, (counts.get(label) ?? 0) + 1);
+    }
+    const reasons = [...counts].map(([label, count]) => `${count} ${label}`).join(', ');
+    const advice = counts.has('conflict') ? '; "overwrite" replaces other data at the target' : '';
+    super(
+      counts.has('ABORTED') ? 'ABORTED' : 'NOT_CONVERGED',
+      `${where}: ${done.length} done, ${left.length} left (${reasons}); see "left", then run it again${advice}`,
+      { cause: left.find(({ error }) => error)?.error },
+    );
+    this.done = done;
+    this.skipped = skipped;
+    this.left = left;
+  }
+}

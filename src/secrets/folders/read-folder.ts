@@ -1,0 +1,79 @@
+import { notify } from '../../core/notify.ts';
+import type { Requester } from '../../routes.ts';
+import type { AnyKvSecret } from '../any-kv.ts';
+import { mapInOrder } from '../map-in-order.ts';
+import type { SecretData } from '../routes.ts';
+import { concurrencyOf, isAboutPath, type WalkOptions } from '../walk-folders.ts';
+import { openFolder, pathsIn, readLive } from './open-folder.ts';
+
+/** `total` grows while the folders are listed. After that, `done` counts up to it. */
+export interface FolderProgress {
+  readonly done: number;
+  readonly total: number;
+}
+
+export interface ReadFolderOptions extends Omit<WalkOptions, 'onProgress'> {
+  readonly onProgress?: ((progress: FolderProgress) => void) | undefined;
+}
+
+export interface FolderSecret<Data = SecretData> extends AnyKvSecret<Data> {
+  /** From the top of the mount. */
+  readonly path: string;
+}
+
+/**
+ * Returns the paths of all secrets below a folder of a KV engine, at any depth. They are sorted and start at the top of
+ * the mount. Version 2 also lists deleted secrets.
+ *
+ * Wire: one `LIST` for each folder. Token: list. Retried: yes.
+ */
+export async function listFolder(
+  vault: Requester,
+  mount: string,
+  path = '',
+  options: WalkOptions = {},
+): Promise<readonly string[]> {
+  concurrencyOf(options);
+  return await pathsIn(await openFolder(vault, { mount, path }, options), options);
+}
+
+/**
+ * Yields every secret below a folder of a KV engine, sorted by path, and skips deleted ones. It reads only `concurrency`
+ * secrets ahead of your loop.
+ *
+ * Wire: {@link listFolder}, then one `GET` for each secret. Token: list and read. Retried: yes.
+ *
+ * @example
+ * ```ts
+ * for await (const { path, data } of readFolder(vault, 'secret', 'apps')) console.log(path, Object.keys(data));
+ * ```
+ */
+export async function* readFolder<Data extends object = SecretData>(
+  vault: Requester,
+  mount: string,
+  path = '',
+  options: ReadFolderOptions = {},
+): AsyncGenerator<FolderSecret<Data>, void, undefined> {
+  const { signal, timeoutMs, onError, onProgress } = options;
+  const concurrency = concurrencyOf(options);
+  const folder = await openFolder(vault, { mount, path }, options);
+  const paths = await pathsIn(folder, {
+    ...options,
+    onProgress: ({ found }) => onProgress?.({ done: 0, total: found }),
+  });
+  const secrets = mapInOrder(paths, { concurrency, signal }, async (path, signal) => {
+    try {
+      const secret = await readLive(folder.kv, path, { signal, timeoutMs });
+      return secret && { path, ...secret };
+    } catch (error) {
+      if (onError === undefined || !isAboutPath(error)) throw error;
+      onError(error, path);
+      return undefined;
+    }
+  });
+  let done = 0;
+  for await (const secret of secrets) {
+    notify(onProgress, { done: ++done, total: paths.length });
+    if (secret !== undefined) yield secret as FolderSecret<Data>;
+  }
+}

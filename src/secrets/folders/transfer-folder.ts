@@ -1,0 +1,142 @@
+import { InvalidInputError, isVaultError, type VaultError } from '../../core/errors.ts';
+import { notify } from '../../core/notify.ts';
+import type { LeaderReader } from '../leader-reader.ts';
+import { mapInOrder } from '../map-in-order.ts';
+import { concurrencyOf, isAboutPath } from '../walk-folders.ts';
+import { FolderIncompleteError, type FolderReport, type LeftSecret } from './folder-report.ts';
+import { openFolder, pathsIn, readLive } from './open-folder.ts';
+import type { ReadFolderOptions } from './read-folder.ts';
+import { type Transfer, transferSecret } from './transfer-secret.ts';
+
+export interface FolderPlace {
+  readonly mount: string;
+  /** `''` for the whole engine. */
+  readonly path: string;
+}
+
+export interface CopyFolderOptions extends Omit<ReadFolderOptions, 'onError'> {
+  readonly from: FolderPlace;
+  /** `vault` is a client for another namespace or cluster. */
+  readonly to: FolderPlace & { readonly vault?: LeaderReader | undefined };
+  /** Replace other data at the target. Version 2 keeps that as an older version; version 1 does not. */
+  readonly overwrite?: boolean | undefined;
+}
+
+export interface MoveFolderOptions extends CopyFolderOptions {
+  /** Version 2: permanently remove each original with its name and its older versions, which are not copied. */
+  readonly purge?: boolean | undefined;
+}
+
+/**
+ * Copies the newest data of every secret below a folder, between KV engines of either version, and reads each copy back.
+ * Secrets that are new at the target also get the settings and `custom_metadata`. Running it again is safe.
+ *
+ * Token: list and read at the source; read, create and update at the target. In version 2, on `data/` and `metadata/`.
+ *
+ * @throws {@link FolderIncompleteError} with the secrets that are left. After any other error, nothing was written.
+ * @example
+ * ```ts
+ * await copyFolder(vault, { from: { mount: 'old', path: 'apps' }, to: { mount: 'secret', path: 'apps' } });
+ * ```
+ */
+export function copyFolder(vault: LeaderReader, options: CopyFolderOptions): Promise<FolderReport> {
+  return transferFolder(vault, options, 'keep');
+}
+
+/**
+ * Like {@link copyFolder}, then deletes each original once its copy is verified. In version 2, `undelete` restores it.
+ *
+ * Servers have no conditional delete. In version 1 and with `purge`, a write between the last check and the delete is
+ * lost, so stop other writers first.
+ *
+ * Token: also update on `delete/` at the source; with `purge`, delete on `metadata/`; in version 1, delete.
+ */
+export function moveFolder(vault: LeaderReader, options: MoveFolderOptions): Promise<FolderReport> {
+  return transferFolder(vault, options, options?.purge === true ? 'purge' : 'delete');
+}
+
+async function transferFolder(
+  vault: LeaderReader,
+  options: CopyFolderOptions,
+  source: Transfer['source'],
+): Promise<FolderReport> {
+  const transfer = await prepare(vault, options, source);
+  const { from, call } = transfer;
+  const { onProgress } = options;
+  const concurrency = concurrencyOf(options);
+  const finished = { done: new Set<string>(), skipped: new Set<string>() };
+  const left = new Map<string, LeftSecret>();
+  const fail = (error: VaultError, path: string): void =>
+    void left.set(path, { path, reason: 'failed', error });
+  const walk = { ...call, concurrency, onError: fail };
+  const paths = await pathsIn(from, {
+    ...walk,
+    onProgress: ({ found }) => onProgress?.({ done: 0, total: found }),
+  });
+
+  let stopped = false;
+  /** After an outage, each remaining secret would wait through its own retries. */
+  const attempt = async (path: string, work: () => Promise<void>): Promise<void> => {
+    try {
+      if (stopped) left.set(path, { path, reason: 'not-tried' });
+      else await work();
+    } catch (error) {
+      if (!isVaultError(error)) throw error;
+      fail(error, path);
+      stopped ||= !isAboutPath(error);
+    }
+  };
+  const transfers = mapInOrder(paths, { concurrency }, path =>
+    attempt(path, async () => {
+      const outcome = await transferSecret(transfer, path);
+      if (outcome === 'done' || outcome === 'skipped') finished[outcome].add(path);
+      else left.set(path, { path, reason: outcome });
+    }),
+  );
+  let done = 0;
+  for await (const _ of transfers) if (!stopped) notify(onProgress, { done: ++done, total: paths.length });
+
+  // A move is finished only if nothing has arrived at the source in the meantime.
+  if (source !== 'keep' && !stopped) {
+    await attempt(from.path || '/', async () => {
+      const listed = (await pathsIn(from, walk)).filter(path => !left.has(path));
+      const live = mapInOrder(
+        listed,
+        { concurrency },
+        async path => (await readLive(from.kv, path, call)) && path,
+      );
+      for await (const path of live) if (path) left.set(path, { path, reason: 'changed' });
+    });
+  }
+  const among = (set: ReadonlySet<string>): string[] =>
+    paths.filter(path => set.has(path) && !left.has(path));
+  const report = { done: among(finished.done), skipped: among(finished.skipped) };
+  if (left.size === 0) return report;
+  const sorted = [...left.values()].sort((one, other) => (one.path < other.path ? -1 : 1));
+  throw new FolderIncompleteError(source === 'keep' ? 'copyFolder' : 'moveFolder', report, sorted);
+}
+
+async function prepare(
+  vault: LeaderReader,
+  options: CopyFolderOptions,
+  source: Transfer['source'],
+): Promise<Transfer> {
+  for (const side of ['from', 'to'] as const) {
+    if (typeof options?.[side]?.path !== 'string')
+      throw new InvalidInputError(side, 'must be { mount, path }; the path "" is the whole engine');
+  }
+  concurrencyOf(options);
+  const call = { signal: options.signal, timeoutMs: options.timeoutMs };
+  const other = options.to.vault ?? vault;
+  const from = await openFolder(vault.withReads('leader'), options.from, call, 'from.');
+  const to = await openFolder(other.withReads('leader'), options.to, call, 'to.');
+  const overlaps = from.uuid === to.uuid && (from.path.startsWith(to.path) || to.path.startsWith(from.path));
+  // A cluster that was restored from a snapshot has the same uuid. Copying a folder onto itself changes nothing.
+  const mayBeRestore = source === 'keep' && other !== vault && from.path === to.path;
+  if (overlaps && !mayBeRestore)
+    throw new InvalidInputError(
+      'to',
+      'is the same folder as "from", or one contains the other; go through a third folder',
+    );
+  return { from, to, overwrite: options.overwrite === true, source, call };
+}

@@ -1,0 +1,177 @@
+import { beforeAll, describe, expect, it } from 'vitest';
+import type { VaultClient } from '../../src/client.ts';
+import {
+  copyFolder,
+  FolderIncompleteError,
+  listFolder,
+  moveFolder,
+  patchMetadata,
+  readFolder,
+  readSubkeys,
+} from '../../src/secrets/index.ts';
+import { collect } from './collect.ts';
+import { clientThatMay, clientWithHook, kvWith } from './kv-fixtures.ts';
+import { failure, refusal } from './refusal.ts';
+import { sharedNode } from './shared.ts';
+
+let root: VaultClient;
+beforeAll(async () => {
+  ({ root } = await sharedNode());
+});
+
+const tree = (top: string) => ({
+  [`${top}/data`]: { password: 'canary-in-a-tree' },
+  [`${top}/data/deep/er`]: { list: [1.5, null, { b: true }] },
+  [`${top}/ü %2F?#`]: { n: 3 },
+});
+const neighbours = { a: { n: 1 }, 'ab/c': { n: 2 } };
+const aToB = (mount: string, other = mount) => ({
+  from: { mount, path: 'a' },
+  to: { mount: other, path: 'b' },
+});
+const contentOf = async (mount: string) =>
+  Object.fromEntries((await collect(readFolder(root, mount))).map(({ path, data }) => [path, data]));
+
+async function leftBy(work: Promise<unknown>) {
+  const error = await failure(work);
+  if (!(error instanceof FolderIncompleteError)) throw error;
+  return Object.fromEntries(error.left.map(({ path, reason, error }) => [path, error?.code ?? reason]));
+}
+
+it('readSubkeys shows fields without values, to a token that may not read them', async () => {
+  const mount = await kvWith(2, { a: { db: { password: 'canary-hidden' } } });
+  const vault = await clientThatMay({ [`${mount}/subkeys/*`]: ['read'] });
+  expect((await readSubkeys(vault, mount, 'a')).subkeys).toEqual({ db: { password: null } });
+  await root.kv(mount).write('a', { n: 2 });
+  await root.kv(mount).delete('a');
+  expect((await readSubkeys(vault, mount, 'a', { version: 1, depth: 1 })).subkeys).toEqual({ db: null });
+  await refusal('NOT_FOUND', readSubkeys(vault, mount, 'a'));
+});
+
+it('patchMetadata changes only what it names', async () => {
+  const mount = await kvWith(2);
+  await refusal('NOT_FOUND', patchMetadata(root, mount, 'a', { max_versions: 1 }));
+  await root.kv(mount).writeMetadata('a', { max_versions: 3, custom_metadata: { a: '1', b: '2' } });
+  await patchMetadata(root, mount, 'a', { custom_metadata: { a: null, c: '3' } });
+  const { max_versions, custom_metadata } = await root.kv(mount).readMetadata('a');
+  expect([max_versions, custom_metadata]).toEqual([3, { b: '2', c: '3' }]);
+  expect((await failure(patchMetadata(root, await kvWith(1), 'a', {}))).code).toBe('UNSUPPORTED_BY_SERVER');
+});
+
+describe.each([1, 2])('a folder in KV version %i', version => {
+  it('is listed and read at every depth, with progress', async () => {
+    const mount = await kvWith(version, { ...tree('a'), ...neighbours });
+    expect(await listFolder(root, `${mount}/`, '/a/')).toEqual(Object.keys(tree('a')));
+    expect(await listFolder(root, mount, 'none')).toEqual([]);
+    const progress: unknown[] = [];
+    const read = await collect(readFolder(root, mount, 'a', { onProgress: seen => progress.push(seen) }));
+    expect(read.map(({ path, data }) => [path, data])).toEqual(Object.entries(tree('a')));
+    expect(progress.at(-1)).toEqual({ done: 3, total: 3 });
+  });
+
+  it.each([1, 2])('is copied and moved to version %i', async other => {
+    const [mount, target] = [await kvWith(version, { ...tree('a'), ...neighbours }), await kvWith(other)];
+    const report = { done: Object.keys(tree('a')), skipped: [] };
+    expect(await copyFolder(root, aToB(mount, target))).toEqual(report);
+    expect(await contentOf(target)).toEqual(tree('b'));
+    expect(await moveFolder(root, aToB(mount, target))).toEqual(report);
+    expect([await contentOf(mount), await contentOf(target)]).toEqual([neighbours, tree('b')]);
+  });
+
+  it('replaces other data only with overwrite', async () => {
+    const clash = { 'a/x': { n: 1 }, 'b/x': { n: 2 } };
+    const mount = await kvWith(version, { ...clash, 'a/y': { n: 3 } });
+    expect(await leftBy(moveFolder(root, aToB(mount)))).toEqual({ 'a/x': 'conflict' });
+    expect(await contentOf(mount)).toEqual({ ...clash, 'b/y': { n: 3 } });
+    await moveFolder(root, { ...aToB(mount), overwrite: true });
+    expect(await contentOf(mount)).toEqual({ 'b/x': { n: 1 }, 'b/y': { n: 3 } });
+  });
+
+  it('keeps and reports what is written during a move', async () => {
+    const mount = await kvWith(version, { 'a/x': { n: 1 } });
+    const vault = await clientWithHook(async ({ method }) => {
+      if (method === 'POST')
+        for (const path of ['a/x', 'a/new']) await root.secrets(mount).write(path, { n: 2 });
+    });
+    expect(await leftBy(moveFolder(vault, { ...aToB(mount), purge: true }))).toEqual({
+      'a/new': 'changed',
+      'a/x': 'changed',
+    });
+    expect(await contentOf(mount)).toEqual({ 'a/new': { n: 2 }, 'a/x': { n: 2 }, 'b/x': { n: 1 } });
+  });
+
+  it('is not moved onto itself under any name, or into another kind of engine', async () => {
+    const mount = await kvWith(version, tree('a'));
+    for (const to of [
+      { mount: `/${mount}/`, path: 'a/' },
+      { mount, path: 'a/in' },
+      { mount, path: '' },
+      { mount: `${mount}/a`, path: '' },
+      { mount, path: 'a', vault: root.withNamespace('') },
+      { mount: 'cubbyhole', path: '' },
+    ])
+      expect((await failure(moveFolder(root, { ...aToB(mount), to }))).code).toBe('INVALID_INPUT');
+    expect(await contentOf(mount)).toEqual(tree('a'));
+  });
+});
+
+describe('a move in KV version 2', () => {
+  it('takes the settings along, and leaves a history that undelete restores', async () => {
+    const mount = await kvWith(2, { 'a/x': { n: 1 }, 'a/gone': { n: 0 } });
+    const kv = root.kv(mount);
+    const settings = {
+      max_versions: 4,
+      cas_required: true,
+      delete_version_after: '100h0m0s',
+      custom_metadata: { owner: 'ada' },
+    };
+    await kv.writeMetadata('a/x', settings);
+    await kv.write('a/x', { n: 2 }, { cas: 1 });
+    await kv.delete('a/gone');
+    expect(await moveFolder(root, aToB(mount))).toEqual({ done: ['a/x'], skipped: ['a/gone'] });
+    await refusal('NOT_FOUND', kv.get('a/x', { version: 1 }));
+    await kv.undelete('a/x', [1, 2]);
+    expect((await kv.get('a/x', { version: 1 })).data).toEqual({ n: 1 });
+    await moveFolder(root, { ...aToB(mount), purge: true });
+    expect(await listFolder(root, mount)).toEqual(['a/gone', 'b/x']);
+    expect(await kv.readMetadata('b/x')).toMatchObject({ ...settings, current_version: 1 });
+  });
+
+  it.each([
+    ['/delete/a/x', 'a/x', 'changed'],
+    ['/data/b/x', 'b/x', 'conflict'],
+  ])('keeps a write that comes just before POST %s', async (request, written, reason) => {
+    const mount = await kvWith(2, { 'a/x': { n: 1 } });
+    const vault = await clientWithHook(
+      ({ method, path }) =>
+        method === 'POST' && path.endsWith(request) && root.kv(mount).write(written, { n: 2 }),
+    );
+    expect(await leftBy(moveFolder(vault, aToB(mount)))).toEqual({ 'a/x': reason });
+    expect(await contentOf(mount)).toEqual({ 'a/x': { n: 1 }, 'b/x': { n: 1 }, [written]: { n: 2 } });
+  });
+
+  it('names what the token may not list or read, and moves the rest', async () => {
+    const mount = await kvWith(2, { 'a/closed/x': { n: 1 }, 'a/hidden': { n: 2 }, 'a/open': { n: 3 } });
+    const vault = await clientThatMay({
+      [`${mount}/*`]: ['list', 'read', 'create', 'update'],
+      [`${mount}/metadata/a/closed*`]: ['deny'],
+      [`${mount}/data/a/hidden`]: ['deny'],
+    });
+    await refusal('PERMISSION_DENIED', listFolder(vault, mount));
+    const denied: string[] = [];
+    const read = await collect(readFolder(vault, mount, '', { onError: (_, path) => denied.push(path) }));
+    expect([read.length, denied]).toEqual([1, ['a/closed/', 'a/hidden']]);
+    expect(await leftBy(moveFolder(vault, aToB(mount)))).toEqual({
+      'a/closed/': 'PERMISSION_DENIED',
+      'a/hidden': 'PERMISSION_DENIED',
+    });
+    expect(Object.keys(await contentOf(mount))).toEqual(['a/closed/x', 'a/hidden', 'b/open']);
+  });
+
+  it('leaves a number that the target would round', async () => {
+    const secrets = { 'a/x': { n: 12345678901234567891n } };
+    const mount = await kvWith(1, secrets);
+    expect(await leftBy(moveFolder(root, aToB(mount, await kvWith(2))))).toEqual({ 'a/x': 'INVALID_INPUT' });
+    expect(await contentOf(mount)).toEqual(secrets);
+  });
+});

@@ -1,0 +1,105 @@
+import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import type { VaultClient } from '../../src/client.ts';
+import { type WatchSecretOptions, watchSecret } from '../../src/secrets/index.ts';
+import { clientThatMay, clientWithHook, kvWith } from './kv-fixtures.ts';
+import { failure, refusal } from './refusal.ts';
+import { sharedNode } from './shared.ts';
+
+let root: VaultClient;
+beforeAll(async () => {
+  ({ root } = await sharedNode());
+});
+
+/** `news` looks twice, so that a change that is reported again shows. */
+async function watching(vault: VaultClient, mount: string, options?: WatchSecretOptions) {
+  const seen: unknown[] = [];
+  const watch = await watchSecret<{ n: number }>(
+    vault,
+    mount,
+    'a',
+    secret => seen.push(secret?.data.n ?? 'deleted'),
+    { intervalMs: 3_600_000, ...options },
+  );
+  onTestFinished(watch.close);
+  const news = async () => {
+    await Promise.all([watch.check(), watch.check()]);
+    return seen.splice(0);
+  };
+  const write = async (...numbers: number[]) => {
+    for (const n of numbers) await root.secrets(mount).write('a', { n, z: 0, b: { y: 1, c: 2 } });
+  };
+  return { watch, news, write };
+}
+
+describe('watchSecret', () => {
+  it.each([1, 2])('reports creation, change and deletion once each in version %i', async version => {
+    const mount = await kvWith(version);
+    const { watch, news, write } = await watching(root, mount);
+    expect([watch.current, await news()]).toEqual([undefined, []]);
+    for (const n of [1, 2]) {
+      await write(n);
+      expect([await news(), watch.current?.data.n]).toEqual([[n], n]);
+    }
+    await root.secrets(mount).delete('a');
+    expect(await news()).toEqual(['deleted']);
+  });
+
+  it('reads only metadata while the data stays the same', async () => {
+    const mount = await kvWith(2, { a: { n: 1 } });
+    const paths: string[] = [];
+    const { news } = await watching(await clientWithHook(({ path }) => paths.push(path)), mount);
+    await root.kv(mount).writeMetadata('a', { max_versions: 5 });
+    paths.length = 0;
+    expect(await news()).toEqual([]);
+    expect(paths.filter(path => path.includes(mount))).toEqual(Array(2).fill(`/v1/${mount}/metadata/a`));
+  });
+
+  it('catches up in order, also when an outage interrupts that', async () => {
+    const mount = await kvWith(2, { a: { n: 1 } });
+    let down = true;
+    const vault = await clientWithHook(({ path }) => {
+      if (down && path.endsWith('version=4')) throw new Error('connection lost');
+    });
+    const { watch, news, write } = await watching(vault, mount);
+    const latest = await watching(root, mount, { latestOnly: true });
+    await write(2, 3, 4, 5);
+    await root.kv(mount).destroy('a', [3]);
+    expect((await failure(watch.check())).code).toBe('NETWORK');
+    down = false;
+    expect([await news(), await latest.news()]).toEqual([[2, 4, 5], [5]]);
+  });
+
+  it('notices an undelete, and a new secret with the old version number', async () => {
+    const mount = await kvWith(2, { a: { n: 1 } });
+    const { news, write } = await watching(root, mount);
+    await write(2, 3);
+    await root.kv(mount).delete('a');
+    expect(await news()).toEqual([2, 'deleted']);
+    await root.kv(mount).undelete('a', [3]);
+    expect(await news()).toEqual([3]);
+    await root.kv(mount).deleteMetadata('a');
+    await write(7, 8, 9);
+    expect(await news()).toEqual([7, 8, 9]);
+  });
+
+  it('works with a token that may only read the data, and fails at the start without that', async () => {
+    const mount = await kvWith(2, { a: { n: 1 } });
+    const { news, write } = await watching(await clientThatMay({ [`${mount}/data/a`]: ['read'] }), mount);
+    await write(2);
+    expect(await news()).toEqual([2]);
+    await refusal(
+      'PERMISSION_DENIED',
+      watching(await clientThatMay({ [`${mount}/metadata/a`]: ['read'] }), mount),
+    );
+  });
+
+  it('continues through an upgrade of the engine', async () => {
+    const mount = await kvWith(1, { a: { n: 1 } });
+    const { news, write } = await watching(root, mount);
+    await root.sys.mounts.tune(mount, { options: { version: '2' } });
+    await vi.waitFor(() => root.read(`${mount}/data/a`), 30_000);
+    expect(await news()).toEqual([]);
+    await write(2, 3);
+    expect(await news()).toEqual([2, 3]);
+  });
+});
