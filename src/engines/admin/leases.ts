@@ -1,0 +1,117 @@
+import { checkInteger } from '../../core/check-number.ts';
+import type { CallOptions, Requester } from '../../routes.ts';
+import { asFolder, type WalkOptions, walkFolders } from '../../secrets/walk-folders.ts';
+import { LeasesApi } from '../../sys/leases.ts';
+import { Room } from '../room.ts';
+
+/** A lease that the server has stopped trying to revoke. */
+export interface IrrevocableLease {
+  readonly lease_id: string;
+  readonly mount_id: string;
+  readonly error: string;
+}
+
+export interface IrrevocableOptions extends CallOptions {
+  readonly include_child_namespaces?: boolean | undefined;
+}
+
+/**
+ * Returns the methods of `vault.sys.leases`, and those for finding and cleaning up leases.
+ *
+ * @example
+ * ```ts
+ * console.log(await leases(vault).count('auth/approle'));
+ * ```
+ */
+export function leases(vault: Requester): Leases {
+  return new Leases(vault);
+}
+
+/** All leases of a namespace, from {@link leases}. */
+export class Leases extends LeasesApi {
+  readonly #room: Room;
+
+  constructor(vault: Requester) {
+    super(vault);
+    this.#room = new Room(vault);
+  }
+
+  /**
+   * Returns the full ids of all leases below a prefix, at any depth, sorted.
+   *
+   * Wire: `LIST /sys/leases/lookup/{prefix}` for each folder. Token: list and sudo. Retried: yes.
+   */
+  async list(prefix = '', options?: WalkOptions): Promise<readonly string[]> {
+    const ids: string[] = [];
+    for await (const id of this.#walk(prefix, options)) ids.push(id);
+    return ids.sort();
+  }
+
+  /** Returns how many leases are below a prefix. It sends the requests of {@link list}: servers only count irrevocable ones. */
+  async count(prefix = '', options?: WalkOptions): Promise<number> {
+    let count = 0;
+    for await (const _ of this.#walk(prefix, options)) count++;
+    return count;
+  }
+
+  /**
+   * Returns the leases that the server could not revoke, with the reasons: all of them, or at most `limit`.
+   *
+   * Wire: `GET /sys/leases`. Token: read and sudo. Retried: yes.
+   */
+  async listIrrevocable({
+    include_child_namespaces,
+    limit,
+    ...options
+  }: IrrevocableOptions & { readonly limit?: number | undefined } = {}): Promise<
+    readonly IrrevocableLease[]
+  > {
+    if (limit !== undefined) checkInteger('limit', limit, { min: 1 });
+    const query = { type: 'irrevocable', include_child_namespaces, limit: limit ?? 'none' };
+    return await this.#room.field('leases', 'GET /sys/leases', { ...options, query });
+  }
+
+  /**
+   * Returns how many leases the server could not revoke, in all and by mount accessor.
+   *
+   * Wire: `GET /sys/leases/count`. Token: read. Retried: yes.
+   */
+  countIrrevocable({
+    include_child_namespaces,
+    ...options
+  }: IrrevocableOptions = {}): Promise<{
+    readonly lease_count: number;
+    readonly counts: Readonly<Record<string, number>>;
+  }> {
+    const query = { type: 'irrevocable', include_child_namespaces };
+    return this.#room.data('GET /sys/leases/count', { ...options, query });
+  }
+
+  /**
+   * Removes all leases below a prefix, even if their engine fails to revoke them. Such credentials keep working until you
+   * remove them yourself, so try {@link revokePrefix} first.
+   *
+   * Wire: `POST /sys/leases/revoke-force/{prefix}`. Token: update and sudo. Retried: yes.
+   */
+  revokeForce(prefix: string, options?: CallOptions): Promise<void> {
+    return this.#room.set('POST /sys/leases/revoke-force/{+prefix}', { ...options, params: { prefix } });
+  }
+
+  /**
+   * Starts a cleanup of leases whose token is gone. Only the server's log says when it ends.
+   *
+   * Wire: `POST /sys/leases/tidy`. Token: update. Retried: yes.
+   */
+  tidy(options?: CallOptions): Promise<void> {
+    return this.#room.set('POST /sys/leases/tidy', options);
+  }
+
+  #walk(start: string, options: WalkOptions = {}): AsyncIterable<string> {
+    return walkFolders(asFolder('prefix', start), options, (prefix, call) =>
+      this.#room.list(prefix === '' ? 'LIST /sys/leases/lookup' : 'LIST /sys/leases/lookup/{+prefix}', {
+        ...call,
+        params: { prefix },
+      }),
+    );
+  }
+}

@@ -1,0 +1,141 @@
+import { pollUntil } from '../../core/poll.ts';
+import { credentialText, Secret } from '../../core/secret.ts';
+import { ResponseError, UnsupportedByServerError } from '../../http/error-from-response.ts';
+import type { CallOptions } from '../../routes.ts';
+import type { LeaderReader } from '../../secrets/leader-reader.ts';
+import { unlessMissing } from '../../secrets/unless-missing.ts';
+import { Room } from '../room.ts';
+import { type BackgroundWorkOptions, pollOptions } from './background-work.ts';
+
+export interface Namespace {
+  readonly id: string;
+  /** From the root namespace, with a slash at the end. */
+  readonly path: string;
+  readonly custom_metadata: Readonly<Record<string, string>> | null;
+  /** OpenBao. */
+  readonly uuid?: string;
+  /** OpenBao. */
+  readonly locked?: boolean;
+  /** OpenBao: it is being deleted. */
+  readonly tainted?: boolean;
+}
+
+/**
+ * Returns the methods for the namespaces directly inside that of the client. On the community edition of Vault, they
+ * throw `UNSUPPORTED_BY_SERVER`.
+ *
+ * @example
+ * ```ts
+ * const { path } = await namespaces(vault).create('payments');
+ * await namespaces(vault.withNamespace(path)).create('staging');
+ * ```
+ */
+export function namespaces(vault: LeaderReader): Namespaces {
+  return new Namespaces(vault);
+}
+
+/** The children of one namespace, from {@link namespaces}. */
+export class Namespaces {
+  readonly #room: Room;
+  readonly #vault: LeaderReader;
+
+  constructor(vault: LeaderReader) {
+    this.#room = new Room(vault);
+    this.#vault = vault;
+  }
+
+  /**
+   * Creates a namespace. If it exists, OpenBao keeps its content and replaces its `custom_metadata`.
+   *
+   * Wire: `POST /sys/namespaces/{name}`. Token: update. Retried: only if nothing was sent.
+   */
+  create(
+    name: string,
+    request: { readonly custom_metadata?: Readonly<Record<string, string>> | undefined } = {},
+    options?: CallOptions,
+  ): Promise<Namespace> {
+    return supported(this.#room.data('POST /sys/namespaces/{name}', { ...at(name, options), body: request }));
+  }
+
+  /** Returns a namespace, or throws `NOT_FOUND`. Wire: `GET /sys/namespaces/{name}`. Token: read. Retried: yes. */
+  read(name: string, options?: CallOptions): Promise<Namespace> {
+    return supported(this.#room.data('GET /sys/namespaces/{name}', at(name, options)));
+  }
+
+  /** Returns the names, each with a slash at the end. Wire: `LIST /sys/namespaces`. Token: list. Retried: yes. */
+  list(options?: CallOptions): Promise<readonly string[]> {
+    return supported(this.#room.list('LIST /sys/namespaces', options));
+  }
+
+  /** Changes some metadata; `null` removes an entry. Wire: `PATCH /sys/namespaces/{name}`. Token: patch. Retried: yes. */
+  patch(
+    name: string,
+    change: { readonly custom_metadata: Readonly<Record<string, string | null>> },
+    options?: CallOptions,
+  ): Promise<Namespace> {
+    return supported(
+      this.#room.data('PATCH /sys/namespaces/{name}', { ...at(name, options), body: change, repeat: 'safe' }),
+    );
+  }
+
+  /**
+   * Permanently removes a namespace with all its secrets, and waits until it is gone. Delete its children first.
+   *
+   * Wire: `DELETE /sys/namespaces/{name}`, then `GET`. Token: delete and read. Retried: yes.
+   */
+  async delete(name: string, options: BackgroundWorkOptions = {}): Promise<void> {
+    const polling = pollOptions(this.#vault.clock, 'namespaces.delete', options);
+    await supported(this.#room.set('DELETE /sys/namespaces/{name}', at(name, { signal: options.signal })));
+    await pollUntil(
+      signal => unlessMissing(this.read(name, { signal })),
+      found => found === undefined,
+      {
+        ...polling,
+        missing: () => "the namespace still exists; check the server's log, then delete it again",
+      },
+    );
+  }
+
+  /**
+   * Blocks requests to a namespace and its children. Returns the key for {@link unlock}, which is shown only once.
+   *
+   * Wire: `POST /sys/namespaces/api-lock/lock/{name}`. Token: update. Retried: never.
+   */
+  async lock(name: string, options?: CallOptions): Promise<Secret> {
+    const call = { ...at(name, options), repeat: 'never' } as const;
+    return new Secret(
+      await supported(this.#room.field('unlock_key', 'POST /sys/namespaces/api-lock/lock/{name}', call)),
+    );
+  }
+
+  /**
+   * Allows requests again. A root token needs no key.
+   *
+   * Wire: `POST /sys/namespaces/api-lock/unlock/{name}`. Token: update. Retried: only if nothing was sent.
+   */
+  async unlock(name: string, key?: string | Secret, options?: CallOptions): Promise<void> {
+    const body = key === undefined ? {} : { unlock_key: new Secret(credentialText('key', key)) };
+    await supported(
+      this.#room.send('POST /sys/namespaces/api-lock/unlock/{name}', { ...at(name, options), body }),
+    );
+  }
+}
+
+/** Takes a name as `list` returns it. */
+function at(name: string, options: CallOptions | undefined): CallOptions & { params: { name: string } } {
+  return { ...options, params: { name: typeof name === 'string' ? name.replace(/\/$/, '') : name } };
+}
+
+/** Vault's 404 for this would look like a namespace that does not exist. */
+async function supported<Value>(answer: Promise<Value>): Promise<Value> {
+  try {
+    return await answer;
+  } catch (error) {
+    if (!(error instanceof ResponseError) || !error.message.includes('enterprise-only')) throw error;
+    throw new UnsupportedByServerError(
+      'UNSUPPORTED_BY_SERVER',
+      error,
+      'namespaces need OpenBao or Vault Enterprise',
+    );
+  }
+}

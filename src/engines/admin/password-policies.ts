@@ -1,0 +1,76 @@
+import { checkInteger } from '../../core/check-number.ts';
+import { InvalidInputError } from '../../core/errors.ts';
+import { Secret } from '../../core/secret.ts';
+import type { CallOptions, Requester } from '../../routes.ts';
+import { Room } from '../room.ts';
+
+export interface PasswordRules {
+  /** Characters, from 4 to 100. */
+  readonly length: number;
+  /** Passwords use the characters of all rules, and at least `minChars` (default 0) of each. */
+  readonly rules: readonly { readonly charset: string; readonly minChars?: number | undefined }[];
+}
+
+/**
+ * Returns the methods for the rules by which the server generates passwords.
+ *
+ * @example
+ * ```ts
+ * await passwordPolicies(vault).write('pin', { length: 8, rules: [{ charset: '0123456789' }] });
+ * const pin = await passwordPolicies(vault).generate('pin');
+ * ```
+ */
+export function passwordPolicies(vault: Requester): PasswordPolicies {
+  return new PasswordPolicies(vault);
+}
+
+/** Rules for generated passwords, from {@link passwordPolicies}. */
+export class PasswordPolicies {
+  readonly #room: Room;
+
+  constructor(vault: Requester) {
+    this.#room = new Room(vault);
+  }
+
+  /** Creates or replaces a policy, from rules or HCL. Wire: `POST /sys/policies/password/{name}`. Token: update. Retried: yes. */
+  async write(name: string, policy: PasswordRules | string, options?: CallOptions): Promise<void> {
+    const body = { policy: typeof policy === 'string' ? policy.replace(/^\ufeff/, '') : render(policy) };
+    await this.#room.set('POST /sys/policies/password/{name}', { ...options, params: { name }, body });
+  }
+
+  /** Returns the HCL of a policy. Wire: `GET /sys/policies/password/{name}`. Token: read. Retried: yes. */
+  read(name: string, options?: CallOptions): Promise<string> {
+    return this.#room.field('policy', 'GET /sys/policies/password/{name}', { ...options, params: { name } });
+  }
+
+  /** Returns the names of all policies. Wire: `LIST /sys/policies/password`. Token: list. Retried: yes. */
+  list(options?: CallOptions): Promise<readonly string[]> {
+    return this.#room.list('LIST /sys/policies/password', options);
+  }
+
+  /** Removes a policy if it exists. Wire: `DELETE /sys/policies/password/{name}`. Token: delete. Retried: yes. */
+  delete(name: string, options?: CallOptions): Promise<void> {
+    return this.#room.set('DELETE /sys/policies/password/{name}', { ...options, params: { name } });
+  }
+
+  /** Returns a new password, which is not stored. Wire: `GET /sys/policies/password/{name}/generate`. Token: read. Retried: yes. */
+  async generate(name: string, options?: CallOptions): Promise<Secret> {
+    const call = { ...options, params: { name } };
+    return new Secret(await this.#room.field('password', 'GET /sys/policies/password/{name}/generate', call));
+  }
+}
+
+function render(policy: PasswordRules): string {
+  const length = checkInteger('length', policy?.length, { min: 4, max: 100 });
+  if (!Array.isArray(policy.rules) || policy.rules.length === 0)
+    throw new InvalidInputError('rules', 'must contain at least one charset');
+  const blocks = policy.rules.map((rule, index) => {
+    if (typeof rule?.charset !== 'string' || !/^\P{C}+$/u.test(rule.charset))
+      throw new InvalidInputError(`rules[${index}].charset`, 'must be a string of printable characters');
+    const least = checkInteger(`rules[${index}].minChars`, rule.minChars ?? 0, { min: 0, max: length });
+    // In HCL, a dollar sign before a brace starts an interpolation.
+    const charset = JSON.stringify(rule.charset).replaceAll(/\$(?=\{)/g, '\\u0024');
+    return `rule "charset" {\n  charset = ${charset}\n  min-chars = ${least}\n}\n`;
+  });
+  return [`length = ${length}\n`, ...blocks].join('\n');
+}

@@ -1,0 +1,100 @@
+import { InvalidInputError } from '../../core/errors.ts';
+import type { Secret } from '../../core/secret.ts';
+import type { CallOptions, Requester } from '../../routes.ts';
+import { Room } from '../room.ts';
+
+export interface PluginRef {
+  readonly type: 'auth' | 'database' | 'secret';
+  readonly name: string;
+  /** A semantic version. Without it: the built-in plugin, or the one that was registered without a version. */
+  readonly version?: string | undefined;
+}
+
+export interface PluginRequest extends PluginRef {
+  /** The name of the file in the server's `plugin_directory`. */
+  readonly command: string;
+  /** Of that file, in hex. */
+  readonly sha256: string;
+  readonly args?: readonly string[] | undefined;
+  /** Each as `NAME=value`. */
+  readonly env?: readonly (string | Secret)[] | undefined;
+}
+
+export interface PluginSummary extends PluginRef {
+  readonly builtin: boolean;
+  readonly deprecation_status?: string;
+}
+
+export interface PluginInfo extends Omit<PluginSummary, 'type'> {
+  readonly command: string;
+  readonly sha256: string;
+  readonly args: readonly string[] | null;
+}
+
+/** Returns the methods for the plugin catalog: the engines, auth methods and database drivers that a server can run. */
+export function plugins(vault: Requester): Plugins {
+  return new Plugins(vault);
+}
+
+/** The plugin catalog of a server, from {@link plugins}. */
+export class Plugins {
+  readonly #room: Room;
+
+  constructor(vault: Requester) {
+    this.#room = new Room(vault);
+  }
+
+  /** Returns every version of every plugin, built-in ones too. Wire: `GET /sys/plugins/catalog`. Token: read. Retried: yes. */
+  list(options?: CallOptions): Promise<readonly PluginSummary[]> {
+    return this.#room.field('detailed', 'GET /sys/plugins/catalog', options);
+  }
+
+  /** Returns how a plugin is run. Wire: `GET /sys/plugins/catalog/{type}/{name}`. Token: read and sudo. Retried: yes. */
+  async read(plugin: PluginRef, options?: CallOptions): Promise<PluginInfo> {
+    const call = { ...options, params: paramsOf(plugin), query: { version: plugin.version } };
+    return await this.#room.data('GET /sys/plugins/catalog/{type}/{+name}', call);
+  }
+
+  /**
+   * Adds a plugin to the catalog, or replaces its entry. Its file must be on every node.
+   *
+   * Wire: `POST /sys/plugins/catalog/{type}/{name}`. Token: update and sudo. Retried: yes.
+   */
+  async register(plugin: PluginRequest, options?: CallOptions): Promise<void> {
+    const params = paramsOf(plugin);
+    const { type, name, ...body } = plugin;
+    if (!/^[0-9a-f]{64}$/i.test(body.sha256))
+      throw new InvalidInputError(
+        'sha256',
+        'must be 64 hex digits, without the file name that sha256sum prints',
+      );
+    await this.#room.set('POST /sys/plugins/catalog/{type}/{+name}', { ...options, params, body });
+  }
+
+  /** Removes one version from the catalog. Wire: `DELETE /sys/plugins/catalog/{type}/{name}`. Token: delete and sudo. Retried: yes. */
+  async deregister(plugin: PluginRef, options?: CallOptions): Promise<void> {
+    const call = { ...options, params: paramsOf(plugin), query: { version: plugin.version } };
+    await this.#room.set('DELETE /sys/plugins/catalog/{type}/{+name}', call);
+  }
+
+  /**
+   * Restarts all mounts of a plugin, or the mounts that you name.
+   *
+   * Wire: `POST /sys/plugins/reload/backend`. Token: update. Retried: only if nothing was sent.
+   */
+  async reload(
+    request: ({ readonly plugin: string } | { readonly mounts: readonly string[] }) & {
+      readonly scope?: 'global' | undefined;
+    },
+    options?: CallOptions,
+  ): Promise<void> {
+    await this.#room.send('POST /sys/plugins/reload/backend', { ...options, body: request });
+  }
+}
+
+/** Servers take an unknown type for the start of the name. */
+function paramsOf(plugin: PluginRef): Readonly<Record<string, string>> {
+  if (!['auth', 'database', 'secret'].includes(plugin?.type))
+    throw new InvalidInputError('type', 'must be "auth", "database" or "secret"');
+  return { type: plugin.type, name: plugin.name };
+}

@@ -1,0 +1,107 @@
+import { checkNumber } from '../../core/check-number.ts';
+import { type Duration, durationMs } from '../../core/duration.ts';
+import { InvalidInputError } from '../../core/errors.ts';
+import type { CallOptions, Requester } from '../../routes.ts';
+import { Room } from '../room.ts';
+
+export interface RateLimitRequest {
+  /** Requests in each interval, for each client address and node. */
+  readonly rate: number;
+  /** A namespace, a mount or a path in one; `''` for the whole server. Required, so that an update cannot widen a limit by accident. */
+  readonly path: string;
+  /** Whole seconds. Default 1. */
+  readonly interval?: Duration | undefined;
+  /** How long a client stays blocked after it reached the limit. */
+  readonly block_interval?: Duration | undefined;
+  /** Limits only the logins to this role of the auth method at `path`. */
+  readonly role?: string | undefined;
+  /** Also applies to child namespaces. */
+  readonly inheritable?: boolean | undefined;
+}
+
+export interface RateLimit {
+  readonly name: string;
+  readonly type: 'rate-limit';
+  readonly rate: number;
+  readonly path: string;
+  /** Seconds. */
+  readonly interval: number;
+  /** Seconds. */
+  readonly block_interval: number;
+  readonly role: string;
+  readonly inheritable: boolean;
+}
+
+export interface QuotaConfig {
+  readonly rate_limit_exempt_paths: readonly string[];
+  readonly enable_rate_limit_audit_logging: boolean;
+  /** Sends `Retry-After`, which this client follows. */
+  readonly enable_rate_limit_response_headers: boolean;
+  /** Vault. */
+  readonly absolute_rate_limit_exempt_paths?: readonly string[] | null;
+}
+
+/**
+ * Returns the methods for the rate limits of a cluster.
+ *
+ * @example
+ * ```ts
+ * await quotas(vault).writeRateLimit('logins', { path: 'auth/approle', rate: 100, interval: '1m' });
+ * ```
+ */
+export function quotas(vault: Requester): Quotas {
+  return new Quotas(vault);
+}
+
+/** Rate limits and their shared settings, from {@link quotas}. */
+export class Quotas {
+  readonly #room: Room;
+
+  constructor(vault: Requester) {
+    this.#room = new Room(vault);
+  }
+
+  /** Creates a limit, or replaces all its fields. Wire: `POST /sys/quotas/rate-limit/{name}`. Token: update. Retried: yes. */
+  async writeRateLimit(name: string, limit: RateLimitRequest, options?: CallOptions): Promise<void> {
+    checkNumber('rate', limit?.rate);
+    if (typeof limit.path !== 'string')
+      throw new InvalidInputError('path', 'must be the path to limit, or "" for the whole server');
+    for (const field of ['interval', 'block_interval'] as const) {
+      if (durationMs(limit[field] ?? 0, field) % 1000 !== 0)
+        throw new InvalidInputError(field, 'must be whole seconds');
+    }
+    await this.#room.set('POST /sys/quotas/rate-limit/{name}', { ...options, params: { name }, body: limit });
+  }
+
+  /** Returns a limit, or throws `NOT_FOUND`. Wire: `GET /sys/quotas/rate-limit/{name}`. Token: read. Retried: yes. */
+  readRateLimit(name: string, options?: CallOptions): Promise<RateLimit> {
+    return this.#room.data('GET /sys/quotas/rate-limit/{name}', { ...options, params: { name } });
+  }
+
+  /** Returns the names of all limits. Wire: `LIST /sys/quotas/rate-limit`. Token: list. Retried: yes. */
+  listRateLimits(options?: CallOptions): Promise<readonly string[]> {
+    return this.#room.list('LIST /sys/quotas/rate-limit', options);
+  }
+
+  /** Removes a limit if it exists. Wire: `DELETE /sys/quotas/rate-limit/{name}`. Token: delete. Retried: yes. */
+  deleteRateLimit(name: string, options?: CallOptions): Promise<void> {
+    return this.#room.set('DELETE /sys/quotas/rate-limit/{name}', { ...options, params: { name } });
+  }
+
+  /** Returns the settings that all limits share. Wire: `GET /sys/quotas/config`. Token: read. Retried: yes. */
+  readConfig(options?: CallOptions): Promise<QuotaConfig> {
+    return this.#room.data('GET /sys/quotas/config', options);
+  }
+
+  /**
+   * Changes the settings that you pass, and keeps the others. A plain write would reset them, so that health checks and
+   * unsealing would lose their exemption.
+   *
+   * Wire: `GET`, then `POST /sys/quotas/config`. Token: read and update. Retried: yes.
+   */
+  async configure(change: Partial<QuotaConfig>, options?: CallOptions): Promise<void> {
+    const given = Object.entries({ ...change }).filter(([, value]) => value !== undefined);
+    const body = { ...(await this.readConfig(options)), ...Object.fromEntries(given) };
+    await this.#room.set('POST /sys/quotas/config', { ...options, body });
+  }
+}

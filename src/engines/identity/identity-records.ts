@@ -1,0 +1,73 @@
+import type { CallOptions } from '../../routes.ts';
+import type { Room } from '../room.ts';
+import type { AliasName, IdentityRef } from './identity-types.ts';
+
+/** `identity(vault).entities` and `.groups`. In the routes, `{kind}` is `entity` or `group`. */
+export class IdentityRecords<Stored, Request> {
+  readonly #room: Room;
+  readonly #kind: string;
+
+  constructor(room: Room, kind: 'entity' | 'group') {
+    this.#room = room;
+    this.#kind = kind;
+  }
+
+  /**
+   * Creates the record with this name, or changes the fields that you pass. Returns it as it is stored. A list or
+   * `metadata` replaces the old one as a whole.
+   *
+   * Wire: `POST /identity/{kind}/name/{name}` or `…/id/{id}`, then `GET`. Token: update and read. Retried: yes.
+   */
+  async write(ref: IdentityRef, request?: Request, options?: CallOptions): Promise<Stored> {
+    const { path, params } = this.#at(ref);
+    await this.#room.set(`POST ${path}`, { ...options, params, body: request ?? {} });
+    return await this.read(ref, options);
+  }
+
+  /** Returns a record, or throws `NOT_FOUND`. Wire: `GET /identity/{kind}/name/{name}` or `…/id/{id}`. Token: read. Retried: yes. */
+  read(ref: IdentityRef, options?: CallOptions): Promise<Stored> {
+    const { path, params } = this.#at(ref);
+    return this.#room.data(`GET ${path}`, { ...options, params });
+  }
+
+  /** Changes the name and keeps the id. Wire: `POST /identity/{kind}/id/{id}`. Token: update. Retried: yes. */
+  rename(record: { readonly id: string }, name: string, options?: CallOptions): Promise<void> {
+    return this.#room.set(`POST /identity/${this.#kind}/id/{id}`, {
+      ...options,
+      params: { id: record?.id },
+      body: { name },
+    });
+  }
+
+  /** Returns the record that has this alias, if any. Wire: `POST /identity/lookup/{kind}`. Token: update. Retried: yes. */
+  async lookup(alias: AliasName, options?: CallOptions): Promise<Stored | undefined> {
+    const body = { alias_name: alias?.name, alias_mount_accessor: alias?.mount_accessor };
+    const { data } = await this.#room.send<Stored>(`POST /identity/lookup/${this.#kind}`, {
+      ...options,
+      body,
+      repeat: 'safe',
+    });
+    return data ?? undefined;
+  }
+
+  /** Returns all names. Wire: `LIST /identity/{kind}/name`. Token: list. Retried: yes. */
+  list(options?: CallOptions): Promise<readonly string[]> {
+    return this.#room.list(`LIST /identity/${this.#kind}/name`, options);
+  }
+
+  /**
+   * Removes a record with its aliases. Does nothing if there is none.
+   *
+   * Wire: `DELETE /identity/{kind}/name/{name}` or `…/id/{id}`. Token: delete. Retried: yes.
+   */
+  delete(ref: IdentityRef, options?: CallOptions): Promise<void> {
+    const { path, params } = this.#at(ref);
+    return this.#room.set(`DELETE ${path}`, { ...options, params });
+  }
+
+  #at(ref: IdentityRef): { readonly path: string; readonly params: Readonly<Record<string, string>> } {
+    return typeof ref === 'object' && ref !== null
+      ? { path: `/identity/${this.#kind}/id/{id}`, params: { id: ref.id } }
+      : { path: `/identity/${this.#kind}/name/{+name}`, params: { name: ref } };
+  }
+}

@@ -1,0 +1,53 @@
+import type { CallOptions, Requester } from '../../routes.ts';
+import { Room } from '../room.ts';
+import { IdentityAliases } from './identity-aliases.ts';
+import { IdentityRecords } from './identity-records.ts';
+import type {
+  Entity,
+  EntityAliasRequest,
+  EntityRequest,
+  Group,
+  GroupAliasRequest,
+  GroupRequest,
+  MergeEntitiesRequest,
+} from './identity-types.ts';
+
+/**
+ * Returns the methods for entities (people and services), their accounts at auth methods, and their groups.
+ *
+ * @example
+ * ```ts
+ * const { entities, groups } = identity(vault);
+ * const ada = await entities.write('ada');
+ * await groups.write('operators', { policies: ['operate'], member_entity_ids: [ada.id] });
+ * ```
+ */
+export function identity(vault: Requester): Identity {
+  return new Identity(vault);
+}
+
+/** The entities, groups and aliases of a namespace, from {@link identity}. */
+export class Identity {
+  readonly #room: Room;
+  readonly entities: IdentityRecords<Entity, EntityRequest>;
+  readonly groups: IdentityRecords<Group, GroupRequest>;
+  readonly entityAliases: IdentityAliases<EntityAliasRequest>;
+  readonly groupAliases: IdentityAliases<GroupAliasRequest>;
+
+  constructor(vault: Requester) {
+    this.#room = new Room(vault);
+    this.entities = new IdentityRecords(this.#room, 'entity');
+    this.groups = new IdentityRecords(this.#room, 'group');
+    this.entityAliases = new IdentityAliases(this.#room, 'entity');
+    this.groupAliases = new IdentityAliases(this.#room, 'group');
+  }
+
+  /**
+   * Moves the aliases of some entities to another one, and removes those entities.
+   *
+   * Wire: `POST /identity/entity/merge`. Token: update. Retried: only if nothing was sent.
+   */
+  async mergeEntities(request: MergeEntitiesRequest, options?: CallOptions): Promise<void> {
+    await this.#room.send('POST /identity/entity/merge', { ...options, body: request });
+  }
+}

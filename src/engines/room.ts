@@ -1,0 +1,64 @@
+import type { Envelope, KeyList } from '../core/envelope.ts';
+import { InvalidInputError } from '../core/errors.ts';
+import type { Call } from '../http/call.ts';
+import { listKeys, listPages } from '../http/list-keys.ts';
+import type { CallOptions, Requester } from '../routes.ts';
+
+type Parts = Omit<Call, 'route'>;
+
+/** Sends the requests of one engine or page of the API, and takes the answers out of their envelopes. */
+export class Room {
+  readonly #vault: Requester;
+  readonly #params: Call['params'];
+
+  /** @param params - What all routes share, such as the mount. */
+  constructor(vault: Requester, params?: Call['params']) {
+    if (typeof vault?.send !== 'function')
+      throw new InvalidInputError('vault', 'must be a VaultClient; for a session, pass session.vault');
+    this.#vault = vault;
+    this.#params = params;
+  }
+
+  /** Returns the status, and the envelope if the answer has one. */
+  async send<Data>(
+    route: string,
+    parts: Parts = {},
+  ): Promise<Partial<Envelope<Data | null>> & { readonly status: number }> {
+    const { status, body } = await this.#vault.send({
+      ...parts,
+      route,
+      params: { ...this.#params, ...parts.params },
+    });
+    return { ...(body as Envelope<Data> | undefined), status };
+  }
+
+  /** Returns the `data` of an answer that must have some. */
+  async data<Data>(route: string, parts?: Parts): Promise<Data> {
+    return (await this.send<Data>(route, { needs: ['data'], ...parts })).data as Data;
+  }
+
+  /** Returns one field of `data`, which the answer must have. */
+  async field<Value = string>(name: string, route: string, parts?: Parts): Promise<Value> {
+    const data = await this.data<Record<string, Value>>(route, { ...parts, needs: [`data.${name}`] });
+    return data[name] as Value;
+  }
+
+  /** Sends a write or a delete that ends in the same state when it is repeated. */
+  async set(route: string, parts?: Parts): Promise<void> {
+    await this.send(route, { ...parts, repeat: 'safe' });
+  }
+
+  /** Returns the names of a list without pages; `[]` if there are none. */
+  list(route: string, parts?: Parts): Promise<readonly string[]> {
+    return listKeys(this.#keys(route, parts));
+  }
+
+  /** Returns all names of a list that OpenBao may cut into pages. */
+  listPages(route: string, options?: CallOptions): Promise<readonly string[]> {
+    return listPages(this.#vault, query => this.#keys(route, { ...options, query }));
+  }
+
+  async #keys(route: string, parts?: Parts): Promise<Envelope<KeyList>> {
+    return (await this.send<KeyList>(route, parts)) as Envelope<KeyList>;
+  }
+}

@@ -1,0 +1,108 @@
+import { fromBase64 } from '../../core/bytes.ts';
+import { VaultError } from '../../core/errors.ts';
+
+/** What a single call and a batch need to know about an endpoint. */
+export interface Operation<Value> {
+  readonly route: string;
+  /** The fields that every item must have. An item that is not an object stands for the first. */
+  readonly required: readonly [string, ...string[]];
+  /** The options that servers read from each item of a batch. They ignore these beside the batch. */
+  readonly perItem: readonly string[];
+  /** The options that apply to a whole request. */
+  readonly shared: readonly string[];
+  readonly result: string;
+  readonly decode: (result: unknown) => Value;
+}
+
+function text(result: unknown): string {
+  if (typeof result === 'string') return result;
+  throw new VaultError(
+    'PROTOCOL',
+    'transit: the answer lacks a result; is there another service at this address?',
+  );
+}
+
+/** Returns the bytes of a result in base64. */
+export function bytesOf(result: unknown): Uint8Array {
+  try {
+    return fromBase64(text(result));
+  } catch {
+    throw new VaultError(
+      'PROTOCOL',
+      'transit: a result is not base64; is there another service at this address?',
+    );
+  }
+}
+
+/** In a batch, OpenBao leaves `valid` out for a wrong HMAC. */
+const isTrue = (result: unknown): boolean => result === true;
+
+export const encrypt: Operation<string> = {
+  route: 'POST /{+transit}/encrypt/{name}',
+  required: ['plaintext'],
+  perItem: ['context', 'associated_data', 'key_version'],
+  shared: [],
+  result: 'ciphertext',
+  decode: text,
+};
+
+export const decrypt: Operation<Uint8Array> = {
+  route: 'POST /{+transit}/decrypt/{name}',
+  required: ['ciphertext'],
+  perItem: ['context', 'associated_data'],
+  shared: [],
+  result: 'plaintext',
+  decode: bytesOf,
+};
+
+export const rewrap: Operation<string> = {
+  route: 'POST /{+transit}/rewrap/{name}',
+  required: ['ciphertext'],
+  perItem: ['context', 'key_version'],
+  shared: [],
+  result: 'ciphertext',
+  decode: text,
+};
+
+export const sign: Operation<string> = {
+  route: 'POST /{+transit}/sign/{name}',
+  required: ['input'],
+  perItem: ['context'],
+  shared: [
+    'hash_algorithm',
+    'prehashed',
+    'signature_algorithm',
+    'marshaling_algorithm',
+    'salt_length',
+    'key_version',
+  ],
+  result: 'signature',
+  decode: text,
+};
+
+export const verify: Operation<boolean> = {
+  route: 'POST /{+transit}/verify/{name}',
+  required: ['input', 'signature'],
+  perItem: ['context'],
+  shared: ['hash_algorithm', 'prehashed', 'signature_algorithm', 'marshaling_algorithm', 'salt_length'],
+  result: 'valid',
+  decode: isTrue,
+};
+
+export const hmac: Operation<string> = {
+  route: 'POST /{+transit}/hmac/{name}',
+  required: ['input'],
+  perItem: [],
+  shared: ['algorithm', 'key_version'],
+  result: 'hmac',
+  decode: text,
+};
+
+export const verifyHmac: Operation<boolean> = {
+  route: 'POST /{+transit}/verify/{name}',
+  required: ['input', 'hmac'],
+  perItem: [],
+  shared: ['algorithm'],
+  result: 'valid',
+  decode: isTrue,
+};

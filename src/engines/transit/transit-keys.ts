@@ -1,0 +1,135 @@
+import { checkInteger } from '../../core/check-number.ts';
+import { VaultError } from '../../core/errors.ts';
+import { credentialText, Secret } from '../../core/secret.ts';
+import type { CallOptions } from '../../routes.ts';
+import type { Room } from '../room.ts';
+import type { TransitKey, TransitKeyConfig, TransitKeyRequest } from './key-types.ts';
+
+/** `transit(vault).keys`: creates, rotates and removes the keys of an engine. */
+export class TransitKeys {
+  readonly #room: Room;
+
+  constructor(room: Room) {
+    this.#room = room;
+  }
+
+  /**
+   * Creates a key, or returns the one that has this name already, unchanged.
+   *
+   * Wire: `POST /{transit}/keys/{name}`. Token: update. Retried: yes.
+   *
+   * @throws {@link VaultError} `INVALID_REQUEST` if the existing key differs in a setting that cannot be changed.
+   */
+  async create(name: string, request: TransitKeyRequest = {}, options?: CallOptions): Promise<TransitKey> {
+    const route = 'POST /{+transit}/keys/{name}';
+    const key = await this.#room.data<TransitKey>(route, {
+      ...options,
+      params: { name },
+      body: request,
+      repeat: 'safe',
+    });
+    for (const field of ['type', 'derived', 'convergent_encryption'] as const) {
+      const found = key[field] ?? false;
+      if ((request[field] ?? found) !== found)
+        throw new VaultError(
+          'INVALID_REQUEST',
+          `${route}: the key exists with ${field} ${found}, which cannot change; use another name`,
+        );
+    }
+    return key;
+  }
+
+  /** Returns the settings, versions and public halves of a key. Wire: `GET /{transit}/keys/{name}`. Token: read. Retried: yes. */
+  read(name: string, options?: CallOptions): Promise<TransitKey> {
+    return this.#room.data('GET /{+transit}/keys/{name}', { ...options, params: { name } });
+  }
+
+  /** Returns the names of all keys. Wire: `LIST /{transit}/keys`. Token: list. Retried: yes. */
+  list(options?: CallOptions): Promise<readonly string[]> {
+    return this.#room.listPages('LIST /{+transit}/keys', options);
+  }
+
+  /** Changes the settings that you pass. Wire: `POST /{transit}/keys/{name}/config`. Token: update. Retried: yes. */
+  configure(name: string, config: TransitKeyConfig, options?: CallOptions): Promise<void> {
+    return this.#room.set('POST /{+transit}/keys/{name}/config', {
+      ...options,
+      params: { name },
+      body: config,
+    });
+  }
+
+  /**
+   * Adds a version, which encrypts and signs from now on. Older versions still decrypt and verify.
+   *
+   * Wire: `POST /{transit}/keys/{name}/rotate`. Token: update. Retried: only if nothing was sent.
+   */
+  rotate(name: string, options?: CallOptions): Promise<TransitKey> {
+    return this.#room.data('POST /{+transit}/keys/{name}/rotate', { ...options, params: { name } });
+  }
+
+  /**
+   * Permanently removes the versions below this one. Raise `min_decryption_version` and `min_encryption_version` first.
+   *
+   * Wire: `POST /{transit}/keys/{name}/trim`. Token: update. Retried: yes.
+   */
+  async trim(name: string, minAvailableVersion: number, options?: CallOptions): Promise<void> {
+    const body = {
+      min_available_version: checkInteger('minAvailableVersion', minAvailableVersion, { min: 1 }),
+    };
+    await this.#room.set('POST /{+transit}/keys/{name}/trim', { ...options, params: { name }, body });
+  }
+
+  /**
+   * Permanently removes a key that has `deletion_allowed`. Nothing that it encrypted can be read again.
+   *
+   * Wire: `DELETE /{transit}/keys/{name}`. Token: delete. Retried: only if nothing was sent.
+   */
+  async delete(name: string, options?: CallOptions): Promise<void> {
+    await this.#room.send('DELETE /{+transit}/keys/{name}', { ...options, params: { name } });
+  }
+
+  /**
+   * Returns the material of an `exportable` key by version, in base64 or PEM.
+   *
+   * Wire: `GET /{transit}/export/{type}/{name}`. Token: read. Retried: yes.
+   */
+  async export(
+    name: string,
+    type: 'encryption-key' | 'signing-key' | 'hmac-key',
+    options?: CallOptions,
+  ): Promise<Readonly<Record<string, Secret>>> {
+    const call = { ...options, params: { name, type } };
+    const keys = await this.#room.field<Record<string, string>>(
+      'keys',
+      'GET /{+transit}/export/{type}/{name}',
+      call,
+    );
+    return Object.fromEntries(Object.entries(keys).map(([version, key]) => [version, new Secret(key)]));
+  }
+
+  /**
+   * Returns all versions and settings of a key, unencrypted. It needs `exportable` and `allow_plaintext_backup`.
+   *
+   * Wire: `GET /{transit}/backup/{name}`. Token: read. Retried: yes.
+   */
+  async backup(name: string, options?: CallOptions): Promise<Secret> {
+    return new Secret(
+      await this.#room.field('backup', 'GET /{+transit}/backup/{name}', { ...options, params: { name } }),
+    );
+  }
+
+  /**
+   * Creates a key from a {@link backup}. Only `force` replaces an existing key.
+   *
+   * Wire: `POST /{transit}/restore/{name}`. Token: update. Retried: only if nothing was sent.
+   */
+  async restore(
+    name: string,
+    backup: string | Secret,
+    { force, ...options }: CallOptions & { readonly force?: boolean | undefined } = {},
+  ): Promise<void> {
+    const text = credentialText('backup', typeof backup === 'string' ? backup.trim() : backup);
+    const body = { backup: new Secret(text), force };
+    await this.#room.send('POST /{+transit}/restore/{name}', { ...options, params: { name }, body });
+  }
+}

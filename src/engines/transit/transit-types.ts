@@ -1,0 +1,82 @@
+import type { VaultError } from '../../core/errors.ts';
+import type { Secret } from '../../core/secret.ts';
+import type { CallOptions } from '../../routes.ts';
+
+/** Bytes, or a string that stands for its UTF-8. The client adds the base64. */
+export type TransitInput = Uint8Array | string | Secret;
+
+export type TransitHash = 'sha1' | `sha${2 | 3}-${224 | 256 | 384 | 512}`;
+
+export interface TransitContext {
+  /** Selects the subkey of a key with `derived: true`, for example a tenant. Other keys ignore it. */
+  readonly context?: TransitInput | undefined;
+}
+
+export interface TransitBinding extends TransitContext {
+  /** Authenticated but not encrypted, for example the id of a row. Decryption needs the same value. */
+  readonly associated_data?: TransitInput | undefined;
+}
+
+export interface TransitVersion {
+  /** Default: the newest version of the key. */
+  readonly key_version?: number | undefined;
+}
+
+export interface DecryptOptions extends CallOptions, TransitBinding {}
+export interface EncryptOptions extends DecryptOptions, TransitVersion {}
+export interface RewrapOptions extends CallOptions, TransitContext, TransitVersion {}
+
+export interface VerifySignatureOptions extends CallOptions, TransitContext {
+  /** Default `sha2-256`. Ed25519 has its own. */
+  readonly hash_algorithm?: TransitHash | 'none' | undefined;
+  /** The input is a digest already. Use it for large files. */
+  readonly prehashed?: boolean | undefined;
+  /** RSA. Default `pss`. */
+  readonly signature_algorithm?: 'pss' | 'pkcs1v15' | undefined;
+  /** ECDSA. Default `asn1`. */
+  readonly marshaling_algorithm?: 'asn1' | 'jws' | undefined;
+  /** RSA with PSS. Default `auto`. */
+  readonly salt_length?: 'auto' | 'hash' | number | undefined;
+}
+
+export interface SignOptions extends VerifySignatureOptions, TransitVersion {}
+
+export interface VerifyHmacOptions extends CallOptions {
+  /** Default `sha2-256`. */
+  readonly algorithm?: TransitHash | undefined;
+}
+
+export interface HmacOptions extends VerifyHmacOptions, TransitVersion {}
+
+export interface DataKeyOptions extends RewrapOptions {
+  /** Default 256. */
+  readonly bits?: 128 | 256 | 512 | undefined;
+}
+
+export interface DataKey {
+  /** The key itself. Not enumerable, so logs and JSON leave it out. */
+  readonly plaintext: Uint8Array;
+  /** Store this beside the data. `decrypt` turns it into the key again. */
+  readonly ciphertext: string;
+}
+
+/** An array, a generator, a database cursor or a stream of objects. */
+export type TransitItems<Item> = Iterable<Item> | AsyncIterable<Item>;
+
+/** For each item, in their order: the item as you passed it, and its result. */
+export type TransitResults<Item, Value> = AsyncGenerator<
+  { readonly item: Item; readonly value: Value },
+  void,
+  undefined
+>;
+
+export interface TransitBatchOptions<Item> {
+  /** The most items in one request. Default 250. Batches are smaller where the server's limits require it. */
+  readonly batchSize?: number | undefined;
+  /** The most requests at a time. Default 4. */
+  readonly concurrency?: number | undefined;
+  /** Is called for an item that fails, which is then skipped. Without it, the first such item ends the loop with its error. */
+  readonly onError?: ((error: VaultError, item: Item) => unknown) | undefined;
+  /** Is called after each batch. */
+  readonly onProgress?: ((progress: { readonly done: number; readonly failed: number }) => void) | undefined;
+}

@@ -1,0 +1,240 @@
+import { InvalidInputError } from '../../core/errors.ts';
+import type { CallOptions, Requester } from '../../routes.ts';
+import { Room } from '../room.ts';
+import { encodeItem, encodeOptions } from './encode-fields.ts';
+import * as operations from './operations.ts';
+import { runBatches } from './run-batches.ts';
+import { TransitKeys } from './transit-keys.ts';
+import type {
+  DataKey,
+  DataKeyOptions,
+  DecryptOptions,
+  EncryptOptions,
+  HmacOptions,
+  RewrapOptions,
+  SignOptions,
+  TransitBatchOptions,
+  TransitBinding,
+  TransitContext,
+  TransitInput,
+  TransitItems,
+  TransitResults,
+  VerifyHmacOptions,
+  VerifySignatureOptions,
+} from './transit-types.ts';
+
+/**
+ * Returns the methods of a transit engine, which encrypts and signs with keys that stay on the server.
+ *
+ * @example
+ * ```ts
+ * const ciphertext = await transit(vault).encrypt('orders', '4111 1111 1111 1111');
+ * const card = await transit(vault).decryptText('orders', ciphertext);
+ * ```
+ */
+export function transit(vault: Requester, mount = 'transit'): Transit {
+  return new Transit(vault, mount);
+}
+
+/** A transit engine, from {@link transit}. The first argument of each method is the name of a key. */
+export class Transit {
+  readonly #room: Room;
+  /** Creates, rotates and removes keys. */
+  readonly keys: TransitKeys;
+
+  constructor(vault: Requester, mount: string) {
+    this.#room = new Room(vault, { transit: mount });
+    this.keys = new TransitKeys(this.#room);
+  }
+
+  /**
+   * Returns the ciphertext of a value, such as `vault:v1:…`. If the token also has `create`, a missing key is created.
+   *
+   * Wire: `POST /{transit}/encrypt/{name}`. Token: update. Retried: yes.
+   */
+  encrypt(name: string, plaintext: TransitInput, options?: EncryptOptions): Promise<string> {
+    return this.#one(operations.encrypt, name, { plaintext }, options);
+  }
+
+  /** Like {@link encrypt} for any number of items: sends them in batches as you iterate, and yields results in order. */
+  encryptMany<Item extends TransitInput | (TransitBinding & { readonly plaintext: TransitInput })>(
+    name: string,
+    items: TransitItems<Item>,
+    options?: EncryptOptions & TransitBatchOptions<Item>,
+  ): TransitResults<Item, string> {
+    return runBatches(this.#room, operations.encrypt, name, items, options);
+  }
+
+  /**
+   * Returns the bytes that were encrypted. Throws `INVALID_REQUEST` if the ciphertext was changed or belongs to another key.
+   *
+   * Wire: `POST /{transit}/decrypt/{name}`. Token: update. Retried: yes.
+   */
+  decrypt(name: string, ciphertext: string, options?: DecryptOptions): Promise<Uint8Array> {
+    return this.#one(operations.decrypt, name, { ciphertext }, options);
+  }
+
+  /** Like {@link decrypt}, but returns a string. Throws `INVALID_INPUT` if the plaintext is not UTF-8. */
+  async decryptText(name: string, ciphertext: string, options?: DecryptOptions): Promise<string> {
+    const bytes = await this.decrypt(name, ciphertext, options);
+    try {
+      return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
+    } catch {
+      throw new InvalidInputError('ciphertext', 'holds bytes that are not UTF-8; use decrypt');
+    }
+  }
+
+  /** Like {@link decrypt} for any number of items: sends them in batches as you iterate, and yields results in order. */
+  decryptMany<Item extends string | (TransitBinding & { readonly ciphertext: string })>(
+    name: string,
+    items: TransitItems<Item>,
+    options?: DecryptOptions & TransitBatchOptions<Item>,
+  ): TransitResults<Item, Uint8Array> {
+    return runBatches(this.#room, operations.decrypt, name, items, options);
+  }
+
+  /**
+   * Encrypts a ciphertext again with the newest version of its key, without revealing the plaintext. Servers cannot
+   * rewrap a value that has `associated_data`.
+   *
+   * Wire: `POST /{transit}/rewrap/{name}`. Token: update. Retried: yes.
+   */
+  rewrap(name: string, ciphertext: string, options?: RewrapOptions): Promise<string> {
+    return this.#one(operations.rewrap, name, { ciphertext }, options);
+  }
+
+  /** Like {@link rewrap} for any number of items: sends them in batches as you iterate, and yields results in order. */
+  rewrapMany<Item extends string | (TransitContext & { readonly ciphertext: string })>(
+    name: string,
+    items: TransitItems<Item>,
+    options?: RewrapOptions & TransitBatchOptions<Item>,
+  ): TransitResults<Item, string> {
+    return runBatches(this.#room, operations.rewrap, name, items, options);
+  }
+
+  /**
+   * Returns the signature of a value. `parseTransitValue` turns it into bytes for other libraries.
+   *
+   * Wire: `POST /{transit}/sign/{name}`. Token: update. Retried: yes.
+   */
+  sign(name: string, input: TransitInput, options?: SignOptions): Promise<string> {
+    return this.#one(operations.sign, name, { input }, options);
+  }
+
+  /** Like {@link sign} for any number of items: sends them in batches as you iterate, and yields results in order. */
+  signMany<Item extends TransitInput | (TransitContext & { readonly input: TransitInput })>(
+    name: string,
+    items: TransitItems<Item>,
+    options?: SignOptions & TransitBatchOptions<Item>,
+  ): TransitResults<Item, string> {
+    return runBatches(this.#room, operations.sign, name, items, options);
+  }
+
+  /**
+   * Returns whether a signature matches the input. A malformed signature is an error.
+   *
+   * Wire: `POST /{transit}/verify/{name}`. Token: update. Retried: yes.
+   */
+  verify(
+    name: string,
+    signed: { readonly input: TransitInput; readonly signature: string },
+    options?: VerifySignatureOptions,
+  ): Promise<boolean> {
+    return this.#one(operations.verify, name, signed, options);
+  }
+
+  /** Like {@link verify} for any number of items: sends them in batches as you iterate, and yields results in order. */
+  verifyMany<Item extends TransitContext & { readonly input: TransitInput; readonly signature: string }>(
+    name: string,
+    items: TransitItems<Item>,
+    options?: VerifySignatureOptions & TransitBatchOptions<Item>,
+  ): TransitResults<Item, boolean> {
+    return runBatches(this.#room, operations.verify, name, items, options);
+  }
+
+  /**
+   * Returns the keyed hash of a value. It stays the same until the key is rotated.
+   *
+   * Wire: `POST /{transit}/hmac/{name}`. Token: update. Retried: yes.
+   */
+  hmac(name: string, input: TransitInput, options?: HmacOptions): Promise<string> {
+    return this.#one(operations.hmac, name, { input }, options);
+  }
+
+  /** Like {@link hmac} for any number of items: sends them in batches as you iterate, and yields results in order. */
+  hmacMany<Item extends TransitInput | { readonly input: TransitInput }>(
+    name: string,
+    items: TransitItems<Item>,
+    options?: HmacOptions & TransitBatchOptions<Item>,
+  ): TransitResults<Item, string> {
+    return runBatches(this.#room, operations.hmac, name, items, options);
+  }
+
+  /**
+   * Returns whether an HMAC matches the input, also one from an older version of the key.
+   *
+   * Wire: `POST /{transit}/verify/{name}`. Token: update. Retried: yes.
+   */
+  verifyHmac(
+    name: string,
+    hashed: { readonly input: TransitInput; readonly hmac: string },
+    options?: VerifyHmacOptions,
+  ): Promise<boolean> {
+    return this.#one(operations.verifyHmac, name, hashed, options);
+  }
+
+  /** Like {@link verifyHmac} for any number of items: sends them in batches as you iterate, and yields results in order. */
+  verifyHmacMany<Item extends { readonly input: TransitInput; readonly hmac: string }>(
+    name: string,
+    items: TransitItems<Item>,
+    options?: VerifyHmacOptions & TransitBatchOptions<Item>,
+  ): TransitResults<Item, boolean> {
+    return runBatches(this.#room, operations.verifyHmac, name, items, options);
+  }
+
+  /**
+   * Returns a new random key for encrypting large data locally, and the same key encrypted for storage.
+   *
+   * Wire: `POST /{transit}/datakey/plaintext/{name}`. Token: update. Retried: yes; the server stores nothing.
+   */
+  async generateDataKey(name: string, options?: DataKeyOptions): Promise<DataKey> {
+    const { plaintext, ciphertext } = await this.#dataKey(
+      'POST /{+transit}/datakey/plaintext/{name}',
+      name,
+      options,
+    );
+    const key = { ciphertext, plaintext: operations.bytesOf(plaintext) };
+    return Object.defineProperty(key, 'plaintext', { enumerable: false });
+  }
+
+  /**
+   * Returns only the ciphertext of a new data key, for a program that hands out keys and must not see them.
+   *
+   * Wire: `POST /{transit}/datakey/wrapped/{name}`. Token: update. Retried: yes.
+   */
+  async generateWrappedDataKey(name: string, options?: DataKeyOptions): Promise<string> {
+    return (await this.#dataKey('POST /{+transit}/datakey/wrapped/{name}', name, options)).ciphertext;
+  }
+
+  #dataKey(
+    route: string,
+    name: string,
+    { signal, timeoutMs, ...rest }: DataKeyOptions = {},
+  ): Promise<{ readonly ciphertext: string; readonly plaintext?: string }> {
+    const body = encodeOptions(rest, ['bits', 'context', 'key_version']);
+    const needs = ['data.ciphertext'];
+    return this.#room.data(route, { signal, timeoutMs, params: { name }, body, needs, repeat: 'safe' });
+  }
+
+  async #one<Value>(
+    operation: operations.Operation<Value>,
+    name: string,
+    item: object,
+    { signal, timeoutMs, ...rest }: CallOptions = {},
+  ): Promise<Value> {
+    const { route, perItem, shared, result, decode } = operation;
+    const body = { ...encodeOptions(rest, [...perItem, ...shared]), ...encodeItem(operation, item) };
+    const call = { signal, timeoutMs, params: { name }, body, repeat: 'safe' } as const;
+    return decode(await this.#room.field(result, route, call));
+  }
+}
