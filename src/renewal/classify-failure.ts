@@ -20,7 +20,8 @@ export function classifyLogin(error: unknown): Failure {
   if (code === 'INVALID_INPUT') return { kind: 'unchanged', code };
   // Each attempt would create another request that people have to approve.
   if (code === 'APPROVAL_PENDING') return { kind: 'hopeless', code };
-  if (code === 'LOGIN_FAILED' || refusals.has(code)) return { kind: 'denied', code };
+  if (code === 'LOGIN_FAILED' || refusals.has(code))
+    return { kind: 'denied', code, ...('noLockout' in error && { noLockout: true }) };
   return { kind: 'transient', code, retryAfterMs: retryAfterOf(error) };
 }
 

@@ -50,6 +50,8 @@ export interface HeldToken extends Grant {
 
 /** Why a login or a renewal failed, as far as it decides what to do next. */
 export interface Failure {
+  /** The auth method locks nobody out, so other credentials may be tried at once. */
+  readonly noLockout?: boolean;
   readonly kind: /** Sealed, no leader, rate limit, network: the same request may work later. */
     | 'transient'
     /** This token cannot be renewed, now or ever. */

@@ -193,6 +193,7 @@ export function changed(context: Context): void {
   if (healthy) return;
   abortRenewal(context);
   draft.refused = false;
+  if (draft.trouble?.noLockout) draft.notBeforeMs = 0;
   planLogin(context, Math.max(nowMs, draft.notBeforeMs), 'changed');
 }
 

@@ -23,9 +23,7 @@ export function noTokenError(
   if (trouble?.kind === 'denied') {
     // A wrong request, such as an expired JWT, is no lockout.
     const noLock =
-      trouble.code === 'INVALID_REQUEST' ||
-      cause instanceof AuthMountMissingError ||
-      (isVaultError(cause) && 'noLockout' in cause);
+      trouble.code === 'INVALID_REQUEST' || cause instanceof AuthMountMissingError || trouble.noLockout;
     const lock = noLock ? '' : '; five rejected logins lock the role for 15 minutes';
     const then = next === undefined ? '' : `; the next attempt is at ${next}`;
     const message = `${where}: the server denies logins: ${why}${lock}${then}`;
