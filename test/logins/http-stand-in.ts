@@ -1,5 +1,6 @@
 import { once } from 'node:events';
-import { createServer, type IncomingHttpHeaders } from 'node:http';
+import { createServer, type IncomingHttpHeaders, type RequestListener } from 'node:http';
+import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 
@@ -21,18 +22,27 @@ export interface HttpStandIn extends AsyncDisposable {
 /** Starts a web service on loopback, in place of an identity provider or a metadata service. */
 export async function startHttpStandIn(
   answer: (request: SeenRequest) => StandInAnswer | Promise<StandInAnswer>,
+  tls?: { readonly certificatePem: string; readonly keyPem: string },
 ): Promise<HttpStandIn> {
   const requests: SeenRequest[] = [];
-  const server = createServer(async (request, response) => {
+  const serve: RequestListener = async (request, response) => {
     const { method = '', url = '', headers } = request;
-    const seen = { method, url: new URL(url, address), headers, body: await text(request) };
+    const seen = {
+      method,
+      url: new URL(url.startsWith('/') ? address + url : url),
+      headers,
+      body: await text(request),
+    };
     requests.push(seen);
     const [status, body, more] = await answer(seen);
     response.writeHead(status, { 'content-type': 'application/json', ...more });
     response.end(typeof body === 'string' ? body : JSON.stringify(body));
-  });
+  };
+  const server = tls
+    ? createTlsServer({ cert: tls.certificatePem, key: tls.keyPem }, serve)
+    : createServer(serve);
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const address = `${tls ? 'https' : 'http'}://127.0.0.1:${(server.address() as AddressInfo).port}`;
   return {
     address,
     requests,

@@ -1,0 +1,125 @@
+import { writeFileSync } from 'node:fs';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { openSession, VaultClient } from '../../src/index.ts';
+import { appRoleFromEnv, clientCertificateFiles } from '../../src/node/logins/index.ts';
+import { cert } from '../../src/session/methods/index.ts';
+import { describeLogin, expectSecondFactor, type LoginServer, mountLogin } from '../logins/describe-login.ts';
+import type { LoginType } from '../logins/login-cases.ts';
+import { temporaryFile } from '../logins/temporary-file.ts';
+import { createCertificateAuthority } from '../servers/certificate-authority.ts';
+import { initAndUnseal, startCluster } from '../servers/index.ts';
+import { failure } from './refusal.ts';
+import { target } from './target.ts';
+import type { Line } from './target-ids.ts';
+
+const authority = createCertificateAuthority();
+const ca = authority.caPem;
+let address: string;
+let server: LoginServer;
+
+// A server of its own, because logins with a certificate need TLS.
+beforeAll(async () => {
+  const { flavor, line } = target();
+  const connect = (url: string, token: string): LoginServer => {
+    address = url;
+    const vault = new VaultClient({ address, tls: { ca } });
+    return { vault, root: vault.withToken(token) };
+  };
+  if (flavor !== undefined) {
+    const cluster = await startCluster({ flavor, storage: 'inmem', tls: authority });
+    server = connect(cluster.first.address, (await initAndUnseal(cluster)).rootToken);
+    return () => cluster.stop();
+  }
+  const fake = (await import('../../src/testing/index.ts')).createFakeVault({ flavor: line });
+  const { certificatePem, keyPem } = authority.issue();
+  const port = await fake.listen({ tls: { cert: certificatePem, key: keyPem } });
+  server = { ...connect(port.url, fake.keys.root), fake };
+  return () => port.close();
+});
+
+/** `test/long/login-plugins.test.ts` runs the same tests with plugins, for all that a real server lacks. */
+const builtIn: Readonly<Record<Line, readonly LoginType[]>> = {
+  'openbao-2.7': ['kubernetes'],
+  'openbao-2.6': ['kubernetes', 'ldap', 'radius'],
+  // The Vault of the tests is a minimal build.
+  'vault-1.21': target().flavor ? [] : ['kubernetes', 'ldap', 'radius', 'okta', 'github'],
+};
+
+for (const type of ['userpass', 'jwt', ...builtIn[target().line]] as const) describeLogin(type, () => server);
+
+describe('a login with a certificate', () => {
+  const mounted = () =>
+    mountLogin(server.root, 'cert', {
+      'certs/web': { certificate: ca, allowed_common_names: 'web-*', token_policies: 'app' },
+    });
+  const showing = ({ certificatePem, keyPem }: ReturnType<typeof authority.issue>) =>
+    new VaultClient({ address, tls: { ca, cert: certificatePem, key: keyPem } });
+
+  it('returns a token that can be renewed, and answers a second factor', async () => {
+    const mount = await mounted();
+    const vault = showing(authority.issue({ commonName: 'web-1' }));
+    await using session = await openSession(vault, cert({ mount, role: 'web' }));
+    expect(await session.vault.auth.token.renewSelf()).toMatchObject({
+      policies: ['app', 'default'],
+      metadata: { cert_name: 'web', common_name: 'web-1' },
+    });
+    await expectSecondFactor({ ...server, vault }, mount, cert({ mount }));
+  });
+
+  it('fails at once without one, and with one that has another name or issuer, or has expired', async () => {
+    const mount = await mounted();
+    for (const [vault, words] of [
+      [server.vault, /client certificate/],
+      [showing(authority.issue({ commonName: 'db-1' })), /all constraints/],
+      [
+        showing(createCertificateAuthority().issue({ commonName: 'web-1' })),
+        /all constraints|invalid certificate/,
+      ],
+      [
+        showing(authority.issue({ commonName: 'web-1', notAfter: new Date(Date.now() - 60_000) })),
+        /has expired/,
+      ],
+    ] as const) {
+      const { message } = await failure(openSession(vault, cert({ mount })));
+      expect.soft(message).toContain('the server denies logins');
+      expect.soft(message).toMatch(words);
+    }
+  });
+
+  it('uses new files as soon as both are there', async () => {
+    const [first, second] = [
+      authority.issue({ commonName: 'web-1' }),
+      authority.issue({ commonName: 'web-2' }),
+    ];
+    const [certFile, keyFile] = [temporaryFile(first.certificatePem), temporaryFile(first.keyPem)];
+    const transport = clientCertificateFiles({ certFile, keyFile, tls: { ca } });
+    await using session = await openSession(
+      new VaultClient({ address, transport }),
+      cert({ mount: await mounted() }),
+    );
+    const nameAtNextLogin = async () => {
+      await session.login();
+      return (await session.vault.auth.token.lookupSelf()).meta?.['common_name'];
+    };
+    writeFileSync(certFile, second.certificatePem);
+    expect(await nameAtNextLogin()).toBe('web-1');
+    writeFileSync(keyFile, second.keyPem);
+    expect(await nameAtNextLogin()).toBe('web-2');
+  });
+});
+
+it('appRoleFromEnv logs in with values and with files', async () => {
+  const mount = await mountLogin(server.root, 'approle', { 'role/app': { token_policies: 'app' } });
+  const approle = server.root.auth.approle(mount);
+  const [roleId, { secret_id }] = [await approle.readRoleId('app'), await approle.createSecretId('app')];
+  for (const variables of [
+    { VAULT_ROLE_ID: 'loses', BAO_ROLE_ID: roleId, VAULT_SECRET_ID: `${secret_id}\n` },
+    { VAULT_ROLE_ID_FILE: temporaryFile(roleId), VAULT_SECRET_ID_FILE: temporaryFile(secret_id) },
+  ]) {
+    await using session = await openSession(
+      server.vault,
+      appRoleFromEnv({ ...variables, VAULT_APPROLE_MOUNT: mount }),
+    );
+    expect((await session.vault.auth.token.lookupSelf()).policies).toContain('app');
+  }
+});
