@@ -62,6 +62,8 @@ export class TestServer {
       diagnostics: { prometheus: true, openMetrics: true, introspection: true, rawStorage: true },
       engines: engineCatalog,
       stubs: new Map(),
+      databaseListeners: new Set(),
+      onAllowed: () => {},
       declaredAudit: [],
       nodes,
       groups,
