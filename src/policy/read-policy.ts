@@ -45,6 +45,8 @@ export function readPolicy(text: string): readonly PolicyBlock[] {
 function readBlock(item: HclItem): PolicyBlock {
   const pattern = pathPattern(keyOf(item, 1));
   if (pattern === undefined) throw mistake(item, '"+*" is not allowed in a path; write "+/*" or "*"');
+  if (/\{\{|\}\}/.test(pattern.text.replace(/\{\{[^{}]*\}\}/g, '')))
+    throw mistake(item, 'the braces of a template do not match; write {{…}}');
   if (item.keys.length < 2 || !isObject(item.value))
     throw mistake(item, 'write path "…" { capabilities = […] }');
   const { items } = item.value;

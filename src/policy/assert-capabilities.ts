@@ -1,0 +1,82 @@
+import type { Envelope } from '../core/envelope.ts';
+import { PermissionDeniedError } from '../http/error-from-response.ts';
+import type { CallOptions, Requester } from '../routes.ts';
+import type { Capabilities } from '../sys/routes.ts';
+import { type Need, type Needs, readNeeds } from './needs.ts';
+
+const route = 'POST /sys/capabilities-self';
+const pathsPerRequest = 250;
+const pathsInMessage = 20;
+
+/** A token lacks capabilities. Its code is `PERMISSION_DENIED`, and its status the 403 that the requests would get. */
+export class MissingCapabilitiesError extends PermissionDeniedError {
+  override readonly name: string = 'MissingCapabilitiesError';
+  /** Everything that is missing, by path. */
+  readonly missing: readonly Need[];
+
+  constructor(missing: readonly Need[], node: string) {
+    super(
+      'PERMISSION_DENIED',
+      {
+        status: 403,
+        errors: [],
+        warnings: [],
+        route: 'assertCapabilities',
+        node,
+        requestId: undefined,
+        attempts: 1,
+      },
+      describe(missing),
+    );
+    this.missing = missing;
+  }
+
+  override toJSON(): Record<string, unknown> {
+    return { ...super.toJSON(), missing: this.missing };
+  }
+}
+
+/**
+ * Throws unless the client's token has all of these capabilities. Call it at start-up, to find a wrong policy before
+ * the first request that needs it. Limits on parameters and control groups are not checked.
+ *
+ * Wire: `POST /sys/capabilities-self`, once for every 250 paths. Token: update there, as in the default policy.
+ * Retried: yes.
+ *
+ * @throws {@link MissingCapabilitiesError} with everything that is missing.
+ *
+ * @example
+ * ```ts
+ * await assertCapabilities(session.vault, { 'secret/data/app': ['read'], 'transit/encrypt/app': ['update'] });
+ * ```
+ */
+export async function assertCapabilities(
+  vault: Requester,
+  needs: Needs,
+  options?: CallOptions,
+): Promise<void> {
+  const all = readNeeds(needs);
+  const missing: Need[] = [];
+  let node = '';
+  for (let start = 0; start < all.length; start += pathsPerRequest) {
+    const some = all.slice(start, start + pathsPerRequest);
+    const body = { paths: some.map(need => need.path) };
+    const reply = await vault.send({ ...options, route, body, repeat: 'safe', needs: ['data'] });
+    const granted = new Map(Object.entries((reply.body as Envelope<Capabilities>).data));
+    node = reply.node;
+    for (const { path, capabilities } of some) {
+      const held = granted.get(path) ?? [];
+      const lacking = capabilities.filter(name => !held.includes(name) && !held.includes('root'));
+      if (lacking.length > 0) missing.push({ path, capabilities: lacking });
+    }
+  }
+  if (missing.length > 0) throw new MissingCapabilitiesError(missing, node);
+}
+
+function describe(missing: readonly Need[]): string {
+  const shown = missing
+    .slice(0, pathsInMessage)
+    .map(({ path, capabilities }) => `${capabilities.join(' and ')} on ${JSON.stringify(path)}`);
+  const more = missing.length > shown.length ? `, and ${missing.length - shown.length} more` : '';
+  return `the token lacks ${shown.join(', ')}${more}; change its policies`;
+}

@@ -1,0 +1,55 @@
+import { InvalidInputError } from '../core/errors.ts';
+import type { LintContext, LintRule, PolicyFinding, PolicyMount } from './finding.ts';
+import { Grants } from './grants.ts';
+import { readPolicy } from './read-policy.ts';
+import { denyOverridden } from './rules/deny-overridden.ts';
+import { escalation } from './rules/escalation.ts';
+import { kvPrefix } from './rules/kv-prefix.ts';
+import { missingSudo } from './rules/missing-sudo.ts';
+import { tooBroad } from './rules/too-broad.ts';
+import { unreachable } from './rules/unreachable.ts';
+
+export interface LintOptions {
+  /**
+   * All secrets engines by path: the result of `vault.sys.mounts.list()`, or types such as `{ secret: 'kv-v2' }`.
+   * Without it, KV prefixes and misspelt mounts are not checked.
+   */
+  readonly mounts?: Readonly<Record<string, PolicyMount | string>> | undefined;
+}
+
+const rules: readonly LintRule[] = [unreachable, kvPrefix, missingSudo, denyOverridden, escalation, tooBroad];
+
+/**
+ * Returns the blocks of a policy that allow too much, or do not allow or deny what they seem to, in the order of the
+ * text. Servers accept all of them without a warning. Sends nothing.
+ *
+ * @throws {@link InvalidInputError} if the policy cannot be parsed.
+ *
+ * @example
+ * ```ts
+ * const findings = lintPolicy('path "secret/app/*" { capabilities = ["read"] }', { mounts: { secret: 'kv-v2' } });
+ * for (const { line, message } of findings) console.log(`line ${line}: ${message}`);
+ * ```
+ */
+export function lintPolicy(text: string, options: LintOptions = {}): readonly PolicyFinding[] {
+  const blocks = readPolicy(text);
+  const context: LintContext = { grants: new Grants(blocks), mounts: readMounts(options.mounts) };
+  return blocks.flatMap(block =>
+    rules
+      .flatMap(rule => rule(block, context) ?? [])
+      .map(problem => ({ ...problem, path: block.path, line: block.line })),
+  );
+}
+
+function readMounts(mounts: LintOptions['mounts']): LintContext['mounts'] {
+  if (mounts === undefined) return undefined;
+  const must = 'must be an object such as { secret: "kv-v2" }, or the awaited list of mounts';
+  if (Object.prototype.toString.call(mounts) !== '[object Object]')
+    throw new InvalidInputError('mounts', must);
+  return Object.entries(mounts).map(([path, given]) => {
+    const mount: PolicyMount = typeof given === 'string' ? { type: given } : given;
+    if (typeof mount?.type !== 'string') throw new InvalidInputError('mounts', must);
+    const type = mount.type === 'kv' ? `kv-v${mount.options?.['version'] || 1}` : mount.type;
+    return { path: `${path.replace(/^\/|\/$/g, '')}/`, type };
+  });
+}

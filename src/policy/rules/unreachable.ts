@@ -1,0 +1,44 @@
+import type { LintContext, Problem } from '../finding.ts';
+import { allowsAnything } from '../grants.ts';
+import { mayReach } from '../patterns.ts';
+import type { PolicyBlock } from '../read-policy.ts';
+
+const builtIn = ['sys/', 'auth/', 'identity/', 'cubbyhole/'];
+
+/** A block that no request can use. */
+export function unreachable(
+  { path, capabilities }: PolicyBlock,
+  { grants, mounts }: LintContext,
+): Problem | undefined {
+  const found = (severity: Problem['severity'], message: string): Problem => ({
+    rule: 'unreachable',
+    severity,
+    message,
+  });
+  const merged = grants.of(path);
+  const isMounted = [...builtIn, ...(mounts ?? []).map(mount => mount.path)].some(
+    folder => folder === `${path}/` || mayReach(path, `${folder}*`),
+  );
+  if (path.slice(0, -1).includes('*'))
+    return found('error', '"*" is a wildcard only at the end of a path; write "+" for one segment');
+  if (path.startsWith('v1/') && !isMounted)
+    return found('error', '"v1/" is part of the URL, not of the path; remove it');
+  if (merged.has('deny') && allowsAnything(capabilities))
+    return found('error', '"deny" on the same path cancels every other capability; remove one or the other');
+  if (!merged.has('deny') && !allowsAnything(merged))
+    return found(
+      'error',
+      'allows no operation, and hides broader blocks; add the operations, or write "deny"',
+    );
+  if (/[^/]\+|\+[^/]/.test(path))
+    return found(
+      'warning',
+      '"+" is a wildcard only as a whole segment, so this matches a plus sign; write "/+/"',
+    );
+  if (path.endsWith('/') && allowsAnything(merged) && !merged.has('list') && !merged.has('scan')) {
+    return found('warning', 'matches the folder itself and nothing in it; add "*"');
+  }
+  if (mounts !== undefined && !isMounted)
+    return found('warning', 'nothing is mounted there; check the spelling, unless it is a child namespace');
+  return undefined;
+}
