@@ -1,5 +1,6 @@
+import { readdirSync, readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
-import { relative, resolve, sep } from 'node:path';
+import { dirname, relative, resolve, sep } from 'node:path';
 import { type Plugin, transform } from 'esbuild';
 import { defineConfig, type Options } from 'tsup';
 
@@ -13,6 +14,8 @@ const fake = [...shamir, 'src/testing/faces/fake-cluster.ts'];
 const entries: Readonly<Record<string, readonly string[]>> = {
   'src/index.ts': client,
   'src/api/index.ts': core,
+  'src/engines/index.ts': client,
+  'src/policy/index.ts': core,
   'src/lifecycle/index.ts': [...client, ...shamir],
   'src/secrets/index.ts': client,
   'src/shamir/index.ts': core,
@@ -27,14 +30,16 @@ const entries: Readonly<Record<string, readonly string[]>> = {
   'src/http/default-transport.ts': core,
 };
 
-/** What the fake imports when a test needs it: some engines, PGP keys, ports. */
-const importedLater: typeof entries = {
-  'src/testing/doors/listen.ts': fake,
-  'src/testing/engines/identity/identity-engine.ts': fake,
-  'src/testing/engines/transit/transit-engine.ts': fake,
-  'src/testing/engines/jwt/jwt-engine.ts': fake,
-  'src/testing/pgp/pgp-keys.ts': fake,
-};
+/** What the fake loads with `import()` when a test needs it: most engines, PGP keys, ports. */
+const importedLater = new Set(
+  readdirSync('src/testing', { recursive: true, encoding: 'utf8' })
+    .filter(name => name.endsWith('.ts'))
+    .flatMap(name => {
+      const file = resolve('src/testing', name);
+      const calls = readFileSync(file, 'utf8').matchAll(/(?<=(?:await|=>)\s+import\(\s*')\.[^']+/g);
+      return [...calls].map(([to]) => resolve(dirname(file), to));
+    }),
+);
 
 /**
  * Adds an import of each of those rooms to the end of an entry. What the same entries load is one file in `dist/`, so a
@@ -45,7 +50,7 @@ const wholeRooms: Plugin = {
   setup({ onLoad }) {
     onLoad({ filter: /\.ts$/ }, async ({ path }) => {
       const file = relative('.', path).replaceAll(sep, '/');
-      const rooms = entries[file] ?? importedLater[file];
+      const rooms = entries[file] ?? (importedLater.has(path) ? fake : undefined);
       if (rooms === undefined) return undefined;
       const imports = rooms.map(room => `import ${JSON.stringify(resolve(room))};`);
       return { contents: [await readFile(path, 'utf8'), ...imports].join('\n'), loader: 'ts' };
