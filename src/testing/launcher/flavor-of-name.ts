@@ -3,10 +3,14 @@ import type { Flavor } from '../wire/flavor.ts';
 
 const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 
+export const flavorOfCommand = { vault: 'vault-1.21', bao: 'openbao-2.7' } as const;
+
 export interface CalledAs {
   /** `vault`, `bao`, or the launcher's own name. */
   readonly name: string;
   readonly flavor: Flavor;
+  /** A shim, such as pnpm's, has started the file itself: the command may have had any name. */
+  readonly guessed: boolean;
 }
 
 /** The flavor to imitate: by the name of the command, unless the environment says otherwise. */
@@ -14,10 +18,11 @@ export function calledAs(path: string, env: NodeJS.ProcessEnv): CalledAs | { rea
   const name = basename(path).replace(/\.(?:[cm]?[jt]s|exe)$/, '');
   const wanted = env['VAULT_FAKE_FLAVOR'];
   if (wanted === undefined || wanted === '') {
-    return { name, flavor: name === 'vault' ? 'vault-1.21' : 'openbao-2.7' };
+    const guessed = path.includes('node_modules') && basename(path) === 'vault-fake.js';
+    return { name, flavor: flavorOfCommand[name === 'vault' ? name : 'bao'], guessed };
   }
   const flavor = flavors.find(one => one === wanted);
   return flavor === undefined
     ? { problem: `VAULT_FAKE_FLAVOR: must be one of ${flavors.join(', ')}` }
-    : { name, flavor };
+    : { name, flavor, guessed: false };
 }

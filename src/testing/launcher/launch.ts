@@ -1,6 +1,7 @@
 import { factsOf } from '../wire/flavor.ts';
 import { calledAs } from './flavor-of-name.ts';
 import { type LauncherIo, LauncherProblem } from './launcher-io.ts';
+import { runLink } from './run-link.ts';
 import { runServer } from './run-server.ts';
 import { runStatus } from './run-status.ts';
 import { versionText } from './version-text.ts';
@@ -17,6 +18,12 @@ export async function launch(path: string, args: readonly string[], io: Launcher
   }
   const facts = factsOf(called.flavor);
   const [command = '', ...rest] = args;
+  if (called.guessed && command !== 'link') {
+    io.err(
+      `vault-fake: running as ${called.flavor}, because your package manager hides the name of the command. ` +
+        'To choose, set VAULT_FAKE_FLAVOR or use the commands that "vault-fake link FOLDER" writes.\n',
+    );
+  }
   try {
     switch (command) {
       case 'version':
@@ -29,6 +36,8 @@ export async function launch(path: string, args: readonly string[], io: Launcher
         return await runServer(rest, facts, io);
       case 'status':
         return await runStatus(rest, facts, io);
+      case 'link':
+        return runLink(rest, path, io);
       case '':
       case '-h':
       case '-help':
@@ -56,6 +65,7 @@ function usage(name: string): string {
 A fake Vault or OpenBao server for tests.
 
 Commands:
+    link       Write the commands "vault" and "bao" into a folder
     server     Start a server: -dev, -dev-three-node, or -config=FILE
     status     Print seal and HA status
     version    Print the version

@@ -1,4 +1,5 @@
 #!/usr/bin/env node
+import { endWithRunner } from './end-with-runner.ts';
 import { launch } from './launch.ts';
 import type { LauncherSignal } from './launcher-io.ts';
 
@@ -15,7 +16,10 @@ const [, path = 'vault-fake', ...args] = process.argv;
 const dumps = process.platform === 'win32' ? [] : (['SIGUSR1', 'SIGUSR2'] as const);
 const names: readonly LauncherSignal[] = ['SIGINT', 'SIGTERM', 'SIGHUP', ...dumps];
 // set first, so that an early signal does not end the process
-if (args[0] === 'server') for (const name of names) process.on(name, take);
+if (args[0] === 'server') {
+  for (const name of names) process.on(name, take);
+  endWithRunner(() => take('SIGTERM'));
+}
 process.exitCode = await launch(path, args, {
   env: process.env,
   out: text => process.stdout.write(text),

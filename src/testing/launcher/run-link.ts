@@ -1,0 +1,44 @@
+import { lstatSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { flavorOfCommand } from './flavor-of-name.ts';
+import { type LauncherIo, LauncherProblem } from './launcher-io.ts';
+import { systemError } from './server-options.ts';
+
+const header = '#!/bin/sh\n# Written by "vault-fake link".\n';
+
+/**
+ * Writes the commands `vault` and `bao` into a folder. They are scripts, because a symbolic link loses its name in the
+ * shims of pnpm and cannot point into the zip files of Yarn.
+ */
+export function runLink(args: readonly string[], launcher: string, io: LauncherIo): number {
+  const [folder = ''] = args;
+  if (args.length !== 1 || folder === '' || folder.startsWith('-')) {
+    throw new LauncherProblem('vault-fake: link takes one folder, for example: vault-fake link test/bin');
+  }
+  const commands = Object.entries(flavorOfCommand).map(([name, flavor]) => ({
+    file: join(folder, name),
+    flavor,
+  }));
+  try {
+    for (const { file } of commands) refuseForeign(file);
+    const quoted = `'${realpathSync(launcher).replaceAll("'", `'\\''`)}'`;
+    mkdirSync(folder, { recursive: true });
+    for (const { file, flavor } of commands) {
+      const script = `${header}export VAULT_FAKE_FLAVOR="\${VAULT_FAKE_FLAVOR:-${flavor}}"\nexec node ${quoted} "$@"\n`;
+      writeFileSync(file, script, { mode: 0o755 });
+      io.out(`${file}: ${flavor}\n`);
+    }
+  } catch (error) {
+    if (error instanceof LauncherProblem) throw error;
+    throw new LauncherProblem(`vault-fake: ${systemError('write', folder, error)}`);
+  }
+  return 0;
+}
+
+/** It may be the real binary, or a link to it. */
+function refuseForeign(file: string): void {
+  const found = lstatSync(file, { throwIfNoEntry: false });
+  if (found === undefined) return;
+  if (found.isFile() && found.size < 8192 && readFileSync(file, 'utf8').startsWith(header)) return;
+  throw new LauncherProblem(`vault-fake: ${file} already exists; remove it or choose another folder`);
+}
