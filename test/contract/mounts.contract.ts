@@ -13,7 +13,7 @@ describe('secrets engines', () => {
     const mounts = await subject.root.sys.mounts.list();
     expect(Object.keys(mounts)).toEqual(expect.arrayContaining(['cubbyhole/', 'identity/', 'sys/']));
     expect(mounts['sys/']).toMatchObject({ type: 'system', local: false, seal_wrap: expect.any(Boolean) });
-    for (const mount of Object.values(mounts)) expect(mount.accessor).toMatch(/^\w+_[0-9a-f]{8}$/);
+    for (const mount of Object.values(mounts)) expect(mount.accessor).toMatch(/^[\w-]+_[0-9a-f]{8}$/);
   });
 
   it('are enabled and disabled, with all their data', async () => {

@@ -11,6 +11,9 @@ import { failure } from './refusal.ts';
 import { type ReadySubject, startReady, unique } from './shared.ts';
 import { target } from './target.ts';
 
+const policyPath = (): string =>
+  target().line === 'vault-1.21' ? 'sys/generate-root/*' : 'sys/generate-root-token/*';
+
 describe('root tokens from key shares', () => {
   let subject: ReadySubject;
   /** May do what the procedures need, and no more. */
@@ -20,7 +23,7 @@ describe('root tokens from key shares', () => {
     subject = await startReady({ nodes: 3, shares: 5, threshold: 3 });
     root = subject.connect({ clock: subject.clock, token: subject.rootToken });
     const capabilities = '{ capabilities = ["create", "read", "update", "delete"] }';
-    await root.sys.policies.write('ceremony', `path "sys/generate-root-token/*" ${capabilities}`);
+    await root.sys.policies.write('ceremony', `path "${policyPath()}" ${capabilities}`);
     const made = await root.auth.token.create({ policies: ['ceremony'] }, { orphan: true });
     operator = root.withToken(made.client_token);
     await subject.eventually('every node knows the operator', async () => {
@@ -161,15 +164,20 @@ describe('root tokens from key shares', () => {
     expect((await heir.auth.token.lookupSelf()).orphan).toBe(true);
   });
 
-  it('need a token on OpenBao, and the error names the option of the listener', async () => {
+  it('need a token except on Vault 1, and the error names the policy and the option of the server', async () => {
     const nobody = operator.withToken(undefined);
-    if (target().line === 'vault-1.21') {
+    if (target().id.includes('vault-1.')) {
       const token = await generateRootToken(nobody, subject.unsealKeys);
       await root.withToken(token).auth.token.revokeSelf();
       return;
     }
     const error = await failure(generateRootToken(nobody, subject.unsealKeys));
     expect(error.code).toBe('UNSUPPORTED_BY_SERVER');
-    expect(error.message).toMatch(/disable_unauthed_generate_root_endpoints = false .* restart it/);
+    expect(error.message).toContain(policyPath());
+    expect(error.message).toMatch(
+      target().line === 'vault-1.21'
+        ? /enable_unauthenticated_access = \["generate-root"\]/
+        : /disable_unauthed_generate_root_endpoints = false .* restart it/,
+    );
   });
 });

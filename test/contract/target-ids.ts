@@ -27,6 +27,8 @@ export const targets: Readonly<Record<TargetId, Target>> = {
   'openbao-2.7.2': server('openbao-2.7.2', 'openbao-2.7', '2.7.2'),
   'openbao-2.6.2': server('openbao-2.6.2', 'openbao-2.6', '2.6.2'),
   'vault-1.21.0': server('vault-1.21.0', 'vault-1.21', '1.21.0'),
+  // Held to the facts of the nearest line.
+  'vault-2.0.1': server('vault-2.0.1', 'vault-1.21', '2.0.1'),
 };
 
 export const fakeTargets: readonly TargetId[] = ['fake-openbao-2.7', 'fake-openbao-2.6', 'fake-vault-1.21'];

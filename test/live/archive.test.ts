@@ -14,6 +14,7 @@ import {
   writeSnapshot,
 } from '../../src/raft/archive/index.ts';
 import { combine } from '../../src/shamir/index.ts';
+import { targets } from '../contract/target-ids.ts';
 import { archiveOf, filesOf, type InspectOutput } from '../raft/archive/archives.ts';
 import {
   initAndUnseal,
@@ -28,12 +29,6 @@ import { describeOnServers, showLogsIfThisTestFails } from '../servers/vitest/in
 const timeout = 120_000;
 /** Set it to 200 for an archive of about that many megabytes. */
 const megabytes = Number(process.env['VAULT_LIFECYCLE_SNAPSHOT_MB'] ?? 8);
-
-const layoutOf: Readonly<Record<string, SnapshotFlavor>> = {
-  'openbao-2.7.2': 'openbao-2.7',
-  'openbao-2.6.2': 'openbao-2.6',
-  'vault-1.21.0': 'vault-1.21',
-};
 
 function take(node: ServerNode, token: string): Promise<Response> {
   return fetch(`${node.address}/v1/sys/storage/raft/snapshot`, { headers: { 'X-Vault-Token': token } });
@@ -86,7 +81,7 @@ function inspectedByVault(archive: Uint8Array): InspectOutput | undefined {
 }
 
 describeOnServers('the archives of a server', flavor => {
-  const layout = layoutOf[flavor.id] as SnapshotFlavor;
+  const layout: SnapshotFlavor = targets[flavor.id].line;
 
   it('are verified from the stream, open with the shares of the cluster, and tell its members', {
     timeout,

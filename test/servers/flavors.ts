@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-export type FlavorId = 'openbao-2.7.2' | 'openbao-2.6.2' | 'vault-1.21.0';
+export type FlavorId = 'openbao-2.7.2' | 'openbao-2.6.2' | 'vault-1.21.0' | 'vault-2.0.1';
 export type StorageKind = 'raft' | 'inmem' | 'file';
 
 /** One product at one version. Every test target that is a real server is one of these. */
@@ -10,6 +10,8 @@ export interface Flavor {
   readonly id: FlavorId;
   readonly product: 'openbao' | 'vault';
   readonly version: string;
+  /** Where the binary comes from. */
+  readonly source: 'wheel' | 'go' | 'conda';
   /** What `<binary> version` must print somewhere, so that a wrong binary is never tested. */
   readonly proof: string;
   /** What it can store in. `inmem` is ready in a fifth of a second, where raft takes two. */
@@ -21,6 +23,7 @@ export const flavors: Readonly<Record<FlavorId, Flavor>> = {
     id: 'openbao-2.7.2',
     product: 'openbao',
     version: '2.7.2',
+    source: 'wheel',
     proof: '9e0a0d3c3504a0a00b45e61355afac5e35c78379',
     storages: ['raft', 'inmem'],
   },
@@ -28,6 +31,7 @@ export const flavors: Readonly<Record<FlavorId, Flavor>> = {
     id: 'openbao-2.6.2',
     product: 'openbao',
     version: '2.6.2',
+    source: 'wheel',
     proof: 'dd9c19c37a878cf4a81b18efb8d6f0599c7da923',
     storages: ['raft', 'inmem', 'file'],
   },
@@ -35,13 +39,26 @@ export const flavors: Readonly<Record<FlavorId, Flavor>> = {
     id: 'vault-1.21.0',
     product: 'vault',
     version: '1.21.0',
+    source: 'go',
     proof: 'Vault v1.21.0',
     // The minimal build has no file storage.
     storages: ['raft', 'inmem'],
   },
+  'vault-2.0.1': {
+    id: 'vault-2.0.1',
+    product: 'vault',
+    version: '2.0.1',
+    source: 'conda',
+    proof: 'Vault v2.0.1',
+    storages: ['raft', 'inmem', 'file'],
+  },
 };
 
+/** The servers that every change is tested on, and that the fake imitates. */
 export const flavorIds: readonly FlavorId[] = ['openbao-2.7.2', 'openbao-2.6.2', 'vault-1.21.0'];
+
+/** With those that run only when they are named, as the release workflow does. */
+export const knownFlavorIds = Object.keys(flavors) as readonly FlavorId[];
 
 /** Where `npm run servers` puts what it gets; git does not see it. */
 export const serversFolder: string = fileURLToPath(new URL('../../.servers/', import.meta.url));
@@ -70,8 +87,8 @@ export function serverAvailable(id: FlavorId): Availability {
 }
 
 /**
- * Reads which servers this run is for: `VAULT_LIFECYCLE_SERVERS`, ids with commas between them, or `all`.
- * Without it, the newest OpenBao alone.
+ * Reads which servers this run is for: `VAULT_LIFECYCLE_SERVERS`, ids with commas between them, or `all` for
+ * {@link flavorIds}. Without it, the newest OpenBao alone.
  */
 export function selectedFlavors(
   choice: string | undefined = process.env['VAULT_LIFECYCLE_SERVERS'],
@@ -82,7 +99,8 @@ export function selectedFlavors(
 }
 
 export function flavorIdOf(name: string): FlavorId {
-  const id = flavorIds.find(known => known === name);
-  if (id === undefined) throw new Error(`no server is called '${name}'; there are: ${flavorIds.join(', ')}`);
+  const id = knownFlavorIds.find(known => known === name);
+  if (id === undefined)
+    throw new Error(`no server is called '${name}'; there are: ${knownFlavorIds.join(', ')}`);
   return id;
 }

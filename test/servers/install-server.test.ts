@@ -95,7 +95,7 @@ it('installs once when two runs start at once, and needs nothing when the server
 it('refuses a server that it does not know', { timeout }, () => {
   const { status, stderr } = bareProject().run('openbao-1');
   expect(stderr.trim()).toBe(
-    "no server is called 'openbao-1'; there are: openbao-2.7.2, openbao-2.6.2, vault-1.21.0",
+    `no server is called 'openbao-1'; there are: ${Object.keys(flavors).join(', ')}`,
   );
   expect(status).toBe(2);
 });

@@ -3,9 +3,12 @@ import { join } from 'node:path';
 import { buildVault } from './build-vault.ts';
 import type { Flavor, FlavorId } from './flavors.ts';
 import { failureNote, flavors, serverBinary, serversFolder } from './flavors.ts';
+import { installFromConda } from './install-from-conda.ts';
 import { installOpenBao } from './install-openbao.ts';
 import { lockFolder } from './lock-folder.ts';
 import { run } from './run-command.ts';
+
+const installers = { wheel: installOpenBao, go: buildVault, conda: installFromConda };
 
 export interface InstallResult {
   readonly id: FlavorId;
@@ -56,7 +59,7 @@ async function getServer(flavor: Flavor, say: (line: string) => void): Promise<s
   const clean = (): void => rmSync(workshop, { recursive: true, force: true, maxRetries: 5 });
   process.once('exit', clean);
   try {
-    const made = await (flavor.product === 'openbao' ? installOpenBao : buildVault)(flavor, workshop, say);
+    const made = await installers[flavor.source](flavor, workshop, say);
     const binary = join(made, flavor.product === 'openbao' ? binaryName('bao') : binaryName('vault'));
     const { code, output } = await run(binary, ['version']);
     if (code !== 0 || !output.includes(flavor.proof)) {

@@ -1,6 +1,6 @@
 import type { Reporter, TestCase, TestModule } from 'vitest/node';
 import type { FlavorId } from '../flavors.ts';
-import { flavorIds, serverAvailable } from '../flavors.ts';
+import { knownFlavorIds, serverAvailable } from '../flavors.ts';
 import { suiteSuffix } from './suite-suffix.ts';
 
 /** Ends a run with which tests did not run because their server is not here, and why. */
@@ -12,7 +12,7 @@ export default class NotRunReporter implements Reporter {
 
 export function notRunLines(modules: readonly TestModule[]): readonly string[] {
   const skipped = modules.flatMap(module => [...module.children.allTests('skipped')]);
-  return flavorIds.flatMap(id => {
+  return knownFlavorIds.flatMap(id => {
     const available = serverAvailable(id);
     const missed = skipped.filter(test => needs(test, id));
     if (available.ok || missed.length === 0) return [];
