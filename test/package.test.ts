@@ -1,15 +1,5 @@
 import { execFile } from 'node:child_process';
-import {
-  cpSync,
-  existsSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -19,6 +9,7 @@ import { build } from 'esbuild';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { measureImport } from '../bench/import.ts';
 import { measureSizes } from '../bench/size.ts';
+import { pack } from './install/pack.ts';
 
 const run = promisify(execFile);
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -39,7 +30,7 @@ const names = subpaths.map(subpath => `@org/vault-lifecycle${subpath.slice(1)}`)
 /** What someone who uses the package writes; every subpath is in it. */
 const consumer = `
 import { isVaultError, openSession, appRole, VaultClient, type VaultErrorCode } from '@org/vault-lifecycle';
-import { api, readPath } from '@org/vault-lifecycle/api';
+import { api } from '@org/vault-lifecycle/api';
 import { bootstrapCluster, saveSnapshot, unsealNode } from '@org/vault-lifecycle/lifecycle';
 import { secretCache } from '@org/vault-lifecycle/secrets';
 import { combine, split } from '@org/vault-lifecycle/shamir';
@@ -48,6 +39,8 @@ import { verifySnapshot } from '@org/vault-lifecycle/raft/archive';
 import { fileSink, fromEnv } from '@org/vault-lifecycle/node';
 import { createFakeCluster, createFakeVault } from '@org/vault-lifecycle/testing';
 import { mswHandlers } from '@org/vault-lifecycle/testing/msw';
+export * as engines from '@org/vault-lifecycle/engines';
+export * as policy from '@org/vault-lifecycle/policy';
 
 const vault = new VaultClient({ address: 'http://127.0.0.1:1' });
 export async function use(): Promise<string> {
@@ -57,26 +50,16 @@ export async function use(): Promise<string> {
   const code: VaultErrorCode | undefined = isVaultError(status) ? status.code : undefined;
   return \`\${status.version} \${code}\`;
 }
-export const all: readonly unknown[] = [api, readPath, openSession, appRole, firstOf, wrappedSecretId, bootstrapCluster, saveSnapshot, unsealNode, secretCache,
+export const all: readonly unknown[] = [api, openSession, appRole, firstOf, wrappedSecretId, bootstrapCluster, saveSnapshot, unsealNode, secretCache,
   combine, split, verifySnapshot, fileSink, fromEnv, createFakeCluster, createFakeVault, mswHandlers];
 `;
 
 beforeAll(async () => {
-  // The packer builds first, so what is tested is what would be published. In a copy: other tests read `dist/`.
-  const copy = join(project, 'sources');
-  const unneeded = ['.git', '.servers', 'dist', 'node_modules', 'test'].map(name => join(root, name));
-  cpSync(root, copy, { recursive: true, filter: file => !unneeded.includes(file) });
-  symlinkSync(join(root, 'node_modules'), join(copy, 'node_modules'));
-  const { stdout } = await run('npm', ['pack', '--json', '--pack-destination', project], {
-    cwd: copy,
-    maxBuffer: 1 << 26,
-  });
-  const [packed] = JSON.parse(stdout.slice(stdout.search(/^\[/m))) as [{ filename: string }];
+  const tarball = await pack(project);
   writeFileSync(
     join(project, 'package.json'),
     JSON.stringify({ name: 'consumer', private: true, type: 'module' }),
   );
-  const tarball = join(project, packed.filename.replace('@org/', 'org-').replace('/', '-'));
   await run('npm', ['install', '--offline', '--no-audit', '--no-fund', tarball], { cwd: project });
 }, 180_000);
 afterAll(() => rmSync(project, { recursive: true, force: true }));
@@ -89,7 +72,8 @@ describe('the packed package, installed into an empty project', () => {
     expect(readdirSync(join(project, 'node_modules')).filter(name => !name.startsWith('.'))).toEqual([
       '@org',
     ]);
-    for (const hook of ['preinstall', 'install', 'postinstall', 'prepare'])
+    // `prepare` builds a clone or a git dependency; it does not run for a package from a registry.
+    for (const hook of ['preinstall', 'install', 'postinstall'])
       expect(manifest.scripts?.[hook]).toBeUndefined();
   });
 
@@ -166,7 +150,7 @@ describe('the packed package, installed into an empty project', () => {
       statSync(join(installed, file)).isFile(),
     );
     const expected =
-      /^(dist\/.+\.(js|d\.ts)|docs\/\w+\.md|examples\/0[\w.-]+\.ts|package\.json|(README|CHANGELOG|SECURITY)\.md|LICENSE)$/;
+      /^(dist\/.+\.(js|d\.ts)|docs\/[\w-]+\.md|examples\/0[\w.-]+\.ts|package\.json|(README|CHANGELOG|SECURITY)\.md|LICENSE)$/;
     expect(files.filter(file => !expected.test(file.replaceAll('\\', '/')))).toEqual([]);
     const guides = files.filter(name => name.startsWith('docs')).map(name => join('docs', basename(name)));
     expect(guides.length).toBeGreaterThan(3);

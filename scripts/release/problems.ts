@@ -1,0 +1,36 @@
+export interface Release {
+  /** The tag that was pushed. */
+  readonly tag: string;
+  /** Where the workflow runs, as `owner/name`. */
+  readonly repository: string;
+  readonly manifest: { readonly version: string; readonly repository: { readonly url: string } };
+  readonly changelog: string;
+  /** The names in `test/promises/`. */
+  readonly promised: readonly string[];
+}
+
+/** Every reason not to publish this release, each with what to do. */
+export function problemsOf({ tag, repository, manifest, changelog, promised }: Release): readonly string[] {
+  const {
+    version,
+    repository: { url },
+  } = manifest;
+  const problems: string[] = [];
+  if (url !== `git+https://github.com/${repository}.git`) {
+    problems.push(
+      `package.json: the repository is ${url}, but this is ${repository}; correct "repository", "homepage", "bugs" and the addresses in docs/ and src/`,
+    );
+  }
+  if (!/^\d+\.\d+\.\d+$/.test(version)) {
+    problems.push(`package.json: ${version} is not three numbers; for a preview, use the branch dist`);
+  }
+  if (tag !== `v${version}`)
+    problems.push(`package.json: version ${version} needs the tag v${version}, not ${tag}`);
+  if (/^## (\S+)/m.exec(changelog)?.[1] !== version) {
+    problems.push(`CHANGELOG.md: the first section is not ${version}; give it that heading`);
+  }
+  if (!promised.includes(version)) {
+    problems.push(`test/promises/${version}: is missing; see "What releases promise" in CONTRIBUTING.md`);
+  }
+  return problems;
+}

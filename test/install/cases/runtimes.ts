@@ -1,0 +1,50 @@
+import type { Cases } from '../project.ts';
+
+function onNode(major: 20 | 22 | 24 | 26): Cases[string] {
+  return async project => {
+    await project.install();
+    await project.use(`node-${major}`);
+    await project.expect('node --version && node main.js', new RegExp(`^v${major}\\..*\nit works\n$`));
+    await project.expect(`node -p "require('@org/vault-lifecycle').VaultClient.name"`, /VaultClient$/m);
+  };
+}
+
+export const runtimes: Cases = {
+  'node-20': onNode(20),
+  'node-22': onNode(22),
+  'node-24': onNode(24),
+  'node-26': onNode(26),
+
+  async bun(project) {
+    await project.install('bun');
+    await project.expect('bun --no-install main.js');
+  },
+
+  async deno(project) {
+    await project.install('deno');
+    await project.expect('deno run -A main.js');
+    project.write({
+      'net.js':
+        "import { useClient } from './client.js'; console.log(await useClient(JSON.parse(Deno.args[0])));",
+    });
+    await project.expect('deno run --allow-net=127.0.0.1 net.js "$SERVER"');
+  },
+
+  async worker(project) {
+    await project.install('miniflare');
+    await project.use('esbuild', 'node-24');
+    // The conditions that Wrangler bundles with.
+    await project.run(
+      'esbuild worker.js --bundle --format=esm --conditions=workerd,worker,browser --outdir=out',
+    );
+    await project.expect('node in-miniflare.js');
+  },
+
+  async chromium(project) {
+    await project.install('playwright');
+    await project.use('esbuild');
+    await project.run('esbuild page.js --bundle --minify --format=esm --outdir=out');
+    const browser = await project.run('command -v chromium || command -v google-chrome');
+    await project.expect(`node in-chromium.js '${browser.trim()}' out/page.js`);
+  },
+};

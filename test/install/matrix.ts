@@ -1,0 +1,27 @@
+import { bundlers } from './cases/bundlers.ts';
+import { launcher } from './cases/launcher.ts';
+import { packageManagers } from './cases/package-managers.ts';
+import { runtimes } from './cases/runtimes.ts';
+import { testRunners } from './cases/test-runners.ts';
+import { types } from './cases/types.ts';
+import type { Cases } from './project.ts';
+
+export const matrix: Cases = {
+  ...packageManagers,
+  ...launcher,
+  ...runtimes,
+  ...types,
+  ...bundlers,
+  ...testRunners,
+};
+
+/** For every change: those that break most easily and need the smallest tools. */
+export const quick: readonly string[] = [
+  'git-npm',
+  'yarn-pnp',
+  'launcher-pnpm',
+  'launcher-npx',
+  'types-browser',
+  'esbuild',
+  'bun',
+];
