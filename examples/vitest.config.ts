@@ -5,7 +5,7 @@ const source = (path: string): string => fileURLToPath(new URL(`../src/${path}`,
 
 /** Runs the examples on the sources, without a build. Your project does not need this file. */
 const config: ViteUserConfig = {
-  test: { include: ['examples/**/*.test.ts'] },
+  test: { include: ['examples/*.test.ts'] },
   resolve: {
     alias: [
       { find: '@org/vault-lifecycle/testing/msw', replacement: source('testing/msw/index.ts') },

@@ -1,0 +1,30 @@
+/** What can be checked without installing anything. `starters.ts` runs every project as its users do. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { run } from '../servers/run-command.ts';
+import { examples, starters } from './starter-folders.ts';
+
+const textOf = (...path: string[]): string => readFileSync(join(examples, ...path), 'utf8');
+
+test('the index links to every example', () => {
+  const all = [...starters, ...readdirSync(examples).filter(name => /^\d/.test(name))];
+  expect(all.filter(name => !textOf('README.md').includes(`](${name}`))).toEqual([]);
+});
+
+test.each(starters)('the program of %s has under 100 lines, and depends on this version', name => {
+  const program = readdirSync(join(examples, name), { recursive: true, encoding: 'utf8' })
+    .filter(file => /\.[jt]sx?$/.test(file) && !/\.test\.|^node_modules|^\.next/.test(file))
+    .map(file => textOf(name, file))
+    .join('');
+  expect(program).toContain('@org/vault-lifecycle');
+  expect(program.split('\n').length).toBeLessThan(100);
+  const { version } = JSON.parse(textOf('../package.json'));
+  expect(JSON.parse(textOf(name, 'package.json')).dependencies['@org/vault-lifecycle']).toBe(`^${version}`);
+});
+
+test('the service passes its own tests on the sources', { timeout: 240_000 }, async () => {
+  const args = ['--import', 'tsx', '--test-reporter=tap', 'examples/service/main.test.ts'];
+  const { output } = await run(process.execPath, args, { cwd: join(examples, '..') });
+  expect(output).toMatch(/^# pass 2\n# fail 0$/m);
+});
