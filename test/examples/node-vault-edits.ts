@@ -1,0 +1,72 @@
+export interface EditedProgram {
+  readonly name: string;
+  /** Each replaces a part of one line. */
+  readonly edits: readonly (readonly [from: string | RegExp, to: string])[];
+  /** Runs after the program, to show what it did. */
+  readonly probe?: string;
+  readonly prints: RegExp;
+}
+
+/** What makes the programs under "Usage" in node-vault's README work with this package, in their order there. */
+export const editedPrograms: readonly EditedProgram[] = [
+  {
+    name: 'init and unseal',
+    edits: [
+      [/const vault = require.*/, 'let vault = new VaultClient({'],
+      [/apiVersion.*/, ''],
+      [/endpoint.*/, 'address: process.env.VAULT_ADDR,'],
+      ['vault.init', 'vault.sys.init'],
+      [/vault.token = (.*);/, 'vault = vault.withToken($1);'],
+      [/vault.unseal.*,/, 'vault.sys.unseal({'],
+    ],
+    probe: '(await vault.sys.sealStatus()).sealed',
+    prints: /^false$/,
+  },
+  {
+    name: 'write, read, delete',
+    edits: [],
+    probe: `(await vault.list('secret')).data.keys`,
+    prints: /^\[\]$/,
+  },
+  {
+    name: 'update',
+    edits: [['vault.update', 'vault.patch']],
+    probe: `(await vault.kv('secret').get('hello')).data.value`,
+    prints: /^new-world$/,
+  },
+  { name: 'list', edits: [], prints: /'hello'/ },
+  {
+    name: 'Kubernetes login',
+    edits: [
+      ['kubernetesLogin(', `write('auth/example-cluster/login', `],
+      [/mount_point.*/, ''],
+    ],
+    probe: `(await vault.list('sys/leases/lookup/auth/example-cluster/login')).data.keys.length`,
+    prints: /^1$/,
+  },
+  {
+    name: 'AppRole login',
+    edits: [
+      [/require.*/, 'new VaultClient(fromEnv());'],
+      ['approleLogin(', `write('auth/approle/login', `],
+    ],
+    prints: /^(?:hv)?s\.\S+$/,
+  },
+  {
+    name: 'error handling',
+    edits: [
+      ['.response)', '.status)'],
+      ['.response.statusCode', '.status'],
+      ['.response.body', '.errors'],
+    ],
+    prints: /\n404\n\[\]$/,
+  },
+  {
+    name: 'custom command',
+    edits: [
+      [/.*generateFunction.*|method:.*|path:.*|^\}\);/, ''],
+      [/myCustomEndpoint.*/, `read('my-custom/endpoint/abc123')`],
+    ],
+    prints: /found: true/,
+  },
+];
