@@ -1,0 +1,71 @@
+import { defineConfig, type Plugin } from 'vitepress';
+import { address, builtFolder, manifest, pagesFolder, repository } from '../project.ts';
+import { markdown } from './markdown.ts';
+import { sidebar } from './sidebar.ts';
+
+/** The theme's dark mode needs a script that sets a class. This makes its rules follow the system's setting instead. */
+const darkWithoutScript: Plugin = {
+  name: 'dark-without-script',
+  config: () => ({
+    css: {
+      postcss: {
+        plugins: [
+          {
+            postcssPlugin: 'dark-without-script',
+            Once(sheet, { AtRule }) {
+              sheet.walkRules(/\.dark\b/, rule => {
+                const scheme = rule.selector.includes(':not(.dark)') ? 'light' : 'dark';
+                const selector = rule.selector.replaceAll(
+                  /:not\(\.dark\)|(?<![\w-])(?:html)?\.dark\b/g,
+                  ':root',
+                );
+                if (selector === rule.selector) return;
+                const media = new AtRule({ name: 'media', params: `(prefers-color-scheme: ${scheme})` });
+                rule.replaceWith(media.append(rule.clone({ selector })));
+              });
+            },
+          },
+        ],
+      },
+    },
+  }),
+};
+
+export default defineConfig({
+  title: 'vault-lifecycle',
+  description: manifest.description,
+  base: address.pathname,
+  srcDir: pagesFolder,
+  outDir: builtFolder,
+  cleanUrls: true,
+  metaChunk: true,
+  appearance: false,
+  sitemap: { hostname: address.href },
+  head: [['link', { rel: 'icon', href: 'data:,' }]],
+  markdown,
+  vite: { plugins: [darkWithoutScript], build: { chunkSizeWarningLimit: 2000, reportCompressedSize: false } },
+  transformPageData({ relativePath, frontmatter }) {
+    if (relativePath.startsWith('reference/')) frontmatter.pageClass = 'reference';
+  },
+  themeConfig: {
+    nav: [
+      { text: 'Examples', link: '/examples' },
+      { text: 'Reference', link: '/reference/' },
+      { text: 'Routes', link: '/routes' },
+      { text: 'Errors', link: '/errors' },
+      { text: manifest.version, link: '/changelog' },
+      { text: 'GitHub', link: repository },
+    ],
+    sidebar,
+    outline: [2, 3],
+    search: {
+      provider: 'local',
+      options: {
+        miniSearch: {
+          // Guides come before the reference, which has ten times as many sections.
+          searchOptions: { combineWith: 'AND', boostDocument: id => (id.includes('/reference/') ? 0.5 : 1) },
+        },
+      },
+    },
+  },
+});

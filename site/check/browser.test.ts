@@ -1,0 +1,121 @@
+/** Reads the built site in Chromium, from PATH or `CHROMIUM`. Leaves pictures in `screenshots/`. */
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { delimiter, join } from 'node:path';
+import { after, afterEach, test } from 'node:test';
+import axe from 'axe-core';
+import { type BrowserContextOptions, chromium, type Page } from 'playwright-core';
+import sirv from 'sirv';
+import { address, builtFolder, root } from '../project.ts';
+import { pages } from './built-site.ts';
+
+const executablePath =
+  process.env.CHROMIUM ??
+  process.env.PATH?.split(delimiter)
+    .flatMap(folder => ['chromium', 'google-chrome'].map(name => join(folder, name)))
+    .find(existsSync);
+assert.ok(executablePath, 'Chromium is not on PATH; install it, or set CHROMIUM to its path');
+const browser = await chromium.launch({ executablePath });
+
+const serve = sirv(builtFolder);
+const server = createServer((request, response) => {
+  request.url = request.url?.replace(address.pathname, '/');
+  serve(request, response);
+}).listen(0, '127.0.0.1');
+await once(server, 'listening');
+const baseURL = `http://127.0.0.1:${(server.address() as AddressInfo).port}${address.pathname}`;
+
+const problems: string[] = [];
+afterEach(async () => {
+  for (const context of browser.contexts()) await context.close();
+  assert.deepEqual(problems.splice(0), []);
+});
+after(async () => {
+  await browser.close();
+  server.close();
+});
+
+const phone = { width: 360, height: 740 };
+
+async function open(path: string, options: BrowserContextOptions = {}): Promise<Page> {
+  const page = await browser.newPage({ baseURL, viewport: { width: 1440, height: 900 }, ...options });
+  page.setDefaultTimeout(120_000);
+  page.on('pageerror', error => problems.push(error.message));
+  page.on('console', message => message.type() === 'error' && problems.push(message.text()));
+  page.on(
+    'request',
+    request => /^http(?!:\/\/127\.0\.0\.1)/.test(request.url()) && problems.push(request.url()),
+  );
+  await page.goto(path);
+  // The outline appears when the scripts have taken over.
+  if (options.javaScriptEnabled !== false) await page.locator('.has-outline').waitFor();
+  return page;
+}
+
+const picture = (page: Page, name: string) =>
+  page.screenshot({ path: join(root, `site/screenshots/${name}.png`) });
+
+test('every page has its title and fits a phone, without JavaScript', async () => {
+  const page = await open('./', { viewport: phone, javaScriptEnabled: false });
+  for (const path of pages.keys()) {
+    await page.goto(`./${path}`);
+    const [title, width] = await page.evaluate(() => [
+      document.querySelector('h1')?.textContent,
+      document.documentElement.scrollWidth,
+    ]);
+    if (!title || width !== phone.width) problems.push(`${path}: title ${title}, ${width} pixels wide`);
+  }
+});
+
+test('dark mode, the menu and the link of an error work on a phone without JavaScript', async () => {
+  const page = await open('errors#not_found', {
+    viewport: phone,
+    javaScriptEnabled: false,
+    colorScheme: 'dark',
+  });
+  const heading = await page.locator('#not_found').boundingBox();
+  assert.ok(heading !== null && heading.y >= 0 && heading.y < phone.height / 2);
+  assert.equal(await page.evaluate(() => getComputedStyle(document.body).backgroundColor), 'rgb(27, 27, 31)');
+  await picture(page, 'phone-error');
+  await page.getByText('All pages').click();
+  await page.locator('#VPSidebarNav').getByText('HTTP routes').click();
+  await page.waitForURL('routes');
+  await page.goto('routes#kv2');
+  await picture(page, 'phone-routes');
+});
+
+test('search finds a code, a task and a function', async () => {
+  const page = await open('./');
+  await page.getByRole('button', { name: 'Search' }).click();
+  const hit = (link: string) => page.locator(`.results li:nth-child(-n+3) a[href$="${link}"]`);
+  for (const [words, link] of [
+    ['QUORUM_AT_RISK', 'errors#quorum_at_risk'],
+    ['second factor', 'service#second-factors'],
+    ['unsealNode', 'lifecycle#unsealNode'],
+  ] as const) {
+    await page.locator('#localsearch-input').fill(words);
+    await hit(link).waitFor();
+  }
+  await picture(page, 'search');
+  await hit('#unsealNode').click();
+  await page.locator('h3#unsealNode').waitFor();
+  await picture(page, 'reference');
+});
+
+for (const colorScheme of ['light', 'dark'] as const) {
+  test(`text has enough contrast, and controls have names, in ${colorScheme} mode`, async () => {
+    const page = await open('./', { colorScheme });
+    await picture(page, colorScheme);
+    await page.evaluate(axe.source);
+    const { violations } = await page.evaluate<axe.AxeResults>(
+      `axe.run({ runOnly: ['color-contrast', 'link-name', 'button-name'], resultTypes: ['violations'] })`,
+    );
+    assert.deepEqual(
+      violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`)),
+      [],
+    );
+  });
+}

@@ -1,0 +1,68 @@
+import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { VaultError, type VaultErrorCode } from '../../src/core/errors.ts';
+import { address, repository, root, subpaths, textOf } from '../project.ts';
+import { isOnSite, pages } from './built-site.ts';
+
+function isDead(link: URL): boolean {
+  const [, file] = (link.origin + link.pathname).split(`${repository}/blob/main/`);
+  if (file !== undefined) return !existsSync(join(root, file));
+  return link.origin === address.origin && !isOnSite(link);
+}
+
+/** Errors and findings name a file of the installed manual. The site has the same anchors. */
+const siteLink = (docs = 'missing'): URL => new URL(docs.replace(/^.*\/docs\/(.*)\.md/, '$1'), address);
+
+test('no link to a page, an anchor or a file of the repository is dead', context => {
+  const links = [...pages].flatMap(([path, page]) => page.links.map(link => ({ path, link })));
+  context.diagnostic(`${links.length} links on ${pages.size} pages`);
+  assert.ok(links.length > 1000);
+  assert.ok(isDead(new URL('errors#no_such_code', address)));
+  const dead = links.filter(({ link }) => isDead(link)).map(({ path, link }) => `${path}: ${link}`);
+  assert.deepEqual([...new Set(dead)], []);
+});
+
+test('the first page links to every other', () => {
+  const linked = pages.get('')?.links.map(({ href }) => href);
+  assert.deepEqual(
+    [...pages.keys()].filter(path => !linked?.includes(address.href + path)),
+    [],
+  );
+});
+
+test('the link of every error leads to its code', () => {
+  const [union = ''] = /type VaultErrorCode =[^;]*/.exec(textOf('src/core/errors.ts')) ?? [];
+  const links = [...union.matchAll(/'(\w+)'/g)].map(
+    ([, code]) => new VaultError(code as VaultErrorCode, '').docs,
+  );
+  assert.ok(links.length > 30);
+  assert.deepEqual(
+    links.filter(link => !isOnSite(siteLink(link))),
+    [],
+  );
+});
+
+test('everything that a subpath exports is on its reference page', async () => {
+  for (const { source, page } of subpaths) {
+    const names = Object.keys(await import(source));
+    assert.deepEqual(
+      names.filter(name => !isOnSite(new URL(`reference/${page}#${name}`, address))),
+      [],
+    );
+  }
+});
+
+test('the map of routes has the call, the token and the retry of a route', () => {
+  const rows = [
+    ['LIST /sys/policies/acl', 'vault.sys.policies.list', 'list', 'yes'],
+    // This comment has them after its example.
+    ['POST /sys/policies/acl/{name}', 'vault.sys.policies.write', 'update', 'yes, unless cas is given'],
+    ['GET /{kv2}/metadata/{path}', 'vault.kv().readMetadata', 'read', 'yes'],
+  ];
+  assert.deepEqual(
+    rows.filter(row => !pages.get('routes')?.text.includes(row.join(''))),
+    [],
+  );
+});

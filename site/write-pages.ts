@@ -1,0 +1,15 @@
+/** Writes the Markdown of the site into `pages/`: the manual, the reference, and the map of routes. */
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { pagesFolder } from './project.ts';
+import { manualPages } from './write/manual.ts';
+import { writeReference } from './write/reference.ts';
+import { routesPage } from './write/routes.ts';
+
+rmSync(pagesFolder, { recursive: true, force: true });
+const functions = await writeReference(join(pagesFolder, 'reference'));
+for (const [page, text] of manualPages().set('routes.md', routesPage(functions))) {
+  const file = join(pagesFolder, page);
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, text);
+}

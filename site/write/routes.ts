@@ -1,0 +1,53 @@
+import type { PublicFunction } from './public-functions.ts';
+
+interface Row {
+  readonly path: string;
+  readonly group: string;
+  readonly cells: readonly string[];
+}
+
+const opening = `# HTTP routes
+
+Find the method for a path that you know from the API pages, a policy or an audit log. Routes that are not here work with
+[\`api\`, \`vault.read\` and \`vault.write\`](./api.md).
+
+**Token** is what the token's policy must allow. **Retried** says whether the client
+[sends the request again](./connections.md#retries) after a failure. \`{kv2}\`, \`{approle}\` and the like stand for the
+path of a mount.
+
+The calls of \`sys/rekey\` also exist as \`vault.sys.rotate.root\`, \`vault.sys.rotate.recovery\` and
+\`vault.sys.rekeyRecoveryKey\`, for the paths of those names. \`sys/generate-root-token\` is \`vault.sys.generateRootToken\`.`;
+
+const procedures = 'Logins and procedures';
+
+/** Makes the page from the sentences "Wire: … Token: … Retried: …" of the doc comments. */
+export function routesPage(functions: readonly PublicFunction[]): string {
+  const rows = functions.flatMap(rowOf).sort((a, b) => a.path.localeCompare(b.path, 'en'));
+  const groups = new Set(rows.map(({ group }) => group).filter(group => group !== procedures));
+  const tables = [...groups, procedures].map(group =>
+    [
+      `## ${group}\n`,
+      '| Route | Call | Token | Retried |',
+      '| --- | --- | --- | --- |',
+      ...rows
+        .filter(row => row.group === group)
+        .map(({ cells }) => `| ${cells.map(cell => cell.replaceAll('|', '\\|')).join(' | ')} |`),
+    ].join('\n'),
+  );
+  return `---\naside: false\n---\n\n${opening}\n\n[[toc]]\n\n${tables.join('\n\n')}\n`;
+}
+
+function rowOf({ call, link, comment }: PublicFunction): Row[] {
+  const field = (name: string): string | undefined =>
+    new RegExp(`\\b${name}:\\s(.*?)\\.?(?:\\s+(?:Token|Retried):|\\n\\n|$)`, 's')
+      .exec(comment)?.[1]
+      ?.replaceAll(/\s+/g, ' ');
+  const wire = field('Wire');
+  if (wire === undefined) return [];
+  const [, path = ''] = /`(?:[A-Z]+ )?\/?([^`]*)`/.exec(wire) ?? [];
+  const [start] = /^(?:sys\/storage\/raft|auth\/[^/]+|[^/]+)/.exec(path) ?? [];
+  const group = call.includes('.') && start !== undefined ? `\`${start}/\`` : procedures;
+  const details = `[see the call](${link})`;
+  const cells = [wire, `[\`${call}\`](${link})`, field('Token') ?? details, field('Retried') ?? details];
+  return [{ path: path.replaceAll(/[{}]/g, ''), group, cells }];
+}
