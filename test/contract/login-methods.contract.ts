@@ -37,7 +37,7 @@ beforeAll(async () => {
   return () => port.close();
 });
 
-/** `test/long/login-plugins.test.ts` runs the same tests with plugins, for all that a real server lacks. */
+/** `test/long/login-plugins.test.ts` runs the same tests with plugins, for what a real server lacks. */
 const builtIn: Readonly<Record<Line, readonly LoginType[]>> = {
   'openbao-2.7': ['kubernetes'],
   'openbao-2.6': ['kubernetes', 'ldap', 'radius'],

@@ -24,7 +24,9 @@ describeOnServers("logins at Vault's plugins", flavor => {
     return () => server[Symbol.asyncDispose]();
   }, 900_000);
 
-  for (const type of types) describeLogin(type, () => server);
+  // The plugins ldap and aws need Vault's rotation jobs: on OpenBao they cannot be configured.
+  const isVault = flavor.id.startsWith('vault');
+  for (const type of types) if (isVault || type !== 'ldap') describeLogin(type, () => server);
 
   const ada = { username: 'ada', password: 'her password' };
 
@@ -58,7 +60,7 @@ describeOnServers("logins at Vault's plugins", flavor => {
     expect(pushes).toBe(1);
   });
 
-  it('aws signs a request that reaches STS as it was signed', async () => {
+  it.runIf(isVault)('aws signs a request that reaches STS as it was signed', async () => {
     const credentials = {
       accessKeyId: 'AKIDEXAMPLE',
       secretAccessKey: 'example',
