@@ -213,7 +213,9 @@ class UnsealAttempt {
 function isRejection(error: unknown): boolean {
   if (!isVaultError(error) || !('status' in error) || (error.status !== 400 && error.status !== 500))
     return false;
-  return /message authentication failed|failed to compute combined key|invalid key size/.test(error.message);
+  return /message authentication failed|failed to compute combined key|invalid key size|recovery key does not match/.test(
+    error.message,
+  );
 }
 
 /**
