@@ -4,6 +4,14 @@ export * from './errors.ts';
 export * from './find-root-tokens.ts';
 export { generateRootToken } from './generate-root-token.ts';
 export * from './keep-unsealed.ts';
+export { migrateSeal } from './migration/migrate-seal.ts';
+export type {
+  MigrateSealOptions,
+  SealMigrationPlan,
+  SealMigrationProgress,
+  SealMigrationReport,
+  SealRestart,
+} from './migration/migration-plan.ts';
 export * from './read-key-ages.ts';
 export * from './rehearse-shares.ts';
 export * from './rekey-cluster.ts';

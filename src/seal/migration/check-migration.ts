@@ -1,0 +1,65 @@
+import type { ClusterNode } from '../../cluster/cluster-node.ts';
+import { VaultError } from '../../core/errors.ts';
+import type { MigratingNode } from './migrating-nodes.ts';
+import type { SealMigrationPlan } from './migration-plan.ts';
+
+/** Refuses nodes that are not what the plan describes. Runs before any of them gets a share. */
+export function checkSeals(nodes: readonly MigratingNode[], { from, to }: SealMigrationPlan): void {
+  for (const { node, seal } of nodes) {
+    if (seal === undefined) continue;
+    const where = `migrateSeal: ${node.id}`;
+    if (!seal.initialized)
+      throw new VaultError('NOT_INITIALIZED', `${where} is not initialized; join it to the cluster first`);
+    if (seal.storage_type !== undefined && seal.storage_type !== 'raft') {
+      throw new VaultError(
+        'UNSUPPORTED_BY_SERVER',
+        `${where} does not use integrated storage; restart it with the new seal, and call unsealNode with "migrate"`,
+      );
+    }
+    const hasOldSeal = seal.type === from && (!seal.migration || seal.storedType === to);
+    if (seal.type !== to && !hasOldSeal) {
+      const has = seal.migration ? 'is migrating to' : 'has';
+      throw new VaultError(
+        'CLUSTER_MISMATCH',
+        `${where} ${has} the seal "${seal.type}", but the plan goes from "${from}" to "${to}"; correct the plan`,
+      );
+    }
+  }
+  if (new Set(nodes.flatMap(({ seal }) => seal?.cluster_id || [])).size > 1)
+    throw new VaultError(
+      'CLUSTER_MISMATCH',
+      'migrateSeal: the nodes belong to different clusters; pass the nodes of one',
+    );
+}
+
+/** Refuses a migration that would leave a member behind, or stop half-way for want of a permission. Returns the number of voters. */
+export async function checkMembers(
+  leader: ClusterNode,
+  nodes: readonly ClusterNode[],
+  { allowDowntime, signal }: { readonly allowDowntime: boolean; readonly signal: AbortSignal | undefined },
+): Promise<number> {
+  const { servers } = await leader.vault.raft.configuration({ signal });
+  const members = servers.map(server => server.node_id).sort();
+  if (members.length !== nodes.length || nodes.some(({ id }) => !members.includes(id))) {
+    throw new VaultError(
+      'CLUSTER_MISMATCH',
+      `migrateSeal: the members are ${members.join(', ')}; pass exactly these nodes, because one that keeps the old seal cannot start again`,
+    );
+  }
+  const voters = servers.filter(server => server.voter).length;
+  if (voters < 3 && !allowDowntime) {
+    throw new VaultError(
+      'QUORUM_AT_RISK',
+      'migrateSeal: a cluster of fewer than three voters is unavailable during each restart; set "allowDowntime" to accept that',
+    );
+  }
+  if (voters === 1) return voters;
+  const path = 'sys/step-down';
+  const may = (await leader.vault.sys.capabilities.self([path], { signal }))[path] ?? [];
+  if (!may.includes('root') && !(may.includes('update') && may.includes('sudo')))
+    throw new VaultError(
+      'PERMISSION_DENIED',
+      `migrateSeal: the token needs "update" and "sudo" on ${path}; add them to its policy`,
+    );
+  return voters;
+}

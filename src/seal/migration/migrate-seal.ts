@@ -1,0 +1,55 @@
+import { type ClusterNode, checkNodes } from '../../cluster/cluster-node.ts';
+import { brokenOff } from '../../cluster/interrupted.ts';
+import { checkTimeLimit } from '../../core/check-number.ts';
+import { withReusableShares } from '../reusable-shares.ts';
+import {
+  checkMigrationPlan,
+  type MigrateSealOptions,
+  type SealMigrationPlan,
+  type SealMigrationReport,
+} from './migration-plan.ts';
+import { MigrationRun } from './migration-run.ts';
+
+/**
+ * Moves a running cluster to another type of seal, such as from Shamir to auto-unseal or back. Returns when every node has
+ * started and opened with the new seal alone. The key shares stay the same. Take a backup first.
+ *
+ * It proves the shares before the first restart. Then it restarts one node at a time, the leader last, in two rounds: with
+ * both seals, and with the new one alone. A working node is restarted only while all others are unsealed and up to date.
+ * Clients notice one election in each round.
+ *
+ * If it is interrupted, run it again with the same plan. On a cluster that has migrated it repeats only the second round.
+ *
+ * Wire: `sys/seal-status`, `sys/leader`, `sys/unseal`, `sys/step-down`, and those of {@link rehearseShares}. Token: read on
+ * `sys/storage/raft/configuration`, update and sudo on `sys/step-down`, and what {@link rehearseShares} needs.
+ *
+ * @param nodes - All members of the cluster, each with a client that has the token.
+ * @throws {@link VaultError} before any restart: `SHARES_REJECTED`, `PERMISSION_DENIED`, `CLUSTER_MISMATCH` when the nodes or
+ *   their seals differ from the plan, `QUORUM_AT_RISK` for fewer than three voters. Later: `NOT_CONVERGED` with the state of
+ *   every node, `ABORTED`, and what `restart` throws.
+ *
+ * @example
+ * ```ts
+ * import { migrateSeal } from '@org/vault-lifecycle/lifecycle';
+ *
+ * declare function deploy(id: string): Promise<void>;
+ *
+ * await migrateSeal(nodes, { from: 'shamir', to: 'transit', shares, restart: node => deploy(node.id) });
+ * ```
+ */
+export async function migrateSeal(
+  nodes: readonly ClusterNode[],
+  plan: SealMigrationPlan,
+  options: MigrateSealOptions = {},
+): Promise<SealMigrationReport> {
+  checkNodes(nodes);
+  checkMigrationPlan(plan);
+  const timeoutMs = checkTimeLimit('timeoutMs', options.timeoutMs ?? 120_000);
+  try {
+    return await withReusableShares(plan.shares, (shares = plan.shares) =>
+      new MigrationRun(nodes, { ...plan, shares }, { ...options, timeoutMs }).run(),
+    );
+  } catch (error) {
+    throw brokenOff(error, 'migrateSeal', 'run it again with the same plan');
+  }
+}

@@ -1,0 +1,77 @@
+import { askNode } from '../../cluster/ask-nodes.ts';
+import type { ClusterNode } from '../../cluster/cluster-node.ts';
+import { isActive } from '../../cluster/find-leader.ts';
+import { isVaultError } from '../../core/errors.ts';
+import type { SealStatus } from '../../sys/routes.ts';
+
+export type NodeSeal = Pick<
+  SealStatus,
+  'type' | 'initialized' | 'sealed' | 'migration' | 'recovery_seal' | 'storage_type' | 'cluster_id'
+> & {
+  /** The type of seal in its storage, if it said that this differs from `type`. */
+  readonly storedType?: string;
+};
+
+/** What one node says during a seal migration. */
+export interface MigratingNode {
+  readonly node: ClusterNode;
+  /** `undefined` if it gave no usable answer; `problem` then says why. */
+  readonly seal: NodeSeal | undefined;
+  readonly problem: string | undefined;
+  readonly active: boolean;
+  /** `undefined` unless it is unsealed and knows of a leader. */
+  readonly appliedIndex: bigint | undefined;
+}
+
+export async function lookAtNode(node: ClusterNode, signal: AbortSignal | undefined): Promise<MigratingNode> {
+  const limits = { signal, nodeTimeoutMs: 5000 };
+  const [seal, { answer: leader }] = await Promise.all([
+    askNode(node.vault, (vault, call) => vault.request('GET /sys/seal-status', call), limits),
+    askNode(node.vault, (vault, call) => vault.request('GET /sys/leader', call), limits),
+  ]);
+  return {
+    node,
+    seal: seal.answer ?? (leader && sealFromError(seal.error)),
+    problem: seal.error?.message,
+    active: leader !== undefined && isActive(leader),
+    appliedIndex: leader?.leader_address ? BigInt(leader.raft_applied_index ?? 0) : undefined,
+  };
+}
+
+/** An unsealed standby of OpenBao answers 500 instead of its status while the stored seal is not the configured one. */
+export function sealFromError(error: unknown): NodeSeal | undefined {
+  const mismatch = /seal type of "([\w-]+)" does not match \w+ type of "([\w-]+)"/;
+  const [, storedType, type] = mismatch.exec(isVaultError(error) ? error.message : '') ?? [];
+  if (storedType === undefined || type === undefined) return undefined;
+  return {
+    type,
+    storedType,
+    initialized: true,
+    sealed: false,
+    migration: true,
+    recovery_seal: type !== 'shamir',
+  };
+}
+
+/** The active node, unless there is none, or a second one that has not noticed that it was deposed. */
+export function leaderAmong(nodes: readonly MigratingNode[]): MigratingNode | undefined {
+  const active = nodes.filter(node => node.active);
+  return active.length === 1 ? active[0] : undefined;
+}
+
+/** The node whose restart costs least: one that is sealed or away, then a standby, and the leader last. */
+export function nextToRestart(nodes: readonly MigratingNode[]): MigratingNode | undefined {
+  return (
+    nodes.find(({ seal }) => seal?.sealed) ??
+    nodes.find(({ appliedIndex }) => appliedIndex === undefined) ??
+    nodes.find(({ active }) => !active) ??
+    nodes[0]
+  );
+}
+
+export function describeNode({ node, seal, problem, active, appliedIndex }: MigratingNode): string {
+  if (seal === undefined) return `${node.id} does not answer (${problem})`;
+  const role = seal.sealed ? 'sealed' : active ? 'active' : 'a standby';
+  const index = appliedIndex === undefined ? '' : ` at index ${appliedIndex}`;
+  return `${node.id} is ${role}${index} (${seal.type}${seal.migration ? ', migration pending' : ''})`;
+}

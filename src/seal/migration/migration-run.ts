@@ -1,0 +1,217 @@
+import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
+import { leaderWentAway } from '../../cluster/find-leader.ts';
+import { VaultError } from '../../core/errors.ts';
+import { notify } from '../../core/notify.ts';
+import { abortedError } from '../../core/on-abort.ts';
+import { pollUntil } from '../../core/poll.ts';
+import { waitFor } from '../../core/wait.ts';
+import { SharesRejectedError } from '../errors.ts';
+import { rehearseShares } from '../rehearse-shares.ts';
+import { unsealNode } from '../unseal-node.ts';
+import { checkMembers, checkSeals } from './check-migration.ts';
+import {
+  describeNode,
+  leaderAmong,
+  lookAtNode,
+  type MigratingNode,
+  type NodeSeal,
+  nextToRestart,
+  sealFromError,
+} from './migrating-nodes.ts';
+import type {
+  MigrateSealOptions,
+  SealMigrationPlan,
+  SealMigrationProgress,
+  SealMigrationReport,
+} from './migration-plan.ts';
+
+type Seen = readonly MigratingNode[];
+type RunOptions = MigrateSealOptions & { readonly timeoutMs: number };
+
+const where = 'migrateSeal';
+/** A node that steps down stays out of elections for 10 s. If it leads after that, it has won again. */
+const stepDownAgainMs = 15_000;
+
+/** One run of `migrateSeal`. It stores nothing: the nodes themselves say how far an earlier run got. */
+export class MigrationRun {
+  readonly #nodes: readonly ClusterNode[];
+  readonly #plan: SealMigrationPlan;
+  readonly #options: RunOptions;
+  /** Nodes that this run has seen start and open with the new seal alone. */
+  readonly #proven = new Set<ClusterNode>();
+
+  constructor(nodes: readonly ClusterNode[], plan: SealMigrationPlan, options: RunOptions) {
+    this.#nodes = nodes;
+    this.#plan = plan;
+    this.#options = options;
+  }
+
+  async run(): Promise<SealMigrationReport> {
+    const { to, shares } = this.#plan;
+    const { signal, timeoutMs, takeOver } = this.#options;
+    await this.#reopen();
+    const { node: leader } = await this.#until('an active node', leaderAmong);
+    const voters = await checkMembers(leader, this.#nodes, {
+      allowDowntime: this.#plan.allowDowntime === true,
+      signal,
+    });
+    const { proven, wrong } = await rehearseShares(leader.vault, shares, { signal, timeoutMs, takeOver });
+    if (proven.length === 0)
+      throw new SharesRejectedError(
+        addressOf(leader),
+        `${where}: the shares belong to another cluster, or are older than the last rekey; pass the current ones`,
+      );
+    this.#report('shares-proven', leader);
+
+    await this.#round(({ seal }) => seal?.type !== to || seal.sealed, { keepPreviousSeal: true, voters });
+    const migrated = await this.#until('every node to have the migrated keys', seen =>
+      seen.every(({ seal }) => seal?.type === to && !seal.migration) ? leaderAmong(seen) : undefined,
+    );
+    this.#report('migrated', migrated.node);
+    await this.#untilInStep();
+    await this.#round(({ node }) => !this.#proven.has(node), { keepPreviousSeal: false, voters });
+    await this.#untilInStep();
+    return { shares: to === 'shamir' ? 'unseal' : 'recovery', wrongShares: wrong };
+  }
+
+  /** Unseals the nodes that an earlier run restarted and left waiting for shares. */
+  async #reopen(): Promise<void> {
+    const seen = await this.#look(this.#options.signal);
+    checkSeals(seen, this.#plan);
+    if (seen.every(({ seal }) => seal?.sealed && seal.type === this.#plan.from))
+      throw new VaultError('SEALED', `${where}: all nodes are sealed; unseal them first`);
+    for (const { node, seal } of seen)
+      if (seal?.sealed && seal.type === this.#plan.to && needsShares(seal)) await this.#open(node, seal);
+  }
+
+  /** Restarts each node that is due, one at a time, and only while all others work. */
+  async #round(
+    isDue: (node: MigratingNode) => boolean,
+    { keepPreviousSeal, voters }: { readonly keepPreviousSeal: boolean; readonly voters: number },
+  ): Promise<void> {
+    const done = new Set<ClusterNode>();
+    for (;;) {
+      const seen = await this.#look(this.#options.signal);
+      const next = nextToRestart(seen.filter(one => !done.has(one.node) && isDue(one)));
+      if (next === undefined) return;
+      const { node } = next;
+      // A sealed node does not vote, so its restart costs nothing.
+      if (next.seal?.sealed !== true) {
+        const leader = await this.#untilInStep(node);
+        if (leader === node && voters > 1) await this.#stepDown(node);
+      }
+      await this.#restart(node, keepPreviousSeal);
+      done.add(node);
+    }
+  }
+
+  async #stepDown(node: ClusterNode): Promise<void> {
+    const { clock, sys } = node.vault;
+    this.#report('stepping-down', node);
+    let askedMs = Number.NEGATIVE_INFINITY;
+    await this.#until(`another node to take over from ${node.id}`, async (seen, signal) => {
+      const leader = leaderAmong(seen);
+      if (leader?.node !== node) return leader;
+      if (clock.monotonicMs() - askedMs < stepDownAgainMs) return undefined;
+      askedMs = clock.monotonicMs();
+      await sys.stepDown({ signal }).catch(error => {
+        if (!leaderWentAway(error)) throw error;
+      });
+      return undefined;
+    });
+    // The new leader migrates the keys in several writes. A node that stops between them may not start again.
+    await this.#untilInStep(node);
+  }
+
+  async #restart(node: ClusterNode, keepPreviousSeal: boolean): Promise<void> {
+    const { from, to } = this.#plan;
+    const { signal } = this.#options;
+    this.#report('restarting', node);
+    if (signal?.aborted) throw abortedError(signal, where);
+    await waitFor(Promise.resolve(this.#plan.restart(node, { keepPreviousSeal, signal })), { signal, where });
+    const seal = await this.#until(`${node.id} to answer after its restart; check its log`, seen =>
+      sealOf(seen, node),
+    );
+    if (seal.type !== to) {
+      throw new VaultError(
+        'NOT_CONVERGED',
+        `${where}: ${node.id} has the seal "${seal.type}" after its restart; make "restart" configure "${to}", and run this again`,
+      );
+    }
+    await this.#open(node, seal);
+    // Shamir leaves no block behind, so the configuration of the first round is the final one.
+    if (from === 'shamir' && !seal.migration) this.#proven.add(node);
+  }
+
+  async #open(node: ClusterNode, seal: NodeSeal): Promise<void> {
+    const { signal, timeoutMs } = this.#options;
+    if (needsShares(seal)) {
+      await unsealNode(node.vault, this.#plan.shares, { migrate: seal.migration, signal, timeoutMs }).catch(
+        error => {
+          if (sealFromError(error) === undefined) throw error;
+        },
+      );
+    }
+    await this.#until(
+      `${node.id} to unseal; check its log`,
+      seen => sealOf(seen, node)?.sealed === false || undefined,
+    );
+    this.#report('unsealed', node);
+  }
+
+  /**
+   * Waits until there is a leader and all nodes have applied what it had. Returns the leader.
+   *
+   * @param leaving - The node that is restarted next. It may be sealed or away.
+   */
+  #untilInStep(leaving?: ClusterNode): Promise<ClusterNode> {
+    let goal: bigint | undefined;
+    return this.#until('all nodes to be unsealed and up to date', seen => {
+      const leader = leaderAmong(seen);
+      if (leader === undefined) return undefined;
+      goal ??= leader.appliedIndex ?? 0n;
+      const reached = goal;
+      const isInStep = ({ node, appliedIndex }: MigratingNode): boolean =>
+        appliedIndex === undefined ? node === leaving : appliedIndex >= reached;
+      return seen.every(isInStep) ? leader.node : undefined;
+    });
+  }
+
+  /** Looks at all nodes until `find` returns something. */
+  async #until<Found>(
+    what: string,
+    find: (seen: Seen, signal: AbortSignal) => Found | undefined | Promise<Found | undefined>,
+  ): Promise<Found> {
+    const { signal, timeoutMs } = this.#options;
+    let seen: Seen = [];
+    const found = await pollUntil(
+      async within => {
+        seen = await this.#look(within);
+        return await find(seen, within);
+      },
+      result => result !== undefined,
+      {
+        clock: (this.#nodes[0] as ClusterNode).vault.clock,
+        where,
+        timeoutMs,
+        intervalMs: 250,
+        signal,
+        missing: () =>
+          `waiting for ${what}. ${seen.map(describeNode).join('; ')}. Fix the cause and run this again`,
+      },
+    );
+    return found as Found;
+  }
+
+  #look(signal: AbortSignal | undefined): Promise<Seen> {
+    return Promise.all(this.#nodes.map(node => lookAtNode(node, signal)));
+  }
+
+  #report(step: SealMigrationProgress['step'], { id }: ClusterNode): void {
+    notify(this.#options.onProgress, { step, node: id });
+  }
+}
+
+const needsShares = (seal: NodeSeal): boolean => seal.migration || !seal.recovery_seal;
+const sealOf = (seen: Seen, node: ClusterNode): NodeSeal | undefined =>
+  seen.find(one => one.node === node)?.seal;
