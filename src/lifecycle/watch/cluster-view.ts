@@ -104,9 +104,10 @@ export function compareViews(
   const clusterIds = [...new Set(now.nodes.flatMap(node => node.clusterId ?? []))].sort();
   hold('two-clusters', clusterIds.length > 1 ? { type: 'two-clusters', clusterIds } : undefined);
   for (const { address, clockSkewSeconds: seconds } of now.nodes) {
-    if (seconds === undefined) keep(`clock-skew ${address}`);
+    const name = `clock-skew ${address}`;
+    if (seconds === undefined) hold(name, before.findings.get(name));
     else if (Math.abs(seconds) > limits.clockSkewSeconds)
-      hold(`clock-skew ${address}`, { type: 'clock-skew', node: address, seconds });
+      hold(name, { type: 'clock-skew', node: address, seconds });
   }
   if (now.auditStalled) hold('audit-stalled', { type: 'audit-stalled', node: leader });
   if (now.snapshotAgeMs !== undefined && now.snapshotAgeMs > limits.snapshotAgeMs) {
@@ -146,7 +147,7 @@ function compareAutopilot(
   else if (before.has('quorum-at-risk')) events.push({ type: 'quorum-safe', failuresTolerated });
 }
 
-function leaderOf(view: ClusterView): string | undefined {
+export function leaderOf(view: ClusterView): string | undefined {
   const active = view.nodes.filter(node => node.state === 'active');
   return active.length === 1 ? active[0]?.address : undefined;
 }

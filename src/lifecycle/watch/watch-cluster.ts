@@ -1,41 +1,22 @@
 import type { VaultClient } from '../../client.ts';
 import { isVaultError } from '../../core/errors.ts';
-import { notify } from '../../core/notify.ts';
 import { onAbort } from '../../core/on-abort.ts';
-import { sleep, waitAtMost } from '../../core/wait.ts';
-import {
-  type ClusterEvent,
-  type ClusterView,
-  compareViews,
-  type Findings,
-  type NodeView,
-  type WatchLimits,
-} from './cluster-view.ts';
+import type { ClusterEvent } from './cluster-view.ts';
+import { watchChanges } from './watch-changes.ts';
+import type { WatchEvent } from './watch-event.ts';
+import { type WatchClusterOptions, type WatchEventOptions, watchSettings } from './watch-options.ts';
+import { watchProblems } from './watch-problems.ts';
 import { WatchedNode } from './watched-node.ts';
 
-export interface WatchClusterOptions {
-  /** Time between two looks. Default 5000. */
-  readonly intervalMs?: number | undefined;
-  readonly signal?: AbortSignal | undefined;
-  readonly limits?: { readonly [Key in keyof WatchLimits]?: WatchLimits[Key] | undefined } | undefined;
-  /** How long one node may take for its whole answer before it counts as unreachable. Default 3000. */
-  readonly nodeTimeoutMs?: number | undefined;
-  /** Age of the newest verified snapshot, from the backups' own report. */
-  readonly snapshotAgeMs?: (() => number | undefined | Promise<number | undefined>) | undefined;
-  /** Given each look, whether anything changed or not; for metrics. */
-  readonly onView?: ((view: ClusterView) => void) | undefined;
-}
-
 /**
- * Watches a cluster until its signal fires, and reports what changes: who leads, who is sealed, removed or away, which
- * voter is lost, whether the quorum is at risk, who lags, whose clock or version differs, whether auditing hangs.
+ * Watches a cluster until the signal fires, and yields one event when a problem begins and one when it ends: no leader, a
+ * node that is sealed or away, a lost voter, a quorum at risk, lag, skew, a hanging audit device, an old backup. Every event
+ * has its time, the cluster's id and a severity.
  *
- * One look costs one request a node. On every other look the leader is asked for autopilot's state and the nodes that
- * call on it instead of its health, when the client has a token; without one, only what health tells is watched. A node
- * that hangs delays the first look by `nodeTimeoutMs` at most and a later one by a third of that; the next look reports
- * it.
+ * A look costs one request for each node, and every other look two more for the leader. None is retried. Answers are
+ * reported as they come, so a slow node holds back only the verdict on whether there is exactly one leader.
  *
- * A node that was removed is reported as `node-state` to `removed`. Vault nodes say so themselves. Those of OpenBao do
+ * A node that was removed is reported as `removed`. Vault nodes say so themselves. Those of OpenBao do
  * not notice: they are found when the client knows them by the `api_addr` of their configuration.
  *
  * Wire: `GET /sys/health` on every node, `GET /sys/storage/raft/autopilot/state` and `GET /sys/ha-status` on the leader.
@@ -53,60 +34,41 @@ export interface WatchClusterOptions {
  *   nodes: ['https://vault-2.example:8200', 'https://vault-3.example:8200'],
  *   token: process.env.VAULT_TOKEN,
  * });
- * for await (const event of watchCluster(vault)) console.log(event);
+ * for await (const event of watchCluster(vault, { format: 1 })) console.log(event);
  * ```
  */
+export function watchCluster(
+  vault: VaultClient,
+  options: WatchEventOptions,
+): AsyncGenerator<WatchEvent, void, undefined>;
+/**
+ * Watches a cluster until the signal fires, and yields each change once, without time or severity. Most problems have no
+ * event for their end; pass `format: 1` to get those.
+ *
+ * A node that hangs delays the first look by `nodeTimeoutMs` at most, and a later one by a third of that.
+ */
+export function watchCluster(
+  vault: VaultClient,
+  options?: WatchClusterOptions,
+): AsyncGenerator<ClusterEvent, void, undefined>;
 export async function* watchCluster(
   vault: VaultClient,
-  options: WatchClusterOptions = {},
-): AsyncGenerator<ClusterEvent, void, undefined> {
-  const { intervalMs = 5000, nodeTimeoutMs = 3000, signal, onView } = options;
-  const {
-    lagEntries = 1000,
-    clockSkewSeconds = 5,
-    snapshotAgeMs = Number.POSITIVE_INFINITY,
-  } = options.limits ?? {};
-  const limits: WatchLimits = { lagEntries, clockSkewSeconds, snapshotAgeMs };
+  options: WatchEventOptions | (WatchClusterOptions & { readonly format?: undefined }) = {},
+): AsyncGenerator<WatchEvent | ClusterEvent, void, undefined> {
+  const { signal } = options;
+  const { nodeTimeoutMs } = watchSettings(options);
   const nodes = vault.nodes.map(address => new WatchedNode(vault.withNode(address), nodeTimeoutMs));
   const end = (): void => {
     for (const node of nodes) node.end();
   };
   const forget = signal === undefined ? undefined : onAbort(signal, end);
-  let removed: readonly string[] = [];
-  let before: ClusterView | undefined;
-  let findings: Findings = new Map();
   try {
-    for (let look = 0; signal?.aborted !== true; look++) {
-      const leader = look % 2 === 1 ? nodes.find(node => node.view?.state === 'active') : undefined;
-      const answers = nodes.map(node => node.ask(node === leader ? 'members' : 'health'));
-      // A slow node: later looks go by what it said last.
-      const all = Promise.all(answers);
-      await (look === 0 ? all : waitAtMost(nodeTimeoutMs / 3, all));
-      const report = nodes.map(node => node.take()).find(taken => taken !== undefined);
-      removed = report?.removed ?? removed;
-      const now: ClusterView = {
-        atMs: vault.clock.nowMs(),
-        nodes: nodes.map(node => viewOf(node, removed)),
-        autopilot: report?.autopilot,
-        auditStalled: nodes.some(({ audit }) => audit === 'stalled'),
-        snapshotAgeMs: await options.snapshotAgeMs?.(),
-      };
-      notify(onView, now);
-      const compared = compareViews({ view: before, findings }, now, limits);
-      ({ findings } = compared);
-      before = now;
-      yield* compared.events;
-      await sleep(vault.clock, intervalMs, { signal, where: 'watchCluster' });
-    }
+    if (options.format === undefined) yield* watchChanges(nodes, vault.clock, options);
+    else yield* watchProblems(nodes, vault.clock, options);
   } catch (error) {
     if (!isVaultError(error, 'ABORTED') || signal?.aborted !== true) throw error;
   } finally {
     forget?.();
     end();
   }
-}
-
-function viewOf({ view, address }: WatchedNode, removed: readonly string[]): NodeView {
-  const known = view as NodeView;
-  return known.state === 'standby' && removed.includes(address) ? { ...known, state: 'removed' } : known;
 }

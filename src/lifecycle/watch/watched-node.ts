@@ -1,6 +1,6 @@
 import type { VaultClient } from '../../client.ts';
 import { askNode, type NodeCall } from '../../cluster/ask-nodes.ts';
-import { isVaultError } from '../../core/errors.ts';
+import { isVaultError, type VaultErrorCode } from '../../core/errors.ts';
 import type { AutopilotState } from '../../raft/routes.ts';
 import { type HealthState, readHealth } from '../../sys/health.ts';
 import type { HaNode } from '../../sys/routes.ts';
@@ -25,9 +25,12 @@ const nodeStates: Readonly<Record<HealthState, NodeView['state']>> = {
   unknown: 'unclear',
 };
 
+/** What servers without integrated storage answer. */
+const withoutAutopilot: readonly VaultErrorCode[] = ['NOT_FOUND', 'UNSUPPORTED_BY_SERVER', 'INVALID_REQUEST'];
+
 /**
- * One node that is asked again and again, one question at a time. A node that hangs, or sends its answer byte by byte,
- * is given up after `timeoutMs`; until then `view` holds what it said last.
+ * One node that is asked again and again, one question of each kind at a time. A node that hangs, or sends its answer
+ * byte by byte, is given up after `timeoutMs`; until then `view` holds what it said last.
  */
 export class WatchedNode {
   readonly address: string;
@@ -35,10 +38,15 @@ export class WatchedNode {
   view: NodeView | undefined;
   /** `silent`: it left a question open that it has to audit. `stalled`: it is alive all the same. */
   audit: 'fine' | 'silent' | 'stalled' = 'fine';
+  /** Its last report, while it leads and has not failed to give a newer one. */
+  autopilot: AutopilotState | undefined;
+  /** Why it has refused its report twice in a row. Once is usual during an election. */
+  membersError: VaultErrorCode | undefined;
+  #refusals = 0;
   readonly #vault: VaultClient;
   readonly #timeoutMs: number;
   readonly #ended = new AbortController();
-  #asking: Promise<void> | undefined;
+  readonly #asking: { health?: Promise<void> | undefined; members?: Promise<void> | undefined } = {};
   #report: MembersReport | undefined;
   #failure: { readonly error: unknown } | undefined;
 
@@ -49,16 +57,16 @@ export class WatchedNode {
     this.#timeoutMs = timeoutMs;
   }
 
-  /** Asks for its health, or for its report on the members, unless a question is still open. Never rejects. */
+  /** Asks for its health, or for its report on the members, unless that question is still open. Never rejects. */
   ask(what: 'health' | 'members'): Promise<void> {
-    this.#asking ??= (what === 'health' ? this.#askHealth() : this.#askMembers())
+    this.#asking[what] ??= (what === 'health' ? this.#askHealth() : this.#askMembers())
       .catch((error: unknown) => {
         this.#failure = { error };
       })
       .finally(() => {
-        this.#asking = undefined;
+        this.#asking[what] = undefined;
       });
-    return this.#asking;
+    return this.#asking[what];
   }
 
   /** The report on the members that came since the last call. @throws what was no failure of the node. */
@@ -75,7 +83,8 @@ export class WatchedNode {
   }
 
   async #askHealth(): Promise<void> {
-    const { clock } = this.#vault;
+    const seconds = (): number => Math.floor(this.#vault.clock.nowMs() / 1000);
+    const asked = seconds();
     try {
       const health = await this.#within(call => readHealth(this.#vault, call));
       this.view = {
@@ -83,31 +92,50 @@ export class WatchedNode {
         state: nodeStates[health.state],
         version: health.version,
         clusterId: health.cluster_id,
-        clockSkewSeconds: health.server_time_utc - Math.floor(clock.nowMs() / 1000),
+        // Any time between question and answer is right: a slow network is not a wrong clock.
+        clockSkewSeconds:
+          health.server_time_utc - Math.min(Math.max(health.server_time_utc, asked), seconds()),
       };
     } catch (error) {
       this.view = failedView(this.address, error);
     }
-    if (this.view.state !== 'active') this.audit = 'fine';
+    if (this.view.state !== 'active') this.#reset(undefined);
     else if (this.audit === 'silent') this.audit = 'stalled';
   }
 
   /** Asked of a node whose health is known from the question before. */
   async #askMembers(): Promise<void> {
-    if (this.view !== undefined) this.view = { ...this.view, clockSkewSeconds: undefined };
+    if (this.view !== undefined && this.#asking.health === undefined)
+      this.view = { ...this.view, clockSkewSeconds: undefined };
     try {
       const autopilot = await this.#within(
         async call =>
           (await this.#vault.request('GET /sys/storage/raft/autopilot/state', { ...call, needs: ['data'] }))
             .data,
       );
-      this.audit = 'fine';
+      this.#reset(autopilot);
       this.#report = { autopilot, removed: await this.#removed(autopilot) };
     } catch (error) {
-      if (isVaultError(error, 'TIMEOUT')) {
+      if (!isVaultError(error) || error.code === 'ABORTED') throw error;
+      this.autopilot = undefined;
+      if (error.code === 'TIMEOUT') {
         if (this.audit === 'fine') this.audit = 'silent';
-      } else if (!isNotOffered(error)) this.view = failedView(this.address, error);
+      } else if (error.code === 'NETWORK' || error.code === 'SEALED') {
+        this.view = failedView(this.address, error);
+      } else if (withoutAutopilot.includes(error.code)) {
+        this.#reset(undefined);
+      } else if (++this.#refusals > 1) {
+        this.audit = 'fine';
+        this.membersError = error.code;
+      }
     }
+  }
+
+  #reset(autopilot: AutopilotState | undefined): void {
+    this.autopilot = autopilot;
+    this.audit = 'fine';
+    this.membersError = undefined;
+    this.#refusals = 0;
   }
 
   /** A node that was removed from OpenBao does not notice, and goes on calling on the leader. */
@@ -139,14 +167,6 @@ export class WatchedNode {
   }
 }
 
-function isNotOffered(error: unknown): boolean {
-  return (
-    isVaultError(error, 'PERMISSION_DENIED') ||
-    isVaultError(error, 'NOT_FOUND') ||
-    isVaultError(error, 'UNSUPPORTED_BY_SERVER')
-  );
-}
-
 function failedView(address: string, error: unknown): NodeView {
   if (!isVaultError(error) || error.code === 'ABORTED') throw error;
   const state =
@@ -156,4 +176,10 @@ function failedView(address: string, error: unknown): NodeView {
         ? 'unreachable'
         : 'unclear';
   return { address, state, version: undefined, clusterId: undefined, clockSkewSeconds: undefined };
+}
+
+/** The view of a node that has answered, corrected by what the leader knows. */
+export function viewOf({ view, address }: WatchedNode, removed: readonly string[]): NodeView {
+  const known = view as NodeView;
+  return known.state === 'standby' && removed.includes(address) ? { ...known, state: 'removed' } : known;
 }

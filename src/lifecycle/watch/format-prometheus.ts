@@ -1,0 +1,124 @@
+import { InvalidInputError } from '../../core/errors.ts';
+import type { NodeView } from './cluster-view.ts';
+import { severities } from './describe-problem.ts';
+import type { WatchStatus } from './watch-event.ts';
+
+type Labels = Readonly<Record<string, string>>;
+type Sample = readonly [value: number | bigint | boolean | undefined, labels?: Labels];
+type Metric = readonly [name: string, help: string, samples: readonly Sample[]];
+
+export interface PrometheusOptions {
+  /** Labels for every sample, such as `{ cluster: 'production' }`. */
+  readonly labels?: Readonly<Record<string, string>> | undefined;
+}
+
+const states: readonly NodeView['state'][] = [
+  'active',
+  'standby',
+  'sealed',
+  'uninitialized',
+  'removed',
+  'unreachable',
+  'unclear',
+];
+const reserved = ['cluster_id', 'id', 'node', 'severity', 'state', 'type', 'version', 'le', 'quantile'];
+
+/**
+ * Returns the status of a watch in Prometheus' text format. Serve it as `text/plain; version=0.0.4`, or store it for the node
+ * exporter's textfile collector. A value that is unknown is left out, never written as 0. Sends no request.
+ *
+ * @param status - From `onStatus` of `watchCluster`.
+ * @throws {@link InvalidInputError} for a label whose name is invalid or reserved.
+ */
+export function formatPrometheus(status: WatchStatus, { labels = {} }: PrometheusOptions = {}): string {
+  for (const [name, value] of Object.entries(labels)) {
+    const where = `labels[${JSON.stringify(name)}]`;
+    if (!/^[a-z]\w*$/i.test(name))
+      throw new InvalidInputError(
+        where,
+        'the name must be a letter followed by letters, digits and underscores',
+      );
+    if (reserved.includes(name)) throw new InvalidInputError(where, 'the name is reserved; choose another');
+    if (typeof value !== 'string') throw new InvalidInputError(where, 'must be a string');
+  }
+  return metricsOf(status)
+    .map(metric => formatMetric(metric, labels))
+    .join('');
+}
+
+function metricsOf(status: WatchStatus): readonly Metric[] {
+  const { at, clusterId, nodes, autopilot, problems, snapshotAgeMs } = status;
+  const members = Object.entries(autopilot?.servers ?? {});
+  const newest = members.reduce((most, [, { last_index }]) => Math.max(most, Number(last_index)), 0);
+  // A member that has not reported to this leader yet has index 0.
+  const reporting = members.filter(([, { last_index }]) => last_index > 0);
+  const count = (type: string): number => problems.filter(problem => problem.type === type).length;
+  return [
+    ['last_look_timestamp_seconds', 'When the watch last looked.', [[Date.parse(at) / 1000]]],
+    ['cluster_info', 'The id of the cluster.', clusterId === null ? [] : [[1, { cluster_id: clusterId }]]],
+    [
+      'problems',
+      'Problems that have begun and not ended.',
+      Object.entries(severities).map(([type, severity]) => [count(type), { type, severity }]),
+    ],
+    ['leader_changes_total', 'Changes of the leader that the watch has seen.', [[status.leaderChanges]]],
+    [
+      'node_state',
+      '1 for the state that a node is in, 0 for the others.',
+      nodes.flatMap(node =>
+        states.map((state): Sample => [node.state === state, { node: node.address, state }]),
+      ),
+    ],
+    [
+      'node_info',
+      'The version of a node.',
+      nodes.flatMap(({ address: node, version }): Sample[] => (version ? [[1, { node, version }]] : [])),
+    ],
+    [
+      'node_clock_skew_seconds',
+      "How far a node's clock is ahead of the watcher's.",
+      nodes.map(node => [node.clockSkewSeconds, { node: node.address }]),
+    ],
+    [
+      'failure_tolerance',
+      'Voters that may fail without loss of the quorum.',
+      [[autopilot?.failure_tolerance]],
+    ],
+    [
+      'member_healthy',
+      '1 if the leader reports a member as healthy.',
+      members.map(([id, { healthy }]) => [healthy, { id }]),
+    ],
+    [
+      'member_lag_entries',
+      'Raft entries that a member is behind.',
+      reporting.map(([id, { last_index }]) => [newest - Number(last_index), { id }]),
+    ],
+    [
+      'snapshot_age_seconds',
+      'Age of the newest verified backup.',
+      snapshotAgeMs === undefined ? [] : [[snapshotAgeMs / 1000]],
+    ],
+  ];
+}
+
+function formatMetric([suffix, help, samples]: Metric, common: Labels): string {
+  const name = `vault_watch_${suffix}`;
+  const lines = samples
+    .filter(([value]) => Number.isFinite(Number(value)))
+    .map(([value, labels]) => `${name}${formatLabels({ ...common, ...labels })} ${Number(value)}\n`);
+  const type = name.endsWith('_total') ? 'counter' : 'gauge';
+  return lines.length === 0 ? '' : `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n${lines.join('')}`;
+}
+
+function formatLabels(labels: Labels): string {
+  const pairs = Object.entries(labels).map(([name, value]) => {
+    // The format has no escape for the other control characters.
+    const text = String(value)
+      .replace(/[\\"]/g, '\\$&')
+      .replaceAll('\n', '\\n')
+      .replace(/\p{Cc}/gu, '\ufffd');
+    return `${name}="${text}"`;
+  });
+  return pairs.length === 0 ? '' : `{${pairs.join(',')}}`;
+}

@@ -1,0 +1,106 @@
+import {
+  type ClusterEvent,
+  type ClusterView,
+  compareViews,
+  type Findings,
+  leaderOf,
+  type NodeView,
+  type WatchLimits,
+} from './cluster-view.ts';
+import type { Verdict } from './problem-log.ts';
+import type { WatchProblem } from './watch-event.ts';
+import type { WatchedNode } from './watched-node.ts';
+
+/** The latest answers of all nodes. Those of slow nodes belong to earlier looks. */
+export interface Answers {
+  readonly view: ClusterView;
+  readonly look: number;
+  /** The newest look that every node has answered, except nodes that are known to be unreachable. */
+  readonly completeLook: number;
+  readonly leader: Pick<WatchedNode, 'address' | 'audit' | 'membersError'> | undefined;
+  readonly snapshotUnknown: boolean;
+}
+
+/** Decides which problems hold. A problem that can no longer be seen has not ended. */
+export class ProblemFinder {
+  readonly #limits: WatchLimits;
+  readonly #known = new Map<string, NodeView>();
+  #findings: Findings = new Map();
+  #clusterId: string | null = null;
+  #snapshotAgeMs: number | undefined;
+  #leadership: readonly WatchProblem[] = [];
+  #refusal: readonly WatchProblem[] = [];
+  #doubtedInLook: number | undefined;
+
+  constructor(limits: WatchLimits) {
+    this.#limits = limits;
+  }
+
+  judge(answers: Answers): Verdict {
+    const nodes = answers.view.nodes.map(node => this.#remember(node));
+    this.#snapshotAgeMs = answers.view.snapshotAgeMs ?? this.#snapshotAgeMs;
+    const view = { ...answers.view, nodes, snapshotAgeMs: this.#snapshotAgeMs };
+    this.#findings = compareViews({ view, findings: this.#findings }, view, this.#limits).findings;
+    if (!this.#findings.has('two-clusters'))
+      this.#clusterId = nodes.find(node => node.clusterId)?.clusterId ?? null;
+    const problems: WatchProblem[] = [
+      ...nodes.flatMap(({ address: node, state }): WatchProblem[] =>
+        state === 'active' || state === 'standby' ? [] : [{ type: 'node-down', node, state }],
+      ),
+      ...this.#judgeLeadership(answers),
+      ...this.#judgeLeader(answers),
+      ...[...this.#findings.values()].flatMap(asProblem),
+    ];
+    if (answers.snapshotUnknown) problems.push({ type: 'snapshot-unknown' });
+    return { clusterId: this.#clusterId, leader: leaderOf(view), problems };
+  }
+
+  /** A node that is away keeps its version, and a sealed one its cluster. */
+  #remember(node: NodeView): NodeView {
+    const before = node.state === 'uninitialized' ? undefined : this.#known.get(node.address);
+    const known = {
+      ...node,
+      version: node.version ?? before?.version,
+      clusterId: node.clusterId ?? before?.clusterId,
+    };
+    this.#known.set(node.address, known);
+    return known;
+  }
+
+  /** A node whose answer is still on its way may have just won or lost an election, so this waits for it. */
+  #judgeLeadership({ view, look, completeLook }: Answers): readonly WatchProblem[] {
+    const active = view.nodes.flatMap(({ state, address }) => (state === 'active' ? address : []));
+    this.#doubtedInLook = active.length === 1 ? undefined : (this.#doubtedInLook ?? look);
+    if (this.#doubtedInLook === undefined) this.#leadership = [];
+    else if (completeLook >= this.#doubtedInLook) {
+      const none = [...this.#findings.values()].filter(finding => finding.type === 'no-leader');
+      this.#leadership = active.length > 1 ? [{ type: 'several-leaders', nodes: active }] : none;
+    }
+    return this.#leadership;
+  }
+
+  #judgeLeader({ leader, view }: Answers): readonly WatchProblem[] {
+    if (view.autopilot !== undefined) this.#refusal = [];
+    if (leader === undefined) return this.#refusal;
+    const { address: node, audit, membersError: code } = leader;
+    if (audit === 'stalled') return [...this.#refusal, { type: 'audit-stalled', node }];
+    if (code === 'SERVER_ERROR') return [...this.#refusal, { type: 'leader-failing', node }];
+    if (code !== undefined) this.#refusal = [{ type: 'members-unknown', code }];
+    return this.#refusal;
+  }
+}
+
+function asProblem(finding: ClusterEvent): readonly WatchProblem[] {
+  switch (finding.type) {
+    case 'two-clusters':
+    case 'version-skew':
+    case 'clock-skew':
+    case 'voter-lost':
+    case 'lag':
+    case 'quorum-at-risk':
+    case 'snapshot-too-old':
+      return [finding];
+    default:
+      return [];
+  }
+}

@@ -1,0 +1,55 @@
+import { checkNumber, checkTimeLimit } from '../../core/check-number.ts';
+import { InvalidInputError } from '../../core/errors.ts';
+import type { ClusterView, WatchLimits } from './cluster-view.ts';
+import type { WatchStatus } from './watch-event.ts';
+
+export interface WatchClusterOptions {
+  /** Time between two looks. Default 5000. */
+  readonly intervalMs?: number | undefined;
+  readonly signal?: AbortSignal | undefined;
+  readonly limits?: { readonly [Key in keyof WatchLimits]?: WatchLimits[Key] | undefined } | undefined;
+  /** How long one node may take for its whole answer before it counts as unreachable. Default 3000. */
+  readonly nodeTimeoutMs?: number | undefined;
+  /** Age of the newest verified snapshot, from the backups' own report. */
+  readonly snapshotAgeMs?: (() => number | undefined | Promise<number | undefined>) | undefined;
+  /** Given each look, whether anything changed or not; for metrics. */
+  readonly onView?: ((view: ClusterView) => void) | undefined;
+}
+
+export interface WatchEventOptions extends Omit<WatchClusterOptions, 'onView'> {
+  /** The version of the events' schema. */
+  readonly format: 1;
+  /** Called after every look and every late answer, whether anything changed or not. Its errors are ignored. */
+  readonly onStatus?: ((status: WatchStatus) => void) | undefined;
+}
+
+export interface WatchSettings {
+  readonly intervalMs: number;
+  readonly nodeTimeoutMs: number;
+  readonly limits: WatchLimits;
+}
+
+export function watchSettings(options: WatchClusterOptions): WatchSettings {
+  const { intervalMs = 5000, nodeTimeoutMs = 3000 } = options;
+  const {
+    lagEntries = 1000,
+    clockSkewSeconds = 5,
+    snapshotAgeMs = Number.POSITIVE_INFINITY,
+  } = options.limits ?? {};
+  return { intervalMs, nodeTimeoutMs, limits: { lagEntries, clockSkewSeconds, snapshotAgeMs } };
+}
+
+export function checkWatchOptions(options: WatchEventOptions): void {
+  if (options.format !== 1) throw new InvalidInputError('format', 'must be 1');
+  const { intervalMs, nodeTimeoutMs, limits } = watchSettings(options);
+  checkNumber('intervalMs', intervalMs, { unit: 'milliseconds' });
+  checkTimeLimit('nodeTimeoutMs', nodeTimeoutMs);
+  for (const [name, limit] of Object.entries(limits))
+    checkNumber(`limits.${name}`, limit, { min: 0, max: Number.POSITIVE_INFINITY });
+  const needsAge = options.snapshotAgeMs !== undefined || Number.isFinite(limits.snapshotAgeMs);
+  if (needsAge && typeof options.snapshotAgeMs !== 'function')
+    throw new InvalidInputError(
+      'snapshotAgeMs',
+      'must be a function that returns the age of the newest backup',
+    );
+}
