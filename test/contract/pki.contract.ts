@@ -101,6 +101,12 @@ it('pki revokes a certificate that is not stored by its PEM, and none that has e
   expect(await engine.revoke(await engine.issue('web', { ...request, ttl: 1 }))).toBeUndefined();
 });
 
+it('pki keeps a name that follows a comma and a blank', async () => {
+  const { engine } = await setUp();
+  const issued = await engine.issue('web', { ...request, alt_names: 'b.example.com, c.example.com' });
+  expect(new X509Certificate(issued.certificate).subjectAltName).toContain('DNS:c.example.com');
+});
+
 it('pki replaces, lists and deletes roles', async () => {
   const { engine } = await setUp();
   await engine.writeRole('web', { ttl: '2h' });

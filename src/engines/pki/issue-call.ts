@@ -27,11 +27,17 @@ export function certificateBody(request: CertificateRequest): object {
 
 /** Joins a list for a field that servers take only as a string. One item never becomes two names. */
 export function joinNames(where: string, names: NameList | undefined): string | undefined {
-  if (names === undefined || typeof names === 'string') return names;
+  if (names === undefined) return undefined;
+  // OpenBao silently leaves out a name with a blank before it.
+  if (typeof names === 'string')
+    return names
+      .split(',')
+      .map(name => name.trim())
+      .join(',');
   if (!Array.isArray(names) || names.some(name => typeof name !== 'string' || !/^[^,]+$/.test(name))) {
     throw new InvalidInputError(where, 'must be a list of non-empty strings without commas');
   }
-  return names.join(',');
+  return names.map(name => name.trim()).join(',');
 }
 
 /** Servers round less than a second down to 0, which means the default of the role. */

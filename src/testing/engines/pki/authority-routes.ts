@@ -75,7 +75,7 @@ function certify(
       ...keyUsage(['CertSign', 'CRLSign']),
       ...basicConstraints(true, input.max_path_length),
       ...urlExtensions(storage),
-      ...alternativeNames(namesOf(input, commonName)),
+      ...alternativeNames(namesOf(call, commonName)),
     ],
   });
   storage.put(`certs/${serialOf(pem)}`, pem);
@@ -108,7 +108,7 @@ export const authorityRoutes: RouteTable = endpoints({
     run(call) {
       const { input, storage } = call;
       const { keyId, signer, exported } = generateKey(call);
-      const csr = writeSigningRequest(signer, alternativeNames(namesOf(input, input.common_name ?? '')));
+      const csr = writeSigningRequest(signer, alternativeNames(namesOf(call, input.common_name ?? '')));
       return {
         data: { csr: encoded(input, csr), key_id: keyId, ...(exported && keyData(input, exported)) },
         warnings: urlWarnings(storage).map(text => `${text} ${forIntermediates}`),

@@ -73,17 +73,24 @@ export function isHostname(name: string): boolean {
 }
 
 /** The alternative names of a request, or of its CSR. Servers drop those that are neither host nor email address. */
-export function namesOf(input: RequestInput, commonName: string, csr?: AlternativeNames): AlternativeNames {
+export function namesOf(
+  { input, core }: Call<RequestInput>,
+  commonName: string,
+  csr?: AlternativeNames,
+): AlternativeNames {
+  const { openbao } = core.facts;
   const { names, ips, uris } = csr ?? {
-    names: splitList(input.alt_names?.toLowerCase()),
+    // OpenBao does not trim them, so it drops a name that follows a blank.
+    names: openbao ? (input.alt_names ?? '').split(',') : splitList(input.alt_names),
     ips: input.ip_sans ?? [],
     uris: input.uri_sans ?? [],
   };
   const wrong = ips.find(ip => !isIP(ip));
   if (wrong !== undefined) throw refuse(`the value "${wrong}" is not a valid IP address`);
-  const all = input.exclude_cn_from_sans ? names : [commonName, ...names];
+  const own = input.exclude_cn_from_sans ? [] : [commonName];
+  const all = csr ? [...names, ...own] : [...own, ...names];
   const kept = [...all.filter(isHostname).map(toAscii), ...all.filter(name => name.includes('@'))];
-  return { names: [...new Set(kept)].sort(), ips, uris };
+  return { names: [...new Set(openbao ? kept : kept.sort())], ips, uris };
 }
 
 /** When a certificate ends: as asked, within the limits of its role and its mount. */

@@ -37,7 +37,7 @@ function download(
 
 function readPublished(call: Call<unknown>, what: Published): Answer {
   const certificate = published(call, what);
-  if (certificate === undefined) throw refuse(noDefaultIssuer);
+  if (certificate === undefined) throw refuse(noDefaultIssuer, what === 'crl' ? 500 : 400);
   return {
     data: { certificate, ...revocationTimes(), ...(what === 'ca_chain' && { ca_chain: certificate }) },
   };

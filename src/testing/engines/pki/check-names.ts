@@ -42,8 +42,7 @@ export function checkNames(
   );
 }
 
-function allows(role: Role, given: string): boolean {
-  const name = given.toLowerCase();
+function allows(role: Role, name: string): boolean {
   const host = name.slice(name.indexOf('@') + 1);
   if (host.includes('*') && !role.allow_wildcard_certificates) return false;
   if (role.enforce_hostnames && !isHostname(host)) return false;
@@ -51,12 +50,12 @@ function allows(role: Role, given: string): boolean {
   const isBelow = (domain: string): boolean => role.allow_subdomains && host.endsWith(`.${domain}`);
   if (role.allow_localhost && ['localhost', 'localdomain'].some(local => host === local || isBelow(local)))
     return true;
-  return role.allowed_domains
-    .map(domain => domain.toLowerCase())
-    .some(
-      domain =>
-        isBelow(domain) ||
-        (role.allow_bare_domains && [name, host].includes(domain)) ||
-        (role.allow_glob_domains && domain.includes('*') && globMatches(domain, name)),
-    );
+  return role.allowed_domains.some(
+    domain =>
+      isBelow(domain) ||
+      (role.allow_bare_domains && [name, host].some(each => each.toLowerCase() === domain.toLowerCase())) ||
+      (role.allow_glob_domains &&
+        domain.includes('*') &&
+        globMatches(domain.toLowerCase(), name.toLowerCase())),
+  );
 }

@@ -19,8 +19,9 @@ export function importIssuers({ storage, core }: Call<unknown>, bundle: string):
   const blocks = bundle.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [bundle];
   const existing: Issuer[] = [];
   const imported: Issuer[] = [];
-  for (const certificate of blocks.map(parseCertificate)) {
-    if (!certificate.ca) throw refuse('Refusing to import non-CA certificate');
+  for (const [index, certificate] of blocks.map(parseCertificate).entries()) {
+    if (!certificate.ca)
+      throw refuse(`Error parsing issuer ${index}: Refusing to import non-CA certificate\n${certificate}`);
     const pem = certificate.toString().trim();
     const known = allIssuers(storage).find(issuer => issuer.pem === pem);
     if (known) {

@@ -27,7 +27,7 @@ function issue(call: Call<RequestInput>, role: Role, csr?: SigningRequest): Answ
   const { openbao } = core.facts;
   checkRequest(call);
   const issuer = signingIssuer(storage, role.issuer_ref);
-  const asked = askedNames(input, role, csr);
+  const asked = askedNames(call, role, csr);
   checkNames(role, asked, openbao);
   const { notAfterMs, warnings } = endOf(call, role);
   if (notAfterMs > expiryMsOf(issuer.pem)) {
@@ -64,10 +64,10 @@ function issue(call: Call<RequestInput>, role: Role, csr?: SigningRequest): Answ
   };
 }
 
-function askedNames(input: RequestInput, role: Role, csr: SigningRequest | undefined): AskedNames {
-  const commonName = (role.use_csr_common_name && csr?.commonName) || input.common_name || '';
+function askedNames(call: Call<RequestInput>, role: Role, csr: SigningRequest | undefined): AskedNames {
+  const commonName = (role.use_csr_common_name && csr?.commonName) || call.input.common_name || '';
   const source = role.use_csr_sans ? csr : undefined;
-  return { ...namesOf(input, commonName, source), commonName, via: source ? 'CSR' : 'the API' };
+  return { ...namesOf(call, commonName, source), commonName, via: source ? 'CSR' : 'the API' };
 }
 
 function overruled(input: RequestInput, role: Role): string[] {

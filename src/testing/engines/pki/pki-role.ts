@@ -122,12 +122,18 @@ export function usableRole(call: Call<unknown>, name: string): Role {
 
 function warningsOf({ storage, core }: Call<unknown>, role: Role): string[] {
   const warnings: string[] = [];
-  if (role.issuer_ref === 'default' && findIssuer(storage) === undefined) {
+  if (findIssuer(storage, role.issuer_ref) === undefined) {
     warnings.push(
-      'Issuing Certificate was set to default, but no default issuing certificate (configurable at /config/issuers) is currently set',
+      role.issuer_ref === 'default'
+        ? 'Issuing Certificate was set to default, but no default issuing certificate (configurable at /config/issuers) is currently set'
+        : `Issuing Certificate was set to ${role.issuer_ref} but no issuing certificate currently has that name`,
     );
   }
-  if (role.generate_lease) {
+  if (role.generate_lease && role.no_store) {
+    warnings.push(
+      'mutually exclusive values no_store=true and generate_lease=true were both specified; no_store=true takes priority',
+    );
+  } else if (role.generate_lease) {
     warnings.push(
       `it is encouraged to disable generate_lease and rely on PKI's native capabilities when possible; this option can cause ${core.facts.openbao ? 'instance' : 'Vault'}-wide issues with large numbers of issued certificates`,
     );
@@ -152,10 +158,11 @@ export const roleRoutes: RouteTable = endpoints({
       if (role.max_ttl > 0 && role.ttl > role.max_ttl)
         throw refuse('"ttl" value must be less than "max_ttl" value');
       role.key_bits = keyBits(role);
+      const warnings = warningsOf(call, role);
       role.generate_lease &&= !role.no_store;
       if (role.key_type === 'rsa' && call.core.facts.flavor !== 'openbao-2.7') role.signature_bits ||= 256;
       call.storage.put(`role/${call.params.name}`, role);
-      return { data: shownSettings(call, role, fieldsOnly), warnings: warningsOf(call, role) };
+      return { data: shownSettings(call, role, fieldsOnly), warnings };
     },
   },
   'DELETE /{+pki}/roles/{name}': {

@@ -3,7 +3,7 @@ import type { Call } from '../../endpoint/engine.ts';
 import type { Storage } from '../../storage/storage.ts';
 import { goTime } from '../../wire/go-time.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse, refuseMulti } from '../../wire/refusal.ts';
 import { expiryMsOf, serialOf } from './certificate-answer.ts';
 import { type Revocation, rebuildCrl } from './crl.ts';
 import { parseCertificate } from './import-issuers.ts';
@@ -28,7 +28,9 @@ export function revokeCertificate(storage: Storage, pem: string, atMs: number): 
   if (itself) throw refuse(`adding issuer (id: ${itself.id}) to its own CRL is not allowed`);
   const issuer = issuers.find(each => isSignedBy(pem, each.pem));
   if (!issuer)
-    throw refuse('unable to verify signature on presented cert from any present issuer in this mount');
+    throw refuseMulti(
+      'unable to verify signature on presented cert from any present issuer in this mount; certificates from previous CAs will need to have their issuing CA and key re-imported if revocation is necessary',
+    );
   const known = storage.get<Revocation>(`revoked/${serial}`);
   if (known || expiryMsOf(pem) < atMs + 2000) return known;
   const revocation = { pem, atMs, issuerId: issuer.id };
@@ -48,14 +50,21 @@ export function revoke({
     throw refuse('The serial number or certificate to revoke must be provided.');
   if (serial_number && certificate)
     throw refuse('Must provide either the certificate or the serial to revoke; not both.');
+  if (certificate && certificate.length < 75)
+    throw refuseMulti(
+      'provided certificate data was too short; perhaps a path was passed to the API rather than the contents of a PEM file',
+    );
   const pem = certificate
     ? parseCertificate(certificate).toString().trim()
     : storage.get<string>(`certs/${storedSerial(serial_number)}`);
   if (pem === undefined) throw refuse(`certificate with serial ${serial_number} not found.`);
   const revocation = revokeCertificate(storage, pem, core.now());
   if (revocation) return { data: { ...revocationTimes(revocation), state: 'revoked' } };
+  const advice = core.facts.openbao
+    ? ". Enable 'AllowExpiredCertRevocation' to allow revoking expired certificates."
+    : '';
   return {
     data: null,
-    warnings: [`certificate with serial ${serialOf(pem)} already expired; refusing to add to CRL`],
+    warnings: [`certificate with serial ${serialOf(pem)} already expired; refusing to add to CRL${advice}`],
   };
 }
