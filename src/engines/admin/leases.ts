@@ -76,10 +76,7 @@ export class Leases extends LeasesApi {
    *
    * Wire: `GET /sys/leases/count`. Token: read. Retried: yes.
    */
-  countIrrevocable({
-    include_child_namespaces,
-    ...options
-  }: IrrevocableOptions = {}): Promise<{
+  countIrrevocable({ include_child_namespaces, ...options }: IrrevocableOptions = {}): Promise<{
     readonly lease_count: number;
     readonly counts: Readonly<Record<string, number>>;
   }> {

@@ -2,7 +2,7 @@ import { InvalidInputError, isVaultError, type VaultError } from '../../core/err
 import { notify } from '../../core/notify.ts';
 import type { LeaderReader } from '../leader-reader.ts';
 import { mapInOrder } from '../map-in-order.ts';
-import { concurrencyOf, isAboutPath } from '../walk-folders.ts';
+import { asFolder, concurrencyOf, isAboutPath } from '../walk-folders.ts';
 import { FolderIncompleteError, type FolderReport, type LeftSecret } from './folder-report.ts';
 import { openFolder, pathsIn, readLive } from './open-folder.ts';
 import type { ReadFolderOptions } from './read-folder.ts';
@@ -124,6 +124,7 @@ async function prepare(
   for (const side of ['from', 'to'] as const) {
     if (typeof options?.[side]?.path !== 'string')
       throw new InvalidInputError(side, 'must be { mount, path }; the path "" is the whole engine');
+    for (const part of ['mount', 'path'] as const) asFolder(`${side}.${part}`, options[side][part]);
   }
   concurrencyOf(options);
   const call = { signal: options.signal, timeoutMs: options.timeoutMs };
