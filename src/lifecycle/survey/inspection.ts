@@ -14,10 +14,13 @@ export interface Check {
   run(it: Inspection): void;
 }
 
+/** The arguments for `bao` or `vault`. A list inside stands for the output of another such command. */
+export type Command = readonly (string | Command)[];
+
 interface Failure {
   readonly severity?: FindingSeverity | undefined;
-  /** The arguments for `bao` or `vault` that mend it. */
-  readonly command?: readonly string[] | undefined;
+  /** What mends it. */
+  readonly command?: Command | undefined;
 }
 
 export const severities: readonly FindingSeverity[] = ['critical', 'high', 'medium', 'low', 'info'];
@@ -97,9 +100,7 @@ export class Inspection {
   conclude({ id, title, severity, advice }: Check): Omit<Finding, 'ignored'> {
     const failures = this.#failures;
     const cli = this.survey.product === 'vault' ? 'vault' : 'bao';
-    const commands = failures.flatMap(({ command }) =>
-      command ? [cli, ...command].map(shellWord).join(' ') : [],
-    );
+    const commands = failures.flatMap(({ command }) => (command ? shellLine(cli, command) : []));
     const unproven = this.#isManual ? 'manual' : this.#gaps.length > 0 ? 'unknown' : 'pass';
     return {
       id,
@@ -123,6 +124,13 @@ export function nameOf(node: SurveyedNode): string {
 export function lines(texts: readonly string[]): readonly string[] {
   const spell = (character: string): string => `\\u{${character.codePointAt(0)?.toString(16)}}`;
   return [...new Set(texts)].map(text => text.replace(/[\p{Cc}\p{Cf}\u2028\u2029]/gu, spell));
+}
+
+function shellLine(cli: string, command: Command): string {
+  const words = command.map(word =>
+    typeof word === 'string' ? shellWord(word) : `"$(${shellLine(cli, word)})"`,
+  );
+  return [cli, ...words].join(' ');
 }
 
 function shellWord(word: string): string {

@@ -17,13 +17,14 @@ interface ReadOptions<Value> {
   readonly local?: boolean;
 }
 
-/** Requests at a time for one list. A survey must not add much load to a cluster in trouble. */
-const lanes = 4;
+/** Requests at a time for one node. A burst of TLS handshakes can cost a leader that is short of CPU its place. */
+const lanes = 5;
 
 /** Reads that share one deadline. Each is sent once, and a failure is a result. */
 export class Look {
   readonly #call: NodeCall;
   readonly #gaps: Gap[];
+  readonly #queues = new Map<VaultClient, { open: number; readonly waiting: (() => void)[] }>();
 
   constructor(call: NodeCall, gaps: Gap[]) {
     this.#call = call;
@@ -35,10 +36,17 @@ export class Look {
     path: string,
     ask: (call: NodeCall) => Promise<Value>,
   ): Promise<Seen<Value>> {
+    const queue = this.#queues.get(node) ?? { open: 0, waiting: [] };
+    this.#queues.set(node, queue);
+    if (queue.open++ >= lanes) await new Promise<void>(resolve => queue.waiting.push(resolve));
     try {
+      this.#call.signal.throwIfAborted();
       return { value: await waitFor(ask(this.#call), this.#call) };
     } catch (error) {
       return this.#miss(node, path, this.#explain(path, error));
+    } finally {
+      queue.open--;
+      queue.waiting.shift()?.();
     }
   }
 

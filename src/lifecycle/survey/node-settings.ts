@@ -53,12 +53,18 @@ export function nodeSettings(vault: VaultClient, node: SurveyedNode, look: Look)
     const anonymous = vault.withToken(undefined);
     // A standby of OpenBao refuses with 400, because it cannot pass the request on.
     const accept = (status: number): boolean => [400, 401, 403, 404, 405].includes(status);
-    const seen = await look.see(vault, path, async call => {
+    const seen = await look.see(anonymous, path, async call => {
       const reply = await anonymous.send({ ...call, route: `GET /${path}`, accept, expect: 'stream' });
       await reply.stream?.cancel();
       return reply.status === 200 && reply.node === node.address;
     });
     return { path, ...seen };
+  };
+  const publicPaths = async (): Promise<SeenList<boolean>> => {
+    const found = [];
+    for (const path of [...classic, 'sys/metrics', 'sys/in-flight-req', 'sys/pprof/symbol'])
+      found.push(await isPublic(path));
+    return found;
   };
   const local = { local: true };
   // It would pass the request on, and the answer would be the leader's.
@@ -77,9 +83,7 @@ export function nodeSettings(vault: VaultClient, node: SurveyedNode, look: Look)
     ceremonies: forwards
       ? []
       : Promise.all([...classic, ...(node.product === 'openbao' ? modern : [])].map(isStarted)),
-    withoutToken: Promise.all(
-      [...classic, 'sys/metrics', 'sys/in-flight-req', 'sys/pprof/symbol'].map(isPublic),
-    ),
+    withoutToken: publicPaths(),
   });
 }
 

@@ -86,8 +86,8 @@ export async function surveyCluster(vault: VaultClient, options: SurveyOptions =
     ]);
     return { ...node, ...position, ...(value && { settings: { value } }) };
   };
-  const [nodes, cluster] = await lookWithin(endMs - systemClock.monotonicMs(), { signal, gaps }, look =>
-    Promise.all([Promise.all(found.map(one => ofNode(one, look))), ofCluster(look)]),
+  const [cluster, nodes] = await lookWithin(endMs - systemClock.monotonicMs(), { signal, gaps }, look =>
+    Promise.all([ofCluster(look), Promise.all(found.map(one => ofNode(one, look)))]),
   );
 
   const leader = active.length === 1 ? nodes.find(({ state }) => state === 'active') : undefined;

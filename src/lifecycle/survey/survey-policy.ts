@@ -55,10 +55,7 @@ export function surveyPolicy({ lookUpTokens }: Pick<SurveyOptions, 'lookUpTokens
       ['list'],
       ['sys/policies/acl/', 'sys/quotas/rate-limit/', ...folders.map(folder => `${folder}/`)],
     ),
-    ...rules(
-      ['list', 'sudo'],
-      ['sys/config/ui/headers/', ...(lookUpTokens ? ['auth/token/accessors/'] : [])],
-    ),
+    ...rules(['list', 'sudo'], lookUpTokens ? ['auth/token/accessors/'] : []),
     ...rules(['update'], lookUpTokens ? ['auth/token/lookup-accessor'] : []),
   ].join('');
 }

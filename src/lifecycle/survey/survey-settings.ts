@@ -40,7 +40,6 @@ export interface ClusterSettings {
   readonly keyInstalledAt: Seen<string>;
   readonly rotatesKey: Seen<boolean>;
   readonly corsOrigins: Seen<readonly string[]>;
-  readonly uiHeaders: Seen<readonly string[]>;
   readonly rateLimits: Seen<readonly string[]>;
   readonly irrevocableLeases: Seen<number>;
   /** From the leader's last interval of 10 seconds. */
@@ -100,7 +99,6 @@ export function surveySettings(
       'sys/config/cors',
       (data: { allowed_origins?: string[] }) => data.allowed_origins ?? [],
     ),
-    uiHeaders: look.list(vault, 'sys/config/ui/headers'),
     rateLimits: look.list(vault, 'sys/quotas/rate-limit'),
     irrevocableLeases: look.read(
       vault,

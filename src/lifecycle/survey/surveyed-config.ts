@@ -8,8 +8,8 @@ export interface SurveyedListener {
   readonly cipherSuites: readonly string[];
   /** The networks that may name a client's address, by `X-Forwarded-For` or the PROXY protocol. */
   readonly trustedProxies: readonly string[];
-  /** The names of the headers that it adds to every answer, in lower case. */
-  readonly headers: readonly string[];
+  /** True if it replaces the server's own `Strict-Transport-Security` header by one without a lifetime. */
+  readonly turnsOffHsts: boolean;
 }
 
 /** The configuration file of a node, as far as the checks need it. */
@@ -71,8 +71,9 @@ function listener(stanza: Fields): SurveyedListener {
         ? ['0.0.0.0/0']
         : items(own['proxy_protocol_authorized_addrs'])),
     ],
-    headers: Object.keys(block(block(own['custom_response_headers'])['default'])).map(name =>
-      name.toLowerCase(),
+    turnsOffHsts: Object.entries(block(block(own['custom_response_headers'])['default'])).some(
+      ([name, value]) =>
+        /^strict-transport-security$/i.test(name) && !/max-age="?0*[1-9]/i.test(String(value)),
     ),
   };
 }

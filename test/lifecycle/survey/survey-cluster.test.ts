@@ -61,6 +61,22 @@ it('an answer of another shape is a gap and not a crash', async () => {
   for (const id of ['RFT-1', 'RFT-3', 'RFT-5', 'RFT-6']) expect(finding(findings, id).result).toBe('unknown');
 });
 
+it('a node gets at most seven requests at a time', async () => {
+  const { cluster, vault, token } = onFake(1);
+  let open = 0;
+  let most = 0;
+  const counted = new VaultClient({
+    address: vault.nodes[0] as string,
+    token,
+    transport(request) {
+      most = Math.max(most, ++open);
+      return cluster.transport(request).finally(() => open--);
+    },
+  });
+  await surveyCluster(counted, { timeoutMs: 60_000, lookUpTokens: true });
+  expect(most).toBe(7);
+});
+
 it('a standby that lags is found', async () => {
   const { cluster, vault } = onFake();
   await vault.raft.autopilot.configure({ max_trailing_logs: 2 });

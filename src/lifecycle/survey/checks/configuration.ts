@@ -60,17 +60,12 @@ export const configurationChecks: readonly Check[] = [
   {
     id: 'CFG-6',
     severity: 'low',
-    title: 'The web UI is off or has an HSTS header',
+    title: 'The web UI keeps its HSTS header',
+    advice: 'Remove Strict-Transport-Security from custom_response_headers, and restart the node.',
     run(it) {
-      const header = 'strict-transport-security';
-      for (const [name, { enabled, listeners }] of it.configs()) {
-        if (!enabled.includes('enable_ui')) continue;
-        if (listeners.every(({ type, headers }) => type !== 'tcp' || headers.includes(header))) continue;
-        if (it.see(it.settings?.uiHeaders)?.every(own => own.toLowerCase() !== header))
-          it.fail(`${name} serves the UI, and no ${header} header is configured`, {
-            command: ['write', `sys/config/ui/headers/${header}`, 'values=max-age=31536000'],
-          });
-      }
+      for (const [name, { enabled, listeners }] of it.configs())
+        if (enabled.includes('enable_ui') && listeners.some(({ turnsOffHsts }) => turnsOffHsts))
+          it.fail(`${name} serves the UI with HSTS turned off`);
     },
   },
   {

@@ -1,4 +1,5 @@
-import type { Check } from '../inspection.ts';
+import type { Check, Command } from '../inspection.ts';
+import type { SurveyedNode } from '../survey.ts';
 
 export const keyChecks: readonly Check[] = [
   {
@@ -20,10 +21,7 @@ export const keyChecks: readonly Check[] = [
       if (it.survey.leader === undefined) it.unknown('the attempts on the leader');
       for (const [name, { ceremonies }, node] of it.ofNodes(({ settings }) => settings))
         for (const [path, started] of it.each(ceremonies, node))
-          if (started)
-            it.fail(`${name}: ${path} is in progress`, {
-              command: ['delete', `-address=${node.address}`, path],
-            });
+          if (started) it.fail(`${name}: ${path} is in progress`, { command: cancel(node, path) });
     },
   },
   {
@@ -46,11 +44,22 @@ export const keyChecks: readonly Check[] = [
       const installedAt = it.see(it.settings?.keyInstalledAt);
       if (installedAt !== undefined && it.daysSince(installedAt) > it.limits.keyAgeDays)
         it.fail(`the key is in use since ${installedAt}`, { command: ['operator', 'rotate'] });
+      // Vault ignores a change of "enabled" alone.
       if (it.see(it.settings?.rotatesKey) === false)
-        it.fail('automatic rotation is off', { command: ['write', 'sys/rotate/config', 'enabled=true'] });
+        it.fail('automatic rotation is off', {
+          command: ['write', 'sys/rotate/config', 'enabled=true', 'interval=2160h'],
+        });
     },
   },
 ];
+
+/** Vault cancels a rekey only with its nonce. */
+function cancel({ address, product }: SurveyedNode, path: string): Command {
+  const at = `-address=${address}`;
+  if (product !== 'vault' || !path.startsWith('sys/rekey')) return ['delete', at, path];
+  const target = `-target=${path.includes('recovery') ? 'recovery' : 'barrier'}`;
+  return ['operator', 'rekey', at, target, '-cancel', '-nonce', ['read', at, '-field=nonce', path]];
+}
 
 export function isCeremony({ path }: { readonly path: string }): boolean {
   return /^sys\/(?:rekey|generate-root)/.test(path);
