@@ -81,7 +81,7 @@ export interface Engine {
   /** Called when a lease of this engine is renewed. Returns new limits, or throws a refusal. */
   readonly leaseRenewed?: (lease: RenewedLease, place: Place) => Partial<SecretLease> | undefined;
   /** Called when a lease of this engine has ended. Throws a refusal if its secret still works. */
-  readonly leaseRevoked?: (lease: EngineLease, storage: Storage, nowMs: number, place: Place) => void;
+  readonly leaseRevoked?: (lease: EngineLease, place: Place) => void;
   /** Does the periodic work that is due. Returns when it wants to be called again. */
   readonly timePassed?: (place: Place) => number;
 }

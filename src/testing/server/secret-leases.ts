@@ -125,9 +125,8 @@ export class SecretLeases {
     if (lease.token !== '') store.delete(`${byToken}${lease.token}/${lease.id}`);
     const mount = this.#mountOf(lease);
     if (mount === undefined) return;
-    const place = this.#parts.placeOf(mount);
     try {
-      this.#parts.engineOf(mount)?.leaseRevoked?.(lease, place.storage, this.#parts.now(), place);
+      this.#parts.engineOf(mount)?.leaseRevoked?.(lease, this.#parts.placeOf(mount));
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
       if (!mayFail) return;

@@ -188,13 +188,10 @@ describe.each(flavors)('a fake of %s', flavor => {
 describe('what the fake does not support', () => {
   it('throws, and never looks like something that does not exist', async () => {
     const vault = createFakeVault();
-    await expect(
-      vault.fetch('/v1/sys/mounts/pki', {
-        method: 'POST',
-        headers: { 'X-Vault-Token': vault.keys.root },
-        body: '{"type":"pki"}',
-      }),
-    ).rejects.toSatisfy(error => isVaultError(error, 'UNSUPPORTED_BY_FAKE'));
+    vault.seed({ mounts: { totp: 'totp' } });
+    await expect(ask(vault, 'GET', 'totp/code/app')).rejects.toSatisfy(error =>
+      isVaultError(error, 'UNSUPPORTED_BY_FAKE'),
+    );
     await expect(ask(vault, 'GET', 'sys/pprof/heap')).rejects.toThrow(
       'GET /sys/pprof/heap: the fake does not support this; use a real server for this test, or stub the engine',
     );

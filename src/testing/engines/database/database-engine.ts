@@ -11,6 +11,6 @@ export const databaseEngine: Engine = {
   class: 'secret',
   routes: { ...connectionRoutes, ...roleRoutes, ...staticRoleRoutes },
   leaseRenewed: renewUser,
-  leaseRevoked: (lease, _storage, _nowMs, place) => revokeUser(lease, place),
+  leaseRevoked: revokeUser,
   timePassed: rotateDue,
 };

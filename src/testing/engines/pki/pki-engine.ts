@@ -36,8 +36,8 @@ export const pkiEngine: Engine = {
     ...unsupportedRoutes,
   },
   unmatched: unsupportedRoute,
-  leaseRevoked(lease, storage, nowMs) {
+  leaseRevoked(lease, { storage, core }) {
     const pem = storage.get<string>(`certs/${lease.internal?.['serial']}`);
-    if (pem !== undefined) revokeCertificate(storage, pem, nowMs);
+    if (pem !== undefined) revokeCertificate(storage, pem, core.now());
   },
 };
