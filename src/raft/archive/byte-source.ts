@@ -26,7 +26,8 @@ export async function* piecesOf(
     for (;;) {
       if (signal?.aborted) throw abortedError(signal, where);
       const next = pieces.next();
-      const result = next instanceof Promise ? await waitFor(next, { signal, where }) : next;
+      // Not instanceof: under Jest, the promises of Node's streams come from another realm.
+      const result = 'then' in next ? await waitFor(next, { signal, where }) : next;
       if (result.done) {
         ended = true;
         return;
