@@ -7,6 +7,8 @@ export interface RouteFamilies<Api> {
   readonly withoutToken: Api;
   /** What the token must be allowed to do. */
   readonly policyPath: string;
+  /** The same on Vault, which needs a token too from 2.0 on. */
+  readonly vaultPolicyPath: string;
   /** What turns the routes without a token on, in the configuration of each product. */
   readonly openbaoOption: string;
   readonly vaultOption: string;
@@ -28,13 +30,13 @@ export async function offeredRoutes<Api extends { status(options?: CallOptions):
   families: RouteFamilies<Api>,
   options: CallOptions,
 ): Promise<OfferedRoutes<Api>> {
-  const { withToken, withoutToken, policyPath, openbaoOption, vaultOption } = families;
+  const { withToken, withoutToken, policyPath, vaultPolicyPath, openbaoOption, vaultOption } = families;
   const refused = await refusalOf(withToken, options);
   if (refused === undefined) return { api: withToken, keptByNode: true };
   const refusedToo = await refusalOf(withoutToken, options);
   if (refusedToo === undefined) return { api: withoutToken, keptByNode: false };
   const onOpenBao = refusedToo.code !== 'PERMISSION_DENIED';
-  const token = `give the client a token that may create, read, update and delete ${policyPath}`;
+  const token = `give the client a token that may create, read, update and delete ${onOpenBao ? policyPath : vaultPolicyPath}`;
   const option = onOpenBao
     ? `set ${openbaoOption} = false in the listener of the active node and restart it (a reload is not enough)`
     : `set ${vaultOption} in the configuration of the server and restart it`;

@@ -15,8 +15,14 @@ export async function rekeyRoutes(
         withToken: sys.rotate.recovery,
         withoutToken: sys.rekeyRecoveryKey,
         policyPath: 'sys/rotate/recovery/*',
+        vaultPolicyPath: 'sys/rekey-recovery-key/*',
       }
-    : { withToken: sys.rotate.root, withoutToken: sys.rekey, policyPath: 'sys/rotate/root/*' };
+    : {
+        withToken: sys.rotate.root,
+        withoutToken: sys.rekey,
+        policyPath: 'sys/rotate/root/*',
+        vaultPolicyPath: 'sys/rekey/*',
+      };
   return await offeredRoutes(
     where,
     {

@@ -90,6 +90,7 @@ export class RootAttempt {
       withToken: sys.generateRootToken,
       withoutToken: sys.generateRoot,
       policyPath: 'sys/generate-root-token/*',
+      vaultPolicyPath: 'sys/generate-root/*',
       openbaoOption: 'disable_unauthed_generate_root_endpoints',
       vaultOption: 'enable_unauthenticated_access = ["generate-root"]',
     };
