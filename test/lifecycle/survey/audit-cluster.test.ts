@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
 import { beforeAll, expect, it } from 'vitest';
-import { allowedOn } from '../../../src/lifecycle/survey/allowed-on.ts';
 import { allChecks } from '../../../src/lifecycle/survey/audit-cluster.ts';
 import {
   type AuditOptions,
@@ -9,7 +8,6 @@ import {
   type SurveyedNode,
   surveyCluster,
 } from '../../../src/lifecycle/survey/index.ts';
-import { readPolicy } from '../../../src/policy/read-policy.ts';
 import { finding } from './findings.ts';
 import { onFake } from './on-fake.ts';
 
@@ -109,28 +107,15 @@ it('swap is a finding, and a disk that is nearly full a high one', () => {
   expect(finding(findings, 'HST-2').evidence[0]).toBe('node1 has 2000 MB of swap');
 });
 
-it('of two rules, the checks choose the one that the fake chooses', { timeout: 120_000 }, async () => {
-  const { vault } = onFake(1);
-  const path = 'sys/auth/any';
-  const patterns = [
-    '*',
-    'sys/*',
-    'sys/a*',
-    '+/auth/*',
-    'sys/+/any',
-    'sys/+/+',
-    'sys/+',
-    'sys/auth/+',
-    `${path}*`,
-    path,
-  ];
-  const { auth } = await vault.write('auth/token/create', { policies: ['two'] });
-  for (const one of patterns) {
-    for (const other of patterns) {
-      const policy = `path "${one}" { capabilities = ["read"] }\npath "${other}" { capabilities = ["deny"] }`;
-      await vault.write('sys/policies/acl/two', { policy });
-      const said = await vault.withToken(auth?.client_token).sys.capabilities.self([path]);
-      expect(allowedOn(readPolicy(policy), path).includes('read'), policy).toBe(said[path]?.includes('read'));
-    }
-  }
+it.each([
+  ['path "*" { capabilities = ["update"] }', 'fail'],
+  ['path "*" { capabilities = ["update"] } path "sys/*" { capabilities = ["deny"] }', 'pass'],
+  ['path "auth/token/create" { capabilities = ["update"] }', 'pass'],
+  ['path "auth/token/create" { capabilities = ["update", "sudo"] }', 'fail'],
+  ['path "', 'unknown'],
+])('POL-1 for %s is %s, unless the policy is for administrators', (value, result) => {
+  const policies = [{ path: 'sys/policies/acl/ops', value }];
+  const changed = { ...survey, settings: { value: { ...survey.settings.value, policies } } } as ClusterSurvey;
+  expect(finding(auditCluster(changed), 'POL-1').result).toBe(result);
+  expect(finding(auditCluster(changed, { adminPolicies: ['ops'] }), 'POL-1').result).not.toBe('fail');
 });

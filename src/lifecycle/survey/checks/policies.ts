@@ -1,6 +1,7 @@
 import { isVaultError } from '../../../core/errors.ts';
+import { Grants } from '../../../policy/grants.ts';
+import { anyName } from '../../../policy/patterns.ts';
 import { type PolicyBlock, readPolicy } from '../../../policy/read-policy.ts';
-import { allowedOn } from '../allowed-on.ts';
 import type { Check, Inspection } from '../inspection.ts';
 
 /** Whoever can write to one of these can give themselves any right. */
@@ -53,8 +54,9 @@ export const policyChecks: readonly Check[] = [
         const rules = (token_policies ?? []).flatMap(name =>
           isAdmin(it, name) ? [] : (all.get(name) ?? []),
         );
+        const grants = new Grants(rules);
         for (const { path, version } of mounts)
-          if (allowedOn(rules, `${path}${version === '2' ? 'data/' : ''}~any`).includes('read'))
+          if (grants.at(path + (version === '2' ? 'data/' : '') + anyName)?.capabilities.has('read'))
             it.fail(`${role} can read all of ${path}`);
       }
     },
@@ -66,7 +68,9 @@ export function powerfulPolicies(it: Inspection): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
   for (const [name, rules] of policies(it)) {
     if (isAdmin(it, name)) continue;
-    const can = (path: string, capability: string): boolean => allowedOn(rules, path).includes(capability);
+    const grants = new Grants(rules);
+    const can = (path: string, capability: string): boolean =>
+      grants.at(path)?.capabilities.has(capability) === true;
     const writes = (path: string): boolean => can(path, 'create') || can(path, 'update');
     const open = [...keysToEverything, `sys/policies/acl/${name}`].find(writes);
     if (open !== undefined) found.set(name, `can write to ${open.replace(/\/any$/, '/*')}`);

@@ -1,0 +1,24 @@
+import { readFileSync } from 'node:fs';
+import { expect, it, onTestFinished } from 'vitest';
+import { createFakeCluster } from '../../../src/testing/index.ts';
+import { createDoomedFolder, removeDoomedFolder } from '../../servers/reaper.ts';
+import { exampleFile, operate } from './operator-example.ts';
+
+it('07-operator does every job on the fake and prints no secret', { timeout: 240_000 }, async () => {
+  await using cluster = createFakeCluster();
+  await cluster.listen();
+  const { rootToken: token, keys } = cluster.initAndUnseal();
+  const folder = createDoomedFolder();
+  onTestFinished(() => removeDoomedFolder(folder));
+  await operate({
+    folder,
+    token,
+    addresses: cluster.nodes.map(({ url }) => url),
+    keys: keys.slice(0, 3),
+    sealAll: () => cluster.nodes.map(({ id }) => cluster.restart(id)),
+  });
+});
+
+it('07-operator has fewer than 300 lines', () => {
+  expect(readFileSync(exampleFile, 'utf8').split('\n').length).toBeLessThan(300);
+});

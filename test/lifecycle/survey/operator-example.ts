@@ -1,0 +1,91 @@
+import { execFile } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { buildSync } from 'esbuild';
+import { expect } from 'vitest';
+
+export const exampleFile: string = fileURLToPath(
+  new URL('../../../examples/07-operator.ts', import.meta.url),
+);
+
+interface Operated {
+  readonly folder: string;
+  readonly addresses: readonly string[];
+  readonly token: string;
+  /** As many as the threshold. */
+  readonly keys: readonly string[];
+  sealAll(): unknown;
+}
+
+/** Runs every command of the operator's example against an unsealed cluster of three. */
+export async function operate({ folder, addresses, token, keys, sealAll }: Operated): Promise<void> {
+  const program = join(folder, 'operator.mjs');
+  buildSync({
+    entryPoints: [exampleFile],
+    bundle: true,
+    platform: 'node',
+    format: 'esm',
+    target: 'node20',
+    outfile: program,
+  });
+  let printed = '';
+  const run = (
+    words: string,
+    { input = '', env = {} } = {},
+  ): Promise<{ code: unknown; out: string; err: string }> =>
+    new Promise(resolve => {
+      const args = [
+        program,
+        '--timeout=60',
+        ...words.split(' '),
+        ...addresses.map(address => `--node=${address}`),
+      ];
+      const options = { cwd: folder, env: { HOME: folder, VAULT_TOKEN: token, ...env } };
+      execFile(process.execPath, args, options, (error, out, err) => {
+        printed += out + err;
+        resolve({ code: error?.code ?? 0, out, err });
+      }).stdin?.end(input);
+    });
+
+  const status = await run('status', { env: { FORCE_COLOR: '1', NO_COLOR: '1' } });
+  expect(status).toMatchObject({ code: 0, out: expect.stringMatching(/^node\d +http\S+ +active +\d/m) });
+  expect(status.out).not.toContain('\x1b');
+  expect((await run('peers', { env: { FORCE_COLOR: '1' } })).out).toContain('\x1b[32mhealthy');
+  expect(await run('backup backups')).toMatchObject({
+    code: 0,
+    out: expect.stringContaining('Saved and verified'),
+  });
+
+  expect(await run('doctor')).toMatchObject({ code: 2, out: expect.stringContaining('critical AUD-1') });
+  const findings: { id: string; result: string }[] = JSON.parse(
+    (await run('doctor --json --backups backups')).out,
+  );
+  expect(findings).toContainEqual(expect.objectContaining({ id: 'BKP-1', result: 'pass' }));
+  const ignore = findings
+    .filter(({ result }) => result === 'fail')
+    .map(({ id }) => ({ id, reason: 'a test', until: '2999-01-01' }));
+  writeFileSync(join(folder, 'rules.json'), `\ufeff${JSON.stringify({ ignore })}\r\n`, 'utf16le');
+  expect(await run('doctor --rules rules.json')).toMatchObject({ code: 0 });
+  expect(await run('doctor --rules rules.json', { env: { VAULT_TOKEN: 'wrong' } })).toMatchObject({
+    code: 3,
+  });
+
+  expect(await run('rekey keys.json --shares 4 --threshold 2', { input: keys.join('\n') })).toMatchObject({
+    code: 0,
+    err: expect.any(String),
+  });
+  const made: string[] = JSON.parse(readFileSync(join(folder, 'keys.json'), 'utf8')).keys;
+  expect(made).toHaveLength(4);
+  await sealAll();
+  expect(await run('status')).toMatchObject({ code: 2, out: expect.stringContaining('is sealed') });
+  const unsealed = await run('unseal --json', { input: made.slice(2).join('\r\n') });
+  expect(JSON.parse(unsealed.out)).toEqual(addresses.map(address => ({ address, state: 'unsealed' })));
+
+  expect(await run('backup')).toEqual({
+    code: 3,
+    out: '',
+    err: 'Error: backup takes one path; see --help\n',
+  });
+  expect([token, ...keys, ...made].some(secret => printed.includes(secret))).toBe(false);
+}
