@@ -81,7 +81,8 @@ export class MigrationRun {
     if (seen.every(({ seal }) => seal?.sealed && seal.type === this.#plan.from))
       throw new VaultError('SEALED', `${where}: all nodes are sealed; unseal them first`);
     for (const { node, seal } of seen)
-      if (seal?.sealed && seal.type === this.#plan.to && needsShares(seal)) await this.#open(node, seal);
+      if (seal?.sealed && seal.type === this.#plan.to)
+        await this.#open(node, seal, { keepPreviousSeal: true });
   }
 
   /** Restarts each node that is due, one at a time, and only while all others work. */
@@ -138,14 +139,16 @@ export class MigrationRun {
         `${where}: ${node.id} has the seal "${seal.type}" after its restart; make "restart" configure "${to}", and run this again`,
       );
     }
-    await this.#open(node, seal);
+    await this.#open(node, seal, { keepPreviousSeal });
     // Shamir leaves no block behind, so the configuration of the first round is the final one.
     if (from === 'shamir' && !seal.migration) this.#proven.add(node);
   }
 
-  async #open(node: ClusterNode, seal: NodeSeal): Promise<void> {
+  async #open(node: ClusterNode, seal: NodeSeal, how: { readonly keepPreviousSeal: boolean }): Promise<void> {
     const { signal, timeoutMs } = this.#options;
-    if (needsShares(seal)) {
+    // OpenBao does not unseal itself while a disabled seal is configured, even after the migration.
+    const hasDisabledSeal = how.keepPreviousSeal && this.#plan.from !== 'shamir';
+    if (seal.migration || !seal.recovery_seal || hasDisabledSeal) {
       await unsealNode(node.vault, this.#plan.shares, { migrate: seal.migration, signal, timeoutMs }).catch(
         error => {
           if (sealFromError(error) === undefined) throw error;
@@ -212,6 +215,5 @@ export class MigrationRun {
   }
 }
 
-const needsShares = (seal: NodeSeal): boolean => seal.migration || !seal.recovery_seal;
 const sealOf = (seen: Seen, node: ClusterNode): NodeSeal | undefined =>
   seen.find(one => one.node === node)?.seal;
