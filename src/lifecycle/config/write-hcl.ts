@@ -1,3 +1,5 @@
+import { hclString } from '../../hcl/hcl-string.ts';
+
 /** The attributes of a block. Those that are `undefined` are left out. */
 export type Attributes = Readonly<Record<string, string | number | boolean | undefined>>;
 
@@ -6,7 +8,9 @@ export function attributes(values: Attributes): string {
   const present = Object.entries(values).filter(([, value]) => value !== undefined);
   const width = Math.max(...present.map(([name]) => name.length));
   return present
-    .map(([name, value]) => `${name.padEnd(width)} = ${typeof value === 'string' ? quote(value) : value}\n`)
+    .map(
+      ([name, value]) => `${name.padEnd(width)} = ${typeof value === 'string' ? hclString(value) : value}\n`,
+    )
     .join('');
 }
 
@@ -18,12 +22,4 @@ export function block(head: string, values: Attributes, inner: readonly string[]
 /** Joins the parts that are not empty, with a blank line between them. */
 export function sections(parts: readonly string[]): string {
   return parts.filter(part => part !== '').join('\n');
-}
-
-/** After a dollar sign and a brace, HCL ignores quotes and escapes, so that dollar sign is escaped too. */
-function quote(text: string): string {
-  return JSON.stringify(text).replace(
-    /\$(?=\{)|[\u2028\u2029\ue123\ufffd]/g,
-    sign => `\\u${sign.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  );
 }
