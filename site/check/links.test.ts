@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { VaultError, type VaultErrorCode } from '../../src/core/errors.ts';
@@ -40,6 +40,18 @@ test('the link of every error leads to its code', () => {
   assert.ok(links.length > 30);
   assert.deepEqual(
     links.filter(link => !isOnSite(siteLink(link))),
+    [],
+  );
+});
+
+test('every finding has its anchor', () => {
+  const folder = 'src/lifecycle/survey/checks';
+  const ids = readdirSync(join(root, folder)).flatMap(
+    file => textOf(`${folder}/${file}`).match(/(?<=id: ')[A-Z]+-\d+/g) ?? [],
+  );
+  assert.ok(ids.length > 50);
+  assert.deepEqual(
+    ids.filter(id => !isOnSite(new URL(`findings#${id.toLowerCase()}`, address))),
     [],
   );
 });

@@ -56,6 +56,7 @@ export async function writeReference(out: string): Promise<PublicFunction[]> {
     module.name = subpaths.find(({ source }) => files.includes(source))?.page ?? module.name;
   }
   removeInheritedMembers(project);
+  linkAcrossSubpaths(project);
   app.renderer.defineRouter('stable-anchors', StableAnchors);
   app.renderer.on(MarkdownPageEvent.END, event => {
     const title = subpaths.find(({ page }) => page === event.model.name)?.specifier ?? event.model.name;
@@ -103,6 +104,20 @@ function removeInheritedMembers(project: ProjectReflection): void {
     .filter(member => member.parent?.kindOf(ReflectionKind.Class))
     .filter(member => member.isDeclaration() && member.inheritedFrom?.reflection !== undefined);
   for (const member of inherited) project.removeReflection(member);
+}
+
+/** TypeDoc finds the target of a link in another subpath only if the file imports it. */
+function linkAcrossSubpaths(project: ProjectReflection): void {
+  const exported = new Map(
+    project.children?.flatMap(({ children = [] }) => children).map(one => [one.name, one]),
+  );
+  for (const { comment } of Object.values(project.reflections)) {
+    if (comment === undefined) continue;
+    for (const part of [...comment.summary, ...comment.blockTags.flatMap(({ content }) => content)]) {
+      const target = exported.get(part.text.trim());
+      if (part.kind === 'inline-tag' && target !== undefined) part.target ??= target;
+    }
+  }
 }
 
 /** Drops sections that only repeat the signature. Only names stay headings, so only they are search results. */

@@ -44,7 +44,7 @@ function rowOf({ call, link, comment }: PublicFunction): Row[] {
       ?.replaceAll(/\s+/g, ' ');
   const wire = field('Wire');
   if (wire === undefined) return [];
-  const [, path = ''] = /`(?:[A-Z]+ )?\/?([^`]*)`/.exec(wire) ?? [];
+  const [, path = ''] = /`(?:[A-Z]+ )?\/?([a-z{][^`]*)`/.exec(wire) ?? [];
   const [start] = /^(?:sys\/storage\/raft|auth\/[^/]+|[^/]+)/.exec(path) ?? [];
   const group = call.includes('.') && start !== undefined ? `\`${start}/\`` : procedures;
   const details = `[see the call](${link})`;
