@@ -4,11 +4,12 @@
  */
 
 export type { AuditedLine, DeclaredAudit, Diagnostics, Timing, WorldEvent } from './cluster/world.ts';
+export type { DatabaseUserChange } from './controls/database-users.ts';
 export type { ClockStep, FakeClock } from './controls/fake-clock.ts';
 export type { Fault } from './controls/fault.ts';
 export type { FaultKinds } from './controls/fault-kinds.ts';
 export type { Faults, StorageFaultOptions } from './controls/faults.ts';
-export type { LoggedRequest, RequestLog } from './controls/request-log.ts';
+export type { LoggedRequest, NeededAccess, RequestLog } from './controls/request-log.ts';
 export type { RequestMatch } from './controls/request-match.ts';
 export type { Listening, ListenOptions, TlsFiles } from './doors/listen.ts';
 export type { AuditTap, AuditWhich } from './faces/audit-tap.ts';
@@ -24,6 +25,7 @@ export { createFakeVault, type FakeKeys, type FakeVault, type FakeVaultOptions }
 export type { Inspector, RaftView, TokenView } from './faces/inspector.ts';
 export type { LoadBalancing } from './faces/load-balancer.ts';
 export type { SeedRole, SeedState } from './faces/seed-state.ts';
+export type { DirectoryUsers } from './faces/set-directory.ts';
 export type {
   StubAnswer,
   StubCaller,

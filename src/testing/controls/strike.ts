@@ -6,6 +6,7 @@ import type { Random } from './seeded-random.ts';
 export interface Strike {
   readonly instead: WireOutcome | undefined;
   readonly delayMs: number;
+  /** Returns the answer as the client gets it after the fault. */
   change(outcome: WireOutcome): WireOutcome;
 }
 

@@ -30,5 +30,57 @@ export const engineCatalog: EngineCatalog = new EngineCatalog(
       class: 'auth',
       part: new LazyPart(async () => (await import('../engines/jwt/jwt-engine.ts')).jwtEngine),
     },
+    {
+      type: 'kubernetes',
+      class: 'auth',
+      part: new LazyPart(
+        async () => (await import('../engines/kubernetes/kubernetes-engine.ts')).kubernetesEngine,
+      ),
+    },
+    {
+      type: 'pki',
+      class: 'secret',
+      part: new LazyPart(async () => (await import('../engines/pki/pki-engine.ts')).pkiEngine),
+    },
+    {
+      type: 'ssh',
+      class: 'secret',
+      part: new LazyPart(async () => (await import('../engines/ssh/ssh-engine.ts')).sshEngine),
+    },
+    {
+      type: 'cert',
+      class: 'auth',
+      part: new LazyPart(async () => (await import('../engines/cert/cert-engine.ts')).certEngine),
+    },
+    {
+      type: 'github',
+      class: 'auth',
+      part: new LazyPart(async () => (await import('../engines/github/github-engine.ts')).githubEngine),
+    },
+    {
+      type: 'ldap',
+      class: 'auth',
+      part: new LazyPart(async () => (await import('../engines/ldap/ldap-engine.ts')).ldapEngine),
+    },
+    {
+      type: 'oidc',
+      class: 'auth',
+      part: new LazyPart(async () => (await import('../engines/oidc/oidc-engine.ts')).oidcEngine),
+    },
+    {
+      type: 'okta',
+      class: 'auth',
+      part: new LazyPart(async () => (await import('../engines/okta/okta-engine.ts')).oktaEngine),
+    },
+    {
+      type: 'radius',
+      class: 'auth',
+      part: new LazyPart(async () => (await import('../engines/radius/radius-engine.ts')).radiusEngine),
+    },
+    {
+      type: 'database',
+      class: 'secret',
+      part: new LazyPart(async () => (await import('../engines/database/database-engine.ts')).databaseEngine),
+    },
   ],
 );
