@@ -16,15 +16,18 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
   core: [],
   shamir: ['core'],
   'raft/archive': ['core'],
+  hcl: [],
   http: ['core'],
   'routes.ts': [],
   sys: ['core', 'http'],
   raft: ['core', 'http'],
   auth: ['core', 'http'],
-  api: ['core'],
+  api: ['core', 'http'],
   renewal: ['core', 'http'],
   session: ['core', 'http', 'renewal', 'auth', '#transport'],
   secrets: ['core', 'http', 'renewal', '#transport'],
+  engines: ['core', 'http', 'renewal', 'sys', 'session', 'secrets'],
+  policy: ['core', 'hcl', 'http'],
   cluster: ['core', 'http', 'sys'],
   seal: ['core', 'shamir', 'cluster', 'http', 'sys', 'raft', 'auth', 'session', 'secrets'],
   lifecycle: [
@@ -37,16 +40,18 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
     'auth',
     'session',
     'secrets',
+    'hcl',
+    'policy',
     'seal',
     'cluster',
     '#transport',
   ],
   'client-options.ts': ['core', 'http', '#transport'],
-  'client.ts': ['client-options.ts', 'core', 'http', 'sys', 'raft', 'auth', 'secrets'],
+  'client.ts': ['client-options.ts', 'api', 'core', 'http', 'sys', 'raft', 'auth', 'secrets'],
   'is-vault-error.ts': ['core'],
   'index.ts': ['client.ts', 'is-vault-error.ts', 'core', 'http', 'sys', 'raft', 'auth', 'session', 'secrets'],
   node: ['core', 'http', 'auth', 'session', 'lifecycle', 'node:'],
-  testing: ['core', 'shamir', 'raft/archive', 'node:'],
+  testing: ['core', 'hcl', 'shamir', 'raft/archive', 'node:'],
 };
 
 const typeArrows: Readonly<Record<string, readonly string[]>> = {
@@ -57,12 +62,14 @@ const typeArrows: Readonly<Record<string, readonly string[]>> = {
   api: ['http', 'routes.ts', 'sys'],
   session: ['routes.ts', 'client.ts'],
   secrets: ['routes.ts'],
+  engines: ['routes.ts', 'client.ts'],
+  policy: ['routes.ts', 'sys'],
   cluster: ['routes.ts', 'client.ts'],
   seal: ['routes.ts', 'client.ts'],
   lifecycle: ['routes.ts', 'client.ts'],
   'is-vault-error.ts': ['http', 'shamir', 'raft/archive', 'cluster', 'seal', 'lifecycle'],
-  'index.ts': ['routes.ts'],
-  node: ['client.ts'],
+  'index.ts': ['routes.ts', 'api'],
+  node: ['client.ts', 'engines'],
   testing: ['routes.ts', 'http'],
   'client.ts': ['routes.ts'],
 };
@@ -202,7 +209,9 @@ describe('files', () => {
 
   test('name no registry and no folder of a machine', () => {
     const registry = /registry\.|npmjs|pypi\.org|proxy\.golang/i;
-    const folder = /["'`\s(](?:\/(?:home|root|Users|work|tmp|var|opt)\/|[A-Z]:\\)/;
+    // Kubernetes has its token at the same place in every pod.
+    const folder =
+      /["'`\s(](?!\/var\/run\/secrets\/kubernetes\.io\/)(?:\/(?:home|root|Users|work|tmp|var|opt)\/|[A-Z]:\\)/;
     const wrong = [...sources].flatMap(([file, { text }]) =>
       [registry, folder].flatMap(word => {
         const match = word.exec(text);

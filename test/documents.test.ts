@@ -174,6 +174,6 @@ describe('the documents', () => {
     const codes = [...union.matchAll(/'(\w+)'/g)].map(({ 1: code }) => code);
     expect(codes.length).toBeGreaterThan(30);
     const page = textOf('docs/errors.md');
-    expect(codes.filter(code => !page.includes(`| \`${code}\` |`))).toEqual([]);
+    expect(codes.filter(code => !page.includes(`\n### ${code}\n`))).toEqual([]);
   });
 });

@@ -14,9 +14,9 @@ export interface Snippet {
   readonly given?: string | undefined;
 }
 
-const importLine = /^import\b[\s\S]*?;$/gm;
+const importLine = /^(?:import|declare)\b[\s\S]*?;(?: \/\/.*)?$/gm;
 
-/** Imports stay on top. The rest is in a function, so that it may declare a given name again. */
+/** Imports and declarations stay on top. The rest is in a function, so that it may declare a given name again. */
 function moduleOf({ code, given = '' }: Snippet): string {
   const imports = code.match(importLine) ?? [];
   return [...imports, given, 'export async function snippet() {', code.replaceAll(importLine, ''), '}'].join(

@@ -45,6 +45,8 @@ export async function listFolder(
  *
  * @example
  * ```ts
+ * import { readFolder } from '@org/vault-lifecycle/secrets';
+ *
  * for await (const { path, data } of readFolder(vault, 'secret', 'apps')) console.log(path, Object.keys(data));
  * ```
  */
