@@ -1,7 +1,7 @@
 import type { VaultClient } from '../client.ts';
 import { pollUntil } from '../core/poll.ts';
 import { sleep } from '../core/wait.ts';
-import { askNodes } from './ask-nodes.ts';
+import { askNodes, defaultNodeTimeoutMs, longerNodeTimeoutMs } from './ask-nodes.ts';
 import { isActive, leaderWentAway } from './find-leader.ts';
 
 /** What every procedure with keys takes. */
@@ -24,11 +24,15 @@ const patienceMs = (vault: VaultClient): number => (vault.nodes.length > 1 ? 60_
  */
 export async function activeNode(vault: VaultClient, call: CeremonyCall): Promise<VaultClient> {
   const { where, signal, timeoutMs = patienceMs(vault) } = call;
+  let nodeTimeoutMs = defaultNodeTimeoutMs;
   const found = await pollUntil(
-    async signal => {
+    async (signal, lookMs) => {
       const answers = await askNodes(vault, (node, call) => node.request('GET /sys/leader', call), {
         signal,
+        nodeTimeoutMs: Math.min(nodeTimeoutMs, lookMs * 0.8),
       });
+      if (answers.some(({ error }) => error?.code === 'TIMEOUT'))
+        nodeTimeoutMs = longerNodeTimeoutMs(nodeTimeoutMs);
       const active = answers.filter(({ answer }) => answer !== undefined && isActive(answer));
       // Two of them: one was deposed and has not noticed.
       if (active.length === 1) return vault.withNode((active[0] as { readonly address: string }).address);

@@ -20,6 +20,13 @@ export interface NodeCall {
   readonly repeat: 'never';
 }
 
+export const defaultNodeTimeoutMs = 1500;
+
+/** The limit for the next look, after a node has missed this one. Behind a slow link, a fixed limit would never be met. */
+export function longerNodeTimeoutMs(nodeTimeoutMs: number): number {
+  return Math.min(Math.round(nodeTimeoutMs * 1.5), 10_000);
+}
+
 /**
  * Asks every node the same at the same time, and returns one answer for each, in their order. A node that is sealed, away or
  * hangs never makes it fail or wait longer than `nodeTimeoutMs`: its answer is the error.
@@ -40,7 +47,7 @@ export async function askNodes<Answer>(
 export async function askNode<Answer>(
   node: VaultClient,
   ask: (node: VaultClient, call: NodeCall) => Promise<Answer>,
-  { signal, nodeTimeoutMs: timeoutMs = 1500 }: AskNodesOptions = {},
+  { signal, nodeTimeoutMs: timeoutMs = defaultNodeTimeoutMs }: AskNodesOptions = {},
 ): Promise<NodeAnswer<Answer>> {
   const address = node.nodes[0] as string;
   try {

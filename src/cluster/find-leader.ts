@@ -2,7 +2,7 @@ import type { VaultClient } from '../client.ts';
 import { isVaultError } from '../core/errors.ts';
 import { pollUntil } from '../core/poll.ts';
 import type { Leader } from '../sys/routes.ts';
-import { type AskNodesOptions, askNodes } from './ask-nodes.ts';
+import { type AskNodesOptions, askNodes, defaultNodeTimeoutMs, longerNodeTimeoutMs } from './ask-nodes.ts';
 import { type LeaderView, noLeader } from './no-leader.ts';
 import { type SealedCluster, sealedCluster } from './sealed-cluster.ts';
 
@@ -16,7 +16,10 @@ export interface FindLeaderOptions {
    * of the client.
    */
   readonly discover?: (() => readonly string[] | Promise<readonly string[]>) | undefined;
-  /** How long one node may take to answer; less when the look has less time than that. Default 1500. */
+  /**
+   * How long one node may take to answer; less when the look has less time than that. Default: 1500 at first, and up to
+   * 10 000 while nodes time out.
+   */
   readonly nodeTimeoutMs?: number | undefined;
 }
 
@@ -92,11 +95,18 @@ async function lookForLeader(
   let views: readonly LeaderView[] = [];
   let sealed: SealedCluster | undefined;
   let sealedSinceMs: number | undefined;
+  let nodeTimeoutMs = defaultNodeTimeoutMs;
   const look = async (during: AbortSignal, limitMs: number): Promise<VaultClient | undefined> => {
     const sinceMs = clock.monotonicMs();
     const known = discover === undefined ? vault : vault.withNodes(await discover());
-    const limits = patience(options, during, limitMs - (clock.monotonicMs() - sinceMs));
+    const limits = patience(
+      options.nodeTimeoutMs ?? nodeTimeoutMs,
+      during,
+      limitMs - (clock.monotonicMs() - sinceMs),
+    );
     views = await askForLeader(known, limits);
+    if (views.some(({ problem }) => problem === 'TIMEOUT'))
+      nodeTimeoutMs = longerNodeTimeoutMs(nodeTimeoutMs);
     if (views.some(({ problem }) => problem !== 'SEALED')) {
       sealed = sealedSinceMs = undefined;
       return choose(views, known);
@@ -117,11 +127,10 @@ async function lookForLeader(
 
 /** A node that hangs must not use up the time of the whole look: the other answers would be lost. */
 function patience(
-  options: FindLeaderOptions,
+  nodeTimeoutMs: number,
   signal: AbortSignal,
   lookMs: number,
 ): { readonly signal: AbortSignal; readonly nodeTimeoutMs: number } {
-  const { nodeTimeoutMs = 1500 } = options;
   return { signal, nodeTimeoutMs: Math.max(1, Math.min(nodeTimeoutMs, lookMs * 0.8)) };
 }
 
