@@ -6,8 +6,6 @@ import type { Kv2 } from '../../src/secrets/kv2.ts';
 import { waitUntil } from '../servers/index.ts';
 
 export interface Writer extends AsyncDisposable {
-  /** The codes of the writes that failed. */
-  readonly failures: readonly string[];
   /** Waits until a write that begins after this call is acknowledged. */
   untilAcknowledged(): Promise<void>;
   /** Stops, and reads every acknowledged write back. */
@@ -41,7 +39,6 @@ export function keepWriting(kv: Kv2): Writer {
     });
   };
   return {
-    failures,
     untilAcknowledged,
     async expectNothingLost() {
       await untilAcknowledged();
