@@ -23,7 +23,10 @@ export async function startRealServer(): Promise<RealServer> {
       settings = JSON.stringify({ address, credentials: { role_id, secret_id } });
     },
     configure: async vault => {
-      await vault.write('sys/config/cors', { allowed_origins: ['*'] });
+      await vault.write('sys/config/cors', {
+        allowed_origins: '*',
+        allowed_headers: 'X-Vault-Request,X-Vault-Namespace,X-Vault-Index,X-Vault-Inconsistent',
+      });
     },
   });
   return { settings, [Symbol.asyncDispose]: () => cluster.stop() };

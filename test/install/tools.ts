@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { lockFolder } from '../servers/lock-folder.ts';
@@ -65,6 +65,8 @@ export async function installTool(tool: Tool): Promise<string> {
   const unlock = await lockFolder(`${folder}.lock`, () => {});
   try {
     if (existsSync(complete)) return folder;
+    // npm would take what an interrupted run has left for complete packages.
+    rmSync(join(folder, 'node_modules'), { recursive: true, force: true });
     writeFileSync(join(folder, 'package.json'), '{ "private": true }');
     await shell(`npm install --prefer-offline ${wanted}`, folder);
     writeFileSync(complete, '');

@@ -2,6 +2,8 @@ import { deepEqual, doesNotMatch } from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { freePort } from '../../servers/free-port.ts';
+import { background } from '../background.ts';
 import { copySources } from '../pack.ts';
 import type { Cases, Project } from '../project.ts';
 
@@ -40,9 +42,16 @@ export const packageManagers: Cases = {
   async 'git-yarn'(project) {
     await withBranch(project);
     await project.use('yarn');
-    // Yarn cannot read a URL without a host, and git ignores the host of a file.
-    project.env['REPOSITORY'] = project.env['REPOSITORY']?.replace('file://', 'file://localhost');
-    project.write({ '.yarnrc.yml': { approvedGitRepositories: ['**/repository.git'] } });
+    // Yarn cannot read a URL without a host.
+    const port = await freePort();
+    await using daemon = background(
+      project,
+      `git daemon --verbose --export-all --base-path="$PWD" --listen=127.0.0.1 --port=${port}`,
+    );
+    await daemon.says(/Ready/);
+    const url = `git://127.0.0.1:${port}/repository.git`;
+    project.env['REPOSITORY'] = url;
+    project.write({ '.yarnrc.yml': { approvedGitRepositories: [url] } });
     await project.expect('yarn add "@org/vault-lifecycle@$REPOSITORY#dist" && yarn node main.js');
   },
 

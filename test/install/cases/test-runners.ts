@@ -37,7 +37,7 @@ export const testRunners: Cases = {
   'node-test': runner([], "import { it } from 'node:test';", 'node --test app.test.js'),
   mocha: runner(['mocha'], '', 'mocha --timeout 300000 app.test.js'),
   'bun-test': runner(['bun'], "import { it } from 'bun:test';", 'bun test --timeout 300000'),
-  'deno-test': runner(['deno'], 'const it = Deno.test;', 'deno test -A app.test.js'),
+  'deno-test': runner(['deno', 'typescript'], 'const it = Deno.test;', 'deno test -A app.test.js'),
   'jest-esm': runner(['jest'], '', `NODE_OPTIONS=--experimental-vm-modules ${jest} --transform {}`),
 
   async 'jest-babelrc'(project) {
