@@ -10,6 +10,8 @@ export interface Operation<Value> {
   readonly perItem: readonly string[];
   /** The options that apply to a whole request. */
   readonly shared: readonly string[];
+  /** Returns more fields for a request with these options. */
+  readonly also?: (options: Readonly<Record<string, unknown>>) => object;
   readonly result: string;
   readonly decode: (result: unknown) => Value;
 }
@@ -103,6 +105,8 @@ export const verifyHmac: Operation<boolean> = {
   required: ['input', 'hmac'],
   perItem: [],
   shared: ['algorithm'],
+  // OpenBao 2.6 ignores `algorithm` here, and would call a correct HMAC invalid.
+  also: ({ algorithm }) => ({ hash_algorithm: algorithm }),
   result: 'valid',
   decode: isTrue,
 };

@@ -26,7 +26,10 @@ export async function* runBatches<Item, Value>(
   checkInteger('concurrency', concurrency, { min: 1 });
   const given = Object.entries(encodeOptions(rest, [...perItem, ...shared]));
   const defaults = Object.fromEntries(given.filter(([field]) => perItem.includes(field)));
-  const body = Object.fromEntries(given.filter(([field]) => shared.includes(field)));
+  const body = {
+    ...Object.fromEntries(given.filter(([field]) => shared.includes(field))),
+    ...operation.also?.(rest),
+  };
 
   const batches = cutBatches(items, batchSize, (item, index) => ({
     ...defaults,

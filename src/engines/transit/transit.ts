@@ -233,7 +233,11 @@ export class Transit {
     { signal, timeoutMs, ...rest }: CallOptions = {},
   ): Promise<Value> {
     const { route, perItem, shared, result, decode } = operation;
-    const body = { ...encodeOptions(rest, [...perItem, ...shared]), ...encodeItem(operation, item) };
+    const body = {
+      ...encodeOptions(rest, [...perItem, ...shared]),
+      ...operation.also?.(rest),
+      ...encodeItem(operation, item),
+    };
     const call = { signal, timeoutMs, params: { name }, body, repeat: 'safe' } as const;
     return decode(await this.#room.field(result, route, call));
   }
