@@ -8,6 +8,7 @@ import { QuorumAtRiskError } from '../../src/lifecycle/members/quorum-at-risk-er
 import { replaceNode } from '../../src/lifecycle/members/replace-node.ts';
 import type { ClusterEvent } from '../../src/lifecycle/watch/cluster-view.ts';
 import { watchCluster } from '../../src/lifecycle/watch/watch-cluster.ts';
+import type { WatchEvent } from '../../src/lifecycle/watch/watch-event.ts';
 import { fact } from './facts.ts';
 import { failure } from './refusal.ts';
 import { type ReadySubject, startReady } from './shared.ts';
@@ -184,6 +185,17 @@ describe('watching a cluster', () => {
         };
         for await (const event of watchCluster(vault, options)) events.push(event);
       })();
+      const timed: WatchEvent[] = [];
+      const watchingProblems = (async () => {
+        for await (const event of watchCluster(vault, { format: 1, intervalMs: 500, signal: stop.signal }))
+          timed.push(event);
+      })();
+      const reported = async (phase: WatchEvent['phase'], key: string): Promise<void> => {
+        await subject.eventually(`format 1 reports: ${phase} ${key}`, async () => {
+          await new Promise(resolve => setImmediate(resolve));
+          return timed.some(event => event.phase === phase && event.key === key);
+        });
+      };
       const told = async (what: string, is: (event: ClusterEvent) => boolean): Promise<void> => {
         await subject.eventually(`it is told that ${what}`, async () => {
           await new Promise(resolve => setImmediate(resolve)); // the watch has its turn
@@ -194,19 +206,26 @@ describe('watching a cluster', () => {
       const leader = await subject.active();
       const became = (state: string) => (event: ClusterEvent) =>
         event.type === 'node-state' && event.node === leader.address && event.to === state;
+      await reported('notice', 'leader-changed');
       await leader.kill();
       await told('the leader is away', became('unreachable'));
       await told('another leads', event => event.type === 'leader-changed' && event.to !== leader.address);
       await told('a vote is lost', event => event.type === 'voter-lost' && event.id === leader.id);
       await told('the quorum is at risk', event => event.type === 'quorum-at-risk');
+      await reported('begin', `voter-lost ${leader.id}`);
       await leader.start();
+      await reported('end', `node-down ${leader.address} unreachable`);
       await told('the node is back and sealed', became('sealed'));
       await subject.unseal(leader);
       await told('it is a standby', became('standby'));
       await removeNode(vault, leader.id);
       await told('it was removed', became('removed'));
+      await reported('begin', `node-down ${leader.address} removed`);
+      await reported('end', `voter-lost ${leader.id}`);
+      const { cluster_id } = await subject.at(await subject.active()).sys.sealStatus();
+      expect(timed.at(-1)).toMatchObject({ format: 1, clusterId: cluster_id });
       stop.abort();
-      await watching;
+      await Promise.all([watching, watchingProblems]);
       expect(looks).toBeGreaterThan(3);
     } finally {
       await subject.stop();
