@@ -44,6 +44,12 @@ const importedLater = new Set(
 /**
  * Adds an import of each of those rooms to the end of an entry. What the same entries load is one file in `dist/`, so a
  * room stays in one file, where esbuild alone cuts it into a file for every set of entries that use a part of it.
+ *
+ * esbuild has no setting for this, and Node pays for each file. Processor time of an import on Node 20, best of 7:
+ *
+ *                with the plugin     without
+ *   .            7 files, 23 ms      26 files, 48 ms
+ *   ./testing    5 files, 54 ms      22 files, 70 ms
  */
 const wholeRooms: Plugin = {
   name: 'whole-rooms',

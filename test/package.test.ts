@@ -197,12 +197,12 @@ describe('the packed package, installed into an empty project', () => {
     expect(ms).toBeLessThanOrEqual(Math.max(10, nodeMs / 4));
   });
 
-  it('takes no more than 2.2 MB on a disk, 0.2 of them for the types of every operation', () => {
+  it('takes no more than 2.8 MB on a disk, 1.1 of them for types and the manual', () => {
     const files = readdirSync(installed, { recursive: true, encoding: 'utf8' });
     const sizes = files.map(file => statSync(join(installed, file))).filter(entry => entry.isFile());
     const megabytes = sizes.reduce((sum, { size }) => sum + size, 0) / 2 ** 20;
     console.log(`installed ${megabytes.toFixed(2)} MB`);
-    expect(megabytes).toBeLessThanOrEqual(2.2);
+    expect(megabytes).toBeLessThanOrEqual(2.8);
   });
 
   it('adds no more than 3.2 kB to a program that splits and combines secrets', async () => {
