@@ -74,7 +74,12 @@ export async function surveyCluster(vault: VaultClient, options: SurveyOptions =
     }
     const [said, value] = await Promise.all([
       surveyLeader(source.client, storage, look),
-      depth === 'full' ? surveySettings(source.client, look, lookUpTokens === true) : undefined,
+      depth === 'full'
+        ? surveySettings(source.client, look, {
+            lookUpTokens: lookUpTokens === true,
+            isOpenBao: source.node.product === 'openbao',
+          })
+        : undefined,
     ]);
     return { ...said, settings: value === undefined ? statusOnly : { value } };
   };

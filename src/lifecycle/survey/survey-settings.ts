@@ -54,7 +54,7 @@ interface Metrics {
 export function surveySettings(
   vault: VaultClient,
   look: Look,
-  lookUpTokens: boolean,
+  { lookUpTokens, isOpenBao }: { readonly lookUpTokens: boolean; readonly isOpenBao: boolean },
 ): Promise<ClusterSettings> {
   const mounts = look.read(vault, 'sys/mounts', mountsBelow(''));
   const authMethods = look.read(vault, 'sys/auth', mountsBelow('auth/'));
@@ -70,6 +70,10 @@ export function surveySettings(
       if (mount.type === type) lists.push(await look.readAll(vault, mount.path + folder, keep));
     return lists.flat();
   };
+  // OpenBao 2.6 has both, but answers 500 at sys/rekey for a backup that sys/rotate wrote.
+  const backups = isOpenBao
+    ? ['sys/rotate/root/backup', 'sys/rotate/recovery/backup']
+    : ['sys/rekey/backup', 'sys/rekey/recovery-key-backup'];
   const hasBackup = async (path: string): Promise<SeenList<boolean>[number]> => ({
     path,
     ...(await look.read(vault, path, (): boolean => true, { absent: { statuses: [400], value: false } })),
@@ -89,7 +93,7 @@ export function surveySettings(
       switchedOn('exportable', 'allow_plaintext_backup', 'deletion_allowed'),
     ),
     pkiRoles: inEach('pki', 'roles', switchedOn('allow_any_name')),
-    shareBackups: Promise.all(['sys/rekey/backup', 'sys/rekey/recovery-key-backup'].map(hasBackup)),
+    shareBackups: Promise.all(backups.map(hasBackup)),
     keyInstalledAt: look.read(vault, 'sys/key-status', (key: KeyStatus) =>
       new Date(key.install_time).toISOString(),
     ),
