@@ -49,7 +49,7 @@ export function copyFolder(vault: LeaderReader, options: CopyFolderOptions): Pro
  * Servers have no conditional delete. In version 1 and with `purge`, a write between the last check and the delete is
  * lost, so stop other writers first.
  *
- * Token: also update on `delete/` at the source; with `purge`, delete on `metadata/`; in version 1, delete.
+ * Token: also update on `delete/` at the source; with `purge`, delete on `metadata/` too; in version 1, delete.
  */
 export function moveFolder(vault: LeaderReader, options: MoveFolderOptions): Promise<FolderReport> {
   return transferFolder(vault, options, options?.purge === true ? 'purge' : 'delete');

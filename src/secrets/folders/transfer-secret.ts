@@ -75,11 +75,15 @@ async function removeOriginal(
 ): Promise<'done' | 'changed'> {
   if (!isSame(await readLive(kv, path, call), copied)) return 'changed';
   if (!(kv instanceof Kv2)) await kv.delete(path, call);
-  else if (source === 'purge') await kv.deleteMetadata(path, call);
   else {
     // By number: a version that someone writes at this moment stays.
     const versions = Object.keys(metadata?.versions ?? {}).map(Number);
     await kv.delete(path, { ...call, versions });
+    // Only after that delete: if Vault crashes while it purges a live secret, every later read of it fails with 500.
+    if (source === 'purge') {
+      if ((await readLive(kv, path, call)) !== undefined) return 'changed';
+      await kv.deleteMetadata(path, call);
+    }
   }
   return 'done';
 }
