@@ -132,5 +132,7 @@ export function provablyUnsent(error: unknown): boolean {
   const coded = codedError(error);
   if (coded === undefined) return false;
   const { code, syscall = coded.errors?.[0]?.syscall, unsent } = coded;
+  // After the handshake, these mean a damaged answer.
+  if (unsent === false && /WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG/.test(code)) return false;
   return unsent === true || syscall === 'connect' || neverSent.has(code) || untrusted.test(code);
 }

@@ -95,6 +95,7 @@ function send(target: Target, request: TransportRequest): Promise<TransportRespo
       watch.stop();
       // Without a connection (a handshake may break off with ECONNRESET too) nothing was sent.
       if (!isConnected(outgoing)) Object.assign(error, { unsent: true });
+      else if (error !== watch.reason) Object.assign(error, { unsent: false });
       const { advice } = target;
       if (advice !== undefined && provablyUnsent(error)) Object.assign(error, { advice });
       reject(watch.reason ?? upload?.failure ?? error);

@@ -72,7 +72,7 @@ export class Connection implements Caller {
     if (this.isClosed) return;
     this.isClosed = true;
     this.#socket?.destroy();
-    if (!this.#exchange?.isSent) Object.assign(reason as object, { unsent: true });
+    Object.assign(reason as object, { unsent: !this.#exchange?.isSent });
     this.#exchange?.fail(reason);
     this.#exchange = undefined;
     this.#owner.closed(this, reason);
