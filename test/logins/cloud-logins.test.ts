@@ -2,6 +2,7 @@ import { generateKeyPairSync, subtle, X509Certificate } from 'node:crypto';
 import { inspect } from 'node:util';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { type AuthMethod, VaultClient } from '../../src/index.ts';
+import { isSafeForAgent } from '../../src/node/logins/aws-credentials.ts';
 import { aws, azure, gcp } from '../../src/node/logins/index.ts';
 import { signAwsRequest } from '../../src/node/logins/sign-aws-request.ts';
 import { der, integer, objectId, sequence, time, toPem } from '../../src/testing/x509/der.ts';
@@ -159,6 +160,7 @@ describe('aws', () => {
   });
 
   it.each([
+    [{ AWS_CONTAINER_CREDENTIALS_FULL_URI: 'keys' }, 'must be https, loopback'],
     [{ AWS_PROFILE: 'dev' }, 'profiles are not read'],
     [{ AWS_ACCESS_KEY_ID: 'AKID' }, 'AWS_SECRET_ACCESS_KEY must be set too'],
     [{ AWS_EC2_METADATA_DISABLED: 'true' }, 'the environment has no keys'],
@@ -280,4 +282,20 @@ describe('azure', () => {
     expect(error).toMatchObject({ code, message: expect.stringContaining(`answered ${status} AADSTS70021`) });
     expect(inspect(error)).not.toContain('hidden');
   });
+});
+
+it('the token of a container goes in plain text only to this machine', () => {
+  const urls = [
+    'http://[::1]/keys',
+    'https://agent.example',
+    'http://agent.example',
+    'http://127.0.0.1.example',
+  ];
+  expect(urls.map(isSafeForAgent)).toEqual([true, true, false, false]);
+});
+
+it('azure does not use the identity of the machine in place of a client secret', () => {
+  expect(() => azure({ role: 'app', environment: { AZURE_CLIENT_SECRET: 'x' } })).toThrow(
+    'AZURE_CLIENT_SECRET: is not supported',
+  );
 });

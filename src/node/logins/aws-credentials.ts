@@ -34,11 +34,23 @@ export async function findAwsCredentials(
   if (environment['AWS_PROFILE']) throw notFound('AWS_PROFILE is set, but profiles are not read');
   if (environment['AWS_WEB_IDENTITY_TOKEN_FILE']) return await fromWebIdentity(places, context);
   const url = relative ? containerAddress + relative : environment['AWS_CONTAINER_CREDENTIALS_FULL_URI'];
+  if (url && !relative && !isSafeForAgent(url))
+    throw notFound('AWS_CONTAINER_CREDENTIALS_FULL_URI must be https, loopback, or the agent of ECS or EKS');
   if (url) return await fromContainer(url, environment, context);
   if (environment['AWS_EC2_METADATA_DISABLED']?.toLowerCase() === 'true') {
     throw notFound('the environment has no keys, and AWS_EC2_METADATA_DISABLED is set');
   }
   return await fromInstance(places.metadataAddress, context.signal);
+}
+
+/** Whether the container's token may go to this address. The rule is that of the AWS SDKs. */
+export function isSafeForAgent(url: string): boolean {
+  if (!URL.canParse(url)) return false;
+  const { protocol, hostname } = new URL(url);
+  return (
+    protocol === 'https:' ||
+    /^(?:localhost|127(?:\.\d+){3}|169\.254\.170\.23?|\[(?:::1|fd00:ec2::23)\])$/.test(hostname)
+  );
 }
 
 async function fromWebIdentity(

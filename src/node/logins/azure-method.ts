@@ -81,6 +81,12 @@ function asApplication(options: AzureMethodOptions): Prover | undefined {
   const { environment = process.env, resource = defaultResource } = options;
   const { certificateFile = environment['AZURE_CLIENT_CERTIFICATE_PATH'] } = options;
   const path = certificateFile || environment['AZURE_FEDERATED_TOKEN_FILE'];
+  // Going on would log in as the machine, not as the application.
+  if (!path && environment['AZURE_CLIENT_SECRET'])
+    throw new InvalidInputError(
+      'AZURE_CLIENT_SECRET',
+      'is not supported; use a certificate or a federated token, or unset it',
+    );
   if (!path) return undefined;
   const file = watchedCredential(certificateFile ? 'azure certificate' : 'azure token', path);
   const client_id = requiredText(
