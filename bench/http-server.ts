@@ -6,7 +6,7 @@ export const answer: string = JSON.stringify({
   renewable: false,
   lease_duration: 0,
   data: {
-    data: { username: 'app', password: 'correct horse battery staple', port: 5432 },
+    data: { username: 'app', password: 'correct horse battery staple', port: '5432' },
     metadata: {
       created_time: '2026-01-02T03:04:05.678901234Z',
       custom_metadata: null,

@@ -23,7 +23,7 @@ export async function runPlain<Result>(program: string, given: readonly string[]
       target: 'node20',
       logLevel: 'error',
     });
-    const { stdout } = await promisify(execFile)(process.execPath, [outfile, ...given]);
+    const { stdout } = await promisify(execFile)(process.execPath, ['--expose-gc', outfile, ...given]);
     return JSON.parse(stdout) as Result;
   } finally {
     await rm(folder, { recursive: true });

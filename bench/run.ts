@@ -4,7 +4,18 @@ import { spawnSync } from 'node:child_process';
 import { loadavg } from 'node:os';
 import { fileURLToPath } from 'node:url';
 
-const quick = ['size', 'import', 'http', 'fake', 'fake-doors', 'shamir', 'archive', 'bootstrap', 'session'];
+const quick = [
+  'size',
+  'import',
+  'http',
+  'fake',
+  'fake-doors',
+  'shamir',
+  'archive',
+  'bootstrap',
+  'session',
+  'survey',
+];
 const slow = ['snapshot'];
 
 const asked = process.argv.slice(2);

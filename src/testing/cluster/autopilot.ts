@@ -14,13 +14,18 @@ export function duePeerChange(
   if (state.activeId === undefined) return undefined;
   const config = group.autopilot();
   let first: { atMs: number; run: () => void } | undefined;
-  for (const peer of state.peers) {
+  for (const peer of state.peers.filter(mayChange)) {
     const wish = wishFor(world, group, peer, config.server_stabilization_time * 1000);
     if (wish === undefined) continue;
     const atMs = nextRound(world, group, wish.fromMs);
     if (first === undefined || atMs < first.atMs) first = { atMs, run: () => wish.run(atMs) };
   }
   return first;
+}
+
+/** Autopilot leaves healthy voters alone. */
+function mayChange({ voter, wanted, downSinceMs }: Peer): boolean {
+  return !voter || wanted !== 'voter' || downSinceMs !== undefined;
 }
 
 function wishFor(

@@ -56,14 +56,16 @@ function earliest(world: World): Due | undefined {
   const offer = (atMs: number | undefined, run: () => void): void => {
     if (atMs !== undefined && (first === undefined || atMs < first.atMs)) first = { atMs, run };
   };
+  // A closure in the loop would cost memory for every node at every request.
+  const offerAt = (atMs: number, run: (node: FakeNode) => void, node: FakeNode): void =>
+    offer(atMs, () => run(node));
   for (const node of world.nodes) {
     const { state } = node;
-    if (state.cloggedUntilMs !== undefined) offer(state.cloggedUntilMs, () => unclog(node));
+    if (state.cloggedUntilMs !== undefined) offerAt(state.cloggedUntilMs, unclog, node);
     if (!state.alive) continue;
-    if (state.unsealAtMs !== undefined) offer(state.unsealAtMs, () => openJoined(node));
-    if (state.removalAtMs !== undefined) offer(state.removalAtMs, () => noticeRemoval(node));
-    if (state.retryJoin !== undefined && !state.paused)
-      offer(state.retryJoin.nextMs, () => tryRetryJoin(node));
+    if (state.unsealAtMs !== undefined) offerAt(state.unsealAtMs, openJoined, node);
+    if (state.removalAtMs !== undefined) offerAt(state.removalAtMs, noticeRemoval, node);
+    if (state.retryJoin !== undefined && !state.paused) offerAt(state.retryJoin.nextMs, tryRetryJoin, node);
   }
   for (const group of world.groups) {
     const { state } = group;

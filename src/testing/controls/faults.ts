@@ -202,6 +202,7 @@ export class Faults {
 
   /** For the servers: why every write to a node's disk would fail now. */
   brokenDisk(node: string): StorageFaultMode | undefined {
+    if (this.#storageFaults.length === 0) return undefined;
     const sure = this.#storageFaults.find(fault => isBroken(fault, node) && fault.isSure);
     return sure?.mode === 'slow' ? undefined : sure?.mode;
   }
