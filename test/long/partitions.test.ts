@@ -55,7 +55,11 @@ describeOnServers('survey, watch, session and backup report the truth', flavor =
     cluster.network.delayMs = (...ends) => (ends.includes('client') || ends.includes(standby.id) ? 1000 : 0);
 
     for (let count = 0; count < 3; count++) await writer.untilAcknowledged();
-    expect((await seen.untilFindings()).leader).toBeDefined();
+    // The slow standby of Vault says itself that its connection to the leader is not healthy.
+    const cutOff = flavor.product === 'vault' ? [standby.address] : [];
+    const { nodes } = await seen.untilFindings(...cutOff.map(() => 'NODE-1'));
+    expect(nodes.map(node => node.state).sort()).toEqual(['active', 'standby', 'standby']);
+    expect(nodes.filter(node => node.cutOff).map(node => node.address)).toEqual(cutOff);
     expect(await seen.backUp()).toBe('taken');
     await seen.untilProblems();
     expect(events.filter(({ type }) => type === 'clock-skew')).toEqual([]);
