@@ -1,6 +1,7 @@
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import type { ClusterKeys, KeyStore } from '../../seal/stores/key-store.ts';
+import { checkStoreScheme } from '../../seal/stores/store-scheme.ts';
 import type { InitResult } from '../../sys/routes.ts';
 import type { BootstrapPlan } from './bootstrap-plan.ts';
 import type { BootstrapOptions, BootstrapRun } from './bootstrap-run.ts';
@@ -39,7 +40,12 @@ export function expectNoEarlierCluster(
 
 /** Makes the cluster on its first node and has its keys stored, before anything else happens. */
 export async function initSeed(run: BootstrapRun, seed: ClusterNode): Promise<InitResult> {
-  await keyStoreOf(run.plan)?.prepare();
+  const store = keyStoreOf(run.plan);
+  await store?.prepare();
+  if (store?.init !== undefined) {
+    const { recovery_seal: byKms } = await seed.vault.sys.sealStatus(run.call);
+    checkStoreScheme(store, run.plan.init, byKms ? 'recovery' : 'secret', 'init.');
+  }
   run.report('init', 'started', seed);
   const keys = await initOnce(run, seed);
   run.report('init', 'done', seed);

@@ -4,10 +4,19 @@ import type { InitResult } from '../../sys/routes.ts';
 /** The keys of a cluster as servers return them. A rekey makes no root token; a KMS seal has recovery keys instead. */
 export type ClusterKeys = Partial<InitResult>;
 
+/** The shares that a store is made for. */
+export interface KeyStoreScheme {
+  readonly secret_shares: number;
+  readonly secret_threshold: number;
+  readonly pgp_keys?: readonly string[];
+}
+
 /** A durable place for the keys of one cluster. */
 export interface KeyStore {
   /** For messages and reports: a path or an address, never a secret. */
   readonly name: string;
+  /** Set by a store that can keep only one scheme. A plan with another one is refused before any keys are made. */
+  readonly init?: KeyStoreScheme | undefined;
   /**
    * Proves that keys can be written here and read back, before they exist. Refuses a place that holds keys already:
    * keys are never written over other keys.

@@ -6,6 +6,7 @@ import { waitAtMost } from '../../core/wait.ts';
 import { compareKeys } from './compare-keys.ts';
 import { hideKeys } from './hide-keys.ts';
 import { type ClusterKeys, type KeyStore, KeysExistError } from './key-store.ts';
+import { checkStoreScheme } from './store-scheme.ts';
 
 /** What one of several stores did not do. Holds no secret. */
 export interface KeyStoreProblem {
@@ -67,7 +68,7 @@ interface Answer<Value> {
  * A store may still be opening, as `keyFile(path)` without `await` is: a disk that is missing is then one store that
  * failed, and the others go on.
  *
- * @throws {@link InvalidInputError} when two stores are the same place.
+ * @throws {@link InvalidInputError} when two stores are the same place, or are made for different schemes.
  */
 export function keyStores(
   given: readonly (KeyStore | Promise<KeyStore>)[],
@@ -78,6 +79,7 @@ export function keyStores(
   if (stores.length === 0) throw new InvalidInputError('stores', 'must have at least one store');
   checkInteger('atLeast', atLeast, { min: 1, max: stores.length });
   refuseSamePlace(stores);
+  refuseOtherSchemes(stores);
 
   const ask = <Value>(work: (store: KeyStore) => Promise<Value>): Promise<Answer<Value>[]> =>
     Promise.all(stores.map(store => askOne(store, work, timeoutMs, clock)));
@@ -89,9 +91,13 @@ export function keyStores(
     get name() {
       return stores.map(store => store.name).join(', ');
     },
+    get init() {
+      return stores.find(store => store.init !== undefined)?.init;
+    },
     async prepare() {
       const answers = await ask(store => store.prepare());
       refuseSamePlace(stores); // those that were being opened have their names now
+      refuseOtherSchemes(stores);
       const problems = problemsOf(answers, {});
       const taken = answers.find(({ error }) => (error as Error | undefined)?.name === 'KeysExistError');
       if (taken !== undefined) throw new KeysExistError('keyStores', list(problems), { cause: taken.error });
@@ -142,16 +148,19 @@ export function keyStores(
 
 /** A store that is being opened. When that fails, it is one store that failed, and the others go on. */
 function opening(store: Promise<KeyStore>, at: number): KeyStore {
-  let name = `stores[${at}]`;
+  let open: KeyStore | undefined;
   store.then(
     opened => {
-      name = opened.name;
+      open = opened;
     },
     () => {}, // told by whatever is asked of it
   );
   return {
     get name() {
-      return name;
+      return open?.name ?? `stores[${at}]`;
+    },
+    get init() {
+      return open?.init;
     },
     prepare: async () => await (await store).prepare(),
     save: async keys => await (await store).save(keys),
@@ -166,6 +175,12 @@ function refuseSamePlace(stores: readonly KeyStore[]): void {
     if (first < at)
       throw new InvalidInputError(`stores[${at}]`, `is the same place as stores[${first}]: ${name}`);
   }
+}
+
+function refuseOtherSchemes(stores: readonly KeyStore[]): void {
+  const first = stores.find(store => store.init !== undefined);
+  for (const [at, { init }] of stores.entries())
+    if (init !== undefined) checkStoreScheme(first, init, 'secret', `stores[${at}].init.`);
 }
 
 async function askOne<Value>(

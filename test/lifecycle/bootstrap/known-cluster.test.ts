@@ -251,3 +251,14 @@ it('an administrator whose secret_id is spent by the proof leaves the root token
   expect(await run(cluster, plan(0))).toMatchObject({ rootTokenRevoked: true });
   expect((await vault.auth.approle().login(credentials)).policies).toContain('admin');
 });
+
+it.each([
+  ['secret_shares', { ...init, secret_shares: 2 }],
+  ['secret_threshold', { ...init, secret_threshold: 3 }],
+  ['pgp_keys', { ...init, pgp_keys: ['a', 'b', 'c'] }],
+])('makes no cluster when the store needs other %s', async (field, needed) => {
+  const cluster = servers(1);
+  const keyStore = Object.assign(new MemoryStore(), { init: needed });
+  expect((await failure(run(cluster, { keyStore }))).message).toContain(`init.${field}: `);
+  expect((await cluster.nodes[0]?.vault.sys.sealStatus())?.initialized).toBe(false);
+});
