@@ -18,13 +18,25 @@ export async function handOver(plan: RekeyPlan, made: RekeyResult, byKms: boolea
     await plan.keyStore?.save(handed);
     await plan.onKeys?.(handed);
   } catch (error) {
-    const cause = isVaultError(error) ? error : new Error(hideKeys(error, handed));
-    throw new VaultError(
-      'KEYS_NOT_HANDED_OVER',
-      `rekeyCluster: the new shares could not be stored; the rekey was cancelled and ${still}`,
-      { cause },
-    );
+    throw notStored(error, handed, `the rekey was cancelled and ${still}`);
   }
+}
+
+/** A run that was cut off may have reached fewer stores than the plan demands. */
+export async function saveAgain({ keyStore }: RekeyPlan): Promise<void> {
+  const stored = await keyStore?.load();
+  if (stored === undefined) return;
+  try {
+    await keyStore?.save(stored);
+  } catch (error) {
+    throw notStored(error, stored, `${still}. Repair the store and run this again`);
+  }
+}
+
+function notStored(error: unknown, keys: ClusterKeys, end: string): VaultError {
+  const cause = isVaultError(error) ? error : new Error(hideKeys(error, keys));
+  const message = `rekeyCluster: the new shares could not be stored; ${end}`;
+  return new VaultError('KEYS_NOT_HANDED_OVER', message, { cause });
 }
 
 /** What the store has now. It must be what the server returned. */

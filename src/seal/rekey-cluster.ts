@@ -14,15 +14,16 @@ import { newSharesAreValid, type RekeyReport } from './rekey-report.ts';
 import { judgeByOldShares, resumeRekey } from './resume-rekey.ts';
 import { writeShareDate } from './share-date.ts';
 import type { ShareSource } from './share-source.ts';
+import { checkStoreScheme } from './stores/store-scheme.ts';
 import { openIntake, takeShares } from './take-shares.ts';
 import { untilReplicated } from './until-replicated.ts';
-import { opensCluster, verifyNewShares } from './verify-new-shares.ts';
+import { opensCluster, stopIfAborted, verifyNewShares } from './verify-new-shares.ts';
 
 export type { RekeyPlan } from './rekey-plan.ts';
 export type { RekeyReport } from './rekey-report.ts';
 
 export interface RekeyOptions {
-  /** Ends the rekey as long as the old shares are valid. */
+  /** Ends the rekey until the verification of the new shares begins. After that, the result says which set is valid. */
   readonly signal?: AbortSignal | undefined;
   readonly onEvent?: CeremonyListener | undefined;
   /** How long to wait for an active node, each time one is needed. Default 60 000. */
@@ -50,7 +51,8 @@ const where = 'rekeyCluster';
  * @throws {@link InvalidInputError} for a plan that cannot work, before anything is sent.
  * @throws {@link SharesRejectedError} when the current shares do not work. Nothing has changed then.
  * @throws {@link VaultError} `KEYS_NOT_HANDED_OVER` when the new shares could not be stored; the old ones are valid.
- * `NOT_CONVERGED` when the cluster is down, so that nobody can tell: both sets are stored, run it again.
+ * `NOT_CONVERGED` when the cluster is down, so that nobody can tell: both sets are stored, run it again. Also when
+ * only the holders can read what is in `keyStore` and `shares` do not work: run it again with `newShares`.
  *
  * @example
  * ```ts
@@ -103,6 +105,7 @@ async function replaceShares(vault: VaultClient, plan: RekeyPlan, call: RekeyCal
     if (plan.newShares !== undefined) return await resumeRekey(vault, plan, plan.newShares, call);
     return await judgeByOldShares(vault, plan, call);
   }
+  checkStoreScheme(plan.keyStore, plan); // stores that were still opening have their scheme now
 
   const { secret_threshold: threshold, byKms } = await currentScheme(vault, call);
   const old = openIntake(plan.shares, threshold, call);
@@ -142,6 +145,7 @@ async function putInForce(
     await takeShares(fresh, plan.secret_shares, call.onEvent);
     checkAllCame(fresh.taken, plan);
     const set = fresh.taken.slice(0, plan.secret_threshold);
+    stopIfAborted(call);
     const outcome = await verifyNewShares(attempt.api, set);
     const done = 'the new shares were proven and are valid';
     if (outcome === 'valid') return newSharesAreValid(call, done);
@@ -152,7 +156,8 @@ async function putInForce(
       );
     }
     await attempt.tryToCancel();
-    if (await opensCluster(vault, set, call)) return newSharesAreValid(call, done);
+    // The new shares may be valid by now: it is too late to abort.
+    if (await opensCluster(vault, set, { ...call, signal: undefined })) return newSharesAreValid(call, done);
     return {
       valid: 'old',
       detail: 'the leader changed before the new shares became valid; start again with an empty place',

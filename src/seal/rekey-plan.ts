@@ -3,6 +3,7 @@ import { checkInit } from '../sys/check-init.ts';
 import { checkPgpKey } from './check-pgp-key.ts';
 import type { ShareSource } from './share-source.ts';
 import type { ClusterKeys, KeyStore } from './stores/key-store.ts';
+import { checkStoreScheme } from './stores/store-scheme.ts';
 
 export interface RekeyPlan {
   /** The current shares: as many as the threshold, or more. */
@@ -15,11 +16,11 @@ export interface RekeyPlan {
   readonly pgp_keys?: readonly string[] | undefined;
   /** Keeps the new shares. It must be empty: the current shares stay where they are until the new ones are valid. */
   readonly keyStore?: KeyStore | undefined;
-  /** Called with the new shares before they become valid. What it returns is awaited. */
+  /** Called with the new shares before they become valid. What it returns is awaited. Not called by a resumed run. */
   readonly onKeys?: ((keys: ClusterKeys) => void | Promise<void>) | undefined;
   /**
    * The new shares as their holders read them back. All of them must come before the old ones become void. Default:
-   * what `keyStore` returns, or else what was handed to `onKeys`.
+   * what `keyStore` returns. Without a store that can be read, as with `holderFiles`, the copy in memory is used.
    */
   readonly newShares?: ShareSource | undefined;
   /**
@@ -35,6 +36,7 @@ export interface RekeyPlan {
 export function checkRekeyPlan(plan: RekeyPlan): void {
   checkInit(plan);
   for (const [index, key] of (plan.pgp_keys ?? []).entries()) checkPgpKey(key, `pgp_keys[${index}]`);
+  checkStoreScheme(plan.keyStore, plan);
   if (plan.secret_threshold === 1 && plan.allowSingleShare !== true) {
     throw new InvalidInputError(
       'secret_threshold',

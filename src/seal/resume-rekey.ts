@@ -5,7 +5,7 @@ import { reveal } from '../core/secret.ts';
 import { parseShare } from '../shamir/share-text.ts';
 import { currentScheme } from './current-scheme.ts';
 import { belongsTo, findWorkingShares, thresholdOf } from './find-working-shares.ts';
-import { checkAllCame } from './new-shares.ts';
+import { checkAllCame, saveAgain } from './new-shares.ts';
 import { RekeyAttempt, type RekeyCall } from './rekey-attempt.ts';
 import type { RekeyPlan } from './rekey-plan.ts';
 import { newSharesAreValid, type RekeyReport } from './rekey-report.ts';
@@ -13,7 +13,7 @@ import { rekeyRoutes } from './rekey-routes.ts';
 import type { ShareIntake, TakenShare } from './share-intake.ts';
 import type { KeyShare, ShareSource } from './share-source.ts';
 import { openIntake, takeShares } from './take-shares.ts';
-import { verifyNewShares } from './verify-new-shares.ts';
+import { stopIfAborted, type Verification, verifyNewShares } from './verify-new-shares.ts';
 
 /** Goes on after a run that ended when the new shares were stored, with those shares. */
 export async function resumeRekey(
@@ -25,15 +25,19 @@ export async function resumeRekey(
   const place = plan.keyStore?.name ?? '';
   const fresh = openIntake(newShares, plan.secret_threshold, call);
   try {
-    if (await finishRekey(vault, plan, fresh, call)) {
+    const outcome = await finishRekey(vault, plan, fresh, call);
+    if (outcome === 'valid') {
       const detail = `finished the rekey that an earlier run began; its shares are in ${place}`;
       return newSharesAreValid(call, detail);
     }
     await takeShares(fresh, plan.secret_threshold, call.onEvent);
-    const verdict = await judge(vault, plan, fresh, call);
+    // The new shares may just have become valid: it is too late to abort.
+    const signal = outcome === 'unknown' ? undefined : call.signal;
+    const verdict = await judge(vault, plan, fresh, { ...call, signal });
     await fresh.closeSource();
-    if (verdict === 'of another key') return brokenOff(place);
-    if (verdict === 'unclear') return await judgeByOldShares(vault, plan, call);
+    // What holders supply says nothing about the store: they may have opened the wrong envelopes.
+    if (verdict === 'of another key' && newShares !== plan.newShares) return brokenOff(place);
+    if (typeof verdict === 'string') return await judgeByOldShares(vault, plan, call);
     await refuseCurrentShares(plan, verdict);
     return newSharesAreValid(call, `an earlier run had finished the rekey; its shares are in ${place}`);
   } finally {
@@ -47,16 +51,18 @@ async function finishRekey(
   plan: RekeyPlan,
   fresh: ShareIntake,
   call: RekeyCall,
-): Promise<boolean> {
+): Promise<Verification | 'none waits'> {
   const { secret_shares: shares, secret_threshold: threshold } = plan;
   const { api, status } = await onActiveNode(vault, call, async leader => {
     const routes = await rekeyRoutes(leader, call.where, call);
     return { ...routes, status: await routes.api.status({ signal: call.signal }) };
   });
-  if (!status.verification_nonce || status.n !== shares || status.t !== threshold) return false;
+  if (!status.verification_nonce || status.n !== shares || status.t !== threshold) return 'none waits';
   await takeShares(fresh, shares, call.onEvent);
   checkAllCame(fresh.taken, plan, 'nothing was changed, and the rekey still waits for all of them');
-  return (await verifyNewShares(api, fresh.taken.slice(0, threshold))) === 'valid';
+  await saveAgain(plan);
+  stopIfAborted(call);
+  return await verifyNewShares(api, fresh.taken.slice(0, threshold));
 }
 
 /**
@@ -83,7 +89,7 @@ async function judge(
   }
 }
 
-/** Finds out which shares are valid when only the holders can read the new ones, and they are not asked. */
+/** Tries the current shares when the store cannot be read. If they fail, that proves nothing about any others. */
 export async function judgeByOldShares(
   vault: VaultClient,
   plan: RekeyPlan,
@@ -97,16 +103,11 @@ export async function judgeByOldShares(
     await takeShares(old, threshold, call.onEvent);
     if (old.taken.length >= threshold) {
       const found = await findWorkingShares(old, threshold, set => attempt.submit(set));
-      if (found.good !== undefined) return brokenOff(place);
-      if (found.ofAnotherKey)
-        return newSharesAreValid(
-          call,
-          `the current shares no longer open the cluster, so an earlier run had finished the rekey; its shares are in ${place}. Rehearse them before you destroy any others`,
-        );
+      if (found.good !== undefined) return notEmpty(place);
     }
     throw new VaultError(
       'NOT_CONVERGED',
-      `${call.where}: ${place} has the new shares of an earlier run, and the current shares do not tell whether those are valid. Keep both. Let all holders of the new ones open them, and give them as "newShares"`,
+      `${call.where}: ${place} is not empty, and "shares" were not proven to open the cluster. Keep both. If an earlier run stored new shares there, let all their holders open them, and give them as "newShares". Otherwise check "shares", and use an empty place`,
     );
   } finally {
     await old.close();
@@ -114,10 +115,17 @@ export async function judgeByOldShares(
   }
 }
 
+function notEmpty(place: string): RekeyReport {
+  return {
+    valid: 'old',
+    detail: `the current shares still open the cluster. ${place} is not empty and may hold those very shares: keep it, and start again with an empty place`,
+  };
+}
+
 function brokenOff(place: string): RekeyReport {
   return {
     valid: 'old',
-    detail: `the shares in ${place} do not open the cluster: they are of a rekey that was interrupted, or of an older one. Move them away, and start again with an empty place`,
+    detail: `the shares in ${place} do not open the cluster: they are of a rekey that was interrupted, of an older one, or of another cluster. Keep them, and start again with an empty place`,
   };
 }
 

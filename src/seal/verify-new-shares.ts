@@ -1,18 +1,24 @@
 import type { VaultClient } from '../client.ts';
-import { isVaultError } from '../core/errors.ts';
+import { isVaultError, VaultError } from '../core/errors.ts';
 import { formatShare } from '../shamir/share-text.ts';
 import type { RekeyApi } from '../sys/rekey.ts';
 import { RekeyAttempt, type RekeyCall } from './rekey-attempt.ts';
 import type { TakenShare } from './share-intake.ts';
 
+export type Verification = 'valid' | 'refused' | 'unknown';
+
+/** Call this just before {@link verifyNewShares}: it is the last moment at which a rekey can be given up. */
+export function stopIfAborted({ signal, where }: RekeyCall): void {
+  if (signal?.aborted !== true) return;
+  const message = `${where}: aborted by the caller; the old shares are still valid`;
+  throw new VaultError('ABORTED', message, { cause: signal.reason });
+}
+
 /**
  * Sends the new shares that put a rekey in force: `threshold` of them. `unknown` when an answer was lost or the leader
  * changed: they may be valid or not, and {@link opensCluster} tells.
  */
-export async function verifyNewShares(
-  api: RekeyApi,
-  shares: readonly TakenShare[],
-): Promise<'valid' | 'refused' | 'unknown'> {
+export async function verifyNewShares(api: RekeyApi, shares: readonly TakenShare[]): Promise<Verification> {
   for (let round = 1; round <= 3; round++) {
     let sent = 0;
     try {

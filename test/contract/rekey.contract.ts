@@ -100,8 +100,12 @@ describe('rekeyCluster', () => {
     expect((await rekeyCluster(root, { ...plan, shares: old })).valid).toBe('new');
     shares = store.keys?.keys ?? [];
     const unclear = await failure(rekeyCluster(root, { ...plan, shares: old.slice(0, 3) }));
-    expect(unclear.message).toMatch(/memory has the new shares of an earlier run.* give them as "newShares"/);
-    expect((await rekeyCluster(root, { ...plan, shares: old })).valid).toBe('new');
+    expect(unclear.message).toMatch(/memory is not empty.* give them as "newShares"/);
+    // Shares that fail prove nothing about the store, whichever of the two they are given as.
+    for (const newShares of [undefined, old])
+      expect((await failure(rekeyCluster(root, { ...plan, shares: old, newShares }))).code).toBe(
+        'NOT_CONVERGED',
+      );
     expect((await rekeyCluster(root, { ...plan, shares: old, newShares: shares })).valid).toBe('new');
     const events: string[] = [];
     const ask = async function* (who: string, answers: readonly string[]): AsyncGenerator<string> {

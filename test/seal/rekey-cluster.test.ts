@@ -1,0 +1,100 @@
+import { describe, expect, it } from 'vitest';
+import type { VaultClient } from '../../src/client.ts';
+import { rehearseShares } from '../../src/seal/rehearse-shares.ts';
+import { rekeyCluster } from '../../src/seal/rekey-cluster.ts';
+import type { KeyStore } from '../../src/seal/stores/key-store.ts';
+import { keyStores } from '../../src/seal/stores/key-stores.ts';
+import { checkStoreScheme } from '../../src/seal/stores/store-scheme.ts';
+import { failure } from '../failure.ts';
+import { memoryStore } from './memory-store.ts';
+import { openCluster } from './open-cluster.ts';
+
+const scheme = { secret_shares: 5, secret_threshold: 3 };
+
+const work = async (vault: VaultClient, shares: readonly string[] = []): Promise<boolean> =>
+  (await rehearseShares(vault, shares, { takeOver: true })).proven.length === 5;
+
+/** What a run leaves that is killed when it has stored the new shares. */
+async function leaveWaiting({ sys }: VaultClient, shares: readonly string[], store: KeyStore): Promise<void> {
+  const { nonce = '' } = await sys.rotate.root.start({ ...scheme, require_verification: true });
+  for (const key of shares.slice(0, 3)) {
+    const update = await sys.rotate.root.update({ key, nonce });
+    if (update.complete) await store.save({ keys: update.keys });
+  }
+}
+
+it('says to keep a place that it cannot read, which may hold the current shares', async () => {
+  const { vault, keys } = openCluster();
+  const keyStore = Object.assign(memoryStore(), { sealed: true, keys: { keys } });
+  expect(await rekeyCluster(vault, { ...scheme, shares: keys, keyStore })).toEqual({
+    valid: 'old',
+    detail: expect.stringContaining('may hold those very shares: keep it'),
+  });
+});
+
+describe.each(['first', 'resumed'])('an abort of a %s run', run => {
+  it('keeps the old shares when it comes while the new ones are stored', async () => {
+    const { vault, keys } = openCluster();
+    const stop = new AbortController();
+    const store = memoryStore();
+    if (run === 'resumed') await leaveWaiting(vault, keys, store);
+    const keyStore: KeyStore = { ...store, save: made => store.save(made).then(() => stop.abort()) };
+    const rekey = rekeyCluster(vault, { ...scheme, shares: keys, keyStore }, { signal: stop.signal });
+    expect((await failure(rekey)).code).toBe('ABORTED');
+    expect(await work(vault, keys)).toBe(true);
+  });
+
+  it('does not hide that the new shares are valid when the last answer is lost', async () => {
+    const stop = new AbortController();
+    let verified = 0;
+    const { vault, keys } = openCluster(send => async request => {
+      const answer = await send(request);
+      if (request.method !== 'POST' || !request.path.endsWith('/verify') || ++verified !== 3) return answer;
+      stop.abort();
+      throw Object.assign(new Error('socket hang up'), { code: 'ECONNRESET' });
+    });
+    const keyStore = memoryStore();
+    if (run === 'resumed') await leaveWaiting(vault, keys, keyStore);
+    const { valid } = await rekeyCluster(
+      vault,
+      { ...scheme, shares: keys, keyStore },
+      { signal: stop.signal },
+    );
+    expect([valid, stop.signal.aborted]).toEqual(['new', true]);
+    expect(await work(vault, keyStore.keys?.keys)).toBe(true);
+  });
+});
+
+it('finishes an earlier run only when enough stores have the new shares', async () => {
+  const { vault, keys } = openCluster();
+  const [first, second] = [memoryStore(), Object.assign(memoryStore(), { name: 'second' })];
+  await leaveWaiting(vault, keys, first);
+  const plan = { ...scheme, shares: keys, keyStore: keyStores([first, second]) };
+  second.fails = 'before';
+  expect((await failure(rekeyCluster(vault, plan))).code).toBe('KEYS_NOT_HANDED_OVER');
+  second.fails = undefined;
+  expect((await rekeyCluster(vault, plan)).detail).toMatch(/^finished the rekey/);
+  expect(await work(vault, second.keys?.keys)).toBe(true);
+});
+
+describe('a store that is made for one scheme', () => {
+  const store = { ...memoryStore(), name: 'envelopes', init: { ...scheme, secret_threshold: 2 } };
+
+  it('refuses a rekey to another one before anything is sent, also among other stores', async () => {
+    const { vault, keys } = openCluster(() => () => expect.unreachable());
+    for (const keyStore of [keyStores([Promise.resolve(store)]), keyStores([memoryStore(), store]), store]) {
+      const error = await failure(rekeyCluster(vault, { ...scheme, shares: keys, keyStore }));
+      expect(error.message).toMatch(/^secret_threshold: is 3, but .*envelopes needs 2/);
+    }
+  });
+
+  it('cannot be combined with a store for another one', () => {
+    const other = { ...memoryStore(), init: scheme };
+    expect(() => keyStores([store, other])).toThrow('stores[1].init.secret_threshold: is 3');
+  });
+
+  it('is compared with the recovery keys of a KMS seal', () => {
+    checkStoreScheme(store, { recovery_shares: 5, recovery_threshold: 2 }, 'recovery');
+    expect(() => checkStoreScheme(store, store.init, 'recovery')).toThrow('recovery_shares: is missing');
+  });
+});
