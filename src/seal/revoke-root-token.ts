@@ -13,10 +13,10 @@ export interface RevokeRootTokenOptions {
  * holders of the key shares could get in again, and on OpenBao perhaps only after a restart.
  *
  * The successor must be able to change one of their own policies, with which they can do everything else, and their token
- * must not be a child of another one, which could end with it.
+ * must be a service token of this cluster, with no limit on its uses and no parent that it could end with.
  *
- * Wire: `GET /auth/token/lookup-self` and `POST /sys/capabilities-self` as the successor, `POST /auth/token/revoke-self`
- * as root.
+ * Wire: `GET /auth/token/lookup-self` and `POST /sys/capabilities-self` as the successor;
+ * `POST /auth/token/lookup-accessor` and `POST /auth/token/revoke-self` as root.
  *
  * @param root - a client with the root token.
  * @throws {@link InvalidInputError} when the successor cannot prove it. The root token is still valid then.
@@ -26,7 +26,7 @@ export async function revokeRootToken(root: VaultClient, options: RevokeRootToke
   const own = await root.auth.token.lookupSelf({ signal });
   if (!own.policies.includes('root'))
     throw new InvalidInputError('root', 'has no root token; nothing was revoked');
-  const problem = await whyNoAdministrator(successor, own.accessor, signal);
+  const problem = await whyNoAdministrator(successor, root, own.accessor, signal);
   if (problem !== undefined)
     throw new InvalidInputError('successor', `${problem}; the root token is still valid`);
   await revokeSurely(root, 'revokeRootToken');
@@ -34,6 +34,7 @@ export async function revokeRootToken(root: VaultClient, options: RevokeRootToke
 
 async function whyNoAdministrator(
   successor: VaultClient,
+  root: VaultClient,
   rootAccessor: string,
   signal: AbortSignal | undefined,
 ): Promise<string | undefined> {
@@ -43,6 +44,11 @@ async function whyNoAdministrator(
     if (!info.orphan) {
       return 'has a token that is the child of another one and may end with it; log in, or create it with "orphan"';
     }
+    if (info.num_uses !== 0) return 'has a token with a limited number of uses; use one without "num_uses"';
+    if (!info.accessor)
+      return 'has a batch token, which cannot be traced to this cluster; use a service token';
+    if (!(await knowsToken(root, info.accessor, signal)))
+      return 'has a token that this cluster does not know: it is of another cluster, or has just ended';
     const policies = [...info.policies, ...(info.identity_policies ?? [])];
     if (policies.includes('root')) return undefined;
     const paths = policies.filter(name => name !== 'default').map(name => `sys/policies/acl/${name}`);
@@ -53,6 +59,21 @@ async function whyNoAdministrator(
   } catch (error) {
     if (isVaultError(error, 'PERMISSION_DENIED'))
       return 'cannot look its own token up: it is dead, or lacks the policy "default"';
+    throw error;
+  }
+}
+
+async function knowsToken(
+  root: VaultClient,
+  accessor: string,
+  signal: AbortSignal | undefined,
+): Promise<boolean> {
+  try {
+    await root.withReads('leader').auth.token.lookupAccessor(accessor, { signal });
+    return true;
+  } catch (error) {
+    const refusals = ['PERMISSION_DENIED', 'INVALID_REQUEST', 'NOT_FOUND'] as const;
+    if (refusals.some(code => isVaultError(error, code))) return false;
     throw error;
   }
 }

@@ -51,13 +51,14 @@ export async function withRootToken<Result>(
 
 /** Tries for a minute, past an election or a restart, and without the signal of the caller. */
 export async function revokeSurely(root: VaultClient, where: string, earlier?: unknown): Promise<void> {
-  const { clock } = root;
+  // A standby that has not heard of the token yet refuses it just like a revoked one.
+  const { clock, auth } = root.withReads('leader');
   const endsMs = clock.monotonicMs() + 60_000;
   let accessor = '';
   for (;;) {
     try {
-      accessor ||= (await root.auth.token.lookupSelf({ timeoutMs: 5000 })).accessor;
-      await root.auth.token.revokeSelf({ timeoutMs: 5000 });
+      accessor ||= (await auth.token.lookupSelf({ timeoutMs: 5000 })).accessor;
+      await auth.token.revokeSelf({ timeoutMs: 5000 });
       return;
     } catch (error) {
       // Nobody knows it any more: an earlier try went through, or the work revoked it.

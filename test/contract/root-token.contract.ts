@@ -8,7 +8,7 @@ import { withRootToken } from '../../src/seal/with-root-token.ts';
 import { answerOf } from '../answer-of.ts';
 import { wrongShare } from '../wrong-share.ts';
 import { failure } from './refusal.ts';
-import { type ReadySubject, startReady, unique } from './shared.ts';
+import { type ReadySubject, sharedNode, startReady, unique } from './shared.ts';
 import { target } from './target.ts';
 
 const policyPath = (): string =>
@@ -155,6 +155,21 @@ describe('root tokens from key shares', () => {
     );
     expect((await failure(revokeRootToken(old, { successor: old }))).message).toMatch(
       /has the root token itself/,
+    );
+    const admin = unique('admin');
+    await old.sys.policies.write(admin, all);
+    for (const [limit, problem] of [
+      [{ num_uses: 1 }, /^successor: /],
+      [{ num_uses: 2 }, /^successor: has a token with a limited number of uses/],
+      [{ type: 'batch' }, /^successor: has a batch token/],
+    ] as const) {
+      const made = await old.auth.token.create({ policies: [admin], ...limit }, { orphan: true });
+      const successor = root.withToken(made.client_token).withReads('leader');
+      expect((await failure(revokeRootToken(old, { successor }))).message).toMatch(problem);
+    }
+    const stranger = (await sharedNode()).root;
+    expect((await failure(revokeRootToken(old, { successor: stranger }))).message).toMatch(
+      /^successor: has a token that this cluster does not know/,
     );
     expect((await old.auth.token.lookupSelf()).policies).toEqual(['root']);
 
