@@ -21,7 +21,7 @@ export interface RehearseOptions {
 export interface Rehearsal {
   /** Their shares open the cluster. */
   readonly proven: readonly string[];
-  /** Their shares do not belong to it: mistyped, of another cluster, or older than the last rekey. */
+  /** Their shares do not count: mistyped, cut short, a copy of another one, of another cluster, or older than the last rekey. */
   readonly wrong: readonly string[];
 }
 
@@ -35,7 +35,8 @@ export interface Rehearsal {
  * `sys/rotate/root/*`; on Vault none before 2.0.
  *
  * @param shares - all that there are: at least the threshold. A source is asked until it ends.
- * @throws {@link InvalidInputError} before anything is sent: a share that cannot be one, the same holder twice, too few.
+ * @throws {@link InvalidInputError} before anything is sent: too few shares; in an array also a share that cannot be
+ * one, or the same one twice.
  * @throws {@link SharesRejectedError} when no set of them works, so that nothing is known of any single one.
  *
  * @example
@@ -66,8 +67,9 @@ export async function rehearseShares(
     await takeShares(intake, seal.secret_shares, options.onEvent);
     if (intake.taken.length < seal.secret_threshold) throw intake.tooFew();
     const found = await findWorkingShares(intake, seal.secret_threshold, chosen => attempt.submit(chosen));
-    if (found.good !== undefined) return { proven: found.good.map(nameOf), wrong: found.wrong.map(nameOf) };
-    if (found.ofAnotherKey) return { proven: [], wrong: intake.taken.map(nameOf) };
+    if (found.good !== undefined)
+      return { proven: found.good.map(nameOf), wrong: [...found.wrong.map(nameOf), ...intake.refused] };
+    if (found.ofAnotherKey) return { proven: [], wrong: [...intake.taken.map(nameOf), ...intake.refused] };
     const why = explainRejection(intake.taken.length, seal.secret_threshold, found);
     const node = vault.nodes[0] as string;
     throw new SharesRejectedError(

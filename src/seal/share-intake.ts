@@ -34,6 +34,7 @@ export class ShareIntake {
   readonly #options: IntakeOptions;
   readonly #iterator: AsyncIterator<KeyShare> | undefined;
   readonly #taken: TakenShare[] = [];
+  readonly #offered = new Set<string>();
   #count = 0;
   #ended = false;
   #asking = false;
@@ -62,6 +63,11 @@ export class ShareIntake {
   /** What was taken so far. */
   get taken(): readonly TakenShare[] {
     return this.#taken;
+  }
+
+  /** Who supplied only what could not be taken. */
+  get refused(): readonly string[] {
+    return [...this.#offered].filter(name => !this.#taken.some(share => share.name === name));
   }
 
   /** Asks the source for one more share; `undefined` when it has none. */
@@ -136,6 +142,7 @@ export class ShareIntake {
       typeof given === 'object' && given !== null && 'holder' in given
         ? given
         : { holder: `shares[${index}]`, share: given };
+    this.#offered.add(name);
     const bytes = readShare(text, name);
     const problem = problemOf(bytes, this.#taken, this.#options.threshold);
     if (problem !== undefined) {

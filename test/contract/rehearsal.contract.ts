@@ -60,6 +60,16 @@ describe('rehearseShares', () => {
     expect(await openRekeys(root)).toEqual([]);
   });
 
+  it('counts a share that is cut short as wrong, unless its holder supplies it again', async () => {
+    const source = async function* () {
+      for (const [at, share] of subject.unsealKeys.entries()) {
+        if (at >= 3) yield { holder: `h${at}`, share: share.slice(0, 40) };
+        if (at <= 3) yield { holder: `h${at}`, share };
+      }
+    };
+    expect(await rehearseShares(root, source())).toEqual({ proven: ['h0', 'h1', 'h2', 'h3'], wrong: ['h4'] });
+  });
+
   it('finds all wrong when they are of another cluster, and says so when nothing is known', async () => {
     expect((await rehearseShares(root, foreign.slice(0, 4))).proven).toEqual([]);
     const [one = '', two = ''] = subject.unsealKeys;
