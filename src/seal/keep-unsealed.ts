@@ -22,7 +22,10 @@ export type HoldReason =
   | 'hold';
 
 export interface KeepUnsealedOptions {
-  /** Where the shares are. Called each time a node is opened, so that they need not stay in memory. */
+  /**
+   * Where the shares are. A function is called each time a node is opened, so that they need not stay in memory. A source
+   * that can be read only once, such as `storedShares(store)`, must come from a function.
+   */
   readonly shares: ShareSource | (() => ShareSource | Promise<ShareSource>);
   /**
    * Returns true to leave a sealed node alone. Asked before each opening, and the only protection for a node that was
@@ -40,8 +43,9 @@ export interface KeepUnsealedOptions {
  * Unseals nodes that were restarted, until it is aborted. Nodes that were sealed on purpose stay sealed.
  *
  * The server does not say whether a node was sealed or restarted. Its process shows the difference: a node that was open,
- * then refused connections, and came back sealed was restarted. One that answers all the time and is sealed was sealed on
- * purpose; it is held until it was open again. A node that is sealed at the first look may be either, and `hold` decides.
+ * then was gone, and came back sealed was restarted. Gone means that its port, host or name was not there, or that it did
+ * not answer for 10 s. One that answers all the time and is sealed was sealed on purpose; it is held until it was open
+ * again. A node that is sealed at the first look, or while it is cut off from this process, is protected only by `hold`.
  *
  * Whoever can run this can open the cluster: keep it, and the shares, away from the machines of the nodes.
  *
@@ -74,8 +78,20 @@ export async function keepUnsealed(
       'must be a function that returns true for a node that has to stay sealed; () => false opens every restarted one',
     );
   }
+  if (typeof (options.shares as { readonly next?: unknown } | undefined)?.next === 'function') {
+    throw new InvalidInputError(
+      'shares',
+      'can be read only once, and every restart needs them; pass a function, such as () => storedShares(keyStore)',
+    );
+  }
   await Promise.all(eachNode(nodes).map(node => keepOneUnsealed(node, options)));
 }
+
+/** A host that reboots may just drop packets. A shorter silence may be a node that is busy sealing itself. */
+const rebootMs = 10_000;
+
+/** No process listens, the host is down, or its name is gone, as that of a deleted pod is. */
+const goneCodes: readonly unknown[] = ['ECONNREFUSED', 'EHOSTUNREACH', 'EHOSTDOWN', 'ENOTFOUND'];
 
 /** What is known of a node from earlier looks. */
 type Seen = 'nothing' | 'open' | 'away' | 'held';
@@ -85,16 +101,20 @@ async function keepOneUnsealed(vault: VaultClient, options: KeepUnsealedOptions)
   const node = oneNode(vault, 'keepUnsealed');
   let seen: Seen = 'nothing';
   let heldFor: HoldReason | undefined;
+  let silentSinceMs: number | undefined;
   const hold = (reason: HoldReason): void => {
     if (heldFor !== reason) notify(onEvent, { type: 'held', node, reason });
     heldFor = reason;
   };
   while (signal?.aborted !== true) {
+    const askedMs = vault.clock.monotonicMs();
     const state = await lookAt(vault, signal);
+    silentSinceMs = state === 'silent' ? (silentSinceMs ?? askedMs) : undefined;
+    const silentMs = silentSinceMs === undefined ? 0 : vault.clock.monotonicMs() - silentSinceMs;
     if (state === 'open') {
       seen = 'open';
       heldFor = undefined;
-    } else if (state === 'away') {
+    } else if (state === 'away' || silentMs >= rebootMs) {
       // A restart does not undo a seal on purpose.
       if (seen === 'open') seen = 'away';
     } else if (state === 'sealed') {
@@ -112,11 +132,11 @@ async function keepOneUnsealed(vault: VaultClient, options: KeepUnsealedOptions)
   }
 }
 
-/** `away` is a process that is not there. One that hangs or cannot be reached may be running, and says nothing. */
+/** `away` is a process that is not there. A `silent` one may be running. */
 async function lookAt(
   vault: VaultClient,
   signal: AbortSignal | undefined,
-): Promise<'open' | 'sealed' | 'away' | 'unclear'> {
+): Promise<'open' | 'sealed' | 'away' | 'silent' | 'unclear'> {
   try {
     const call = { signal, timeoutMs: 3000, repeat: 'never' } as const;
     const { initialized, sealed, removed_from_cluster } = await vault.request('GET /sys/seal-status', call);
@@ -124,14 +144,16 @@ async function lookAt(
     return initialized && removed_from_cluster !== true ? 'sealed' : 'unclear';
   } catch (error) {
     if (!isVaultError(error)) throw error;
-    return isRefusedConnection(error) ? 'away' : 'unclear';
+    if (isGone(error)) return 'away';
+    // From 502 on it is a proxy that answers in place of the node.
+    const { status } = error as { readonly status?: number };
+    return status === undefined || status >= 502 ? 'silent' : 'unclear';
   }
 }
 
-/** The machine is there and no process listens. Whoever cannot be reached may be running. */
-function isRefusedConnection(error: unknown): boolean {
+function isGone(error: unknown): boolean {
   for (let at = error; at instanceof Error; at = at.cause)
-    if ((at as { code?: unknown }).code === 'ECONNREFUSED') return true;
+    if (goneCodes.includes((at as { code?: unknown }).code)) return true;
   return false;
 }
 

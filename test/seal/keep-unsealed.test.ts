@@ -1,0 +1,45 @@
+import { expect, it } from 'vitest';
+import { keepUnsealed } from '../../src/seal/keep-unsealed.ts';
+import { storedShares } from '../../src/seal/stores/stored-shares.ts';
+import { answerOf } from '../answer-of.ts';
+import { failure } from '../failure.ts';
+import { memoryStore } from './memory-store.ts';
+import { openCluster } from './open-cluster.ts';
+
+it.each([
+  ['EHOSTUNREACH', 2, 'opened'],
+  ['ENOTFOUND', 2, 'opened'],
+  ['ETIMEDOUT', 30, 'opened'],
+  [502, 30, 'opened'],
+  ['ETIMEDOUT', 2, 'held'],
+  [429, 30, 'held'],
+])('a node that is sealed after %s for %i s is %s', async (fault, seconds, expected) => {
+  let backMs: number | undefined;
+  const { fake, vault, keys } = openCluster(send => async request => {
+    if (backMs !== undefined && fake.clock.now() < backMs) {
+      if (typeof fault === 'number') return answerOf(fault, '');
+      throw Object.assign(new Error(fault), { code: fault });
+    }
+    const answer = await send(request);
+    if (backMs === undefined) {
+      fake.restart('node2');
+      backMs = fake.clock.now() + seconds * 1000;
+    }
+    return answer;
+  });
+  fake.clock.freeze();
+  const stop = new AbortController();
+  await keepUnsealed(vault.withNode(fake.node('node2').url), {
+    shares: keys,
+    hold: () => false,
+    signal: stop.signal,
+    onEvent: ({ type }) => stop.abort(type),
+  });
+  expect(stop.signal.reason).toBe(expected);
+});
+
+it('refuses shares that would last for one restart only', async () => {
+  const options = { shares: storedShares(memoryStore()), hold: () => false };
+  const error = await failure(keepUnsealed(openCluster().vault, options));
+  expect(error.message).toMatch(/^shares: can be read only once.*pass a function/);
+});
