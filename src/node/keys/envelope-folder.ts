@@ -1,9 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { mkdir, open, readdir, readFile, rename, rm, rmdir } from 'node:fs/promises';
-import { basename, dirname, join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { InvalidInputError } from '../../core/errors.ts';
 import { KeysExistError } from '../../lifecycle/index.ts';
 import { syncFile, syncFolder, unlessMissing } from '../disk-file.ts';
+import { isPartialOf } from './partial-name.ts';
 
 /** The texts to write, by the names of their files. */
 export type Envelopes = ReadonlyMap<string, string>;
@@ -69,6 +70,15 @@ export class EnvelopeFolder {
     await this.#giveName(partial);
   }
 
+  /** Tells whether each of these files is there, is whole, and ends with the given text. */
+  async has(endings: Envelopes): Promise<boolean> {
+    for (const [name, ending] of endings) {
+      const text = await readFile(join(this.path, name), 'utf8').catch(() => '');
+      if (!lastLine.test(text) || !text.endsWith(ending)) return false;
+    }
+    return true;
+  }
+
   #partial(attempt: string): string {
     return `${this.path}.${attempt}.partial`;
   }
@@ -98,9 +108,7 @@ export class EnvelopeFolder {
 
   async #leftOvers(): Promise<string[]> {
     const names = (await readdir(dirname(this.path)).catch(unlessMissing)) ?? [];
-    return names
-      .filter(name => name.startsWith(`${basename(this.path)}.`) && name.endsWith('.partial'))
-      .map(name => join(dirname(this.path), name));
+    return names.filter(name => isPartialOf(this.path, name)).map(name => join(dirname(this.path), name));
   }
 
   async #finish(partial: string, names: readonly string[]): Promise<void> {

@@ -28,9 +28,12 @@ export class HiddenLines {
   constructor(input: LineInput) {
     this.#input = input;
     this.#wasRaw = input.isRaw ?? false;
+    // A stream that has ended or was destroyed does not say so again.
+    this.#ended = input.readable === false;
     if (input.isTTY) input.setRawMode?.(true);
     input.on('data', this.#onData);
     input.on('end', this.#onEnd);
+    input.on('close', this.#onEnd);
     input.on('error', this.#onEnd);
     input.resume();
   }
@@ -47,6 +50,7 @@ export class HiddenLines {
   close(): void {
     this.#input.off('data', this.#onData);
     this.#input.off('end', this.#onEnd);
+    this.#input.off('close', this.#onEnd);
     this.#input.off('error', this.#onEnd);
     if (this.#input.isTTY) this.#input.setRawMode?.(this.#wasRaw);
     this.#input.pause();

@@ -2,7 +2,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import { checkInteger } from '../../core/check-number.ts';
 import { type Clock, systemClock } from '../../core/clock.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import type { ClusterKeys, KeyStore } from '../../lifecycle/index.ts';
+import type { ClusterKeys, KeyStore, KeyStoreScheme } from '../../lifecycle/index.ts';
 import { sealAge } from './age/age-file.ts';
 import { EnvelopeFolder } from './envelope-folder.ts';
 import { type LetterFacts, writeShareLetter, writeTokenLetter } from './holder-letter.ts';
@@ -33,11 +33,7 @@ export interface HolderFilesOptions {
 /** A {@link KeyStore} that only the holders can open. */
 export interface HolderFiles extends KeyStore {
   /** What `init` of the plan needs so that there is a share for every holder. */
-  readonly init: {
-    readonly secret_shares: number;
-    readonly secret_threshold: number;
-    readonly pgp_keys?: readonly string[];
-  };
+  readonly init: KeyStoreScheme;
 }
 
 /**
@@ -142,7 +138,8 @@ export function holderFiles(
         [listName, await writeHolderList({ cluster, threshold, holders: people }, shares)] as const,
         ...checked.flatMap((holder, index) => envelope(holder, index, shares[index] as string, 'key-share')),
       ];
-      await place.publish(new Map(files), last.attempt);
+      const isSaved = await place.has(new Map(files.map(([name, text]) => [name, fixedEnd(name, text)])));
+      if (!isSaved) await place.publish(new Map(files), last.attempt);
       last.saved = true;
     },
     async load() {
@@ -150,6 +147,15 @@ export function holderFiles(
       return undefined;
     },
   };
+}
+
+/**
+ * The end of a file that is the same whenever the same keys are saved. age encrypts differently each time; there the check
+ * codes in the list identify the shares.
+ */
+function fixedEnd(name: string, text: string): string {
+  if (name === listName) return text;
+  return name.endsWith('.asc') ? text.slice(text.lastIndexOf('-----BEGIN')) : '';
 }
 
 /** The letter, and with age the encrypted share alone. */

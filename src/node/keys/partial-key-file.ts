@@ -1,8 +1,9 @@
 import { constants } from 'node:fs';
 import { type FileHandle, open, readdir, readFile, unlink } from 'node:fs/promises';
-import { basename, dirname, join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { InvalidInputError } from '../../core/errors.ts';
 import { findTaken, giveName, syncFile, syncFolder, unlessMissing } from '../disk-file.ts';
+import { isPartialOf } from './partial-name.ts';
 
 /** Room for the keys, held until they come. */
 const reservation = ' '.repeat(1 << 16);
@@ -50,7 +51,7 @@ export async function publishKeys(
  */
 export async function nameLeftOver(path: string, read: (path: string) => Promise<object>): Promise<void> {
   const names = await readdir(dirname(path)).catch(() => []);
-  for (const name of names.filter(one => one.startsWith(`${basename(path)}.`) && one.endsWith('.partial'))) {
+  for (const name of names.filter(one => isPartialOf(path, one))) {
     const partial = join(dirname(path), name);
     const text = await readFile(partial, 'latin1').catch(unlessMissing);
     if (text === undefined) continue;

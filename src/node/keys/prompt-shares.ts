@@ -83,7 +83,7 @@ function textOf({ holder, answered, missing, problem }: ShareQuestion): string {
   if (problem !== undefined) return `${problem}\n${holder}, once more: `;
   const state =
     missing === 0
-      ? 'One of these shares is wrong. Another one is needed to find out which.'
+      ? 'Another key share is needed to complete the check.'
       : `${missing} more key ${missing === 1 ? 'share is' : 'shares are'} needed.`;
   const thanks = answered.length === 0 ? '' : `Answered: ${answered.join(', ')}. `;
   return `${thanks}${state}\n${holder}, paste your key share (hidden; Enter alone asks the next holder): `;

@@ -9,7 +9,7 @@ export interface ShareQuestion {
   readonly holder: string;
   /** Whose shares were taken. */
   readonly answered: readonly string[];
-  /** How many shares are missing. 0 when there are enough and one of them is wrong. */
+  /** How many shares are missing. 0 when more than the threshold are asked for: to check all, or to find a wrong one. */
   readonly missing: number;
   /** What was wrong with the last answer of this holder. */
   readonly problem: string | undefined;

@@ -204,3 +204,19 @@ it('never writes a share that is not encrypted as its holder expects', async () 
   );
   expect(readdirSync(parent)).toEqual([]);
 });
+
+it('leaves alone what a run for a folder with a longer name left', async () => {
+  await holderFiles(folder, holders, options).save(keys);
+  const partial = `${folder}.prod.killed.partial`;
+  renameSync(folder, partial);
+  await holderFiles(folder, holders, options).prepare();
+  expect(readdirSync(partial).sort()).toEqual(files);
+});
+
+it('takes the same keys again in a later run, and no others', async () => {
+  await holderFiles(folder, holders, options).save(keys);
+  await holderFiles(folder, holders, options).save(keys);
+  expect(readdirSync(parent)).toHaveLength(1);
+  const others = { ...keys, keys: [...keys.keys].reverse() };
+  await expect(holderFiles(folder, holders, options).save(others)).rejects.toThrow('cannot be made');
+});

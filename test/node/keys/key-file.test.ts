@@ -176,3 +176,10 @@ it('stores the keys though another run took their place for an empty file and de
   await store(keys);
   expect(readdirSync(folder)).toEqual(['keys.json']);
 });
+
+it('leaves alone what a run for a file with a longer name left', async () => {
+  const partial = join(folder, 'keys.prod.7-abc.partial');
+  writeFileSync(partial, JSON.stringify(keys));
+  expect(await (await keyFile(join(folder, 'keys'))).load()).toBeUndefined();
+  expect(await (await keyFile(join(folder, 'keys.prod'))).load()).toEqual(keys);
+});

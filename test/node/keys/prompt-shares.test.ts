@@ -113,3 +113,23 @@ it('gives a question up when its source is closed', async () => {
   expect((await waiting).done).toBe(true);
   expect(input.listenerCount('data')).toBe(0);
 });
+
+it.each(['end', 'destroy'] as const)('has no shares during and after the %s of a pipe', async how => {
+  const input = new PassThrough();
+  const prompt = promptShares({ threshold: 2, input });
+  const first = prompt[Symbol.asyncIterator]().next();
+  await new Promise(resolve => input.once('close', resolve)[how]());
+  expect((await first).done).toBe(true);
+  expect((await prompt[Symbol.asyncIterator]().next()).done).toBe(true);
+});
+
+it('calls no share wrong just because more than the threshold are asked for', async () => {
+  const input = Object.assign(new PassThrough(), { isTTY: true });
+  const output = new PassThrough();
+  input.end([1, 2, 3].map(share).join('\r'));
+  const holders = ['Alice', 'Bob', 'Carol'];
+  const taken = [];
+  for await (const { holder } of promptShares({ threshold: 2, holders, input, output })) taken.push(holder);
+  expect(taken).toEqual(holders);
+  expect(String(output.read())).toContain('Bob. Another key share is needed to complete the check.\nCarol');
+});
