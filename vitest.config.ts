@@ -57,10 +57,21 @@ function unitProject(): TestProjectInlineConfiguration {
 
 /**
  * What is stored through one node and used through the next: only there does it matter where a client comes in. The
- * other files start, stop and ask each node by its address, or are about one answer of one node. `wrapping` is left out
- * because standbys of OpenBao cannot wrap; `standby` has a test for that.
+ * other files start, stop and ask each node by its address, or are about one answer of one node. `standby` has
+ * the test for wrapped answers.
  */
-const throughAnyNode = ['approle', 'key-store', 'kv', 'leases', 'mounts', 'policies', 'token'];
+const throughAnyNode = [
+  'approle',
+  'key-store',
+  'kv',
+  'kv-folders',
+  'leases',
+  'mounts',
+  'pki',
+  'policies',
+  'token',
+  'transit',
+];
 
 /** Whatever runs on real servers. */
 const onServers = {

@@ -7,6 +7,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { VaultClient } from '../../src/client.ts';
 import type { ClusterNode } from '../../src/cluster/cluster-node.ts';
 import { bootstrapCluster } from '../../src/lifecycle/bootstrap/bootstrap-cluster.ts';
+import { addNode } from '../../src/lifecycle/members/add-node.ts';
 import { joinNode } from '../../src/lifecycle/members/join-node.ts';
 import { unsealNode } from '../../src/seal/unseal-node.ts';
 import type { InitResult } from '../../src/sys/routes.ts';
@@ -123,6 +124,13 @@ describeOnServers('a server that is killed while it joins', flavor => {
       'Stop this node, delete its data directory, start it, and run this again',
     );
     expect(performance.now() - started).toBeLessThan(10_000);
+    const again = { init: { secret_shares: 5, secret_threshold: 3 }, onKeys: () => expect.unreachable() };
+    for (const procedure of [
+      () => addNode(member, node, { shares: keys }),
+      () => bootstrapCluster([clusterNode(leader), node], again, { shares: keys, token: rootToken }),
+    ]) {
+      expect(await failureOf(procedure())).toMatchObject({ code: 'INIT_HALF_DONE', node: joining.address });
+    }
 
     await wipe(joining);
     expect(await joinNode(node, plan)).toMatchObject({ node_id: joining.id, leader: false });

@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { VaultClient } from '../../src/index.ts';
 import { initAndUnseal, type ServerCluster, startCluster, waitUntil } from '../servers/index.ts';
@@ -23,36 +24,75 @@ async function prepare(cluster: ServerCluster): Promise<{ token: string; nodes: 
   return { token, nodes: [...all.filter(address => address !== leader), leader] };
 }
 
+/** How often each kind of pair runs. */
+const times = Number(process.env['VAULT_LIFECYCLE_TRIALS'] ?? 20);
+const patience = { timeout: 120_000 + times * 1500 };
+
+/** Resolves to what went wrong. */
+async function runAll(vault: VaultClient, prefix: string): Promise<readonly string[]> {
+  const wrong: string[] = [];
+  for (const [index, [name, pair]] of Object.entries(pairs).entries()) {
+    const failed = await runPairs(pair, vault, { times, atOnce: 4, prefix: `${prefix}-${index}` });
+    wrong.push(...failed.map(message => `${name}: ${message}`));
+  }
+  return wrong;
+}
+
 describeOnServers('a client that asks a standby first', flavor => {
-  it('sees what it wrote, in every pair of steps', async () => {
+  it('sees what it wrote, in every pair of steps', patience, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 3 });
     showLogsIfThisTestFails(cluster);
     const { token, nodes } = await prepare(cluster);
     const vault = new VaultClient({ address: nodes[0] ?? '', nodes, token });
     const large = vault.kv1('plain').write('large', { text: 'x'.repeat(1_200_000) });
     await expect(large).rejects.toMatchObject({ code: 'PAYLOAD_TOO_LARGE', attempts: 1 });
-    for (const [name, pair] of Object.entries(pairs)) {
-      expect(await runPairs(pair, vault, { times: 20, atOnce: 4, prefix: 'nodes' }), name).toEqual([]);
-    }
+    expect(await runAll(vault, 'nodes')).toEqual([]);
     // Where a balancer hides the nodes, only a server that tells its index can help.
     if (flavor.id !== 'openbao-2.7.2') return;
     await using balancer = await startTcpBalancer(nodes);
     const balanced = new VaultClient({ address: balancer.address, token });
-    for (const [name, pair] of Object.entries(pairs)) {
-      expect(await runPairs(pair, balanced, { times: 20, atOnce: 4, prefix: 'balanced' }), name).toEqual([]);
-    }
+    expect(await runAll(balanced, 'balanced')).toEqual([]);
   });
 
-  it('outlasts the election after its leader was killed, and sees what it wrote all the time', async () => {
-    await using cluster = await startCluster({ flavor: flavor.id, nodes: 3 });
-    showLogsIfThisTestFails(cluster);
-    const { token, nodes } = await prepare(cluster);
-    const kv = new VaultClient({ address: nodes[0] ?? '', nodes, token }).kv1('plain');
-    await kv.write('s', { n: 0 });
-    await cluster.nodes.find(({ address }) => address === nodes.at(-1))?.kill();
-    for (let n = 1; n <= 50; n++) {
-      await kv.write('s', { n });
-      expect(await kv.read('s')).toEqual({ n });
-    }
-  });
+  it(
+    'outlasts the election after its leader was killed, and sees what it wrote all the time',
+    patience,
+    async () => {
+      await using cluster = await startCluster({ flavor: flavor.id, nodes: 3 });
+      showLogsIfThisTestFails(cluster);
+      const { token, nodes } = await prepare(cluster);
+      const options = { address: nodes[0] ?? '', nodes, token };
+      const [patient, counting] = [
+        new VaultClient(options),
+        new VaultClient({ ...options, retry: { attempts: 4 } }),
+      ];
+      for (const vault of [patient, counting]) await vault.kv('secret').write('first', { n: 0 });
+      // Other kinds have requests that must not be repeated, and fail if the kill takes their answer.
+      const ofSecrets = Object.entries(pairs).filter(([name]) => name.includes(' secret,'));
+      const running = ofSecrets.map(([, pair], index) =>
+        runPairs(pair, patient, { times, prefix: `during-${index}` }),
+      );
+      await setTimeout(50);
+      await cluster.nodes.find(({ address }) => address === nodes.at(-1))?.kill();
+      const [failed, failedByCount, ...wrong] = await Promise.all([
+        keepWriting(patient, 'patient'),
+        keepWriting(counting, 'counting'),
+        ...running,
+      ]);
+      console.log(
+        `${flavor.id}: of 50 writes ${failed.length} failed, and ${failedByCount.length} with four attempts`,
+      );
+      expect([failed, ...wrong].flat()).toEqual([]);
+    },
+  );
 });
+
+/** Begins a write every 100 ms for five seconds. Resolves to what went wrong. */
+async function keepWriting(vault: VaultClient, prefix: string): Promise<readonly string[]> {
+  const ends = await Promise.allSettled(
+    Array.from({ length: 50 }, (_, n) =>
+      setTimeout(100 * n).then(() => vault.kv('secret').write(`${prefix}-${n}`, { n })),
+    ),
+  );
+  return ends.flatMap(end => (end.status === 'rejected' ? [String(end.reason)] : []));
+}
