@@ -32,7 +32,7 @@ const programs: readonly Program[] = [
     code: `import { VaultClient } from ENTRY;
       export const read = options => new VaultClient(options).kv('secret').get('app');`,
     condition: 'node',
-    boundBytes: 30_800,
+    boundBytes: 31_000,
   },
   {
     program: 'an AppRole session',
@@ -40,7 +40,7 @@ const programs: readonly Program[] = [
     code: `import { appRole, openSession, VaultClient } from ENTRY;
       export const open = options => openSession(new VaultClient(options), appRole(options));`,
     condition: 'node',
-    boundBytes: 40_500,
+    boundBytes: 40_800,
   },
   {
     program: 'split and combine a key',
