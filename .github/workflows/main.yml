@@ -23,7 +23,7 @@ jobs:
         with: { node-version: 24 }
       - run: npm ci --ignore-scripts && npm pack
       - uses: actions/upload-artifact@v4
-        with: { name: package, path: '*.tgz', if-no-files-found: error }
+        with: { name: package, path: "*.tgz", if-no-files-found: error }
 
   # The branch that installs from a git URL. No dependency runs in the job that may write.
   dist:

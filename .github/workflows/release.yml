@@ -3,7 +3,7 @@ name: Release
 
 on:
   push:
-    tags: ['v*']
+    tags: ["v*"]
   workflow_dispatch:
     inputs:
       tag:
@@ -29,7 +29,7 @@ jobs:
           TAG: ${{ inputs.tag || github.ref_name }}
       - run: npm pack
       - uses: actions/upload-artifact@v4
-        with: { name: package, path: '*.tgz', if-no-files-found: error }
+        with: { name: package, path: "*.tgz", if-no-files-found: error }
 
   test:
     needs: pack

@@ -226,13 +226,8 @@ test('headers go with every request', async () => {
 });
 
 test('without an argument the process is asked', () => {
-  const kept = { ...process.env };
-  try {
-    for (const name of Object.keys(process.env)) if (/^(?:VAULT|BAO)_/.test(name)) delete process.env[name];
-    expect(() => fromEnv()).toThrow('BAO_ADDR or VAULT_ADDR');
-    process.env['BAO_ADDR'] = 'http://127.0.0.1:1';
-    expect(fromEnv()).toEqual({ address: 'http://127.0.0.1:1' });
-  } finally {
-    process.env = kept;
-  }
+  for (const name of Object.keys(process.env)) if (/^(?:VAULT|BAO)_/.test(name)) vi.stubEnv(name, undefined);
+  expect(() => fromEnv()).toThrow('BAO_ADDR or VAULT_ADDR');
+  vi.stubEnv('BAO_ADDR', 'http://127.0.0.1:1');
+  expect(fromEnv()).toEqual({ address: 'http://127.0.0.1:1' });
 });

@@ -139,7 +139,7 @@ describe('block coverage of V8, with the count of every block', { timeout: 240_0
       expect(Object.keys(first)).toHaveLength(13);
       // The counts are there: the kernel ran while combining.
       expect(first['combine']).toMatch(
-        /"functionName":"product","ranges":\[\{"startOffset":\d+,"endOffset":\d+,"count":[1-9]/,
+        /"functionName":"addProduct","ranges":\[\{"startOffset":\d+,"endOffset":\d+,"count":[1-9]/,
       );
       for (const [name, steps] of seen) {
         for (const [step, coverage] of Object.entries(steps)) {

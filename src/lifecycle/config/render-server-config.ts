@@ -45,9 +45,9 @@ const settings: readonly (keyof ServerConfig)[] = [
  *   product: 'openbao',
  *   nodeId: 'bao-1',
  *   nodes: ['bao-1', 'bao-2', 'bao-3'].map(id => ({ id, apiAddress: `https://${id}.example:8200` })),
- *   dataDir: '/var/lib/openbao',
+ *   dataDir: '/openbao/data',
  *   tls: { certFile: '/etc/openbao/cert.pem', keyFile: '/etc/openbao/key.pem' },
- *   auditFiles: ['/var/log/openbao/audit.log', 'stdout'],
+ *   auditFiles: ['/openbao/logs/audit.log', 'stdout'],
  * });
  * console.log(hcl);
  * ```
