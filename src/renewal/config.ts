@@ -18,11 +18,3 @@ export interface RenewalConfig {
   /** Replaces `operationMs` for logins. */
   readonly loginMs?: number | undefined;
 }
-
-/** Returns how long a login or a renewal may take. */
-export function limitMsOf(
-  kind: 'login' | 'renew',
-  { operationMs, loginMs = operationMs }: RenewalConfig,
-): number {
-  return kind === 'login' ? loginMs : operationMs;
-}

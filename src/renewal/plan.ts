@@ -1,3 +1,4 @@
+import type { RenewalConfig } from './config.ts';
 import type { Context } from './event.ts';
 import {
   type HeldToken,
@@ -84,4 +85,12 @@ export function besideDelayMs(context: Context): number {
   return draft.trouble?.kind === 'denied'
     ? backoffMs(draft.failures, config.baseDelayMs, config.maxDelayMs, event.jitter)
     : nextDelayMs(context);
+}
+
+/** Returns how long a login or a renewal may take. */
+export function limitMsOf(
+  kind: 'login' | 'renew',
+  { operationMs, loginMs = operationMs }: RenewalConfig,
+): number {
+  return kind === 'login' ? loginMs : operationMs;
 }

@@ -1,6 +1,6 @@
-import { limitMsOf, type RenewalConfig } from './config.ts';
+import type { RenewalConfig } from './config.ts';
 import type { Context, EventOf, RenewalEvent, Step } from './event.ts';
-import { lastCallMs, planBeside, planLogin } from './plan.ts';
+import { lastCallMs, limitMsOf, planBeside, planLogin } from './plan.ts';
 import {
   conditionOf,
   type Failure,

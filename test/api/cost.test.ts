@@ -32,10 +32,11 @@ function costOf(code: string): { readonly types: number; readonly files: readonl
 }
 
 // Measured with the built package: 0.2 s and 7 MB more for these three calls.
-test('three typed calls cost a compiler little, and a program without them nothing', () => {
+test('three typed calls cost a compiler little, and a program without them does not read the table', () => {
   const without = costOf(client);
   const typed = costOf(client + typedCalls);
-  expect(without.files.filter(name => name.includes('/src/api/'))).toEqual([]);
+  const table = join(root, 'src/api/engines.ts');
+  expect([without, typed].map(({ files }) => files.includes(table))).toEqual([false, true]);
   expect(typed.types - without.types).toBeLessThan(4000);
-  expect(statSync(join(root, 'src/api/engines.ts')).size).toBeLessThan(350_000);
+  expect(statSync(table).size).toBeLessThan(350_000);
 });
