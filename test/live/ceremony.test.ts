@@ -17,7 +17,9 @@ const timeout = 170_000;
 const electionMs = 20_000;
 
 describeOnServers('a rekey of three nodes from 5 shares, threshold 3, to 7, threshold 4', flavor => {
-  it('loses no write and refuses none, at 10 writes a second', { timeout }, async () => {
+  it('loses no write and refuses none for longer than an election, at 10 writes a second', {
+    timeout,
+  }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 3 });
     showLogsIfThisTestFails(cluster);
     const { keys, client } = await ready(cluster);
