@@ -16,9 +16,9 @@ import { Raft } from './raft/raft.ts';
 import type {
   ArgumentsOutsideContract,
   CallArguments,
+  KnownRoute,
   ReplyOf,
   Requester,
-  RouteName,
   RouteOutsideContract,
 } from './routes.ts';
 import { AnyKv } from './secrets/any-kv.ts';
@@ -241,8 +241,8 @@ export class VaultClient implements Requester {
    * const { data } = await vault.request('GET /sys/policies/acl/{+name}', { params: { name: 'app' } });
    * ```
    */
-  request<Route extends RouteName>(route: Route, ...call: CallArguments<Route>): Promise<ReplyOf<Route>>;
-  async request<Route extends RouteName>(
+  request<Route extends KnownRoute>(route: Route, ...call: CallArguments<Route>): Promise<ReplyOf<Route>>;
+  async request<Route extends KnownRoute>(
     route: Route,
     ...call: CallArguments<Route>
   ): Promise<ReplyOf<Route>> {

@@ -35,7 +35,16 @@ export type { Repeat, RequestOptions } from './http/route.ts';
 export type { TlsOptions, Transport, TransportRequest, TransportResponse } from './http/transport.ts';
 export { isVaultError, type VaultErrorOf } from './is-vault-error.ts';
 export * from './raft/index.ts';
-export type { CallArguments, CallOf, CallOptions, ReplyOf, Requester, RouteName, Routes } from './routes.ts';
+export type {
+  CallArguments,
+  CallOf,
+  CallOptions,
+  KnownRoute,
+  ReplyOf,
+  Requester,
+  RouteName,
+  Routes,
+} from './routes.ts';
 export type { AnyKv, AnyKvSecret } from './secrets/any-kv.ts';
 export { Kv1 } from './secrets/kv1.ts';
 export { Kv2, type Kv2ReadOptions, type Kv2WriteOptions } from './secrets/kv2.ts';

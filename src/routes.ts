@@ -12,24 +12,27 @@ import type { SysRoutes } from './sys/routes.ts';
  */
 export interface Routes extends SysRoutes, KeyRoutes, RaftRoutes, AuthRoutes, SecretRoutes {}
 
-export type RouteName = keyof Routes & string;
-export type CallOf<Route extends RouteName> = RouteCall<Routes, Route>;
-export type ReplyOf<Route extends RouteName> = RouteReply<Routes, Route>;
+/** A route that `vault.request` takes. Later versions add more. */
+export type KnownRoute = keyof Routes & string;
+/** @deprecated Use {@link KnownRoute}, which also has the routes for rekeys and root tokens. */
+export type RouteName = Exclude<KnownRoute, keyof KeyRoutes>;
+export type CallOf<Route extends KnownRoute> = RouteCall<Routes, Route>;
+export type ReplyOf<Route extends KnownRoute> = RouteReply<Routes, Route>;
 
 type NoNeed<Type> = Record<never, never> extends Type ? true : false;
 
 /** The arguments of a request after its route. Empty or optional if the route needs none. */
-export type CallArguments<Route extends RouteName> =
+export type CallArguments<Route extends KnownRoute> =
   NoNeed<CallOf<Route>> extends true ? [call?: CallOf<Route>] : [call: CallOf<Route>];
 
 /**
  * Makes the compile error for an unknown route name the method that takes any route. For a known route these
  * arguments match no call, so the compiler reports only the real mistake.
  */
-export type RouteOutsideContract<Route extends string> = Route extends RouteName
+export type RouteOutsideContract<Route extends string> = Route extends KnownRoute
   ? Route
   : NotInContract<Route, 'vault.send({ route, params, body }) takes any route'>;
-export type ArgumentsOutsideContract<Route extends string> = Route extends RouteName
+export type ArgumentsOutsideContract<Route extends string> = Route extends KnownRoute
   ? [never, never, never]
   : [call?: object];
 
@@ -41,7 +44,7 @@ interface NotInContract<Route, Hint> {
 /** The part of {@link VaultClient} that sends requests. `vault.sys` and the others are built on it. */
 export interface Requester {
   /** Sends a request to a known route and returns the body of its answer. */
-  request<Route extends RouteName>(route: Route, ...call: CallArguments<Route>): Promise<ReplyOf<Route>>;
+  request<Route extends KnownRoute>(route: Route, ...call: CallArguments<Route>): Promise<ReplyOf<Route>>;
   /** Sends any request and returns the status, headers and body or stream of its answer. */
   send(call: Call): Promise<Reply>;
 }

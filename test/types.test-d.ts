@@ -5,10 +5,10 @@ import {
   appRole,
   type CallOf,
   isVaultError,
+  type KnownRoute,
   type NotFoundError,
   openSession,
   type ReplyOf,
-  type RouteName,
   type SealStatus,
   type SecretData,
   type Session,
@@ -36,10 +36,10 @@ test('a route gives its own answer', () => {
 });
 
 test('no route and no answer is any', () => {
-  expectTypeOf<RouteName>().not.toBeAny();
-  expectTypeOf<string>().not.toExtend<RouteName>();
-  expectTypeOf<{ [R in RouteName]: 0 extends 1 & ReplyOf<R> ? R : never }[RouteName]>().toBeNever();
-  expectTypeOf<{ [R in RouteName]: 0 extends 1 & CallOf<R> ? R : never }[RouteName]>().toBeNever();
+  expectTypeOf<KnownRoute>().not.toBeAny();
+  expectTypeOf<string>().not.toExtend<KnownRoute>();
+  expectTypeOf<{ [R in KnownRoute]: 0 extends 1 & ReplyOf<R> ? R : never }[KnownRoute]>().toBeNever();
+  expectTypeOf<{ [R in KnownRoute]: 0 extends 1 & CallOf<R> ? R : never }[KnownRoute]>().toBeNever();
 });
 
 test('a misspelt route does not compile', () => {

@@ -44,7 +44,7 @@ export class CachedKv2 {
     options?: CachedReadOptions<Data> & { readonly version?: number | undefined },
   ): Promise<CachedSecret<Data>> {
     const version = options?.version;
-    return this.#cache.read<Data>({
+    return this.#cache.give<Data>({
       secret: this.#prefix + trim(path),
       mount: this.#mount,
       path,
@@ -79,7 +79,7 @@ export class CachedKv2 {
 
   async #writing(path: string, change: () => Promise<Kv2VersionInfo>): Promise<Kv2VersionInfo> {
     const version = await this.#changing(path, change);
-    this.#cache.wrote(this.#prefix + trim(path), version);
+    this.#cache.wrote?.(this.#prefix + trim(path), version);
     return version;
   }
 
@@ -112,7 +112,7 @@ export class CachedKv1 {
     path: string,
     options?: CachedReadOptions<Data>,
   ): Promise<CachedSecret<Data>> {
-    return this.#cache.read<Data>({
+    return this.#cache.give<Data>({
       secret: this.#prefix + trim(path),
       mount: this.#mount,
       path,

@@ -28,11 +28,11 @@ export interface CachedSecret<Data = SecretData> {
 /** What `CachedKv2` and `CachedKv1` need of their cache. */
 export interface CacheStore {
   /** Returns a secret, from the cache or from the server. */
-  read<Data>(request: CachedRequest<Data>): Promise<CachedSecret<Data>>;
+  give<Data>(request: CachedRequest<Data>): Promise<CachedSecret<Data>>;
   /** Removes a secret in all versions. */
   forget(secret: string): void;
   /** Reports a version that was written. Older ones that a standby still returns are not kept. */
-  wrote(secret: string, version: Kv2VersionInfo): void;
+  wrote?(secret: string, version: Kv2VersionInfo): void;
 }
 
 export interface CachedRequest<Data> {

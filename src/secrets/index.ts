@@ -3,7 +3,7 @@
 export type { AnyKv, AnyKvSecret } from './any-kv.ts';
 export type { CacheKeeping } from './cache-entry.ts';
 export type { CacheClient, CacheEvent, CacheHolder, SecretCacheOptions } from './cache-options.ts';
-export type { CachedKv1, CachedKv2 } from './cached-kv.ts';
+export { CachedKv1, CachedKv2 } from './cached-kv.ts';
 export type { CachedReadOptions, CachedSecret } from './cached-secret.ts';
 export * from './folders/folder-report.ts';
 export * from './folders/read-folder.ts';
@@ -16,6 +16,6 @@ export { LeaseSet, type LeaseSetOptions } from './lease-set.ts';
 export * from './patch-metadata.ts';
 export * from './read-subkeys.ts';
 export type * from './routes.ts';
-export { type SecretCache, secretCache } from './secret-cache.ts';
+export { SecretCache, secretCache } from './secret-cache.ts';
 export type { WalkOptions } from './walk-folders.ts';
 export * from './watch/watch-secret.ts';

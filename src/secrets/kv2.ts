@@ -4,7 +4,7 @@ import { InvalidInputError, isVaultError } from '../core/errors.ts';
 import type { Call } from '../http/call.ts';
 import { errorFromResponse, NotFoundError, type ResponseErrorFields } from '../http/error-from-response.ts';
 import { type ListOptions, listPages, type PageQuery } from '../http/list-keys.ts';
-import type { CallArguments, CallOf, CallOptions, ReplyOf, Requester, RouteName } from '../routes.ts';
+import type { CallArguments, CallOf, CallOptions, KnownRoute, ReplyOf, Requester } from '../routes.ts';
 import { requireVersion, wrongVersion } from './kv-version.ts';
 import { writeCall } from './kv2-write.ts';
 import type {
@@ -304,7 +304,7 @@ function answered(
   };
 }
 
-type Kv2Route = Extract<RouteName, `${string}{+kv2}${string}`>;
+type Kv2Route = Extract<KnownRoute, `${string}{+kv2}${string}`>;
 
 function isNotFound(status: number): boolean {
   return status === 404;

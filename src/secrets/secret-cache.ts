@@ -58,7 +58,7 @@ export class SecretCache {
   readonly #feed = new EventFeed<CacheEvent>();
   readonly #newest: NewestVersions;
   readonly #store: CacheStore = {
-    read: request => this.#read(request),
+    give: request => this.#read(request),
     forget: secret => this.#forget(secret),
     wrote: (secret, info) => void this.#newest.note(secret, info),
   };

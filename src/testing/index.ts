@@ -2,23 +2,23 @@
 
 export type { AuditedLine, DeclaredAudit, Diagnostics, Timing, WorldEvent } from './cluster/world.ts';
 export type { DatabaseUserChange } from './controls/database-users.ts';
-export type { ClockStep, FakeClock } from './controls/fake-clock.ts';
+export { type ClockStep, FakeClock } from './controls/fake-clock.ts';
 export type { Fault } from './controls/fault.ts';
 export type { FaultKinds } from './controls/fault-kinds.ts';
-export type { Faults, StorageFaultOptions } from './controls/faults.ts';
-export type { LoggedRequest, NeededAccess, RequestLog } from './controls/request-log.ts';
+export { Faults, type StorageFaultOptions } from './controls/faults.ts';
+export { type LoggedRequest, type NeededAccess, RequestLog } from './controls/request-log.ts';
 export type { RequestMatch } from './controls/request-match.ts';
 export type { Listening, ListenOptions, TlsFiles } from './doors/listen.ts';
 export type { AuditTap, AuditWhich } from './faces/audit-tap.ts';
 export type { FakeClusterNode } from './faces/cluster-node.ts';
-export type { Fake, FakeOptions } from './faces/fake.ts';
+export { Fake, type FakeOptions } from './faces/fake.ts';
 export {
   createFakeCluster,
-  type FakeCluster,
+  FakeCluster,
   type FakeClusterOptions,
   type FakeInitResult,
 } from './faces/fake-cluster.ts';
-export { createFakeVault, type FakeKeys, type FakeVault, type FakeVaultOptions } from './faces/fake-vault.ts';
+export { createFakeVault, type FakeKeys, FakeVault, type FakeVaultOptions } from './faces/fake-vault.ts';
 export type { Inspector, RaftView, TokenView } from './faces/inspector.ts';
 export type { LoadBalancing } from './faces/load-balancer.ts';
 export type { SeedRole, SeedState } from './faces/seed-state.ts';

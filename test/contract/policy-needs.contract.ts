@@ -71,7 +71,7 @@ describe('the least policy from the log of a fake', () => {
     const names = ['a" { capabilities = ["sudo"] } #', 'b\\n', '$\u007bc"', 'ü 😀', 'a*b', 'a+b', '+a'];
     const client = await clientWith(
       root,
-      leastPolicy(names.map(name => ({ path: `${kv}/data/${name}`, capabilities: ['create'] }))),
+      leastPolicy(names.map(name => ({ path: `${kv}/data/${name}`, capabilities: ['create' as const] }))),
     );
     for (const name of names) await client.kv(kv).write(name, { mode: 'on' });
     await refusal('PERMISSION_DENIED', client.kv(kv).write('axb', { mode: 'on' }));

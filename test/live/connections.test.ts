@@ -87,7 +87,7 @@ describeOnServers('a connection', flavor => {
     expect(await ask(authority.issue())).toBe('initialized: false');
     expect(await ask()).toContain('the server asks for a client certificate; set "tls.cert" and "tls.key"');
     expect(await ask(createCertificateAuthority('other').issue())).toContain(
-      "the client's certificate was refused",
+      'the server rejected the client certificate',
     );
     const past = new Date(Date.now() - 60_000);
     expect(await ask(authority.issue({ notBefore: new Date(0), notAfter: past }))).toContain(

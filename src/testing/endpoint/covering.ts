@@ -1,4 +1,4 @@
-import type { RouteName } from '../../routes.ts';
+import type { KnownRoute } from '../../routes.ts';
 import type { Endpoint } from './engine.ts';
 
 /**
@@ -6,12 +6,12 @@ import type { Endpoint } from './engine.ts';
  * `contract-coverage.ts` checks that all tables together cover the contract.
  */
 export type Covering<Pattern extends string, Handler = Endpoint> = Readonly<
-  Record<Extract<RouteName, Pattern>, Handler>
+  Record<Extract<KnownRoute, Pattern>, Handler>
 >;
 
 /** The same for a table by path, whose values are tables by method. `*` stands for every method. */
 export type CoveringPaths<Pattern extends string> = Readonly<
-  Record<PathOf<Extract<RouteName, Pattern>>, object>
+  Record<PathOf<Extract<KnownRoute, Pattern>>, object>
 >;
 
 type PathOf<Route> = Route extends `${string} /${infer Path}` ? Path : never;

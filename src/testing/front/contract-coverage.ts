@@ -1,4 +1,4 @@
-import type { RouteName } from '../../routes.ts';
+import type { KnownRoute } from '../../routes.ts';
 import type { AuditRoutes } from '../sys/audit.ts';
 import type { CapabilityRoutes } from '../sys/capabilities.ts';
 import type { InternalRoutes } from '../sys/internal.ts';
@@ -48,7 +48,7 @@ type EngineRoutes =
   | `${string} /{+kv1}${string}`
   | `${string} /{+kv2}/${string}`;
 
-type Missing = Exclude<RouteName, Extract<RouteName, Covered>>;
+type Missing = Exclude<KnownRoute, Extract<KnownRoute, Covered>>;
 
 /** Does not compile if a route of the contract is in none of the tables above. */
 export const everyRouteIsCovered: [Missing] extends [never] ? true : Missing = true;
