@@ -31,6 +31,12 @@ interface OpenGeneration {
   readonly otp: string;
 }
 
+/**
+ * Nonces of generations that this process began and could not cancel. A leader that steps down keeps its generation out of
+ * reach, and has it open again when it next leads.
+ */
+const abandoned = new Set<string>();
+
 /** One generation; it starts again when the leader changes before the last share was sent. */
 export class RootAttempt {
   readonly #vault: VaultClient;
@@ -97,9 +103,9 @@ export class RootAttempt {
     return (await offeredRoutes(where, families, { signal: this.#options.signal })).api;
   }
 
-  /** One whose start got no answer is not someone else's. */
-  #refuseOthers({ started, progress, required }: GenerateRootStatus): void {
-    const isOwn = this.#unclear !== undefined && progress === 0;
+  /** One that was abandoned, or whose start got no answer, is not someone else's. */
+  #refuseOthers({ started, nonce = '', progress, required }: GenerateRootStatus): void {
+    const isOwn = abandoned.has(nonce) || (this.#unclear !== undefined && progress === 0);
     if (started && !isOwn && this.#options.takeOver !== true) throw inProgress(progress, required);
   }
 
@@ -140,9 +146,10 @@ export class RootAttempt {
     }
   }
 
-  /** True when a new leader says that it knows of no generation: then the last share made no token. */
+  /** True when a new leader says that it knows of no generation, or only of another: then the last share made no token. */
   async #hasMoved(error: VaultError, node: string | undefined): Promise<boolean> {
-    if (!isJudgement(error) || !error.message.includes('no root generation in progress')) return false;
+    if (!isJudgement(error) || !/no root generation in progress|incorrect nonce/.test(error.message))
+      return false;
     const { signal, timeoutMs } = this.#options;
     return (await activeNode(this.#vault, { where, signal, timeoutMs })).nodes[0] !== node;
   }
@@ -154,11 +161,15 @@ export class RootAttempt {
     this.#open = undefined;
     this.#unclear = undefined;
     if (api === undefined) return;
+    if (open?.nonce) abandoned.add(open.nonce);
     try {
       const { started, nonce, progress } = await api.status();
-      if (started && (open === undefined ? progress === 0 : nonce === open.nonce)) await api.cancel();
+      if (started && (open === undefined ? progress === 0 : nonce === open.nonce)) {
+        await api.cancel();
+        abandoned.delete(nonce ?? '');
+      }
     } catch {
-      // The node is away, and the attempt with it.
+      // The node is away. If it comes back with the generation, the next one cancels it.
     }
   }
 }

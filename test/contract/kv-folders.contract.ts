@@ -29,8 +29,11 @@ const aToB = (mount: string, other = mount) => ({
   from: { mount, path: 'a' },
   to: { mount: other, path: 'b' },
 });
+/** At the leader: other clients write too. */
 const contentOf = async (mount: string) =>
-  Object.fromEntries((await collect(readFolder(root, mount))).map(({ path, data }) => [path, data]));
+  Object.fromEntries(
+    (await collect(readFolder(root.withReads('leader'), mount))).map(({ path, data }) => [path, data]),
+  );
 
 async function leftBy(work: Promise<unknown>) {
   const error = await failure(work);

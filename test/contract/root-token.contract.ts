@@ -78,10 +78,31 @@ describe('root tokens from key shares', () => {
     expect(updates).toBe(5);
   });
 
-  it('are made although the leader steps down before the last share', async () => {
+  it('are made although their first generation could not be cancelled', async () => {
     let updates = 0;
+    let cancels = 0;
+    const transport: Transport = async request =>
+      (request.path.endsWith('/update') && ++updates === 2) ||
+      (request.method === 'DELETE' && ++cancels === 1)
+        ? answerOf(502, 'Bad Gateway')
+        : await subject.transport(request);
+    const through = subject.connect({
+      clock: subject.clock,
+      token: subject.rootToken,
+      transport,
+      retry: { attempts: 1 },
+    });
+    await root.withToken(await generateRootToken(through, subject.unsealKeys)).auth.token.revokeSelf();
+    expect({ updates, cancels }).toEqual({ updates: 5, cancels: 2 });
+  });
+
+  // Of three nodes, one leads again by the third time, and still has the generation that it was left with.
+  it.each([1, 2, 3])('are made although the leader steps down before the last share (%i)', async () => {
+    // By body: a leader that has just stepped down may redirect a share, which is then sent twice.
+    const updates = new Set<unknown>();
     const transport: Transport = async request => {
-      if (request.path.endsWith('/update') && ++updates === 3) {
+      const isNew = request.path.endsWith('/update') && !updates.has(request.body);
+      if (isNew && updates.add(request.body).size === 3) {
         const before = (await subject.active()).address;
         await root.withNode(before).sys.stepDown();
         await subject.eventually(
@@ -93,7 +114,7 @@ describe('root tokens from key shares', () => {
     };
     const through = subject.connect({ clock: subject.clock, token: subject.rootToken, transport });
     await root.withToken(await generateRootToken(through, subject.unsealKeys)).auth.token.revokeSelf();
-    expect(updates).toBe(6);
+    expect(updates.size).toBe(6);
   });
 
   it('are revoked at the end of the work, whatever becomes of it', async () => {
