@@ -30,7 +30,8 @@ export class AnswerHead {
       const name = (line[1] as string).toLowerCase();
       const value = line[2] as string;
       const before = found.get(name);
-      if (before !== undefined && name !== 'connection') throw new InvalidAnswer(`has two headers "${name}"`);
+      if (before !== undefined && name !== 'connection' && name !== 'keep-alive')
+        throw new InvalidAnswer(`has two headers "${name}"`);
       found.set(name, before === undefined ? value : `${before},${value}`);
     }
     const length = bodyLength(found, isOld);

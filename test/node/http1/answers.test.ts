@@ -54,6 +54,10 @@ const whole = { status: 200, text: '{"a":"é"}', type: 'application/json' };
 describe.each([
   ['with a length', `${head}Content-Length: 10\r\n\r\n{"a":"é"}`],
   ['in chunks', `${head}Transfer-Encoding: chunked\r\n\r\n7\r\n{"a":"\u00c3\r\n3\r\n\u00a9"}\r\n0\r\n\r\n`],
+  [
+    'with two lines Keep-Alive',
+    `${head}Keep-Alive: timeout=5\r\nKeep-Alive: max=9\r\nContent-Length: 10\r\n\r\n{"a":"é"}`,
+  ],
   ['after a 100', `HTTP/1.1 100 Continue\r\n\r\n${head}Content-Length: 10\r\n\r\n{"a":"é"}`],
 ])('an answer %s', (_how, text) => {
   const bytes = text.includes('\u00c3') ? Buffer.from(text, 'latin1') : Buffer.from(text);
