@@ -190,7 +190,7 @@ describe('the packed package, installed into an empty project', () => {
     }
   });
 
-  it('is imported in 10 ms', async () => {
+  it('is imported in 10 ms, or a quarter of the time that Node takes to start', async () => {
     const { ms, nodeMs } = await measureImport('.', 'index.js', pathToFileURL(`${join(installed, 'dist')}/`));
     console.log(`import of . ${ms.toFixed(1)} ms, where Node starts in ${nodeMs.toFixed(0)} ms`);
     // A machine that starts Node in more than 40 ms is slow or busy: the bound grows with it.

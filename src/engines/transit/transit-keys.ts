@@ -119,7 +119,7 @@ export class TransitKeys {
   }
 
   /**
-   * Creates a key from a {@link backup}. Only `force` replaces an existing key.
+   * Creates a key from a {@link TransitKeys.backup}. Only `force` replaces an existing key.
    *
    * Wire: `POST /{transit}/restore/{name}`. Token: update. Retried: only if nothing was sent.
    */
