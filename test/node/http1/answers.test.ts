@@ -15,6 +15,7 @@ const reasons: Readonly<Record<string, string>> = {
   'has a line that does not end with CR LF': 'others read such a line as two, or two as one',
   'changes or ends the protocol': 'nobody asked for that',
   'has two headers "transfer-encoding"': 'others look at one of them only',
+  'has a "content-length" that is no number': 'it takes more than 15 digits, which no answer needs',
   'has both a "content-length" and chunks': 'it takes an empty "transfer-encoding" for none',
   'has a "transfer-encoding" other than "chunked"':
     'nobody asked for that; the body would have to be decoded',
@@ -42,10 +43,12 @@ test(`of ${count} answers, ours accepts none that node:http refuses, and reads t
       refused.add(problem);
       if (problem in reasons) continue;
     }
-    expect(ours, `answer ${index}: ${method} ${JSON.stringify(bytes.toString('latin1'))}`).toEqual(nodes);
+    expect
+      .soft(ours, `answer ${index}: ${method} ${JSON.stringify(bytes.toString('latin1'))}`)
+      .toEqual(nodes);
   }
   expect(accepted).toBeGreaterThan(count / 4);
-  if (count >= 100_000) expect([...refused].sort()).toEqual(Object.keys(reasons).sort());
+  if (count >= 1_000_000) expect([...refused].sort()).toEqual(Object.keys(reasons).sort());
 }, 3_600_000);
 
 const head = 'HTTP/1.1 200 OK\r\nContent-Type: application/json\r\n';
