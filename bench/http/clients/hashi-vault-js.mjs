@@ -1,7 +1,7 @@
 import Vault from 'hashi-vault-js';
 
 export function open(address, token) {
-  // Without the option `https` it uses Node's global agent, which keeps connections open.
+  // It has no setting that keeps TLS connections open.
   const vault = new Vault({ baseUrl: `${address}/v1`, rootPath: 'secret', timeout: 60_000, proxy: false });
   return () => vault.readKVSecret(token, 'app');
 }
