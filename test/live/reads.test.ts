@@ -67,7 +67,6 @@ describeOnServers('a client that asks a standby first', flavor => {
         new VaultClient({ ...options, retry: { attempts: 4 } }),
       ];
       for (const vault of [patient, counting]) await vault.kv('secret').write('first', { n: 0 });
-      // Other kinds have requests that must not be repeated, and fail if the kill takes their answer.
       const ofSecrets = Object.entries(pairs).filter(([name]) => name.includes(' secret,'));
       const running = ofSecrets.map(([, pair], index) =>
         runPairs(pair, patient, { times, prefix: `during-${index}` }),
@@ -78,6 +77,12 @@ describeOnServers('a client that asks a standby first', flavor => {
         keepWriting(patient, 'patient'),
         keepWriting(counting, 'counting'),
         ...running,
+        // These have requests that must not be repeated, and would fail if the kill took an answer.
+        ...Object.entries(pairs)
+          .filter(([name]) => !name.includes(' secret,'))
+          .map(([, pair], index) =>
+            runPairs(pair, patient, { times, atOnce: 4, prefix: `election-${index}` }),
+          ),
       ]);
       console.log(
         `${flavor.id}: of 50 writes ${failed.length} failed, and ${failedByCount.length} with four attempts`,
