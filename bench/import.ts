@@ -30,7 +30,8 @@ interface Run {
 }
 
 async function once(what: string): Promise<Run> {
-  const { stdout } = await run(process.execPath, ['--input-type=module', '-e', program, what]);
+  // No variables: NODE_EXTRA_CA_CERTS alone can triple the time that Node takes to start.
+  const { stdout } = await run(process.execPath, ['--input-type=module', '-e', program, what], { env: {} });
   return JSON.parse(stdout) as Run;
 }
 
