@@ -27,7 +27,14 @@ export const targets: Readonly<Record<TargetId, Target>> = {
   'openbao-2.7.2': server('openbao-2.7.2', 'openbao-2.7', '2.7.2'),
   'openbao-2.6.2': server('openbao-2.6.2', 'openbao-2.6', '2.6.2'),
   'vault-1.21.0': server('vault-1.21.0', 'vault-1.21', '1.21.0'),
+  'openbao-2.7.1': server('openbao-2.7.1', 'openbao-2.7', '2.7.1'),
+  'openbao-2.7.0': server('openbao-2.7.0', 'openbao-2.7', '2.7.0'),
+  'openbao-2.6.1': server('openbao-2.6.1', 'openbao-2.6', '2.6.1'),
+  'vault-1.21.4': server('vault-1.21.4', 'vault-1.21', '1.21.4'),
+  'vault-1.21.3': server('vault-1.21.3', 'vault-1.21', '1.21.3'),
+  'vault-1.21.2': server('vault-1.21.2', 'vault-1.21', '1.21.2'),
   // Held to the facts of the nearest line.
+  'vault-1.19.0': server('vault-1.19.0', 'vault-1.21', '1.19.0'),
   'vault-2.0.1': server('vault-2.0.1', 'vault-1.21', '2.0.1'),
 };
 

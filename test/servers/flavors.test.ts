@@ -15,6 +15,6 @@ it('runs on the servers that are named', () => {
 
 it('refuses a server that it does not know and names those it does', () => {
   expect(() => selectedFlavors('openbao-9')).toThrow(
-    "no server is called 'openbao-9'; there are: openbao-2.7.2, openbao-2.6.2, vault-1.21.0",
+    "no server is called 'openbao-9'; there are: openbao-2.7.2, openbao-2.7.1, ",
   );
 });

@@ -2,7 +2,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-export type FlavorId = 'openbao-2.7.2' | 'openbao-2.6.2' | 'vault-1.21.0' | 'vault-2.0.1';
+type OpenBaoVersion = '2.7.2' | '2.7.1' | '2.7.0' | '2.6.2' | '2.6.1';
+type VaultVersion = '2.0.1' | '1.21.4' | '1.21.3' | '1.21.2' | '1.21.0' | '1.19.0';
+export type FlavorId = `openbao-${OpenBaoVersion}` | `vault-${VaultVersion}`;
 export type StorageKind = 'raft' | 'inmem' | 'file';
 
 /** One product at one version. Every test target that is a real server is one of these. */
@@ -19,45 +21,40 @@ export interface Flavor {
 }
 
 export const flavors: Readonly<Record<FlavorId, Flavor>> = {
-  'openbao-2.7.2': {
-    id: 'openbao-2.7.2',
-    product: 'openbao',
-    version: '2.7.2',
-    source: 'wheel',
-    proof: '9e0a0d3c3504a0a00b45e61355afac5e35c78379',
-    storages: ['raft', 'inmem'],
-  },
-  'openbao-2.6.2': {
-    id: 'openbao-2.6.2',
-    product: 'openbao',
-    version: '2.6.2',
-    source: 'wheel',
-    proof: 'dd9c19c37a878cf4a81b18efb8d6f0599c7da923',
-    storages: ['raft', 'inmem', 'file'],
-  },
-  'vault-1.21.0': {
-    id: 'vault-1.21.0',
-    product: 'vault',
-    version: '1.21.0',
-    source: 'go',
-    proof: 'Vault v1.21.0',
-    // The minimal build has no file storage.
-    storages: ['raft', 'inmem'],
-  },
-  'vault-2.0.1': {
-    id: 'vault-2.0.1',
-    product: 'vault',
-    version: '2.0.1',
-    source: 'conda',
-    proof: 'Vault v2.0.1',
-    storages: ['raft', 'inmem', 'file'],
-  },
+  'openbao-2.7.2': openbao('2.7.2', '9e0a0d3c3504a0a00b45e61355afac5e35c78379'),
+  'openbao-2.7.1': openbao('2.7.1', 'a5db72cef75c24b920ade02065b18dd8eb666bac'),
+  'openbao-2.7.0': openbao('2.7.0', 'ca305a02daa68b203325daa1b25c18d7a252d4b3'),
+  'openbao-2.6.2': openbao('2.6.2', 'dd9c19c37a878cf4a81b18efb8d6f0599c7da923'),
+  'openbao-2.6.1': openbao('2.6.1', 'ba7ad8861d0578cd4da4f7b9e5a6756d30484f8f'),
+  'vault-2.0.1': vault('2.0.1'),
+  'vault-1.21.4': vault('1.21.4'),
+  'vault-1.21.3': vault('1.21.3'),
+  'vault-1.21.2': vault('1.21.2'),
+  // The minimal build has no file storage.
+  'vault-1.21.0': { ...vault('1.21.0'), source: 'go', storages: ['raft', 'inmem'] },
+  'vault-1.19.0': vault('1.19.0'),
 };
+
+function openbao(version: OpenBaoVersion, commit: string): Flavor {
+  const storages: StorageKind[] = version.startsWith('2.6.') ? ['raft', 'inmem', 'file'] : ['raft', 'inmem'];
+  return { id: `openbao-${version}`, product: 'openbao', version, source: 'wheel', proof: commit, storages };
+}
+
+function vault(version: VaultVersion): Flavor {
+  return {
+    id: `vault-${version}`,
+    product: 'vault',
+    version,
+    source: 'conda',
+    proof: `Vault v${version}`,
+    storages: ['raft', 'inmem', 'file'],
+  };
+}
 
 /** The servers that every change is tested on, and that the fake imitates. */
 export const flavorIds: readonly FlavorId[] = ['openbao-2.7.2', 'openbao-2.6.2', 'vault-1.21.0'];
 
-/** With those that run only when they are named, as the release workflow does. */
+/** With those that run only when they are named, as the workflow `servers.yml` does. */
 export const knownFlavorIds = Object.keys(flavors) as readonly FlavorId[];
 
 /** Where `npm run servers` puts what it gets; git does not see it. */

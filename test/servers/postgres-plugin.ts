@@ -17,10 +17,10 @@ export interface PostgresPlugin {
 
 /**
  * The minimal build of Vault has no database plugins, so this builds the one for PostgreSQL from the same module, once.
- * Returns `undefined` for OpenBao, which has it built in.
+ * Returns `undefined` for the other servers, which have it built in.
  */
 export async function postgresPlugin(id: FlavorId): Promise<PostgresPlugin | undefined> {
-  if (flavors[id].product !== 'vault') return undefined;
+  if (flavors[id].source !== 'go') return undefined;
   const folder = join(realpathSync(dirname(serverBinary(id))), 'plugins');
   const binary = join(folder, name);
   if (!existsSync(binary)) {
