@@ -11,10 +11,10 @@ export function duePeerChange(
   group: RaftGroup,
 ): { readonly atMs: number; readonly run: () => void } | undefined {
   const { state } = group;
-  if (state.activeId === undefined) return undefined;
+  if (state.activeId === undefined || areHealthyVoters(state.peers)) return undefined;
   const config = group.autopilot();
   let first: { atMs: number; run: () => void } | undefined;
-  for (const peer of state.peers.filter(mayChange)) {
+  for (const peer of state.peers) {
     const wish = wishFor(world, group, peer, config.server_stabilization_time * 1000);
     if (wish === undefined) continue;
     const atMs = nextRound(world, group, wish.fromMs);
@@ -24,8 +24,10 @@ export function duePeerChange(
 }
 
 /** Autopilot leaves healthy voters alone. */
-function mayChange({ voter, wanted, downSinceMs }: Peer): boolean {
-  return !voter || wanted !== 'voter' || downSinceMs !== undefined;
+function areHealthyVoters(peers: readonly Peer[]): boolean {
+  for (const { voter, wanted, downSinceMs } of peers)
+    if (!voter || wanted !== 'voter' || downSinceMs !== undefined) return false;
+  return true;
 }
 
 function wishFor(
@@ -56,8 +58,9 @@ function wishFor(
       },
     };
   }
+  if (peer.downSinceMs === undefined) return undefined;
   const config = group.autopilot();
-  if (config.cleanup_dead_servers && peer.downSinceMs !== undefined && peer.id !== state.activeId) {
+  if (config.cleanup_dead_servers && peer.id !== state.activeId) {
     if (group.voters().length - 1 < config.min_quorum) return undefined;
     return {
       fromMs: peer.downSinceMs + config.dead_server_last_contact_threshold * 1000,
@@ -90,7 +93,6 @@ export function autopilotState(world: World, group: RaftGroup): JsonObject {
   let healthyVoters = 0;
   for (const peer of state.peers) {
     const leads = peer.id === state.activeId;
-    const node = world.nodes.find(one => one.id === peer.id);
     const downMs = peer.downSinceMs === undefined ? undefined : now - peer.downSinceMs;
     const reported = peer.stableSinceMs !== undefined && peer.reportsMs <= now;
     const lastContactMs = leads ? 0 : (downMs ?? contactAge(world, group, now));
@@ -109,7 +111,7 @@ export function autopilotState(world: World, group: RaftGroup): JsonObject {
       healthy,
       stable_since: goTime(Math.min(peer.stableSinceMs ?? state.activeSinceMs, now)),
       status: leads ? 'leader' : peer.voter ? 'voter' : 'non-voter',
-      version: node?.world.facts.version ?? world.facts.version,
+      version: world.facts.version,
       node_type: peer.wanted,
     });
   }

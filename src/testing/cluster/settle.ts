@@ -22,10 +22,30 @@ export function settle(world: World): void {
   const backMs = world.clock.takeStepBack();
   if (backMs > 0) setBack(world, backMs);
   const now = world.clock.now();
-  noteDisks(world);
-  for (let next = earliest(world); next !== undefined && next.atMs <= now; next = earliest(world)) next.run();
-  for (const node of world.nodes) if (node.isActive) node.core.expire();
+  const isQuiet = !world.faults.onStorage && areSettled(world.nodes);
+  if (!isQuiet) noteDisks(world);
+  let next = earliest(world, isQuiet ? [] : world.nodes);
+  for (; next !== undefined && next.atMs <= now; next = earliest(world, world.nodes)) next.run();
+  expire(world);
   if (world.nodes.length > 1) for (const group of world.groups) closeChanges(world, group);
+}
+
+/** Whether `noteDisks` and `earliest` would find nothing. The only pass over all nodes that every request makes. */
+function areSettled(nodes: readonly FakeNode[]): boolean {
+  for (const { state } of nodes) {
+    const pending = state.cloggedUntilMs ?? state.unsealAtMs ?? state.removalAtMs ?? state.retryJoin;
+    if (pending !== undefined || state.diskIsBroken) return false;
+  }
+  return true;
+}
+
+function expire(world: World): void {
+  let groupsLeft = world.groups.length;
+  for (const node of world.nodes) {
+    if (!node.isActive) continue;
+    node.core.expire();
+    if (--groupsLeft === 0) return;
+  }
 }
 
 /** Later writes belong to the next request. From time to time, drops what every standby has. */
@@ -51,7 +71,7 @@ function noteDisks(world: World): void {
   if (changed) statusChanged(world);
 }
 
-function earliest(world: World): Due | undefined {
+function earliest(world: World, nodes: readonly FakeNode[]): Due | undefined {
   let first: Due | undefined;
   const offer = (atMs: number | undefined, run: () => void): void => {
     if (atMs !== undefined && (first === undefined || atMs < first.atMs)) first = { atMs, run };
@@ -59,7 +79,7 @@ function earliest(world: World): Due | undefined {
   // A closure in the loop would cost memory for every node at every request.
   const offerAt = (atMs: number, run: (node: FakeNode) => void, node: FakeNode): void =>
     offer(atMs, () => run(node));
-  for (const node of world.nodes) {
+  for (const node of nodes) {
     const { state } = node;
     if (state.cloggedUntilMs !== undefined) offerAt(state.cloggedUntilMs, unclog, node);
     if (!state.alive) continue;

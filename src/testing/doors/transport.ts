@@ -22,9 +22,17 @@ export function fakeTransport(harness: Harness): Transport {
       remoteAddress: '127.0.0.1',
       remotePort: 49_152,
     };
-    const limit = timeoutMs === undefined ? undefined : new Limit(timeoutMs, signal);
+    let limit: Limit | undefined;
+    const startLimit = (limitMs: number): AbortSignal => {
+      limit = new Limit(limitMs, signal);
+      return limit.signal;
+    };
     try {
-      const outcome = await harness.exchange(node, wire, limit?.signal ?? signal);
+      const outcome = await harness.exchange(
+        node,
+        wire,
+        timeoutMs === undefined ? signal : () => startLimit(timeoutMs),
+      );
       if (outcome.kind === 'response') {
         return new FakeResponse(
           method === 'HEAD' ? withoutBody(outcome.response) : outcome.response,
@@ -96,6 +104,7 @@ class Limit {
   readonly #unlisten: (() => void) | undefined;
 
   constructor(timeoutMs: number, signal: AbortSignal | undefined) {
+    if (signal?.aborted) this.#controller.abort(signal.reason);
     this.#unlisten = signal && onAbort(signal, () => this.#controller.abort(signal.reason));
     this.#timer = setTimeout(() => {
       const error = Object.assign(new Error(`no answer within ${timeoutMs} ms`), {

@@ -194,9 +194,14 @@ export class Harness implements World {
 
   /**
    * Sends a request to a node: logs it, lets faults strike, and has it served. Returns the outcome at once, or a promise
-   * if the client has to wait. The promise rejects when `signal` fires.
+   * if the client has to wait. The promise rejects when `signal` fires. If it is a function, it is called only for a
+   * request that waits: making a signal costs as much as serving a request.
    */
-  exchange(node: FakeNode, wire: WireRequest, signal?: AbortSignal): Exchanged | Promise<Exchanged> {
+  exchange(
+    node: FakeNode,
+    wire: WireRequest,
+    signal?: AbortSignal | (() => AbortSignal),
+  ): Exchanged | Promise<Exchanged> {
     this.life.check('request');
     if (wire.body.length > 0) expectPgp(wire);
     // this one describes all engines; if it were served again for each, it would be audited again too
@@ -208,7 +213,11 @@ export class Harness implements World {
     const strike = this.faults.strike(request);
     const served = this.#serve({ node, wire, request, strike });
     return served.outcome.kind === 'wait' || served.lateMs > 0
-      ? this.#answerLater({ node, wire, request, strike }, served, signal)
+      ? this.#answerLater(
+          { node, wire, request, strike },
+          served,
+          typeof signal === 'function' ? signal() : signal,
+        )
       : finished(request, strike, served.outcome);
   }
 

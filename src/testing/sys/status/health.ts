@@ -95,14 +95,14 @@ function healthBody(node: FakeNode): JsonObject {
     replication_dr_mode: informed ? 'disabled' : 'unknown',
     server_time_utc: Math.floor(now / 1000),
     version: facts.version,
+    enterprise: facts.openbao ? undefined : false,
+    cluster_name: opened?.name,
+    cluster_id: opened?.id,
   };
-  if (facts.openbao) return struct({ ...members, cluster_name: opened?.name, cluster_id: opened?.id });
+  if (facts.openbao) return struct(members);
   const follows = informed && !node.isActive && state.knows !== undefined;
   return struct({
     ...members,
-    enterprise: false,
-    cluster_name: opened?.name,
-    cluster_id: opened?.id,
     echo_duration_ms: 0,
     clock_skew_ms: 0,
     replication_primary_canary_age_ms: 0,
