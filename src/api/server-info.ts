@@ -1,3 +1,4 @@
+import { productOf } from '../core/product.ts';
 import type { Requester } from '../routes.ts';
 import type { HealthBody } from '../sys/routes.ts';
 
@@ -34,11 +35,11 @@ async function ask(vault: Requester): Promise<ServerInfo> {
   const { body } = await vault.send({ route: 'GET /sys/health', accept: () => true, needs: ['version'] });
   const { version, enterprise } = body as HealthBody & { readonly version: string };
   const [major = 0, minor = 0] = version.split('.').map(Number);
-  // Vault 2 has the field, and no OpenBao does.
-  const openbao = major >= 2 && enterprise === undefined;
+  const product = productOf({ version, enterprise });
+  const openbao = product === 'openbao';
   const from = (first: number): boolean => openbao && (major > 2 || minor >= first);
   return {
-    product: openbao ? 'openbao' : 'vault',
+    product,
     version,
     can: {
       namespaces: from(3) || (!openbao && (enterprise ?? version.includes('+ent'))),

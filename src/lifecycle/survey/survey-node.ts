@@ -1,5 +1,5 @@
 import type { VaultClient } from '../../client.ts';
-import type { Call } from '../../http/call.ts';
+import { productOf } from '../../core/product.ts';
 import { isTrustFailure } from '../../http/transport.ts';
 import { type Health, readHealth } from '../../sys/health.ts';
 import type { SealStatus } from '../../sys/routes.ts';
@@ -22,11 +22,6 @@ export async function surveyNode(client: VaultClient, look: Look): Promise<Surve
   const onCertificate = (certificate: unknown): void => {
     shown = certificate;
   };
-  const sealStatus: Call = {
-    route: 'GET /sys/seal-status',
-    needs: ['sealed'],
-    ...(isSecure && { onCertificate }),
-  };
   const [health, seal] = await Promise.all([
     look.see(node, 'sys/health', async call => {
       const sentMs = node.clock.nowMs();
@@ -35,7 +30,13 @@ export async function surveyNode(client: VaultClient, look: Look): Promise<Surve
     }),
     look.see(node, 'sys/seal-status', async call => {
       try {
-        const { nonce: _, ...status } = (await node.send({ ...sealStatus, ...call })).body as SealStatus;
+        const { body } = await node.send({
+          route: 'GET /sys/seal-status',
+          needs: ['sealed'],
+          ...call,
+          ...(isSecure && { onCertificate }),
+        });
+        const { nonce: _, ...status } = body as SealStatus;
         return status;
       } catch (error) {
         untrusted = isTrustFailure((error as Error).cause);
@@ -60,6 +61,11 @@ export async function surveyNode(client: VaultClient, look: Look): Promise<Surve
     version: said.version || undefined,
     clusterId: said.cluster_id || undefined,
     clockSkewSeconds: skew,
+    // Filled in later. On Node 20, a copy that gains fields is many times slower than one that replaces them.
+    id: undefined,
+    follows: undefined,
+    appliedIndex: undefined,
+    lagEntries: undefined,
     cutOff: said.state === 'standby-without-active',
     seal,
     certificate,
@@ -89,11 +95,6 @@ function stateOf({ state }: Health): SurveyedNode['state'] {
   if (state === 'active' || state === 'sealed' || state === 'uninitialized' || state === 'removed')
     return state;
   return state === 'unknown' ? 'unclear' : 'standby';
-}
-
-/** Vault 2 has the field `enterprise`, and no OpenBao does. A listener of Vault can hide the version. */
-function productOf({ version = '', enterprise }: Health): 'openbao' | 'vault' {
-  return Number.parseInt(version, 10) >= 2 && enterprise === undefined ? 'openbao' : 'vault';
 }
 
 /** The server read its clock at some moment between the two times, and cut off the fraction. */
