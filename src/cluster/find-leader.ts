@@ -32,7 +32,8 @@ export interface FindLeaderOptions {
  * that is thrown at once, also while someone hands in key shares. Nodes that a KMS unseals get 15 s. When only some are
  * sealed and the others are away, one that comes back may still lead, so the wait goes on.
  *
- * Wire: `GET /sys/leader` on every node, `GET /sys/seal-status` when all are sealed. Token: none.
+ * Wire: `GET /sys/leader` on every node, `GET /sys/seal-status` when all are sealed. Token: none. Retried: until
+ * `timeoutMs`.
  *
  * @throws {@link VaultError} `SEALED` or `NOT_INITIALIZED` when that is so of all nodes; `NO_ACTIVE_NODE`, with what each
  *   node said.

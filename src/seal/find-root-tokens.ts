@@ -29,6 +29,7 @@ const lanes = 8;
  * expire by themselves.
  *
  * Wire: `LIST /auth/token/accessors`, `POST /auth/token/lookup-accessor` for each. Token: list and sudo, update.
+ * Retried: yes.
  */
 export async function findRootTokens(
   client: VaultClient,

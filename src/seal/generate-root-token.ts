@@ -20,8 +20,9 @@ const where = 'generateRootToken';
  * All shares are taken first and sent at once: nothing is open on the server while people type, and a change of the leader
  * costs no holder a second turn. With a KMS seal it takes the recovery keys.
  *
- * Wire: `sys/generate-root-token/*` on OpenBao 2.6 and later, `sys/generate-root/*` elsewhere. Token: on OpenBao create,
- * read, update and delete on `sys/generate-root-token/*`, or none where its listener allows that; on Vault none before 2.0.
+ * Wire: `sys/generate-root-token/*` on OpenBao 2.6 and later, `sys/generate-root/*` elsewhere. Token: on OpenBao
+ * create, read, update and delete on `sys/generate-root-token/*`, or none where its listener allows that; on Vault none
+ * before 2.0. Retried: as a new attempt, if the leader changes.
  *
  * @throws {@link SharesRejectedError} when no set of the shares works.
  * @throws {@link VaultError} `UNSUPPORTED_BY_SERVER` when the server refuses this without a token: it names the option.

@@ -49,7 +49,7 @@ export interface KeepUnsealedOptions {
  *
  * Whoever can run this can open the cluster: keep it, and the shares, away from the machines of the nodes.
  *
- * Wire: `GET /sys/seal-status` on each node, and what {@link unsealNode} sends. Token: none.
+ * Wire: `GET /sys/seal-status` on each node, and what {@link unsealNode} sends. Token: none. Retried: at the next look.
  *
  * @param nodes - one client for each node, or one that knows them all.
  *

@@ -32,7 +32,7 @@ export interface Rehearsal {
  * Those shares then prove or refute all others, without the server. With a KMS seal the recovery keys are rehearsed.
  *
  * Wire: `sys/rotate/root/*` on OpenBao, `sys/rekey/*` on Vault. Token: on OpenBao create, read, update and delete on
- * `sys/rotate/root/*`; on Vault none before 2.0.
+ * `sys/rotate/root/*`; on Vault none before 2.0. Retried: as a new attempt, if the leader changes.
  *
  * @param shares - all that there are: at least the threshold. A source is asked until it ends.
  * @throws {@link InvalidInputError} before anything is sent: too few shares; in an array also a share that cannot be

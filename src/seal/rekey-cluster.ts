@@ -45,7 +45,7 @@ const where = 'rekeyCluster';
  * again with an empty place. With a KMS seal it replaces the recovery keys.
  *
  * Wire: `sys/rotate/root/*` on OpenBao, `sys/rekey/*` on Vault. Token: on OpenBao create, read, update and delete on
- * `sys/rotate/root/*`; on Vault none before 2.0.
+ * `sys/rotate/root/*`; on Vault none before 2.0. Retried: as a new attempt, until new shares exist.
  *
  * @param vault - knows all nodes.
  * @throws {@link InvalidInputError} for a plan that cannot work, before anything is sent.

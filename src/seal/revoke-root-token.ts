@@ -16,7 +16,8 @@ export interface RevokeRootTokenOptions {
  * must be a service token of this cluster, with no limit on its uses and no parent that it could end with.
  *
  * Wire: `GET /auth/token/lookup-self` and `POST /sys/capabilities-self` as the successor;
- * `POST /auth/token/lookup-accessor` and `POST /auth/token/revoke-self` as root.
+ * `POST /auth/token/lookup-accessor` and `POST /auth/token/revoke-self` as root. Token: root; the successor needs the
+ * policy `default`. Retried: yes.
  *
  * @param root - a client with the root token.
  * @throws {@link InvalidInputError} when the successor cannot prove it. The root token is still valid then.

@@ -14,6 +14,7 @@ export interface RotateKeyringOptions {
  * stays readable, and the key shares stay valid: nobody has to do anything.
  *
  * Wire: `POST /sys/rotate`, `GET /sys/key-status`. Token: update and sudo on `sys/rotate`, read on `sys/key-status`.
+ * Retried: the rotation only if nothing was sent.
  */
 export async function rotateKeyring(
   vault: VaultClient,

@@ -47,7 +47,7 @@ export interface UnsealedNode extends SealStatus {
  * Shares that someone else has sent to the node count too. If they prove wrong, this starts again with its own.
  * A node that is joining a cluster takes the shares of that cluster and opens about a second after the last one.
  *
- * Wire: `GET /sys/seal-status`, `PUT /sys/unseal`. Token: none.
+ * Wire: `GET /sys/seal-status`, `PUT /sys/unseal`. Token: none. Retried: a share only if nothing was sent.
  *
  * @param vault - speaks to exactly one node.
  * @param shares - hex or base64, at least as many as the threshold.

@@ -9,8 +9,8 @@ import { RunningSchedule } from './running-schedule.ts';
  * missed during a downtime is taken at once. The manifests in the store say when the last one was taken, so the schedule
  * survives a restart of the process.
  *
- * Wire: as {@link saveSnapshot}, and the lease in a KV engine of version 2. Token: read on the snapshot; create,
- * read and update on the lease.
+ * Wire: as {@link saveSnapshot}, and the lease in a KV engine of version 2. Token: read on the snapshot; create, read
+ * and update on the lease. Retried: yes, as a new backup.
  *
  * @throws {@link InvalidInputError} for a plan that cannot be; never for what fails later, see `onEvent`.
  *

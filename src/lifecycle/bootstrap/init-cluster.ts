@@ -24,7 +24,7 @@ export function checkInitPlan(request: InitRequest): void {
  * Initializes one node, hands its keys to `onKeys`, and returns them when that is done. The request is sent once;
  * when its answer is lost, this finds out what the node made of it.
  *
- * Wire: `PUT /sys/init`, and `GET /sys/seal-status` when the answer was lost. Token: none.
+ * Wire: `PUT /sys/init`, and `GET /sys/seal-status` when the answer was lost. Token: none. Retried: never.
  *
  * @throws {@link InitHalfDoneError}, {@link InitResultLostError}, {@link KeysNotHandedOverError}: each says what to do.
  */

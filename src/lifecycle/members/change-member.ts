@@ -16,7 +16,8 @@ import { stepAside, throughLeader } from './through-leader.ts';
  * autopilot lists it any more.
  *
  * Wire: `GET /sys/storage/raft/configuration`, `GET .../autopilot/state`, `POST .../remove-peer`, and
- * `PUT /sys/step-down` with `stepDown`; `GET /sys/ha-status` where autopilot is off. Token: all of these.
+ * `PUT /sys/step-down` with `stepDown`; `GET /sys/ha-status` where autopilot is off. Token: read; update on
+ * `remove-peer`; update and sudo on `sys/step-down`. Retried: yes; the step-down only if nothing was sent.
  *
  * @throws {@link QuorumAtRiskError}, {@link InvalidInputError} for an unknown id, {@link VaultError} `NOT_CONVERGED`.
  *
@@ -52,7 +53,8 @@ export async function removeNode(
 /**
  * Makes a non-voter a voter and returns when it is one. OpenBao from 2.2 only.
  *
- * Wire: `POST /sys/storage/raft/promote`, and the reads of {@link removeNode}.
+ * Wire: `POST /sys/storage/raft/promote`, and the reads of {@link removeNode}. Token: update, and read for the reads.
+ * Retried: the change only if nothing was sent.
  */
 export async function promoteNode(
   vault: VaultClient,
@@ -69,7 +71,8 @@ export async function promoteNode(
 /**
  * Makes a voter a non-voter, unless that would cost the quorum, and returns when it is one. OpenBao from 2.2 only.
  *
- * Wire: `POST /sys/storage/raft/demote`, and the reads of {@link removeNode}.
+ * Wire: `POST /sys/storage/raft/demote`, and the reads of {@link removeNode}. Token: update, and read for the reads.
+ * Retried: the change only if nothing was sent.
  */
 export async function demoteNode(
   vault: VaultClient,

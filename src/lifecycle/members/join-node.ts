@@ -45,7 +45,8 @@ export interface JoinOptions {
  *
  * The node is a member then, and not yet a voter: autopilot promotes it when it has been stable for a while.
  *
- * Wire: `POST /sys/storage/raft/join`, `PUT /sys/unseal`, `GET /sys/storage/raft/configuration`.
+ * Wire: `POST /sys/storage/raft/join`, `PUT /sys/unseal`, `GET /sys/storage/raft/configuration`. Token: read on the
+ * configuration, for `member`. Retried: until `timeoutMs`.
  *
  * @throws {@link VaultError} `CLUSTER_MISMATCH` when the node belongs to another cluster, `SEALED` when the cluster is,
  *   `NOT_CONVERGED` with what is missing, and what {@link unsealNode} throws.

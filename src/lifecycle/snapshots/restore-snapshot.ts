@@ -31,7 +31,7 @@ const where = 'restoreSnapshot';
  * and is gone when the data of the snapshot has taken its place.
  *
  * Wire: `POST /sys/storage/raft/snapshot` or `snapshot-force` on the leader, sent once; `GET /sys/leader`,
- * `GET /sys/seal-status` on every node. Token: update; it may not outlive the restore.
+ * `GET /sys/seal-status` on every node. Token: update; it may not outlive the restore. Retried: the upload never.
  *
  * @param vault - knows all nodes of the cluster.
  * @throws {@link SnapshotInvalidError} before anything is sent; {@link VaultError} `RESTORE_NOT_APPLIED` with what

@@ -52,7 +52,7 @@ const discardMs = 5000;
  * constant memory. A snapshot that was cut off is deleted and taken again from the next leader.
  *
  * Wire: `GET /sys/seal-status` and `GET /sys/leader` on every node, `GET /sys/storage/raft/snapshot` on the leader.
- * Token: read.
+ * Token: read. Retried: yes, up to `attempts`.
  *
  * @param vault - knows the nodes of the cluster. With the address of a standby alone it is refused: one of OpenBao
  *   would give its own data, which may be old.

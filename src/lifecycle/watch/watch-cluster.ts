@@ -19,8 +19,8 @@ import { WatchedNode } from './watched-node.ts';
  * A node that was removed is reported as `removed`. Vault nodes say so themselves. Those of OpenBao do
  * not notice: they are found when the client knows them by the `api_addr` of their configuration.
  *
- * Wire: `GET /sys/health` on every node, `GET /sys/storage/raft/autopilot/state` and `GET /sys/ha-status` on the leader.
- * Token: none, or read for the last two.
+ * Wire: `GET /sys/health` on every node, `GET /sys/storage/raft/autopilot/state` and `GET /sys/ha-status` on the
+ * leader. Token: none, or read for the last two. Retried: at the next look.
  *
  * @param vault - knows all nodes.
  *

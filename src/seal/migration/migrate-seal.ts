@@ -20,8 +20,9 @@ import { MigrationRun } from './migration-run.ts';
  *
  * If it is interrupted, run it again with the same plan. On a cluster that has migrated it repeats only the second round.
  *
- * Wire: `sys/seal-status`, `sys/leader`, `sys/unseal`, `sys/step-down`, and those of {@link rehearseShares}. Token: read on
- * `sys/storage/raft/configuration`, update and sudo on `sys/step-down`, and what {@link rehearseShares} needs.
+ * Wire: `sys/seal-status`, `sys/leader`, `sys/unseal`, `sys/step-down`, and those of {@link rehearseShares}.
+ * Token: read on `sys/storage/raft/configuration`, update and sudo on `sys/step-down`, and what {@link rehearseShares}
+ * needs. Retried: reads only; run it again to continue.
  *
  * @param nodes - All members of the cluster, each with a client that has the token.
  * @throws {@link VaultError} before any restart: `SHARES_REJECTED`, `PERMISSION_DENIED`, `CLUSTER_MISMATCH` when the nodes or

@@ -22,7 +22,8 @@ interface Content {
  * `prepare` writes a reservation to the same path and reads it back. It refuses an engine that deletes versions after
  * some time.
  *
- * Wire: `POST /{kv2}/data/{path}`, `GET /{kv2}/data/{path}`. Token: create, update and read on that path.
+ * Wire: `POST /{kv2}/data/{path}`, `GET /{kv2}/data/{path}`. Token: create, update and read on that path. Retried: yes;
+ * after a lost answer it reads first.
  *
  * @param vault - a client of the other cluster, with a token. The cluster that the keys open cannot keep them: when it
  *   is sealed, nobody can read them.
