@@ -1,8 +1,8 @@
 import type { Envelope, KeyList } from '../core/envelope.ts';
 import { InvalidInputError } from '../core/errors.ts';
 import type { Call } from '../http/call.ts';
-import { listKeys, listPages } from '../http/list-keys.ts';
-import type { CallOptions, Requester } from '../routes.ts';
+import { type ListOptions, listKeys, listPages } from '../http/list-keys.ts';
+import type { Requester } from '../routes.ts';
 
 type Parts = Omit<Call, 'route'>;
 
@@ -54,8 +54,8 @@ export class Room {
   }
 
   /** Returns all names of a list that OpenBao may cut into pages. */
-  listPages(route: string, options?: CallOptions): Promise<readonly string[]> {
-    return listPages(this.#vault, query => this.#keys(route, { ...options, query }));
+  listPages(route: string, options?: ListOptions): Promise<readonly string[]> {
+    return listPages(this.#vault, query => this.#keys(route, { ...options, query }), options);
   }
 
   async #keys(route: string, parts?: Parts): Promise<Envelope<KeyList>> {

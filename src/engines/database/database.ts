@@ -1,10 +1,10 @@
 import { type Duration, durationMs } from '../../core/duration.ts';
-import type { Envelope, KeyList } from '../../core/envelope.ts';
+import type { Envelope } from '../../core/envelope.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import type { Call } from '../../http/call.ts';
-import { type ListOptions, listPages } from '../../http/list-keys.ts';
+import type { ListOptions } from '../../http/list-keys.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import type { LeaseIssue } from '../../secrets/lease.ts';
+import { Room } from '../room.ts';
 import type {
   DatabaseConnection,
   DatabaseConnectionInput,
@@ -33,11 +33,11 @@ export function database(vault: Requester, mount = 'database'): Database {
 
 /** A database engine, from {@link database}. */
 export class Database {
-  readonly #vault: Requester;
+  readonly #room: Room;
   readonly #mount: string;
 
   constructor(vault: Requester, mount: string) {
-    this.#vault = vault;
+    this.#room = new Room(vault, { database: mount });
     this.#mount = mount;
   }
 
@@ -46,12 +46,17 @@ export class Database {
    *
    * Wire: `GET /{database}/creds/{name}`. Token: read. Retried: only if nothing was sent.
    */
-  credentials<Data = DatabaseCredentials>(role: string, options?: CallOptions): Promise<Envelope<Data>> {
-    return this.#send('GET /{+database}/creds/{name}', role, {
+  async credentials<Data = DatabaseCredentials>(
+    role: string,
+    options?: CallOptions,
+  ): Promise<Envelope<Data>> {
+    const { status: _, ...envelope } = await this.#room.send('GET /{+database}/creds/{name}', {
       ...options,
+      params: { name: role },
       repeat: 'unsent',
       needs: ['lease_id', 'data.username'],
     });
+    return envelope as Envelope<Data>;
   }
 
   /**
@@ -70,7 +75,7 @@ export class Database {
    * Wire: `GET /{database}/static-creds/{name}`. Token: read. Retried: yes.
    */
   staticCredentials<Data = DatabaseStaticCredentials>(role: string, options?: CallOptions): Promise<Data> {
-    return this.#read('GET /{+database}/static-creds/{name}', role, options);
+    return this.#room.data('GET /{+database}/static-creds/{name}', { ...options, params: { name: role } });
   }
 
   /**
@@ -83,8 +88,9 @@ export class Database {
     connection: DatabaseConnectionInput,
     options?: CallOptions,
   ): Promise<void> {
-    await this.#send('POST /{+database}/config/{name}', name, {
+    await this.#room.send('POST /{+database}/config/{name}', {
       ...options,
+      params: { name },
       body: checked('connection', connection),
       repeat: 'unsent',
     });
@@ -96,7 +102,7 @@ export class Database {
    * Wire: `GET /{database}/config/{name}`. Token: read. Retried: yes.
    */
   readConnection(name: string, options?: CallOptions): Promise<DatabaseConnection> {
-    return this.#read('GET /{+database}/config/{name}', name, options);
+    return this.#room.data('GET /{+database}/config/{name}', { ...options, params: { name } });
   }
 
   /**
@@ -105,7 +111,7 @@ export class Database {
    * Wire: `LIST /{database}/config`. Token: list. Retried: yes.
    */
   listConnections(options?: ListOptions): Promise<readonly string[]> {
-    return this.#list('LIST /{+database}/config', options);
+    return this.#room.listPages('LIST /{+database}/config', options);
   }
 
   /**
@@ -114,7 +120,7 @@ export class Database {
    * Wire: `DELETE /{database}/config/{name}`. Token: delete. Retried: yes.
    */
   async deleteConnection(name: string, options?: CallOptions): Promise<void> {
-    await this.#send('DELETE /{+database}/config/{name}', name, { ...options, repeat: 'safe' });
+    await this.#room.set('DELETE /{+database}/config/{name}', { ...options, params: { name } });
   }
 
   /**
@@ -123,7 +129,7 @@ export class Database {
    * Wire: `POST /{database}/reset/{name}`. Token: update. Retried: yes.
    */
   async resetConnection(name: string, options?: CallOptions): Promise<void> {
-    await this.#send('POST /{+database}/reset/{name}', name, { ...options, repeat: 'safe' });
+    await this.#room.set('POST /{+database}/reset/{name}', { ...options, params: { name } });
   }
 
   /**
@@ -132,7 +138,11 @@ export class Database {
    * Wire: `POST /{database}/rotate-root/{name}`. Token: update. Retried: only if nothing was sent.
    */
   async rotateRoot(connection: string, options?: CallOptions): Promise<void> {
-    await this.#send('POST /{+database}/rotate-root/{name}', connection, { ...options, repeat: 'unsent' });
+    await this.#room.send('POST /{+database}/rotate-root/{name}', {
+      ...options,
+      params: { name: connection },
+      repeat: 'unsent',
+    });
   }
 
   /**
@@ -141,10 +151,10 @@ export class Database {
    * Wire: `POST /{database}/roles/{name}`. Token: create, or update if it exists. Retried: yes.
    */
   async writeRole(name: string, role: DatabaseRoleInput, options?: CallOptions): Promise<void> {
-    await this.#send('POST /{+database}/roles/{name}', name, {
+    await this.#room.set('POST /{+database}/roles/{name}', {
       ...options,
+      params: { name },
       body: checked('role', role),
-      repeat: 'safe',
     });
   }
 
@@ -154,7 +164,7 @@ export class Database {
    * Wire: `GET /{database}/roles/{name}`. Token: read. Retried: yes.
    */
   readRole(name: string, options?: CallOptions): Promise<DatabaseRole> {
-    return this.#read('GET /{+database}/roles/{name}', name, options);
+    return this.#room.data('GET /{+database}/roles/{name}', { ...options, params: { name } });
   }
 
   /**
@@ -163,7 +173,7 @@ export class Database {
    * Wire: `LIST /{database}/roles`. Token: list. Retried: yes.
    */
   listRoles(options?: ListOptions): Promise<readonly string[]> {
-    return this.#list('LIST /{+database}/roles', options);
+    return this.#room.listPages('LIST /{+database}/roles', options);
   }
 
   /**
@@ -172,7 +182,7 @@ export class Database {
    * Wire: `DELETE /{database}/roles/{name}`. Token: delete. Retried: yes.
    */
   async deleteRole(name: string, options?: CallOptions): Promise<void> {
-    await this.#send('DELETE /{+database}/roles/{name}', name, { ...options, repeat: 'safe' });
+    await this.#room.set('DELETE /{+database}/roles/{name}', { ...options, params: { name } });
   }
 
   /**
@@ -181,8 +191,9 @@ export class Database {
    * Wire: `POST /{database}/static-roles/{name}`. Token: create, or update if it exists. Retried: only if nothing was sent.
    */
   async writeStaticRole(name: string, role: DatabaseStaticRoleInput, options?: CallOptions): Promise<void> {
-    await this.#send('POST /{+database}/static-roles/{name}', name, {
+    await this.#room.send('POST /{+database}/static-roles/{name}', {
       ...options,
+      params: { name },
       body: checked('role', role),
       repeat: 'unsent',
     });
@@ -194,7 +205,7 @@ export class Database {
    * Wire: `GET /{database}/static-roles/{name}`. Token: read. Retried: yes.
    */
   readStaticRole(name: string, options?: CallOptions): Promise<DatabaseStaticRole> {
-    return this.#read('GET /{+database}/static-roles/{name}', name, options);
+    return this.#room.data('GET /{+database}/static-roles/{name}', { ...options, params: { name } });
   }
 
   /**
@@ -203,7 +214,7 @@ export class Database {
    * Wire: `LIST /{database}/static-roles`. Token: list. Retried: yes.
    */
   listStaticRoles(options?: ListOptions): Promise<readonly string[]> {
-    return this.#list('LIST /{+database}/static-roles', options);
+    return this.#room.listPages('LIST /{+database}/static-roles', options);
   }
 
   /**
@@ -212,7 +223,7 @@ export class Database {
    * Wire: `DELETE /{database}/static-roles/{name}`. Token: delete. Retried: yes.
    */
   async deleteStaticRole(name: string, options?: CallOptions): Promise<void> {
-    await this.#send('DELETE /{+database}/static-roles/{name}', name, { ...options, repeat: 'safe' });
+    await this.#room.set('DELETE /{+database}/static-roles/{name}', { ...options, params: { name } });
   }
 
   /**
@@ -221,28 +232,11 @@ export class Database {
    * Wire: `POST /{database}/rotate-role/{name}`. Token: update. Retried: only if nothing was sent.
    */
   async rotateStaticRole(name: string, options?: CallOptions): Promise<void> {
-    await this.#send('POST /{+database}/rotate-role/{name}', name, { ...options, repeat: 'unsent' });
-  }
-
-  async #read<Data>(route: string, name: string, options: CallOptions | undefined): Promise<Data> {
-    return (await this.#send<Data>(route, name, { ...options, needs: ['data'] })).data;
-  }
-
-  #list(route: string, options: ListOptions | undefined): Promise<readonly string[]> {
-    return listPages(
-      this.#vault,
-      query => this.#send<KeyList>(route, undefined, { ...options, query }),
-      options,
-    );
-  }
-
-  async #send<Data>(
-    route: string,
-    name: string | undefined,
-    call: Omit<Call, 'route'>,
-  ): Promise<Envelope<Data>> {
-    const { body } = await this.#vault.send({ ...call, route, params: { database: this.#mount, name } });
-    return body as Envelope<Data>;
+    await this.#room.send('POST /{+database}/rotate-role/{name}', {
+      ...options,
+      params: { name },
+      repeat: 'unsent',
+    });
   }
 }
 
