@@ -2,6 +2,7 @@ import type { VaultClient } from '../client.ts';
 import { eachNode } from '../cluster/ask-nodes.ts';
 import { oneNode } from '../cluster/one-node.ts';
 import { InvalidInputError, isVaultError } from '../core/errors.ts';
+import { isError } from '../core/is-error.ts';
 import { notify } from '../core/notify.ts';
 import { sleep } from '../core/wait.ts';
 import type { ShareSource } from './share-source.ts';
@@ -152,7 +153,7 @@ async function lookAt(
 }
 
 function isGone(error: unknown): boolean {
-  for (let at = error; at instanceof Error; at = at.cause)
+  for (let at = error; isError(at); at = at.cause)
     if (goneCodes.includes((at as { code?: unknown }).code)) return true;
   return false;
 }

@@ -1,6 +1,7 @@
 import type { VaultClient } from '../client.ts';
 import { activeNode, type CeremonyCall, onActiveNode } from '../cluster/active-node.ts';
 import { isVaultError, VaultError } from '../core/errors.ts';
+import { isError } from '../core/is-error.ts';
 import { notify } from '../core/notify.ts';
 import { formatShare } from '../shamir/share-text.ts';
 import type { RekeyRequest, RekeyResult, RekeyStatus } from '../sys/key-routes.ts';
@@ -115,7 +116,7 @@ export class RekeyAttempt {
     try {
       await this.cancel();
     } catch (error) {
-      const detail = error instanceof Error ? error.message : 'unknown';
+      const detail = isError(error) ? error.message : 'unknown';
       notify(this.#call.onEvent, { type: 'step', step: 'not-cancelled', detail });
     }
   }

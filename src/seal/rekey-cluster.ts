@@ -1,5 +1,6 @@
 import type { VaultClient } from '../client.ts';
 import { isVaultError } from '../core/errors.ts';
+import { isError } from '../core/is-error.ts';
 import { notify } from '../core/notify.ts';
 import type { RekeyResult } from '../sys/key-routes.ts';
 import type { CeremonyListener } from './ceremony-event.ts';
@@ -87,7 +88,7 @@ export async function rekeyCluster(
     try {
       await writeShareDate(vault, plan.datePolicy);
     } catch (error) {
-      const detail = error instanceof Error ? error.message : 'unknown';
+      const detail = isError(error) ? error.message : 'unknown';
       notify(call.onEvent, { type: 'step', step: 'date-not-recorded', detail });
     }
   }

@@ -1,6 +1,7 @@
 import type { VaultClient } from '../client.ts';
 import { oneNode } from '../cluster/one-node.ts';
 import { isVaultError, VaultError } from '../core/errors.ts';
+import { isError } from '../core/is-error.ts';
 import { notify } from '../core/notify.ts';
 import { pollUntil } from '../core/poll.ts';
 import { formatShare } from '../shamir/share-text.ts';
@@ -223,5 +224,5 @@ function isRejection(error: unknown): boolean {
  * can make nothing of any key then, and opens by itself when the data is there.
  */
 function waitsForData(error: unknown): boolean {
-  return error instanceof Error && /invalid key size 0\b/.test(error.message);
+  return isError(error) && /invalid key size 0\b/.test(error.message);
 }

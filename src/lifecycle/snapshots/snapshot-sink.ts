@@ -1,4 +1,5 @@
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
+import { isError } from '../../core/is-error.ts';
 
 /** What is known of a snapshot that was verified to its last byte. */
 export interface SnapshotFacts {
@@ -119,7 +120,7 @@ export function everySink(sinks: readonly SnapshotSink[]): SnapshotSink {
             'SNAPSHOT_NOT_TAKEN',
             `saveSnapshot: the snapshot is verified, and ${committed.size} of ${sinks.length} sinks have it` +
               `${places.length > 0 ? ` (${places.join(', ')})` : ''}; sink ${failure.at + 1} failed at the end` +
-              `${more.length > 0 ? `, and ${more.length} more` : ''}: ${failure.reason instanceof Error ? failure.reason.message : 'no reason given'}`,
+              `${more.length > 0 ? `, and ${more.length} more` : ''}: ${isError(failure.reason) ? failure.reason.message : 'no reason given'}`,
             { cause: failure.reason },
           );
         },

@@ -1,5 +1,6 @@
 import type { Clock } from '../../core/clock.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
+import { isError } from '../../core/is-error.ts';
 import { abortedError } from '../../core/on-abort.ts';
 import { waitAtMost } from '../../core/wait.ts';
 
@@ -42,7 +43,7 @@ export function didNotFinish(seconds: number): string {
 }
 
 function sinkFailed(cause: unknown): VaultError {
-  const reason = cause instanceof Error ? cause.message : 'it gave no reason';
+  const reason = isError(cause) ? cause.message : 'it gave no reason';
   return new VaultError('SNAPSHOT_NOT_TAKEN', `${where}: the sink failed and nothing was stored: ${reason}`, {
     cause,
   });

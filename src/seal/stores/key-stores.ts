@@ -75,7 +75,10 @@ export function keyStores(
   options: KeyStoresOptions = {},
 ): KeyStore {
   const { atLeast = given.length, timeoutMs = 30_000, clock = systemClock } = options;
-  const stores = given.map((store, at) => (store instanceof Promise ? opening(store, at) : store));
+  // Not instanceof: under Jest, the promises of Node's modules come from another realm.
+  const stores = given.map((store, at) =>
+    typeof store === 'object' && 'then' in store ? opening(store, at) : store,
+  );
   if (stores.length === 0) throw new InvalidInputError('stores', 'must have at least one store');
   checkInteger('atLeast', atLeast, { min: 1, max: stores.length });
   refuseSamePlace(stores);
