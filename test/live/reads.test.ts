@@ -48,7 +48,7 @@ describeOnServers('a client that asks a standby first', flavor => {
     await expect(large).rejects.toMatchObject({ code: 'PAYLOAD_TOO_LARGE', attempts: 1 });
     expect(await runAll(vault, 'nodes')).toEqual([]);
     // Where a balancer hides the nodes, only a server that tells its index can help.
-    if (flavor.id !== 'openbao-2.7.2') return;
+    if (!flavor.id.startsWith('openbao-2.7.')) return;
     await using balancer = await startTcpBalancer(nodes);
     const balanced = new VaultClient({ address: balancer.address, token });
     expect(await runAll(balanced, 'balanced')).toEqual([]);

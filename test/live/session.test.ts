@@ -281,7 +281,7 @@ describeOnServers('a session on one node', flavor => {
   });
 
   // Nothing else has control groups without a licence.
-  it.skipIf(flavor.id !== 'openbao-2.7.2')(
+  it.skipIf(!flavor.id.startsWith('openbao-2.7.'))(
     'is told that a control group holds a read back, without a login and without asking twice',
     { timeout },
     async () => {
