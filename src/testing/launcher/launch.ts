@@ -21,7 +21,7 @@ export async function launch(path: string, args: readonly string[], io: Launcher
   if (called.guessed && command !== 'link') {
     io.err(
       `vault-fake: running as ${called.flavor}, because your package manager hides the name of the command. ` +
-        'To choose, set VAULT_FAKE_FLAVOR or use the commands that "vault-fake link FOLDER" writes.\n',
+        'To choose, set VAULT_FAKE_FLAVOR or use the commands that "npx @org/vault-lifecycle link FOLDER" writes.\n',
     );
   }
   try {

@@ -13,7 +13,9 @@ const header = '#!/bin/sh\n# Written by "vault-fake link".\n';
 export function runLink(args: readonly string[], launcher: string, io: LauncherIo): number {
   const [folder = ''] = args;
   if (args.length !== 1 || folder === '' || folder.startsWith('-')) {
-    throw new LauncherProblem('vault-fake: link takes one folder, for example: vault-fake link test/bin');
+    throw new LauncherProblem(
+      'vault-fake: link takes one folder, for example: npx @org/vault-lifecycle link test/bin',
+    );
   }
   const commands = Object.entries(flavorOfCommand).map(([name, flavor]) => ({
     file: join(folder, name),
