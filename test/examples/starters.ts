@@ -9,10 +9,11 @@
  *     --schemas PATTERN    its -schema-location, for machines without internet
  *     --keep               keep the copies
  */
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { pack } from '../install/pack.ts';
 import { run } from '../servers/run-command.ts';
 import { examples, starters } from './starter-folders.ts';
 
@@ -33,11 +34,6 @@ async function must(cwd: string, command: string, ...args: string[]): Promise<st
   const { code, output } = await run(command, args, { cwd, env });
   if (code !== 0) throw new Error(`${command} ${args.join(' ')}\n${output}`);
   return output;
-}
-
-async function pack(): Promise<string> {
-  await must(join(examples, '..'), 'npm', 'pack', '--pack-destination', scratch);
-  return join(scratch, ...readdirSync(scratch));
 }
 
 /** Returns what else was checked, or was not. */
@@ -63,7 +59,7 @@ async function check(name: string, tarball: string): Promise<string> {
   return '';
 }
 
-const tarball = values.tarball === undefined ? await pack() : resolve(values.tarball);
+const tarball = values.tarball === undefined ? await pack(scratch) : resolve(values.tarball);
 const names = positionals.length > 0 ? positionals : starters;
 let failed = 0;
 for (const name of names) {
