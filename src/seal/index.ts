@@ -1,4 +1,8 @@
 /** Procedures with keys: many requests, one goal. Knows nothing of how a cluster is formed. */
+export type * from '../sys/generate-root.ts';
+export type * from '../sys/rekey.ts';
+export type * from '../sys/rotate.ts';
+export * from '../sys/sys-keys.ts';
 export type * from './ceremony-event.ts';
 export * from './errors.ts';
 export * from './find-root-tokens.ts';

@@ -1,5 +1,6 @@
 import type { VaultClient } from '../client.ts';
 import type { RekeyApi } from '../sys/rekey.ts';
+import { sysKeys } from '../sys/sys-keys.ts';
 import { offeredRoutes } from './offered-routes.ts';
 
 /** New unseal keys, or new recovery keys where a KMS unseals; by the routes that the server offers. */
@@ -8,18 +9,18 @@ export async function rekeyRoutes(
   where: string,
   call: { readonly signal?: AbortSignal | undefined; readonly timeoutMs?: number | undefined },
 ): Promise<{ readonly api: RekeyApi }> {
-  const { sys } = node;
-  const byKms = (await sys.sealStatus(call)).recovery_seal;
+  const keys = sysKeys(node);
+  const byKms = (await node.sys.sealStatus(call)).recovery_seal;
   const families = byKms
     ? {
-        withToken: sys.rotate.recovery,
-        withoutToken: sys.rekeyRecoveryKey,
+        withToken: keys.rotate.recovery,
+        withoutToken: keys.rekeyRecoveryKey,
         policyPath: 'sys/rotate/recovery/*',
         vaultPolicyPath: 'sys/rekey-recovery-key/*',
       }
     : {
-        withToken: sys.rotate.root,
-        withoutToken: sys.rekey,
+        withToken: keys.rotate.root,
+        withoutToken: keys.rekey,
         policyPath: 'sys/rotate/root/*',
         vaultPolicyPath: 'sys/rekey/*',
       };

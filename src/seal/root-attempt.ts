@@ -6,6 +6,7 @@ import type { Secret } from '../core/secret.ts';
 import { formatShare } from '../shamir/share-text.ts';
 import type { GenerateRootApi } from '../sys/generate-root.ts';
 import type { GenerateRootStatus } from '../sys/key-routes.ts';
+import { sysKeys } from '../sys/sys-keys.ts';
 import type { CeremonyListener } from './ceremony-event.ts';
 import { offeredRoutes } from './offered-routes.ts';
 import { decode, oneTimePassword } from './one-time-password.ts';
@@ -91,10 +92,11 @@ export class RootAttempt {
     });
   }
 
-  async #routes({ sys }: VaultClient): Promise<GenerateRootApi> {
+  async #routes(node: VaultClient): Promise<GenerateRootApi> {
+    const keys = sysKeys(node);
     const families = {
-      withToken: sys.generateRootToken,
-      withoutToken: sys.generateRoot,
+      withToken: keys.generateRootToken,
+      withoutToken: keys.generateRoot,
       policyPath: 'sys/generate-root-token/*',
       vaultPolicyPath: 'sys/generate-root/*',
       openbaoOption: 'disable_unauthed_generate_root_endpoints',

@@ -2,6 +2,7 @@ import type { VaultClient } from '../client.ts';
 import { activeNode } from '../cluster/active-node.ts';
 import { pollUntil } from '../core/poll.ts';
 import type { KeyStatus } from '../sys/routes.ts';
+import { sysKeys } from '../sys/sys-keys.ts';
 
 export interface RotateKeyringOptions {
   readonly signal?: AbortSignal | undefined;
@@ -22,11 +23,11 @@ export async function rotateKeyring(
 ): Promise<KeyStatus> {
   const { signal, timeoutMs = 60_000 } = options;
   const where = 'rotateKeyring';
-  const { sys } = await activeNode(vault, { where, signal, timeoutMs });
-  const { term } = await sys.keyStatus({ signal });
-  await sys.rotate.keyring({ signal });
+  const node = await activeNode(vault, { where, signal, timeoutMs });
+  const { term } = await node.sys.keyStatus({ signal });
+  await sysKeys(node).rotate.keyring({ signal });
   return await pollUntil(
-    async within => await sys.keyStatus({ signal: within }),
+    async within => await node.sys.keyStatus({ signal: within }),
     now => now.term > term,
     {
       clock: vault.clock,

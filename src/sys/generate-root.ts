@@ -6,8 +6,8 @@ import type { GenerateRootRequest, GenerateRootStatus, KeyPartRequest } from './
 export type GenerateRootPath = '/sys/generate-root' | '/sys/generate-root-token';
 
 /**
- * Generates a root token from key shares, one request at a time: `vault.sys.generateRoot` on Vault,
- * `vault.sys.generateRootToken` on OpenBao. `generateRootToken` of `@org/vault-lifecycle/lifecycle` does all steps.
+ * Generates a root token from key shares, one request at a time: `sysKeys(vault).generateRoot` on Vault,
+ * `sysKeys(vault).generateRootToken` on OpenBao. `generateRootToken` of `@org/vault-lifecycle/lifecycle` does all steps.
  */
 export class GenerateRootApi {
   readonly #requester: Requester;

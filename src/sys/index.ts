@@ -2,14 +2,11 @@
 export * from './audit.ts';
 export * from './auth-methods.ts';
 export * from './capabilities.ts';
-export * from './generate-root.ts';
 export type { Health, HealthState } from './health.ts';
 export type * from './key-routes.ts';
 export * from './leases.ts';
 export * from './mounts.ts';
 export * from './policies.ts';
-export * from './rekey.ts';
-export * from './rotate.ts';
 export type * from './routes.ts';
 export * from './sys.ts';
 export * from './wrapping.ts';

@@ -25,8 +25,8 @@ export type RekeyPath =
  *
  * | | Vault | OpenBao |
  * | --- | --- | --- |
- * | unseal keys | `vault.sys.rekey` | `vault.sys.rotate.root` |
- * | recovery keys of a KMS seal | `vault.sys.rekeyRecoveryKey` | `vault.sys.rotate.recovery` |
+ * | unseal keys | `sysKeys(vault).rekey` | `sysKeys(vault).rotate.root` |
+ * | recovery keys of a KMS seal | `sysKeys(vault).rekeyRecoveryKey` | `sysKeys(vault).rotate.recovery` |
  *
  * OpenBao keeps the attempt on the node that you ask and does not forward these requests. Send all of them to the
  * active node.

@@ -2,7 +2,7 @@ import type { CallOptions, Requester } from '../routes.ts';
 import type { KeyringConfig } from './key-routes.ts';
 import { RekeyApi } from './rekey.ts';
 
-/** `vault.sys.rotate`: the encryption key and, on OpenBao, the key shares. */
+/** `sysKeys(vault).rotate`: the encryption key and, on OpenBao, the key shares. */
 export class RotateApi {
   readonly #requester: Requester;
 
@@ -10,12 +10,12 @@ export class RotateApi {
     this.#requester = requester;
   }
 
-  /** OpenBao: creates new unseal keys. On Vault, use `vault.sys.rekey`. */
+  /** OpenBao: creates new unseal keys. On Vault, use `sysKeys(vault).rekey`. */
   get root(): RekeyApi {
     return new RekeyApi(this.#requester, '/sys/rotate/root');
   }
 
-  /** OpenBao with a KMS seal: creates new recovery keys. On Vault, use `vault.sys.rekeyRecoveryKey`. */
+  /** OpenBao with a KMS seal: creates new recovery keys. On Vault, use `sysKeys(vault).rekeyRecoveryKey`. */
   get recovery(): RekeyApi {
     return new RekeyApi(this.#requester, '/sys/rotate/recovery');
   }

@@ -4,13 +4,10 @@ import { AuditDevicesApi } from './audit.ts';
 import { AuthMethodsApi } from './auth-methods.ts';
 import { CapabilitiesApi } from './capabilities.ts';
 import { checkInit } from './check-init.ts';
-import { GenerateRootApi } from './generate-root.ts';
 import { type Health, readHealth } from './health.ts';
 import { LeasesApi } from './leases.ts';
 import { MountsApi } from './mounts.ts';
 import { PoliciesApi } from './policies.ts';
-import { RekeyApi } from './rekey.ts';
-import { RotateApi } from './rotate.ts';
 import type {
   HaNode,
   HealthQuery,
@@ -23,7 +20,10 @@ import type {
 } from './routes.ts';
 import { WrappingApi } from './wrapping.ts';
 
-/** `vault.sys`: the server and its configuration. Each method sends one request. */
+/**
+ * `vault.sys`: the server and its configuration. Each method sends one request. Those for rekeys, rotation and root tokens
+ * are in `sysKeys` of `@org/vault-lifecycle/lifecycle`.
+ */
 export class Sys {
   readonly #requester: Requester;
 
@@ -64,31 +64,6 @@ export class Sys {
   /** Leases of dynamic secrets. */
   get leases(): LeasesApi {
     return new LeasesApi(this.#requester);
-  }
-
-  /** New unseal keys, on Vault. On OpenBao, use `rotate.root`. */
-  get rekey(): RekeyApi {
-    return new RekeyApi(this.#requester, '/sys/rekey');
-  }
-
-  /** New recovery keys, on Vault with a KMS seal. On OpenBao, use `rotate.recovery`. */
-  get rekeyRecoveryKey(): RekeyApi {
-    return new RekeyApi(this.#requester, '/sys/rekey-recovery-key');
-  }
-
-  /** A new encryption key. On OpenBao also new unseal and recovery keys. */
-  get rotate(): RotateApi {
-    return new RotateApi(this.#requester);
-  }
-
-  /** A root token from key shares, on Vault. On OpenBao, use `generateRootToken`. */
-  get generateRoot(): GenerateRootApi {
-    return new GenerateRootApi(this.#requester, '/sys/generate-root');
-  }
-
-  /** A root token from key shares, on OpenBao 2.6 and later. */
-  get generateRootToken(): GenerateRootApi {
-    return new GenerateRootApi(this.#requester, '/sys/generate-root-token');
   }
 
   /**

@@ -4,6 +4,7 @@ import { rehearseShares } from '../../src/seal/rehearse-shares.ts';
 import { unsealNode } from '../../src/seal/unseal-node.ts';
 import { formatShare } from '../../src/shamir/share-text.ts';
 import { split } from '../../src/shamir/split.ts';
+import { sysKeys } from '../../src/sys/sys-keys.ts';
 import { failure } from './refusal.ts';
 import { type ReadySubject, startReady } from './shared.ts';
 import type { SubjectNode } from './target.ts';
@@ -12,7 +13,7 @@ import type { SubjectNode } from './target.ts';
 async function openRekeys(root: VaultClient): Promise<readonly string[]> {
   const open: string[] = [];
   for (const address of root.nodes) {
-    const { sys } = root.withNode(address);
+    const sys = sysKeys(root.withNode(address));
     for (const api of [sys.rotate.root, sys.rekey]) {
       const status = await api.status({ timeoutMs: 2000 }).catch(() => undefined);
       if (status?.started) open.push(address);
@@ -86,9 +87,11 @@ describe('rehearseShares', () => {
 
   it('leaves the rekey of someone else alone, unless it is told to take over', async () => {
     const leader = root.withNode((await subject.active()).address);
-    const api = (await leader.sys.rotate.root.status().catch(() => undefined))
-      ? leader.sys.rotate.root
-      : leader.sys.rekey;
+    const api = (await sysKeys(leader)
+      .rotate.root.status()
+      .catch(() => undefined))
+      ? sysKeys(leader).rotate.root
+      : sysKeys(leader).rekey;
     await api.start({ secret_shares: 3, secret_threshold: 2, require_verification: true });
     const error = await failure(rehearseShares(root, subject.unsealKeys));
     expect(error.message).toMatch(/another rekey is in progress \(it has 0 of 3 shares\).*"takeOver"/);

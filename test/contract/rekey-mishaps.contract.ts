@@ -5,6 +5,7 @@ import type { Transport } from '../../src/http/transport.ts';
 import { rehearseShares } from '../../src/seal/rehearse-shares.ts';
 import { rekeyCluster } from '../../src/seal/rekey-cluster.ts';
 import type { ClusterKeys } from '../../src/seal/stores/key-store.ts';
+import { sysKeys } from '../../src/sys/sys-keys.ts';
 import { answerOf } from '../answer-of.ts';
 import { memoryStore } from '../seal/memory-store.ts';
 import { failure } from './refusal.ts';
@@ -99,7 +100,7 @@ describe('a rekey that goes wrong', () => {
   });
 
   it('leaves the rekey alone that someone else started at the same moment', async () => {
-    const { sys } = root;
+    const sys = sysKeys(root);
     const api = target().line === 'vault-1.21' ? sys.rekey : sys.rotate.root;
     let others: string | undefined;
     const transport: Transport = async request => {

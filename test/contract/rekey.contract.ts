@@ -6,6 +6,7 @@ import { rehearseShares } from '../../src/seal/rehearse-shares.ts';
 import { rekeyCluster } from '../../src/seal/rekey-cluster.ts';
 import { rotateKeyring } from '../../src/seal/rotate-keyring.ts';
 import { unsealNode } from '../../src/seal/unseal-node.ts';
+import { sysKeys } from '../../src/sys/sys-keys.ts';
 import { memoryStore } from '../seal/memory-store.ts';
 import { Gpg, skipWithoutGpg } from '../testing/pgp/gpg.ts';
 import { fact } from './facts.ts';
@@ -191,7 +192,7 @@ describe('rekeyCluster', () => {
   });
 
   async function leaderApi() {
-    const { sys } = root.withNode((await subject.active()).address);
+    const sys = sysKeys(root.withNode((await subject.active()).address));
     const offered = await sys.rotate.root.status().catch(() => undefined);
     return { api: offered === undefined ? sys.rekey : sys.rotate.root };
   }

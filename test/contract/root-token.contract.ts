@@ -5,6 +5,7 @@ import { findRootTokens } from '../../src/seal/find-root-tokens.ts';
 import { generateRootToken } from '../../src/seal/generate-root-token.ts';
 import { revokeRootToken } from '../../src/seal/revoke-root-token.ts';
 import { withRootToken } from '../../src/seal/with-root-token.ts';
+import { sysKeys } from '../../src/sys/sys-keys.ts';
 import { answerOf } from '../answer-of.ts';
 import { wrongShare } from '../wrong-share.ts';
 import { failure } from './refusal.ts';
@@ -52,7 +53,7 @@ describe('root tokens from key shares', () => {
   });
 
   it('are not begun before the holders have typed their shares', async () => {
-    const { sys } = root.withNode((await subject.active()).address);
+    const sys = sysKeys(root.withNode((await subject.active()).address));
     const api = target().line === 'vault-1.21' ? sys.generateRoot : sys.generateRootToken;
     const open: boolean[] = [];
     const typed = async function* (): AsyncGenerator<string> {
@@ -142,7 +143,7 @@ describe('root tokens from key shares', () => {
   });
 
   it('leave the generation of someone else alone, unless told to take over', async () => {
-    const { sys } = root.withNode((await subject.active()).address);
+    const sys = sysKeys(root.withNode((await subject.active()).address));
     const api = target().line === 'vault-1.21' ? sys.generateRoot : sys.generateRootToken;
     await api.start();
     const error = await failure(generateRootToken(operator, subject.unsealKeys));

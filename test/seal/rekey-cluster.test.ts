@@ -5,6 +5,7 @@ import { rekeyCluster } from '../../src/seal/rekey-cluster.ts';
 import type { KeyStore } from '../../src/seal/stores/key-store.ts';
 import { keyStores } from '../../src/seal/stores/key-stores.ts';
 import { checkStoreScheme } from '../../src/seal/stores/store-scheme.ts';
+import { sysKeys } from '../../src/sys/sys-keys.ts';
 import { failure } from '../failure.ts';
 import { memoryStore } from './memory-store.ts';
 import { openCluster } from './open-cluster.ts';
@@ -15,7 +16,8 @@ const work = async (vault: VaultClient, shares: readonly string[] = []): Promise
   (await rehearseShares(vault, shares, { takeOver: true })).proven.length === 5;
 
 /** What a run leaves that is killed when it has stored the new shares. */
-async function leaveWaiting({ sys }: VaultClient, shares: readonly string[], store: KeyStore): Promise<void> {
+async function leaveWaiting(vault: VaultClient, shares: readonly string[], store: KeyStore): Promise<void> {
+  const sys = sysKeys(vault);
   const { nonce = '' } = await sys.rotate.root.start({ ...scheme, require_verification: true });
   for (const key of shares.slice(0, 3)) {
     const update = await sys.rotate.root.update({ key, nonce });
