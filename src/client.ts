@@ -206,8 +206,8 @@ export class VaultClient implements Requester {
    * @throws {@link InvalidInputError} when the address is not among {@link nodes}, because the node would get the token.
    */
   withNode(address: string): VaultClient {
-    const origin = parseAddress(address);
     const known = this.#scope.carrier.options.origins;
+    const origin = known.includes(address) ? address : parseAddress(address);
     if (!known.includes(origin)) {
       const problem = `${origin} is not among the nodes of this client (${known.join(', ')})`;
       throw new InvalidInputError('address', problem);
@@ -248,7 +248,8 @@ export class VaultClient implements Requester {
   ): Promise<ReplyOf<Route>> {
     const { wrapTtl, headers, ...rest } = (call[0] ?? {}) as RequestOptions & { expect?: 'stream' };
     const wrapped = wrapTtl === undefined ? headers : { ...headers, 'X-Vault-Wrap-TTL': wrapTtl };
-    const reply = await this.send({ ...rest, route, headers: wrapped });
+    // Not a spread: on Node 20, a copy that gets more fields is slow to make and to read.
+    const reply = await this.send(Object.assign(rest, { route, headers: wrapped }));
     return (reply.stream ?? reply.body) as ReplyOf<Route>;
   }
 

@@ -22,6 +22,7 @@ export function fetchTransport(fetch: typeof globalThis.fetch = globalThis.fetch
       signal,
       breakOff: reason => controller.abort(reason),
     });
+    watch.again();
     const streaming = typeof body === 'object' && !(body instanceof Uint8Array);
     const init: RequestInit & { duplex?: 'half' } = {
       method,
@@ -34,7 +35,7 @@ export function fetchTransport(fetch: typeof globalThis.fetch = globalThis.fetch
     try {
       const response = await fetch(origin + path, init);
       watch.again();
-      return new FetchResponse(response, watch, request.maxTextBytes);
+      return responseOf(response, watch, request.maxTextBytes);
     } catch (error) {
       watch.stop();
       throw watch.reason ?? error;
@@ -42,59 +43,41 @@ export function fetchTransport(fetch: typeof globalThis.fetch = globalThis.fetch
   };
 }
 
-class FetchResponse implements TransportResponse {
-  readonly status: number;
-  readonly #response: Response;
-  readonly #watch: Watch;
-  readonly #maxTextBytes: number;
-
-  constructor(response: Response, watch: Watch, maxTextBytes = Number.POSITIVE_INFINITY) {
-    if (response.type === 'opaqueredirect') {
-      throw new RedirectRefusedError(
-        'this platform hides the target of a redirect; connect to the active node',
-      );
-    }
-    this.status = response.status;
-    this.#response = response;
-    this.#watch = watch;
-    this.#maxTextBytes = maxTextBytes;
-  }
-
-  header(name: string): string | undefined {
-    return this.#response.headers.get(name) ?? undefined;
-  }
-
-  async text(): Promise<string> {
-    const [watch, most, reader] = [this.#watch, this.#maxTextBytes, this.#response.body?.getReader()];
-    const decoder = new TextDecoder();
-    let bytes = 0;
-    let text = '';
-    try {
-      // A length that is too large is refused before the body is read.
-      if (reader !== undefined && Number(this.header('content-length')) > most) tooLarge(watch, most);
-      for (;;) {
-        const { done, value } = (await reader?.read()) ?? { done: true };
-        if (done) return text + decoder.decode();
-        watch.again();
-        bytes += value.length;
-        if (bytes > most) tooLarge(watch, most);
-        text += decoder.decode(value, { stream: true });
-      }
-    } catch (error) {
-      throw watch.reason ?? error;
-    } finally {
-      watch.stop();
-    }
-  }
-
-  stream(): ReadableStream<Uint8Array> {
-    const reader = this.#response.body?.getReader();
-    return watchedStream(
-      this.#watch,
-      async () => (await reader?.read()) ?? { done: true },
-      reason => reader?.cancel(reason),
+function responseOf(response: Response, watch: Watch, most = Number.POSITIVE_INFINITY): TransportResponse {
+  if (response.type === 'opaqueredirect') {
+    throw new RedirectRefusedError(
+      'this platform hides the target of a redirect; connect to the active node',
     );
   }
+  const reader = response.body?.getReader();
+  const header = (name: string) => response.headers.get(name) ?? undefined;
+  const next = async () => (await reader?.read()) ?? ({ done: true, value: undefined } as const);
+  return {
+    status: response.status,
+    header,
+    async text() {
+      const decoder = new TextDecoder();
+      let bytes = 0;
+      let text = '';
+      try {
+        // A length that is too large is refused before the body is read.
+        if (reader !== undefined && Number(header('content-length')) > most) tooLarge(watch, most);
+        for (;;) {
+          const { done, value } = await next();
+          if (done) return text + decoder.decode();
+          watch.again();
+          bytes += value.length;
+          if (bytes > most) tooLarge(watch, most);
+          text += decoder.decode(value, { stream: true });
+        }
+      } catch (error) {
+        throw watch.reason ?? error;
+      } finally {
+        watch.stop();
+      }
+    },
+    stream: () => watchedStream(watch, next, reason => reader?.cancel(reason)),
+  };
 }
 
 function tooLarge(watch: Watch, maxTextBytes: number): never {

@@ -14,7 +14,7 @@ export interface WatchOptions {
   readonly isUnsent?: () => boolean;
 }
 
-/** Ends a request after a timeout, or when its signal is aborted. */
+/** Ends a request after a timeout, or when its signal is aborted. The time counts from the first `again`. */
 export class Watch {
   /** Why the request was ended. */
   reason: unknown;
@@ -22,15 +22,13 @@ export class Watch {
   readonly #leave: (() => void) | undefined;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #lastSignMs = 0;
-  #endsMs = Number.POSITIVE_INFINITY;
+  #endsMs: number | undefined;
   #stopped = false;
 
   constructor(options: WatchOptions) {
     this.#options = options;
-    const { signal, totalTimeoutMs } = options;
+    const { signal } = options;
     if (signal !== undefined) this.#leave = onAbort(signal, () => this.end(signal.reason));
-    if (totalTimeoutMs !== undefined) this.#endsMs = performance.now() + totalTimeoutMs;
-    this.again();
   }
 
   /**
@@ -47,6 +45,8 @@ export class Watch {
 
   /** Stops the timeout while we do not wait for the server. */
   pause(): void {
+    // Node then keeps its list for timers of this length, instead of building it again for the next request.
+    this.#timer?.unref?.();
     clearTimeout(this.#timer);
     this.#timer = undefined;
   }
@@ -71,7 +71,8 @@ export class Watch {
   }
 
   #wait(nowMs: number): void {
-    const { timeoutMs = Number.POSITIVE_INFINITY } = this.#options;
+    const { timeoutMs = Number.POSITIVE_INFINITY, totalTimeoutMs = Number.POSITIVE_INFINITY } = this.#options;
+    this.#endsMs ??= nowMs + totalTimeoutMs;
     const atMs = Math.min(this.#lastSignMs + timeoutMs, this.#endsMs);
     if (atMs === Number.POSITIVE_INFINITY) return;
     const leftMs = Math.ceil(atMs - nowMs);
@@ -83,7 +84,7 @@ export class Watch {
     const nowMs = performance.now();
     // If both limits have passed, there was no progress at all.
     if (nowMs >= this.#lastSignMs + timeoutMs) this.end(new TransportTimeout(timeoutMs, isUnsent?.()));
-    else if (nowMs >= this.#endsMs)
+    else if (nowMs >= (this.#endsMs as number))
       this.end(new TransportTimeout(totalTimeoutMs, isUnsent?.(), 'complete answer'));
     else this.#wait(nowMs);
   }

@@ -1,4 +1,4 @@
-/** What needs Node: the `node:http` transport, the environment, files. The only room that imports `node:*`. */
+/** What needs Node: connections, the environment, files. The only room that imports `node:*`. */
 export * from './backup-folder.ts';
 export * from './certificates/index.ts';
 export * from './credential-file.ts';

@@ -1,10 +1,4 @@
-import type {
-  AgentOptions,
-  ClientRequest,
-  Agent as HttpAgent,
-  IncomingMessage,
-  RequestOptions,
-} from 'node:http';
+import type { ClientRequest, Agent as HttpAgent, IncomingMessage, RequestOptions } from 'node:http';
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { watchedStream } from '../http/pulled-stream.ts';
@@ -14,7 +8,7 @@ import { closeWhenIdle } from './close-when-idle.ts';
 import { explainCertificates } from './explain-certificates.ts';
 import type { NodeAddress } from './node-address.ts';
 import type { HttpProxy } from './proxy.ts';
-import { TextBody } from './text-body.ts';
+import { readTextBody } from './text-body.ts';
 import { Upload } from './upload.ts';
 
 /** A node as `node:http` wants it described, with the connections to it. */
@@ -49,10 +43,8 @@ export function overNodeHttp(
     : process.getBuiltinModule('node:http');
   // A proxy for http:// may close a connection after an answer without saying so.
   const keepAlive = secure || proxy === undefined;
-  const agent = closeWhenIdle(new Agent({ keepAlive, servername, ...(secure && settings) } as AgentOptions));
-  // Not as options: Node copies those for every request.
-  agent.maxSockets = maxSockets;
-  agent.maxFreeSockets = maxSockets;
+  const options = { keepAlive, servername, maxSockets, maxFreeSockets: maxSockets, ...(secure && settings) };
+  const agent = closeWhenIdle(new Agent(options));
   agent.getName = () => 'node'; // all its connections are alike; Node would write certificates into the name
   if (secure) {
     if (proxy !== undefined) agent.createConnection = proxy.tunnelTo(address.node);
@@ -74,12 +66,7 @@ function send(target: Target, request: TransportRequest): Promise<TransportRespo
     const { agent, carry, host, port, socketPath, prefix } = target;
     const path = prefix + request.path;
     const headers = headersOf(request, target, upload);
-    // Spelled out, and no more than needed: Node copies them three times, which costs more than the rest of this file.
-    const outgoing = carry(
-      socketPath === undefined
-        ? { agent, host, port, method, path, headers }
-        : { agent, socketPath, method, path, headers },
-    );
+    const outgoing = carry({ agent, host, port, socketPath, method, path, headers });
     let incoming: IncomingMessage | undefined;
     const watch = new Watch({
       timeoutMs: request.timeoutMs,
@@ -91,6 +78,7 @@ function send(target: Target, request: TransportRequest): Promise<TransportRespo
       },
       isUnsent: () => !isConnected(outgoing),
     });
+    watch.again();
     outgoing.on('error', error => {
       watch.stop();
       // Without a connection (a handshake may break off with ECONNRESET too) nothing was sent.
@@ -104,7 +92,7 @@ function send(target: Target, request: TransportRequest): Promise<TransportRespo
       incoming = message;
       request.onCertificate?.((message.socket as Partial<TLSSocket>).getPeerCertificate?.());
       watch.again();
-      resolve(new NodeResponse(message, watch, request));
+      resolve(responseOf(message, watch, request));
     });
     if (upload !== undefined) upload.into(outgoing, watch);
     else outgoing.end(body);
@@ -129,37 +117,18 @@ function isConnected(outgoing: ClientRequest): boolean {
   return socket !== null && !socket.connecting && socket.secureConnecting !== true;
 }
 
-class NodeResponse implements TransportResponse {
-  readonly status: number;
-  readonly #incoming: IncomingMessage;
-  readonly #watch: Watch;
-  readonly #request: TransportRequest;
-  readonly #text: TextBody | undefined;
-
-  constructor(incoming: IncomingMessage, watch: Watch, request: TransportRequest) {
-    this.status = incoming.statusCode ?? 0;
-    this.#incoming = incoming;
-    this.#watch = watch;
-    this.#request = request;
-    this.#text = request.streams === false ? new TextBody(incoming, watch, request) : undefined;
-  }
-
-  header(name: string): string | undefined {
-    const value = this.#incoming.headers[name];
-    return Array.isArray(value) ? value[0] : value;
-  }
-
-  text(): Promise<string> {
-    return (this.#text ?? new TextBody(this.#incoming, this.#watch, this.#request)).read();
-  }
-
-  stream(): ReadableStream<Uint8Array> {
-    const incoming = this.#incoming;
-    const iterator = incoming[Symbol.asyncIterator]() as AsyncIterator<Buffer>;
-    return watchedStream(
-      this.#watch,
-      () => iterator.next(),
-      () => incoming.destroy(),
-    );
-  }
+function responseOf(incoming: IncomingMessage, watch: Watch, request: TransportRequest): TransportResponse {
+  return {
+    status: incoming.statusCode ?? 0,
+    header: name => [incoming.headers[name]].flat()[0],
+    text: () => readTextBody(incoming, watch, request),
+    stream() {
+      const iterator = incoming[Symbol.asyncIterator]() as AsyncIterator<Buffer>;
+      return watchedStream(
+        watch,
+        () => iterator.next(),
+        () => incoming.destroy(),
+      );
+    },
+  };
 }

@@ -3,67 +3,37 @@ import { type TransportRequest, TransportTooLarge } from '../http/transport.ts';
 import type { Watch } from '../http/watch.ts';
 
 /** Node makes no longer string, and throws where nobody would catch it. */
-const longestBytes = 2 ** 29 - 24;
+export const longestText: number = 2 ** 29 - 24;
 
-/**
- * The body of an answer as a text. Made while the head is handed over, it gets the pieces as the parser has them;
- * a listener that comes later gets them out of a buffer, for several microseconds more.
- */
-export class TextBody {
-  readonly #pieces: Buffer[] = [];
-  #bytes = 0;
-  #ended = false;
-  #failure: unknown;
-  #resolve: ((text: string) => void) | undefined;
-  #reject: ((failure: unknown) => void) | undefined;
-
-  constructor(
-    incoming: IncomingMessage,
-    watch: Watch,
-    request: Pick<TransportRequest, 'method' | 'maxTextBytes'>,
-  ) {
-    const most = Math.min(request.maxTextBytes ?? longestBytes, longestBytes);
+/** Reads the body of an answer of `node:http` as a string. */
+export function readTextBody(
+  incoming: IncomingMessage,
+  watch: Watch,
+  { method, maxTextBytes = longestText }: Pick<TransportRequest, 'method' | 'maxTextBytes'>,
+): Promise<string> {
+  return new Promise((resolve, reject) => {
+    const most = Math.min(maxTextBytes, longestText);
+    const pieces: Buffer[] = [];
+    let bytes = 0;
+    const fail = (error: unknown): void => {
+      watch.stop();
+      reject(watch.reason ?? error);
+    };
     incoming.on('data', (piece: Buffer) => {
-      this.#pieces.push(piece);
-      this.#bytes += piece.length;
-      if (this.#bytes > most) watch.end(new TransportTooLarge(most));
+      pieces.push(piece);
+      bytes += piece.length;
+      if (bytes > most) watch.end(new TransportTooLarge(most));
       else watch.again();
     });
     incoming.on('end', () => {
       watch.stop();
-      this.#ended = true;
-      this.#resolve?.(this.#joined());
+      resolve(Buffer.concat(pieces).toString());
     });
-    incoming.on('error', error => {
-      watch.stop();
-      this.#failure = watch.reason ?? error;
-      this.#reject?.(this.#failure);
-    });
-    // What the head announces is refused before it is read; a HEAD request gets the length of what it does not get.
-    if (announcedBytes(incoming) > most && request.method !== 'HEAD') watch.end(new TransportTooLarge(most));
-  }
-
-  read(): Promise<string> {
-    return new Promise((resolve, reject) => {
-      if (this.#ended) resolve(this.#joined());
-      else if (this.#failure !== undefined) reject(this.#failure);
-      else {
-        this.#resolve = resolve;
-        this.#reject = reject;
-      }
-    });
-  }
-
-  #joined(): string {
-    const pieces = this.#pieces;
-    return (pieces.length === 1 ? (pieces[0] as Buffer) : Buffer.concat(pieces)).toString();
-  }
-}
-
-function announcedBytes({ rawHeaders }: IncomingMessage): number {
-  for (let at = 0; at < rawHeaders.length; at += 2) {
-    const name = rawHeaders[at] as string;
-    if (name.length === 14 && name.toLowerCase() === 'content-length') return Number(rawHeaders[at + 1]);
-  }
-  return 0;
+    incoming.on('error', fail);
+    // A length that is too large is refused before the body is read. HEAD gets a length, but no body.
+    if (Number(incoming.headers['content-length']) > most && method !== 'HEAD') {
+      watch.end(new TransportTooLarge(most));
+    }
+    if (incoming.errored) fail(incoming.errored);
+  });
 }

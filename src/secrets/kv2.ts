@@ -113,8 +113,8 @@ export class Kv2 {
   /**
    * Deletes the newest version, or those in `versions`. {@link undelete} restores them.
    *
-   * Wire: `DELETE /{kv2}/data/{path}`, token: delete, retried only if nothing was sent. With `versions`: `POST
-   * /{kv2}/delete/{path}`, token: update, retried.
+   * Wire: `DELETE /{kv2}/data/{path}`, or `POST /{kv2}/delete/{path}` with `versions`. Token: delete, or update with
+   * `versions`. Retried: with `versions` yes, otherwise only if nothing was sent.
    */
   async delete(
     path: string,

@@ -41,8 +41,8 @@ export async function readHealth(
   const { query, ...rest } = options ?? {};
   const codes = codesOf(query);
   const accept = (status: number): boolean => codes.includes(status) || isHealthStatus(status);
-  const call = { ...rest, route: 'GET /sys/health' };
-  const reply = await requester.send({ ...call, query, accept });
+  const call = { route: 'GET /sys/health', ...rest };
+  const reply = await requester.send({ query, accept, ...call });
   let body = reply.body as HealthBody | undefined;
   // A 204 has no body. Without codes of the caller, the same node sends one.
   if (body === undefined && codes.includes(reply.status)) {
@@ -53,11 +53,10 @@ export async function readHealth(
     const exchange = { route: 'GET /sys/health', node: reply.node, attempts: 1 };
     throw protocolError(`answered ${reply.status}; is there another service at this address?`, exchange);
   }
-  return {
-    ...body,
+  return Object.assign(body, {
     state: query === undefined ? (states[reply.status] ?? 'unknown') : stateOf(body),
     status: reply.status,
-  };
+  });
 }
 
 /** Returns the statuses that the caller chose for some states. */

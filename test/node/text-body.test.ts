@@ -2,16 +2,16 @@ import type { IncomingMessage } from 'node:http';
 import { PassThrough } from 'node:stream';
 import { expect, test } from 'vitest';
 import { Watch } from '../../src/http/watch.ts';
-import { TextBody } from '../../src/node/text-body.ts';
+import { readTextBody } from '../../src/node/text-body.ts';
 
 test('an answer without an end is broken off before it is longer than a text can be', async () => {
-  const incoming = Object.assign(new PassThrough(), { rawHeaders: [] }) as unknown as IncomingMessage;
+  const incoming = Object.assign(new PassThrough(), { headers: {} }) as unknown as IncomingMessage;
   const watch = new Watch({
     timeoutMs: undefined,
     signal: undefined,
     breakOff: reason => incoming.destroy(reason as Error),
   });
-  const text = new TextBody(incoming, watch, { method: 'GET' }).read();
+  const text = readTextBody(incoming, watch, { method: 'GET' });
   const piece = Buffer.alloc(2 ** 27);
   for (let count = 0; count < 4; count++) incoming.emit('data', piece);
   await expect(text).rejects.toMatchObject({ code: 'TRANSPORT_TOO_LARGE' });

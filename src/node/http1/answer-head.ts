@@ -1,3 +1,4 @@
+import { announcedMs } from '../keep-alive.ts';
 import { InvalidAnswer } from './answer-errors.ts';
 
 const valid =
@@ -40,7 +41,8 @@ export class AnswerHead {
       throw new InvalidAnswer('has neither a "content-length" nor chunks');
     }
     this.length = hasNone ? 0 : length;
-    this.keptMs = isOld ? 0 : keptMs(found);
+    const closes = isOld || found.get('connection')?.match(/\bclose\b/i);
+    this.keptMs = closes ? 0 : announcedMs(found.get('keep-alive'));
   }
 
   /** A header by its lower-case name; of one that comes twice, the first. */
@@ -60,10 +62,4 @@ function bodyLength(found: ReadonlyMap<string, string>, isOld: boolean): number 
   if (length === undefined) return Number.POSITIVE_INFINITY;
   if (/^\d{1,15} *$/.test(length)) return Number(length);
   throw new InvalidAnswer('has a "content-length" that is no number');
-}
-
-function keptMs(found: ReadonlyMap<string, string>): number {
-  if (/\bclose\b/i.test(found.get('connection') ?? '')) return 0;
-  const seconds = /\btimeout\s*=\s*"?(\d+)/i.exec(found.get('keep-alive') ?? '')?.[1];
-  return Number(seconds ?? Number.POSITIVE_INFINITY) * 1000;
 }

@@ -1,11 +1,9 @@
 import type { TransportRequest, TransportResponse } from '../../http/transport.ts';
 import { Watch } from '../../http/watch.ts';
+import { longestText } from '../text-body.ts';
 import type { AnswerHead } from './answer-head.ts';
 import { AnswerReader } from './answer-reader.ts';
 import type { Connection } from './connection.ts';
-
-/** Node makes no longer string. */
-const longestText = 2 ** 29 - 24;
 
 /** Whoever waits for an answer. */
 export interface Asker {
@@ -46,6 +44,11 @@ export class Exchange {
     });
   }
 
+  /** Starts its timeouts. */
+  begin(): void {
+    this.#watch.again();
+  }
+
   /** Takes bytes of the answer, `null` for its end, and returns its head when it is whole. Throws when it is not valid. */
   read(bytes: Buffer | null): AnswerHead | undefined {
     if (this.#answer.read(bytes)) return this.#answer.head;
@@ -55,7 +58,14 @@ export class Exchange {
 
   finish(): void {
     this.#watch.stop();
-    this.#asker.resolve(new WholeAnswer(this.#answer.head, this.#answer.text()));
+    const { head } = this.#answer;
+    const text = this.#answer.text();
+    this.#asker.resolve({
+      status: head.status,
+      header: name => head.header(name),
+      text: async () => text,
+      stream: noStream,
+    });
   }
 
   fail(reason: unknown): void {
@@ -64,26 +74,6 @@ export class Exchange {
   }
 }
 
-class WholeAnswer implements TransportResponse {
-  readonly status: number;
-  readonly #head: AnswerHead;
-  readonly #text: string;
-
-  constructor(head: AnswerHead, text: string) {
-    this.status = head.status;
-    this.#head = head;
-    this.#text = text;
-  }
-
-  header(name: string): string | undefined {
-    return this.#head.header(name);
-  }
-
-  async text(): Promise<string> {
-    return this.#text;
-  }
-
-  stream(): never {
-    throw new Error('a request with "streams: false" has a text for its answer');
-  }
+function noStream(): never {
+  throw new Error('a request with "streams: false" has no stream');
 }

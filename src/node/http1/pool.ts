@@ -1,12 +1,7 @@
+import { lookEveryMs } from '../keep-alive.ts';
 import { Connection, type Owner, shortBytes } from './connection.ts';
 import type { Dial } from './dial.ts';
 import type { Exchange } from './exchange.ts';
-
-/**
- * How often unused connections are looked for. One that was not used since the last look is closed, so after 20 to
- * 40 seconds: before servers and most balancers close it, so that no request meets a connection that is being closed.
- */
-const lookEveryMs = 20_000;
 
 /** Unused for longer, a connection may have been closed by the server before the process has noticed. */
 const freshMs = 1000;
@@ -52,6 +47,7 @@ export class Pool implements Owner {
         .then(afterEvents)
         .then(() => connection.isClosed || this.ready(connection));
     }
+    exchange.begin(); // last, while the server is already at work
   }
 
   /** The request has ended without an answer. */

@@ -42,7 +42,8 @@ export interface SecretWatch<Data = SecretData> {
  * The watch keeps the process alive until you close it, its signal fires, or its session closes.
  *
  * Wire: `GET /{kv2}/metadata/{path}` for each look, and the data only after a change. Token: read on both. In version 1,
- * or if the metadata is denied, each look reads the data and sees only the newest state.
+ * or if the metadata is denied, each look reads the data and sees only the newest state. Retried: yes, and at the next
+ * look.
  *
  * @param source - A session or a client.
  * @throws {@link VaultError} if the first read fails. A secret that does not exist yet is no failure.

@@ -1,0 +1,11 @@
+/**
+ * How often unused connections are looked for. One that was not used since the last look is closed, so after 20 to
+ * 40 seconds: before servers and most balancers close it, so that no request meets a connection that is being closed.
+ */
+export const lookEveryMs = 20_000;
+
+/** Returns how long the other side, often a proxy, keeps an unused connection, by its `Keep-Alive` header. */
+export function announcedMs(header: string | undefined): number {
+  const seconds = header?.match(/\btimeout\s*=\s*"?(\d+)/i)?.[1];
+  return Number(seconds ?? Number.POSITIVE_INFINITY) * 1000;
+}
