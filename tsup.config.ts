@@ -13,9 +13,9 @@ const fake = [...shamir, 'src/testing/faces/fake-cluster.ts'];
 /** The files that package.json names, each with the rooms that it loads as a whole. */
 const entries: Readonly<Record<string, readonly string[]>> = {
   'src/index.ts': client,
-  'src/api/index.ts': core,
+  'src/api/index.ts': client,
   'src/engines/index.ts': client,
-  'src/policy/index.ts': core,
+  'src/policy/index.ts': client,
   'src/lifecycle/index.ts': [...client, ...shamir],
   'src/secrets/index.ts': client,
   'src/shamir/index.ts': core,
@@ -64,11 +64,14 @@ const wholeRooms: Plugin = {
   },
 };
 
-/** Only tests load the fake, and it is more than half of the package: 0.4 MB less on every disk, names are kept. */
-const smallFake: NonNullable<Options['plugins']>[number] = {
-  name: 'small-fake',
+/**
+ * The client's code stays readable, without the doc comments that its declarations have. The fake is minified with its
+ * names kept: only tests load it, and it is half of the code.
+ */
+const smaller: NonNullable<Options['plugins']>[number] = {
+  name: 'smaller',
   async renderChunk(code) {
-    if (!code.includes('\n// src/testing/')) return undefined;
+    if (!code.includes('\n// src/testing/')) return { code: code.replaceAll(/^ +\/\*\*\s.*?\*\/\n/gms, '') };
     return await transform(code, { minify: true, keepNames: true, lineLimit: 120, target });
   },
 };
@@ -82,7 +85,7 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
   platform: 'neutral',
   external: ['#transport', /^node:/],
   esbuildPlugins: [wholeRooms],
-  plugins: [smallFake],
+  plugins: [smaller],
   target,
   // Classes that two subpaths share exist once, in a file of their own; `instanceof` holds across subpaths.
   splitting: true,
