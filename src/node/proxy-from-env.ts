@@ -55,5 +55,5 @@ function excepts(entry: string, { host, port }: { readonly host: string; readonl
 }
 
 function isLoopback(host: string): boolean {
-  return host === 'localhost' || host === '::1' || /^127\./.test(host);
+  return host === 'localhost' || host === '::1' || /^127\.[\d.]+$/.test(host);
 }

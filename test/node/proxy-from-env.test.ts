@@ -49,3 +49,7 @@ test.each([
 ])('NO_PROXY=%s for %s: %s', (entry, address, direct) => {
   expect(proxyOf(address, { NO_PROXY: entry }) === undefined).toBe(direct);
 });
+
+test('a name that only begins like a loopback address goes through the proxy', () => {
+  expect(proxyOf('https://127.vault.example', {})).toBe('http://secure:1');
+});
