@@ -22,6 +22,12 @@ export interface NodeCall {
 
 export const defaultNodeTimeoutMs = 1500;
 
+/**
+ * For a look that is not repeated, where a slow node must not count as a dead one. A new TLS connection takes three round
+ * trips, and this allows over 2 s for each.
+ */
+export const patientNodeTimeoutMs = 8000;
+
 /** The limit for the next look, after a node has missed this one. Behind a slow link, a fixed limit would never be met. */
 export function longerNodeTimeoutMs(nodeTimeoutMs: number): number {
   return Math.min(Math.round(nodeTimeoutMs * 1.5), 10_000);

@@ -1,4 +1,5 @@
 import type { VaultClient } from '../client.ts';
+import { systemClock } from '../core/clock.ts';
 import { VaultError } from '../core/errors.ts';
 import type { SealStatus } from '../sys/routes.ts';
 import { askNodes } from './ask-nodes.ts';
@@ -8,6 +9,8 @@ export interface NodeStatus {
   readonly address: string;
   readonly status: SealStatus | undefined;
   readonly problem: string | undefined;
+  /** How long its answer took, in real time. 0 without one. */
+  readonly tookMs: number;
 }
 
 /**
@@ -24,12 +27,17 @@ export async function expectOneCluster(
   options: { readonly signal?: AbortSignal | undefined; readonly nodeTimeoutMs?: number } = {},
 ): Promise<readonly NodeStatus[]> {
   const { signal, nodeTimeoutMs = 3000 } = options;
-  const answers = await askNodes(vault, (node, call) => node.request('GET /sys/seal-status', call), {
-    signal,
-    nodeTimeoutMs,
-  });
+  const sentMs = systemClock.monotonicMs();
+  const answers = await askNodes(
+    vault,
+    async (node, call) => ({
+      status: await node.request('GET /sys/seal-status', call),
+      tookMs: systemClock.monotonicMs() - sentMs,
+    }),
+    { signal, nodeTimeoutMs },
+  );
   const nodes = answers.map(({ address, answer, error }): NodeStatus => {
-    return { address, status: answer, problem: error?.code };
+    return { address, status: answer?.status, problem: error?.code, tookMs: answer?.tookMs ?? 0 };
   });
   const clusters = new Map<string, string[]>();
   for (const { address, status } of nodes) {

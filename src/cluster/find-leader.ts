@@ -2,7 +2,13 @@ import type { VaultClient } from '../client.ts';
 import { isVaultError } from '../core/errors.ts';
 import { pollUntil } from '../core/poll.ts';
 import type { Leader } from '../sys/routes.ts';
-import { type AskNodesOptions, askNodes, defaultNodeTimeoutMs, longerNodeTimeoutMs } from './ask-nodes.ts';
+import {
+  type AskNodesOptions,
+  askNodes,
+  defaultNodeTimeoutMs,
+  longerNodeTimeoutMs,
+  patientNodeTimeoutMs,
+} from './ask-nodes.ts';
 import { type LeaderView, noLeader } from './no-leader.ts';
 import { type SealedCluster, sealedCluster } from './sealed-cluster.ts';
 
@@ -106,6 +112,9 @@ async function lookForLeader(
       limitMs - (clock.monotonicMs() - sinceMs),
     );
     views = await askForLeader(known, limits);
+    // There is no next look that could wait longer.
+    if (timeoutMs === 0 && options.nodeTimeoutMs === undefined && mayBeSlowLink(views))
+      views = await askForLeader(known, { signal: during, nodeTimeoutMs: patientNodeTimeoutMs });
     if (views.some(({ problem }) => problem === 'TIMEOUT'))
       nodeTimeoutMs = longerNodeTimeoutMs(nodeTimeoutMs);
     if (views.some(({ problem }) => problem !== 'SEALED')) {
@@ -124,6 +133,12 @@ async function lookForLeader(
     if (!isVaultError(error, 'NOT_CONVERGED')) throw error;
     throw sealed?.error ?? noLeader(where, views);
   }
+}
+
+/** No node has answered, and not all of them are down. */
+function mayBeSlowLink(views: readonly LeaderView[]): boolean {
+  const up = views.filter(({ problem }) => problem !== 'NETWORK');
+  return up.length > 0 && up.every(({ problem }) => problem === 'TIMEOUT');
 }
 
 /** A node that hangs must not use up the time of the whole look: the other answers would be lost. */

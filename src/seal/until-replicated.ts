@@ -1,5 +1,5 @@
 import type { VaultClient } from '../client.ts';
-import { askNodes } from '../cluster/ask-nodes.ts';
+import { askNodes, eachNode, patientNodeTimeoutMs } from '../cluster/ask-nodes.ts';
 import { pollUntil } from '../core/poll.ts';
 
 /** How far the log of each node that answers is, by address. */
@@ -12,9 +12,13 @@ type Progress = ReadonlyMap<string, bigint>;
  * Wire: `GET /sys/leader`. Token: none. Gives up after 10 s without an error: the work that it waits for is done.
  */
 export async function untilReplicated(vault: VaultClient, where: string): Promise<void> {
+  let nodes = eachNode(vault);
   const look = async (field: 'raft_committed_index' | 'raft_applied_index'): Promise<Progress> => {
-    // A node that is away or sealed is not waited for.
-    const answers = await askNodes(vault, (node, call) => node.sys.leader(call));
+    // A node that is away or sealed is not waited for, and one that hangs only once.
+    const answers = await askNodes(nodes, (node, call) => node.sys.leader(call), {
+      nodeTimeoutMs: patientNodeTimeoutMs,
+    });
+    nodes = nodes.filter((_, index) => answers[index]?.error?.code !== 'TIMEOUT');
     return new Map(
       answers.flatMap(({ address, answer }) =>
         answer ? [[address, BigInt(answer[field] ?? 0)] as const] : [],

@@ -5,7 +5,7 @@ import { activeNode } from '../../src/cluster/active-node.ts';
 import { findLeader } from '../../src/cluster/find-leader.ts';
 
 describe('a cluster behind a link with a round trip of 2 s', () => {
-  it('has a leader for those who wait for one', async () => {
+  it('has a leader for those who wait for one, and for those who look once', async () => {
     const vault = new VaultClient({
       address: 'https://a',
       nodes: ['https://b'],
@@ -16,7 +16,7 @@ describe('a cluster behind a link with a round trip of 2 s', () => {
       },
     });
     const call = { where: 'test', timeoutMs: 60_000 };
-    const found = await Promise.all([findLeader(vault, call), activeNode(vault, call)]);
-    expect(found.map(({ nodes }) => nodes)).toEqual([['https://b'], ['https://b']]);
+    const found = await Promise.all([findLeader(vault, call), activeNode(vault, call), findLeader(vault)]);
+    expect(found.map(({ nodes }) => nodes)).toEqual(Array(3).fill(['https://b']));
   });
 });

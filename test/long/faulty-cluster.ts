@@ -28,6 +28,7 @@ export interface FaultyCluster {
   readonly network: FaultyNetwork;
   /** Knows all nodes, and has the root token. */
   readonly root: VaultClient;
+  readonly token: string;
   /** Ends every fault, and starts and unseals the nodes that did not survive it. */
   repair(): Promise<void>;
   stop(): Promise<void>;
@@ -80,6 +81,7 @@ export async function startFaultyCluster(flavor: Flavor, audit: 'pipe' | 'disk')
     nodes,
     network,
     root,
+    token,
     async repair() {
       network.heal();
       for (const place of places) place.free();

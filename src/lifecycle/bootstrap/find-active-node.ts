@@ -1,3 +1,4 @@
+import { defaultNodeTimeoutMs, longerNodeTimeoutMs } from '../../cluster/ask-nodes.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { askForLeader } from '../../cluster/find-leader.ts';
 import { pollUntil } from '../../core/poll.ts';
@@ -15,18 +16,21 @@ export async function findActiveNode(
   empty: readonly ClusterNode[],
 ): Promise<ClusterNode> {
   run.report('active', 'started', member);
+  let nodeTimeoutMs = defaultNodeTimeoutMs;
   const active = await pollUntil(
     async signal => {
       const views = await askForLeader(
         run.nodes.map(node => node.vault),
-        { signal },
+        { signal, nodeTimeoutMs },
       );
+      if (views.some(({ problem }) => problem === 'TIMEOUT'))
+        nodeTimeoutMs = longerNodeTimeoutMs(nodeTimeoutMs);
       const own = run.nodes.find((_, index) => views[index]?.leader?.is_self === true);
       const { leader_address = '' } = await member.vault.sys.leader({ signal });
       return own ?? (leader_address === '' || isGiven(run, leader_address) ? undefined : member);
     },
     found => found !== undefined,
-    { lookMs: 5000, ...run.waiting(member, 100), missing: () => noLeader(empty) },
+    { lookMs: 15_000, ...run.waiting(member, 100), missing: () => noLeader(empty) },
   );
   run.report('active', 'done', active);
   return active as ClusterNode;

@@ -1,6 +1,8 @@
 import type { VaultClient } from '../../client.ts';
-import { askNodes } from '../../cluster/ask-nodes.ts';
+import { askNodes, eachNode, patientNodeTimeoutMs } from '../../cluster/ask-nodes.ts';
 import { askForLeader } from '../../cluster/find-leader.ts';
+import type { LeaderView } from '../../cluster/no-leader.ts';
+import { systemClock } from '../../core/clock.ts';
 import { isVaultError } from '../../core/errors.ts';
 
 /** What the nodes are found to be in one look. */
@@ -15,7 +17,19 @@ export interface ApplyView {
   readonly leader: { readonly address: string; readonly data: 'new' | 'old' | 'unknown' } | undefined;
 }
 
-const lookMs = 1000;
+interface Restore {
+  /** The node that was handed the snapshot. */
+  readonly leader: string;
+  readonly mark: string | undefined;
+  /** How long the network may take for a request to any node. */
+  readonly linkMs: number;
+  /** How long the leader took for a request before the upload. */
+  readonly roundTripMs: number;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** A node that takes this much longer than the network explains is mute. */
+const muteMs = 1000;
 
 /**
  * A value in the token's own cubbyhole, that is in the data which is about to be replaced: when it is gone, the
@@ -39,34 +53,37 @@ export async function setMark(
 /** Takes the mark away after a restore that was refused. */
 export async function removeMark(leader: VaultClient, path: string | undefined): Promise<void> {
   if (path === undefined) return;
-  const call = { params: { path }, timeoutMs: lookMs * 5, repeat: 'never' } as const;
+  const call = { params: { path }, timeoutMs: patientNodeTimeoutMs, repeat: 'never' } as const;
   await leader.request('DELETE /cubbyhole/{+path}', call).catch(() => {});
 }
 
-/** Looks at all nodes at once, each for a second at most: the active node is mute while it applies. */
+/** Looks at all nodes at once, and briefly: the active node is mute while it applies. */
 export class ApplyWatch {
   readonly #vault: VaultClient;
-  readonly #leader: string;
-  readonly #mark: string | undefined;
-  readonly #signal: AbortSignal | undefined;
+  readonly #restore: Restore;
   #muteSeen = false;
   /** The leader that was seen to have the snapshot, and the index that it had then. */
   #restored: { readonly leader: string; readonly index: bigint } | undefined;
 
-  constructor(vault: VaultClient, leader: string, mark: string | undefined, signal: AbortSignal | undefined) {
+  constructor(vault: VaultClient, restore: Restore) {
     this.#vault = vault;
-    this.#leader = leader;
-    this.#mark = mark;
-    this.#signal = signal;
+    this.#restore = restore;
   }
 
   async look(): Promise<ApplyView> {
-    const limits = { signal: this.#signal, nodeTimeoutMs: lookMs };
+    const { leader: uploadedTo, linkMs, roundTripMs, signal } = this.#restore;
+    const limits = { signal, nodeTimeoutMs: muteMs + linkMs };
+    const sentMs = systemClock.monotonicMs();
+    const ask = async (node: VaultClient): Promise<LeaderView> => {
+      const [view] = (await askForLeader(node, limits)) as readonly [LeaderView];
+      const isLate = systemClock.monotonicMs() - sentMs > muteMs + roundTripMs;
+      if (view.address === uploadedTo && (isLate || view.leader === undefined)) this.#muteSeen = true;
+      return view;
+    };
     const [views, seals] = await Promise.all([
-      askForLeader(this.#vault, limits),
+      Promise.all(eachNode(this.#vault).map(ask)),
       askNodes(this.#vault, (node, call) => node.request('GET /sys/seal-status', call), limits),
     ]);
-    if (views.find(view => view.address === this.#leader)?.leader === undefined) this.#muteSeen = true;
     // Another one may lead by now, and then only that one tells: who took the upload may be dead.
     const active = views.find(view => view.leader?.is_self === true);
     const data = active && (await this.#dataOf(active.address));
@@ -94,13 +111,13 @@ export class ApplyWatch {
   /** The data of the snapshot has taken the place of the old when the mark is gone, or the token with it. */
   async #dataOf(active: string): Promise<'new' | 'old' | 'unknown' | undefined> {
     if (this.#restored?.leader === active) return 'new';
-    const path = this.#mark;
+    const { leader, mark: path, linkMs, signal } = this.#restore;
     if (path === undefined) {
       // Only the silence of the one that took it tells: it begins with the answer to the upload and ends with the new data.
-      if (active !== this.#leader) return 'unknown';
+      if (active !== leader) return 'unknown';
       return this.#muteSeen ? 'new' : 'old';
     }
-    const call = { params: { path }, timeoutMs: lookMs, repeat: 'never', signal: this.#signal } as const;
+    const call = { params: { path }, timeoutMs: muteMs + linkMs, repeat: 'never', signal } as const;
     try {
       await this.#vault.withNode(active).request('GET /cubbyhole/{+path}', call);
       return 'old';

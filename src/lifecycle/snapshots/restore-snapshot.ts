@@ -1,6 +1,8 @@
 import type { VaultClient } from '../../client.ts';
+import { defaultNodeTimeoutMs, patientNodeTimeoutMs } from '../../cluster/ask-nodes.ts';
 import { expectOneCluster } from '../../cluster/expect-one-cluster.ts';
 import { leaderFor } from '../../cluster/find-leader.ts';
+import { systemClock } from '../../core/clock.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { ApplyWatch, removeMark, setMark } from './apply-watch.ts';
@@ -66,18 +68,31 @@ export async function restoreSnapshot(
     onProgress: transferredBytes =>
       notify(onProgress, { phase: 'verify', transferredBytes, totalBytes: undefined, appliedNodes: [] }),
   });
-  const statuses = await expectOneCluster(vault, where, { signal });
-  const leader = await leaderFor(vault, where, { timeoutMs: 10_000, signal });
+  const statuses = await expectOneCluster(vault, where, { signal, nodeTimeoutMs: patientNodeTimeoutMs });
+  // A request that times out loses its connection, and a new one takes three round trips.
+  const linkMs = Math.min(
+    Math.round(3 * Math.max(...statuses.map(({ tookMs }) => tookMs))),
+    patientNodeTimeoutMs,
+  );
+  const leader = await leaderFor(vault, where, {
+    timeoutMs: 10_000,
+    nodeTimeoutMs: defaultNodeTimeoutMs + linkMs,
+    signal,
+  });
   const address = leader.nodes[0] as string;
-  const there = statuses.filter(({ status }) => status?.sealed === false).map(node => node.address);
+  const there = statuses
+    .filter(node => node.address === address || node.status?.sealed === false)
+    .map(node => node.address);
+  const markedMs = systemClock.monotonicMs();
   const mark = await setMark(leader, signal);
+  const roundTripMs = systemClock.monotonicMs() - markedMs;
 
   await upload(leader, open, good, options).catch(async (error: unknown) => {
     await removeMark(leader, mark);
     throw error;
   });
 
-  const watch = new ApplyWatch(vault, address, mark, signal);
+  const watch = new ApplyWatch(vault, { leader: address, mark, linkMs, roundTripMs, signal });
   const totalBytes = good.archiveBytes;
   const { outcome, view } = await untilApplied(watch, {
     vault,

@@ -1,5 +1,6 @@
 import { nativeSums } from '#transport';
 import type { VaultClient } from '../../client.ts';
+import { patientNodeTimeoutMs } from '../../cluster/ask-nodes.ts';
 import { expectOneCluster } from '../../cluster/expect-one-cluster.ts';
 import { askForLeader, leaderFor, leaderWentAway } from '../../cluster/find-leader.ts';
 import type { Clock } from '../../core/clock.ts';
@@ -169,7 +170,7 @@ async function download(
 
 /** A node that was deposed meanwhile may have given old data. One that died after the last byte has not. */
 async function expectStillLeader(leader: VaultClient, signal: AbortSignal | undefined): Promise<void> {
-  const [view] = await askForLeader(leader, { signal });
+  const [view] = await askForLeader(leader, { signal, nodeTimeoutMs: patientNodeTimeoutMs });
   if (view?.leader === undefined || !view.leader.ha_enabled || view.leader.is_self === true) return;
   throw new VaultError(
     'NO_ACTIVE_NODE',
