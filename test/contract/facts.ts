@@ -1,6 +1,6 @@
 import type { HealthState } from '../../src/sys/health.ts';
 import { target } from './target.ts';
-import type { Line } from './target-ids.ts';
+import type { Line, TargetId } from './target-ids.ts';
 
 /** What is known, and the type of it. */
 interface Facts {
@@ -26,6 +26,7 @@ interface Facts {
   readonly sealOnStandby: string;
   readonly wrapOnStandby: string;
   readonly restoreOnStandby: { readonly standby: HealthState; readonly valueOnLeader: number };
+  readonly tooLarge: { readonly fields: number; readonly length: number };
   readonly unknownNamespace: 'NOT_FOUND' | 'UNSUPPORTED_BY_SERVER';
 }
 
@@ -33,6 +34,8 @@ type Table = {
   readonly [Name in keyof Facts]: Readonly<Record<Line, Facts[Name]>> & {
     /** Why the products differ. */
     readonly why: string;
+    /** Versions that differ from the line that they are held to. */
+    readonly except?: Readonly<Partial<Record<TargetId, Facts[Name]>>>;
   };
 };
 
@@ -140,6 +143,13 @@ const facts: Table = {
     'openbao-2.6': { standby: 'sealed', valueOnLeader: 2 },
     'vault-1.21': { standby: 'standby', valueOnLeader: 1 },
   },
+  tooLarge: {
+    why: 'Vault 1.19.0 does not limit the number of fields, only the size of a request',
+    'openbao-2.7': { fields: 10_100, length: 1 },
+    'openbao-2.6': { fields: 10_100, length: 1 },
+    'vault-1.21': { fields: 10_100, length: 1 },
+    except: { 'vault-1.19.0': { fields: 1, length: 32 * 1024 * 1024 } },
+  },
   unknownNamespace: {
     why: 'namespaces are an Enterprise feature of Vault, whose Community edition ignores the header',
     'openbao-2.7': 'NOT_FOUND',
@@ -151,5 +161,5 @@ const facts: Table = {
 /** What this fact is on the target of this run. */
 export function fact<Name extends keyof Facts>(name: Name): Facts[Name] {
   const row: Readonly<Record<Line, Facts[Name]>> = facts[name];
-  return row[target().line];
+  return facts[name].except?.[target().id] ?? row[target().line];
 }

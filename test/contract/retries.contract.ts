@@ -1,4 +1,5 @@
 import { beforeAll, describe, expect, it } from 'vitest';
+import { fact } from './facts.ts';
 import { refusal } from './refusal.ts';
 import { type ReadySubject, sharedNode, startReady, unique } from './shared.ts';
 
@@ -16,7 +17,10 @@ describe('a value that is too large', () => {
       token: subject.rootToken,
       onEvent: event => event.type === 'response' && statuses.push(event.status),
     });
-    const fields = Object.fromEntries(Array.from({ length: 10_100 }, (_, n) => [`field-${n}`, 'x']));
+    const size = fact('tooLarge');
+    const fields = Object.fromEntries(
+      Array.from({ length: size.fields }, (_, n) => [`field-${n}`, 'x'.repeat(size.length)]),
+    );
     const error = await refusal('PAYLOAD_TOO_LARGE', vault.kv1(mount).write('s', fields));
     expect(error.retryable).toBe(false);
     expect(statuses).toEqual([error.status]);
