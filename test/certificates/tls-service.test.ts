@@ -1,22 +1,13 @@
 import { readFileSync } from 'node:fs';
-import { expect, it, onTestFinished } from 'vitest';
-import { VaultClient } from '../../src/client.ts';
-import { createFakeVault } from '../../src/testing/index.ts';
-import { postgresConnection } from '../servers/start-postgres.ts';
-import { putLoad, startService } from './tls-service.ts';
+import { expect, it } from 'vitest';
+import { putLoad, startServiceOnFake } from './tls-service.ts';
 
 it('06-tls-service changes its certificate under load, and leaves no token behind', {
   timeout: 240_000,
 }, async () => {
-  const fake = createFakeVault({ rootToken: 'root' });
-  const { url, close } = await fake.listen();
-  onTestFinished(() => close());
-  // The fake connects to no database.
-  const service = await startService(
-    new VaultClient({ address: url, token: 'root' }),
-    postgresConnection('database.invalid'),
-  );
-  expect((await putLoad(service, 50, ({ serials }) => serials.size > 1)).failures).toEqual([]);
+  const { fake, service } = await startServiceOnFake();
+  const load = await putLoad(service, { perSecond: 25, perConnection: 5 }, ({ serials }) => serials.size > 1);
+  expect(load.failures).toEqual([]);
   expect(await service.stop()).toBe(0);
   expect(fake.inspect.tokens().filter(({ policies }) => policies.includes('app'))).toEqual([]);
 });

@@ -62,6 +62,9 @@ export function peerSerial(socket: unknown): string {
   return serialNumber.toLowerCase().replaceAll(/..(?!$)/g, '$&:');
 }
 
+/** Reading a certificate costs more than a request, so it happens once for each connection. */
+const serials = new WeakMap<object, string>();
+
 /** One request to loopback. Without an agent it makes a full handshake. */
 export async function visit(
   options: RequestOptions,
@@ -70,5 +73,7 @@ export async function visit(
     get({ host: '127.0.0.1', servername: 'localhost', agent: false, ...options }),
     'response',
   );
-  return { status: response.statusCode, serial: peerSerial(response.socket), body: await text(response) };
+  const serial = serials.get(response.socket) ?? peerSerial(response.socket);
+  serials.set(response.socket, serial);
+  return { status: response.statusCode, serial, body: await text(response) };
 }

@@ -13,6 +13,9 @@ export interface PluginServer extends AsyncDisposable {
   readonly root: VaultClient;
 }
 
+/** The Vault 1.21.0 of the tests is a minimal build. This is the nearest version that can be had with every plugin. */
+export const fullVault: FlavorId = 'vault-1.21.2';
+
 const folder = fileURLToPath(new URL('../../.servers/auth-plugins', import.meta.url));
 
 /**
@@ -42,7 +45,8 @@ export async function startWithPlugins(
       env: ['AWS_EC2_METADATA_DISABLED=true', ...env],
     });
   }
-  return { vault, root, [Symbol.asyncDispose]: () => cluster.stop() };
+  // Sealing ends the processes of the plugins, which would outlive a killed server.
+  return { vault, root, [Symbol.asyncDispose]: () => root.sys.seal().finally(() => cluster.stop()) };
 }
 
 async function build(name: AuthPlugin): Promise<void> {
