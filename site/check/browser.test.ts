@@ -56,7 +56,7 @@ async function open(path: string, options: BrowserContextOptions = {}): Promise<
 }
 
 const picture = (page: Page, name: string) =>
-  page.screenshot({ path: join(root, `site/screenshots/${name}.png`) });
+  page.screenshot({ animations: 'disabled', path: join(root, `site/screenshots/${name}.png`) });
 
 test('every page has its title and fits a phone, without JavaScript', async () => {
   const page = await open('./', { viewport: phone, javaScriptEnabled: false });

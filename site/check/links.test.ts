@@ -78,3 +78,7 @@ test('the map of routes has the call, the token and the retry of a route', () =>
     [],
   );
 });
+
+test('every comment with "Wire:" also has "Token:" and "Retried:"', () => {
+  assert.deepEqual(textOf('site/pages/routes.md').match(/^.*\| {2}\|.*$/gm), null);
+});

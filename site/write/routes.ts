@@ -15,8 +15,8 @@ Find the method for a path that you know from the API pages, a policy or an audi
 [sends the request again](./connections.md#retries) after a failure. \`{kv2}\`, \`{approle}\` and the like stand for the
 path of a mount.
 
-The calls of \`sys/rekey\` also exist as \`vault.sys.rotate.root\`, \`vault.sys.rotate.recovery\` and
-\`vault.sys.rekeyRecoveryKey\`, for the paths of those names. \`sys/generate-root-token\` is \`vault.sys.generateRootToken\`.`;
+\`sysKeys(vault)\` has the calls of \`sys/rekey\` also as \`rotate.root\`, \`rotate.recovery\` and \`rekeyRecoveryKey\`,
+for the paths of those names, and those of \`sys/generate-root-token\` as \`generateRootToken\`.`;
 
 const procedures = 'Logins and procedures';
 
@@ -47,7 +47,6 @@ function rowOf({ call, link, comment }: PublicFunction): Row[] {
   const [, path = ''] = /`(?:[A-Z]+ )?\/?([a-z{][^`]*)`/.exec(wire) ?? [];
   const [start] = /^(?:sys\/storage\/raft|auth\/[^/]+|[^/]+)/.exec(path) ?? [];
   const group = call.includes('.') && start !== undefined ? `\`${start}/\`` : procedures;
-  const details = `[see the call](${link})`;
-  const cells = [wire, `[\`${call}\`](${link})`, field('Token') ?? details, field('Retried') ?? details];
+  const cells = [wire, `[\`${call}\`](${link})`, field('Token') ?? '', field('Retried') ?? ''];
   return [{ path: path.replaceAll(/[{}]/g, ''), group, cells }];
 }
