@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { VaultClient } from '../../src/client.ts';
 import { auditCluster, surveyCluster } from '../../src/lifecycle/survey/index.ts';
-import { serious } from '../lifecycle/survey/findings.ts';
+import { finding, serious } from '../lifecycle/survey/findings.ts';
 import { binaryOf, startSurveyed } from '../lifecycle/survey/surveyed-servers.ts';
 import { freePort } from '../servers/free-port.ts';
 import { createDoomedFolder, removeDoomedFolder } from '../servers/reaper.ts';
@@ -43,8 +43,9 @@ describeOnServers('a survey', flavor => {
 
   it('of a dev server gives at least 8 critical or high findings', async () => {
     const found = serious(auditCluster(await surveyCluster(new VaultClient({ address, token }), patient)));
+    // TLS-1 and TOK-2 fail too. They are not counted: here they only repeat TLS-2 and TOK-1.
     expect(found).toEqual(
-      expect.arrayContaining(['AUD-1', 'RFT-1', 'SEAL-1', 'SEAL-2', 'TLS-1', 'TLS-2', 'TOK-1', 'TOK-2']),
+      expect.arrayContaining(['AUD-1', 'CFG-1', 'RFT-1', 'SEAL-1', 'SEAL-2', 'TLS-2', 'TLS-4', 'TOK-1']),
     );
   });
 
@@ -90,5 +91,6 @@ describeOnServers('a survey', flavor => {
       patient,
     );
     expect(withoutCa.nodes).toMatchObject([{ state: 'unclear', untrusted: true }]);
+    expect(finding(auditCluster(withoutCa), 'NODE-2').result).toBe('unknown');
   });
 });

@@ -18,6 +18,8 @@ export interface SurveyedHost {
 /** What can differ from node to node. */
 export interface NodeSettings {
   readonly config: Seen<SurveyedConfig>;
+  /** Whether dev mode has turned on `sys/raw`. The configuration does not show that. */
+  readonly devRawStorage: Seen<boolean>;
   readonly host: Seen<SurveyedHost>;
   /** The levels that its loggers have now. */
   readonly logLevels: Seen<readonly string[]>;
@@ -71,6 +73,13 @@ export function nodeSettings(vault: VaultClient, node: SurveyedNode, look: Look)
   const forwards = node.product === 'vault' && node.state === 'standby';
   return allFields<NodeSettings>({
     config: look.read(vault, 'sys/config/state/sanitized', surveyedConfig, local),
+    // Other servers are not asked: sys/raw in an audit log raises alarms.
+    devRawStorage: node.seal.value?.storage_type?.startsWith('inmem')
+      ? look.read(vault, 'sys/raw/any', (): boolean => true, {
+          query: { help: 1 },
+          absent: { statuses: [404], value: false },
+        })
+      : { value: false },
     host: look.read(vault, 'sys/host-info', surveyedHost, local),
     logLevels: forwards
       ? notAsked('sys/loggers: this server answers it only while it is the leader')

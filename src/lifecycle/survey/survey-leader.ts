@@ -31,7 +31,9 @@ export function surveyLeader(
       'max_trailing_logs',
       (data: AutopilotConfiguration) => data,
     ),
-    haNodes: ofRaft('sys/ha-status', 'nodes', (data: { nodes: readonly HaNode[] }) => data.nodes),
+    haNodes: look.read(vault, 'sys/ha-status', (data: { nodes: readonly HaNode[] }) => data.nodes, {
+      needs: ['data.nodes'],
+    }),
     auditDevices: look.read(vault, 'sys/audit', (data: AuditDevices) => Object.values(data).map(auditDevice)),
   });
 }

@@ -53,7 +53,7 @@ export interface LeaderSurvey {
   readonly autopilot: Seen<AutopilotState | null>;
   readonly autopilotConfiguration: Seen<AutopilotConfiguration | null>;
   /** The nodes that the leader has heard from lately. */
-  readonly haNodes: Seen<readonly HaNode[] | null>;
+  readonly haNodes: Seen<readonly HaNode[]>;
   readonly auditDevices: Seen<readonly SurveyedAuditDevice[]>;
 }
 

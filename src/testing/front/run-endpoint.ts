@@ -19,9 +19,17 @@ export function runEndpoint(exchange: LogicalExchange): Answer | undefined {
   const engine = core.servingEngineOf(mount);
   if (engine === undefined) throw new UnsupportedByFake(`${wire.method} /${path} (a ${mount.type} mount)`);
   if (operation === 'help') {
-    const { facts, storageType, stubs } = node.world;
+    const { facts, storageType, stubs, diagnostics } = node.world;
     const isStub = stubs.has(mount.uuid);
-    return answerHelp({ facts, mount, engine, path: path.slice(mount.path.length), storageType, isStub });
+    return answerHelp({
+      facts,
+      mount,
+      engine,
+      path: path.slice(mount.path.length),
+      storageType,
+      isStub,
+      hasRawStorage: diagnostics.rawStorage,
+    });
   }
   if (core.namespace.path !== '') checkOwnSeal(path, namespaceKeys(node, core) !== undefined);
   if (hit.kind === 'hit') {

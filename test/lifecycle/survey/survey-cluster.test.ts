@@ -1,6 +1,7 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import { auditCluster, surveyCluster } from '../../../src/lifecycle/survey/index.ts';
+import { createFakeVault } from '../../../src/testing/index.ts';
 import { finding } from './findings.ts';
 import { onFake } from './on-fake.ts';
 
@@ -101,4 +102,17 @@ it.each([
   const { cluster, vault } = onFake(1);
   await expect(surveyCluster(vault, options)).rejects.toThrow(message);
   expect(cluster.requests.match({})).toEqual([]);
+});
+
+it.each([
+  [true, 'fail'],
+  [false, 'pass'],
+])('sees whether a server with storage in memory has sys/raw: %s', async (rawStorage, result) => {
+  await using fake = createFakeVault({ rootToken: 'root', storage: 'inmem', diagnostics: { rawStorage } });
+  const survey = await surveyCluster(
+    new VaultClient({ address: fake.url, token: 'root', transport: fake.transport }),
+  );
+  expect(survey.unseen).toEqual([]);
+  expect(survey.nodes[0]?.settings.value?.devRawStorage).toEqual({ value: rawStorage });
+  expect(finding(auditCluster(survey), 'CFG-1').result).toBe(result);
 });

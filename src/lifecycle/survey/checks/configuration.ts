@@ -8,7 +8,11 @@ export const configurationChecks: readonly Check[] = [
     severity: 'high',
     title: 'Raw storage and introspection are off',
     advice: 'Remove the option from the configuration, and restart the node.',
-    run: it => refuse(it, /^(?:raw_storage|introspection)_endpoint$/),
+    run(it) {
+      refuse(it, /^(?:raw_storage|introspection)_endpoint$/);
+      for (const [name, isOn] of it.ofNodeSettings(({ devRawStorage }) => devRawStorage))
+        if (isOn) it.fail(`${name} serves sys/raw, as every dev server does`);
+    },
   },
   {
     id: 'CFG-2',

@@ -60,13 +60,17 @@ export const listenerChecks: readonly Check[] = [
     title: 'Every node advertises an address that others can use',
     advice: "Set api_addr and cluster_addr to https:// and the node's own name, and restart it.",
     run(it) {
+      // The configuration does not show an address that came from the environment, or that the server chose.
+      const advertised = new Set(it.see(it.survey.haNodes)?.map(node => node.api_address));
       for (const [name, { apiAddress, clusterAddress }, node] of it.configs()) {
-        if (apiAddress.startsWith('http:')) it.fail(`${name} sends clients to ${apiAddress}, without TLS`);
+        advertised.add(apiAddress);
         // A cluster on one machine works with these addresses.
         const severity = isLoopback(node.address) || node.address.startsWith('unix:') ? 'low' : 'high';
         for (const address of [apiAddress, clusterAddress].filter(isLoopback))
           it.fail(`${name} advertises ${address}, which only its own machine reaches`, { severity });
       }
+      for (const address of advertised)
+        if (address.startsWith('http:')) it.fail(`clients are sent to ${address}, without TLS`);
     },
   },
   {

@@ -26,7 +26,9 @@ export const nodeChecks: readonly Check[] = [
       // Only a leader answers for autopilot, also through a standby.
       if (nodes.some(({ state }) => state === 'active') || autopilot.value) return;
       const named = nodes.find(({ follows }) => follows && nodes.every(({ address }) => address !== follows));
-      if (named && autopilot.unseen?.code === 'PERMISSION_DENIED')
+      const untrusted = nodes.find(node => node.untrusted);
+      if (untrusted) it.unknown('the TLS handshake failed, and it may be the leader', untrusted);
+      else if (named && autopilot.unseen?.code === 'PERMISSION_DENIED')
         it.unknown(`it follows ${named.follows}, which is not among the nodes of the client`, named);
       else
         it.fail(

@@ -34,7 +34,7 @@ export const operationChecks: readonly Check[] = [
       'Find the mount that makes them. Shorten its TTLs, or mend its connection and revoke the leases again.',
     run(it) {
       const stuck = it.see(it.settings?.irrevocableLeases) ?? 0;
-      if (stuck > 0) it.fail(`${stuck} leases could not be revoked`);
+      if (stuck > 0) it.fail(`${stuck} ${stuck === 1 ? 'lease' : 'leases'} could not be revoked`);
       const metrics = it.see(it.settings?.metrics);
       if (metrics === undefined) return;
       if (metrics.leases === undefined) it.unknown('sys/metrics has no count of leases yet');

@@ -1,7 +1,7 @@
 import { type Check, nameOf } from '../inspection.ts';
 
 /** When the table below was last compared with the products' change logs. */
-const tableDate = '2026-10-26';
+export const tableDate = '2026-10-26';
 
 const defects = [
   { product: 'openbao', fixedIn: '2.5.2', what: 'sys/rotate/root can lose all key shares (GH-2619)' },

@@ -18,6 +18,7 @@ export interface HelpTopic {
   /** The path below the mount. */
   readonly path: string;
   readonly storageType: string;
+  readonly hasRawStorage: boolean;
   /** Whether the test has mounted this engine. */
   readonly isStub: boolean;
 }
@@ -68,6 +69,7 @@ function onePath(topic: HelpTopic, asked: string): HelpPath {
   const found = patternOf(engine, facts.flavor, path);
   if (found !== undefined) {
     const described = describe(found);
+    if (isSys && found.segments[0] === 'raw') return rawStoragePath(described, topic);
     if (isSys && isGuess(described)) throw new UnsupportedByFake(asked);
     return described;
   }
@@ -75,6 +77,18 @@ function onePath(topic: HelpTopic, asked: string): HelpPath {
     throw new UnsupportedByFake(asked);
   if (engine.unmatched === undefined) throw refuseMulti('unsupported path', 404);
   return { pattern: '^.*$', segments: [], operations: new Map(), fields: {} };
+}
+
+function rawStoragePath(path: HelpPath, { facts, hasRawStorage }: HelpTopic): HelpPath {
+  if (!hasRawStorage) throw refuseMulti('unsupported path', 404);
+  const entry = {
+    path: 'string',
+    value: 'string',
+    encoding: 'string',
+    compressed: 'bool',
+    compression_type: 'string',
+  } as const;
+  return { ...path, fields: facts.openbao ? { ...entry, after: 'string', limit: 'int' } : entry };
 }
 
 function allPaths({ engine, facts, storageType }: HelpTopic): HelpPath[] {
