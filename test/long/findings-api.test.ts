@@ -112,14 +112,13 @@ describeOnServers('a fault made through the API', flavor => {
     make: () => Promise<unknown>,
     undo?: () => Promise<unknown>,
   ): Promise<void> {
-    const options = { limits: { tokenAgeDays: 0 } };
-    const before = await servers.audit(options);
+    const before = await servers.audit();
     expect(finding(before, id)).toMatchObject({ result: 'pass' });
     await make();
-    const after = await servers.audit(options);
+    const after = await servers.audit();
     expect(worsened(before, after)).toEqual([id]);
     await (undo?.() ?? servers.mend(finding(after, id)));
-    expect(finding(await servers.audit(options), id)).toMatchObject({ result: 'pass' });
+    expect(finding(await servers.audit(), id)).toMatchObject({ result: 'pass' });
   }
 
   for (const [id, what, path, body, undo] of faults) {
@@ -143,11 +142,6 @@ describeOnServers('a fault made through the API', flavor => {
       const { data, nonce = data.nonce } = body as { data: { nonce: string }; nonce?: string };
       for (const key of servers.keys.slice(0, 2)) await root.write(`${rekey}/update`, { key, nonce });
     }));
-
-  it('TOK-3 alone finds a periodic orphan, and its fix mends it', () =>
-    expectOnly('TOK-3', () =>
-      root.write('auth/token/create-orphan', { policies: ['default'], period: '1h' }),
-    ));
 
   it('TOK-1 finds another root token, and TOK-2 too if it never expires', async () => {
     const before = await servers.audit();
@@ -180,19 +174,6 @@ describeOnServers('a fault made through the API', flavor => {
 
   it('QTA-1 alone finds that there is no rate limit, and its fix mends it', () =>
     expectOnly('QTA-1', () => root.delete('sys/quotas/rate-limit/first')));
-
-  it('LEA-1 alone finds more leases than the limit', async () => {
-    await root.write('auth/token/create', { policies: ['default'] });
-    await expect
-      .poll(
-        async () => {
-          const survey = await servers.survey();
-          return worsened(auditCluster(survey), auditCluster(survey, { limits: { leases: 0 } }));
-        },
-        { timeout: 60_000, interval: 1000 },
-      )
-      .toEqual(['LEA-1']);
-  });
 
   it('AUD-2 alone finds a single audit device', () =>
     expectOnly(

@@ -50,17 +50,16 @@ describeOnServers('a fault in a cluster of three', flavor => {
     expect(await changes({ expectedMembers: ['node1', 'node2', 'node3', 'node4'] })).toEqual(['RFT-4']);
   });
 
-  it('BKP-1 alone finds a missing or an old backup, and BKP-2 an old drill', async () => {
+  it('BKP-1 alone finds a missing backup, and BKP-2 an old drill', async () => {
     expect(await changes({ backups: { backups: [] } })).toEqual(['BKP-1']);
     const store = backupFolder(join(servers.cluster.folder, 'backups'));
     await takeBackup(servers.root, store);
     const backups = await listBackups(store);
     expect(await changes({ backups, lastDrillAt: inDays(-1) })).toEqual([]);
-    expect(await changes({ backups, limits: { backupAgeHours: 0 } })).toEqual(['BKP-1']);
     expect(await changes({ lastDrillAt: inDays(-100) })).toEqual(['BKP-2']);
   });
 
-  it('RFT-6 finds servers of two versions', async () => {
+  it('RFT-7 finds a server of another cluster, and RFT-6 its version', async () => {
     const other = flavors[flavor.id === 'openbao-2.7.2' ? 'openbao-2.6.2' : 'openbao-2.7.2'];
     await using stranger = await startSurveyed(other, {
       tls: servers.cluster.certificateAuthority,

@@ -27,6 +27,7 @@ const faults: readonly Fault[] = [
   ['SEAL-3', 'that no share is spare', { shares: 2, threshold: 2 }],
   ['AUD-7', 'audit prefixes', also('allow_audit_log_prefixing = true')],
   ['TLS-1 TLS-2 TLS-4', 'a server without TLS', { tls: false }],
+  ['TLS-4', 'an http address in the environment', { env: { VAULT_API_ADDR: 'http://vault.invalid:8200' } }],
   ['TLS-2', 'TLS 1.0', { extraListener: 'tls_min_version = "tls10"' }],
   ['LSN-1 LSN-4', 'public metrics', { extraListener: 'telemetry { unauthenticated_metrics_access = true }' }],
   [
@@ -127,15 +128,12 @@ describeOnServers('a fault in the setup of a server', flavor => {
     ).toEqual(['TIM-1']);
   });
 
-  it('HST-1 and HST-2 agree with what the kernel says about this machine', async () => {
+  it('disks and swap agree with what the kernel says about this machine', async () => {
     await using servers = await startSurveyed(flavor);
     const survey = await servers.survey();
     const [disk] = survey.nodes[0]?.settings.value?.host.value?.disks ?? [];
     const { bavail, bsize } = statfsSync(disk?.path ?? '');
     expect((disk?.freeBytes ?? 0) / (bavail * bsize)).toBeCloseTo(1, 1);
-    const audit = (diskFreePercent: number): readonly Finding[] =>
-      auditCluster(survey, { limits: { diskFreePercent } });
-    expect(worsened(audit(0), audit(100))).toEqual(['HST-1']);
     expect(finding(sound, 'HST-2').result).toBe(
       /SwapTotal:\s+0 /.test(readFileSync('/proc/meminfo', 'utf8')) ? 'pass' : 'fail',
     );

@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { VaultClient } from '../../../src/client.ts';
+import type { Clock } from '../../../src/core/clock.ts';
 import {
   type AuditOptions,
   auditCluster,
@@ -24,6 +25,7 @@ import {
 export interface SurveyedServers extends AsyncDisposable {
   readonly cluster: ServerCluster;
   readonly root: VaultClient;
+  readonly rootToken: string;
   readonly keys: readonly string[];
   survey(): Promise<ClusterSurvey>;
   audit(options?: AuditOptions): Promise<readonly Finding[]>;
@@ -47,11 +49,12 @@ export function binaryOf(flavor: Flavor): string {
   return server.path;
 }
 
-export function clientOf({ first, nodes, caPem }: ServerCluster, token?: string): VaultClient {
+export function clientOf({ first, nodes, caPem }: ServerCluster, token?: string, clock?: Clock): VaultClient {
   return new VaultClient({
     address: first.address,
     nodes: nodes.map(node => node.address),
     token,
+    clock,
     ...(caPem && { tls: { ca: caPem } }),
   });
 }
@@ -73,6 +76,7 @@ export async function startSurveyed(
   return {
     cluster,
     root,
+    rootToken,
     keys,
     survey,
     audit: async more => auditCluster(await survey(), more),
