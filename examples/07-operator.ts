@@ -11,8 +11,10 @@ import {
   type CeremonyEvent,
   type ClusterSurvey,
   type Finding,
+  findLeader,
   type HeldShare,
   listBackups,
+  planRecovery,
   rekeyCluster,
   surveyCluster,
   takeBackup,
@@ -34,9 +36,15 @@ const usage = `Usage: 07-operator.ts COMMAND [--node ADDRESS]... [--json] [--tim
                     --shares 5 --threshold 3
 
 Address, token and CA come from BAO_* or VAULT_*. Name every node with --node.
-Exit codes: 0 fine, 1 warning, 2 critical, 3 unknown or failed.`;
+Exit codes: 0 fine, 1 warning, 2 critical, 3 unknown or failed, 130 Ctrl-C.`;
 
-const exit = { fine: 0, warning: 1, critical: 2, unknown: 3 } as const;
+const exit = { fine: 0, warning: 1, critical: 2, unknown: 3, interrupted: 130 } as const;
+const tokenHint = 'Set BAO_TOKEN or VAULT_TOKEN to a token that may do this.';
+// The first Ctrl-C lets a backup or a rekey clean up. The second ends the process.
+const interrupt = new AbortController();
+const { signal } = interrupt;
+process.once('SIGINT', () => interrupt.abort());
+
 const flags = {
   node: { type: 'string', multiple: true },
   json: { type: 'boolean' },
@@ -60,14 +68,26 @@ type Outcome = { readonly code: number; readonly data: unknown; readonly lines: 
 
 async function status({ look }: Context): Promise<Outcome> {
   const survey = await look();
+  const untrusted = survey.nodes.find(node => node.untrusted);
+  if (untrusted && !survey.leader) throw new Error(untrusted.problem);
   const urgent = ['NODE-1', 'NODE-2', 'SEAL-4', 'RFT-7', 'AUD-8'];
+  if (survey.autopilot.value?.healthy === false) urgent.push('RFT-3');
   const failed = auditCluster(survey).filter(({ id, result }) => result === 'fail' && urgent.includes(id));
   const rows = survey.nodes.map(node => [node.id, node.address, node.state, node.version, node.lagEntries]);
-  const isWell = failed.length === 0 && survey.autopilot.value?.healthy !== false;
+  const isWell = failed.length === 0;
+  // A plan for empty or removed nodes can delete data. That needs a person who knows the whole cluster.
+  const isMild = survey.nodes.every(({ state }) => state !== 'removed' && state !== 'uninitialized');
+  const steps = isWell || !isMild ? [] : planRecovery(survey).steps.map(step => `  ${plain(step)}`);
+  const unnamed = (survey.members.value?.length ?? 0) - survey.nodes.length;
+  const notes = [
+    ...(unnamed > 0 ? [`Members not shown: ${unnamed}. Name every node with --node.`] : []),
+    ...failed.flatMap(describe),
+    ...(steps.length > 0 ? ['', 'Next steps:', ...steps] : []),
+  ];
   return {
     code: failed[0]?.severity === 'critical' ? exit.critical : isWell ? exit.fine : exit.warning,
     data: survey,
-    lines: [...table(['NODE', 'ADDRESS', 'STATE', 'VERSION', 'LAG'], rows), ...failed.flatMap(describe)],
+    lines: [...table(['NODE', 'ADDRESS', 'STATE', 'VERSION', 'LAG'], rows), ...notes],
   };
 }
 
@@ -84,25 +104,26 @@ async function doctor({ look, rules, backups }: Context): Promise<Outcome> {
   const gaps = survey.unseen.filter(({ code }) => code !== 'UNSUPPORTED_BY_SERVER');
   const lesser = gaps.length > 0 ? exit.unknown : worst === 'medium' ? exit.warning : exit.fine;
   const results = ['fail', 'unknown', 'manual', 'ignored', 'pass'];
+  const open = [...having('unknown'), ...having('manual')].map(one => [one.id, one.result, one.evidence[0]]);
+  const denied = gaps.filter(({ code }) => code === 'PERMISSION_DENIED').length;
   return {
     code: worst === 'critical' || worst === 'high' ? exit.critical : lesser,
     data: findings,
     lines: [
-      results.map(result => `${having(result).length} ${result}`).join(', '),
       ...having('fail').flatMap(describe),
       '',
-      ...table(
-        ['OPEN', 'RESULT', 'WHY'],
-        [...having('unknown'), ...having('manual')].map(one => [one.id, one.result, one.evidence[0]]),
-      ),
+      ...table(['OPEN', 'RESULT', 'WHY'], open),
+      '',
+      results.map(result => `${having(result).length} ${result}`).join(', '),
+      ...(denied > 0 ? [`Denied reads: ${denied}. ${tokenHint}`] : []),
     ],
   };
 }
 
 async function peers({ look }: Context): Promise<Outcome> {
   const { members, autopilot } = await look();
-  if (!members.value || !autopilot.value)
-    throw new Error((members.unseen ?? autopilot.unseen)?.reason ?? 'the storage is not raft');
+  const { reason = 'the storage is not raft', code } = members.unseen ?? autopilot.unseen ?? {};
+  if (!members.value || !autopilot.value) throw Object.assign(new Error(reason), { code });
   const { servers, healthy, failure_tolerance } = autopilot.value;
   const data = members.value.map(member => ({
     ...member,
@@ -138,13 +159,21 @@ async function unseal({ look, vault }: Context): Promise<Outcome> {
     }
   }
   const data = [];
+  const wrong = new Set<string>();
   try {
     for (const { address, state } of nodes) {
-      if (state === 'sealed') await unsealNode(vault.withNode(address), shares());
-      data.push({ address, state: state === 'sealed' ? 'unsealed' : state });
+      const node = vault.withNode(address);
+      const opened = state === 'sealed' ? await unsealNode(node, shares(), { signal }) : undefined;
+      for (const holder of opened?.wrongShares ?? []) wrong.add(holder);
+      data.push({ address, state: opened ? 'unsealed' : state });
     }
   } finally {
     await prompt.return?.();
+  }
+  for (const holder of wrong) console.error(`The share of ${holder} is wrong. The others were enough.`);
+  if (nodes.length > 1 && nodes.every(({ state }) => state === 'sealed')) {
+    console.error('Unsealed. Waiting for the nodes to elect a leader.');
+    await findLeader(vault, { timeoutMs: 60_000, signal });
   }
   const isWell = data.every(({ state }) => ['unsealed', 'active', 'standby'].includes(state));
   return {
@@ -155,7 +184,7 @@ async function unseal({ look, vault }: Context): Promise<Outcome> {
 }
 
 async function backup({ vault, place }: Context): Promise<Outcome> {
-  const manifest = await takeBackup(vault, backupFolder(place));
+  const manifest = await takeBackup(vault, backupFolder(place), { signal });
   return { code: exit.fine, data: manifest, lines: [`Saved and verified ${manifest.snapshot}`] };
 }
 
@@ -163,11 +192,11 @@ async function rekey({ vault, place, shares, threshold }: Context): Promise<Outc
   const plan = {
     secret_shares: wholeNumber('--shares', shares),
     secret_threshold: wholeNumber('--threshold', threshold),
-    shares: promptShares({ threshold: (await vault.sys.sealStatus()).t }),
+    shares: promptShares({ threshold: (await vault.sys.sealStatus({ signal })).t }),
     keyStore: await keyFile(place),
   };
   const onEvent = (event: CeremonyEvent) => event.type === 'step' && console.error(plain(event.detail));
-  const report = await rekeyCluster(vault, plan, { onEvent });
+  const report = await rekeyCluster(vault, plan, { onEvent, signal });
   if (report.valid === 'old') throw new Error(`the old shares are still the valid ones: ${report.detail}`);
   const lines = [
     `The new shares are in ${plain(place)}. Hand them out, then delete the file.`,
@@ -176,12 +205,13 @@ async function rekey({ vault, place, shares, threshold }: Context): Promise<Outc
   return { code: exit.fine, data: report, lines };
 }
 
-function describe({ id, severity, title, evidence, fix = '' }: Finding): string[] {
+function describe({ id, severity, title, evidence, docs, fix = '' }: Finding): string[] {
   return [
     '',
     `${paint(severity)} ${id}  Expected: ${title}`,
     ...evidence.map(line => `  - ${line}`),
     ...fix.split('\n').map(line => `    ${line}`),
+    `    # ${docs}`,
   ];
 }
 
@@ -226,10 +256,11 @@ function readJson(path: string): object {
 
 async function main(): Promise<Outcome> {
   const { values, positionals } = readArguments();
-  if (values.help) return { code: exit.fine, data: { usage }, lines: [usage] };
+  if (values.help || positionals.length === 0)
+    return { code: values.help ? exit.fine : exit.unknown, data: { usage }, lines: [usage] };
   const [name = '', place = ''] = positionals;
   const command = new Map(Object.entries({ status, doctor, peers, unseal, backup, rekey })).get(name);
-  if (command === undefined) throw new Error('name a command; see --help');
+  if (command === undefined) throw new Error('no such command; see --help');
   const needsPlace = command === backup || command === rekey;
   if (positionals.length !== (needsPlace ? 2 : 1))
     throw new Error(`${name} takes ${needsPlace ? 'one path' : 'no argument'}; see --help`);
@@ -237,7 +268,7 @@ async function main(): Promise<Outcome> {
   const client = new VaultClient(fromEnv({ VAULT_ADDR: values.node?.[0], ...process.env }));
   const vault = values.node ? client.withNodes(values.node) : client;
   const look = (depth?: 'full') =>
-    surveyCluster(vault, { timeoutMs, depth: depth ?? 'status', lookUpTokens: values.tokens });
+    surveyCluster(vault, { timeoutMs, signal, depth: depth ?? 'status', lookUpTokens: values.tokens });
   return await command({ ...values, vault, place, look });
 }
 
@@ -249,6 +280,9 @@ try {
 } catch (error) {
   const { message, code } = error as Error & { code?: string };
   if (asJson) console.log(JSON.stringify({ error: { code, message } }));
+  else if (code === 'ABORTED') console.error(`\n${plain(message)}`);
   else console.error(`Error: ${plain(message)}`);
-  process.exitCode = exit.unknown;
+  if (code === 'PERMISSION_DENIED') console.error(tokenHint);
+  if (code === 'NO_ACTIVE_NODE') console.error('Name every node with --node.');
+  process.exitCode = code === 'ABORTED' ? exit.interrupted : exit.unknown;
 }

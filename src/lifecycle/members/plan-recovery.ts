@@ -95,7 +95,7 @@ function mildestPlan(situation: RecoverySituation): RecoveryPlan {
       'unseal',
       sealed,
       `${open.length} of ${voters.length} voters are open, ${quorum} are needed, and ${sealed.length} are only sealed`,
-      sealed.map(node => `unseal ${node.id} at ${node.address} with the cluster's key shares`),
+      sealed.map(node => `unseal ${located(node, `at ${node.address}`)} with the cluster's key shares`),
     );
   }
   const away = votersIn('unreachable');
@@ -105,7 +105,7 @@ function mildestPlan(situation: RecoverySituation): RecoveryPlan {
       away,
       `${quorum} of ${voters.length} voters are needed; those that do not answer still have their disks`,
       [
-        ...away.map(node => `start ${node.id} (${node.address}), or mend the network to it`),
+        ...away.map(node => `start ${located(node, `(${node.address})`)}, or mend the network to it`),
         ...[...sealed, ...away].map(node => `unseal ${node.id} with the cluster's key shares`),
       ],
     );
@@ -138,7 +138,7 @@ function withLeader({ nodes, sharesAtHand = true }: RecoverySituation, leader: T
       'unseal',
       sealed,
       `${leader.id} leads; ${names(sealed)} only need their key shares`,
-      sealed.map(node => `unseal ${node.id} at ${node.address}`),
+      sealed.map(node => `unseal ${located(node, `at ${node.address}`)}`),
     );
   }
   const away = inState('unreachable');
@@ -147,7 +147,7 @@ function withLeader({ nodes, sharesAtHand = true }: RecoverySituation, leader: T
       'restart',
       away,
       `${leader.id} leads; ${names(away)} do not answer and still have their disks`,
-      away.flatMap(node => [`start ${node.id} (${node.address})`, `unseal ${node.id}`]),
+      away.flatMap(node => [`start ${located(node, `(${node.address})`)}`, `unseal ${node.id}`]),
     );
   }
   const wiped = [...inState('removed'), ...inState('uninitialized')];
@@ -174,6 +174,11 @@ function withLeader({ nodes, sharesAtHand = true }: RecoverySituation, leader: T
     );
   }
   return plan('nothing', [], `${leader.id} leads and every node is open`, []);
+}
+
+/** A node whose id is not known goes by its address, which is not repeated. */
+function located({ id, address }: TroubledNode, place: string): string {
+  return id === address ? id : `${id} ${place}`;
 }
 
 function separateClusters(nodes: readonly TroubledNode[], clusterIds: readonly string[]): RecoveryPlan {

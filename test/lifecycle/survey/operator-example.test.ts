@@ -5,7 +5,7 @@ import { createDoomedFolder, removeDoomedFolder } from '../../servers/reaper.ts'
 import { exampleFile, operate } from './operator-example.ts';
 
 it('07-operator does every job on the fake and prints no secret', { timeout: 240_000 }, async () => {
-  await using cluster = createFakeCluster();
+  await using cluster = createFakeCluster({ timing: { heartbeatMs: 100, electionMs: 100 } });
   await cluster.listen();
   const { rootToken: token, keys } = cluster.initAndUnseal();
   const folder = createDoomedFolder();

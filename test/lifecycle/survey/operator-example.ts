@@ -69,6 +69,7 @@ export async function operate({ folder, addresses, token, keys, sealAll }: Opera
   expect(await run('doctor --rules rules.json')).toMatchObject({ code: 0 });
   expect(await run('doctor --rules rules.json', { env: { VAULT_TOKEN: 'wrong' } })).toMatchObject({
     code: 3,
+    out: expect.stringContaining('Set BAO_TOKEN'),
   });
 
   expect(await run('rekey keys.json --shares 4 --threshold 2', { input: keys.join('\n') })).toMatchObject({
@@ -78,8 +79,13 @@ export async function operate({ folder, addresses, token, keys, sealAll }: Opera
   const made: string[] = JSON.parse(readFileSync(join(folder, 'keys.json'), 'utf8')).keys;
   expect(made).toHaveLength(4);
   await sealAll();
-  expect(await run('status')).toMatchObject({ code: 2, out: expect.stringContaining('is sealed') });
-  const unsealed = await run('unseal --json', { input: made.slice(2).join('\r\n') });
+  expect(await run('status')).toMatchObject({
+    code: 2,
+    out: expect.stringMatching(/is sealed.+Next steps:\n +unseal http\S+ with/s),
+  });
+  const mistyped = made[0]?.replace(/^./, digit => (digit === '0' ? '1' : '0'));
+  const unsealed = await run('unseal --json', { input: [mistyped, ...made.slice(2)].join('\r\n') });
+  expect(unsealed.err).toContain('The share of holder 1 is wrong');
   expect(JSON.parse(unsealed.out)).toEqual(addresses.map(address => ({ address, state: 'unsealed' })));
 
   expect(await run('backup')).toEqual({
