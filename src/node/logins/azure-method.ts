@@ -44,6 +44,10 @@ export interface AzureMethodOptions extends MountOption {
 
 type Prover = (context: LoginContext) => Promise<AzureWorkload & { readonly jwt: string }>;
 
+/** The plugin answers 500 to a token or a workload that it does not accept. */
+const refusals =
+  /not authorized|oidc: (?:malformed|token is expired|expected audience|id token issued)|name are required|not match|expected specific/;
+
 const defaultResource = 'https://management.azure.com/';
 
 /**
@@ -69,7 +73,7 @@ export function azure(options: AzureMethodOptions): AuthMethod {
     name: 'azure',
     async login(context) {
       const body = { ...options.workload, ...(await prove(context)), role };
-      const auth = await sendLogin(context, { type: 'azure', mount, body, refusals: /not authorized/ });
+      const auth = await sendLogin(context, { type: 'azure', mount, body, refusals });
       given?.accepted();
       return auth;
     },
@@ -133,7 +137,7 @@ function assertion(pem: string, claims: object, nowMs: number): string {
   return signJwt(
     key,
     { alg: 'PS256', 'x5t#S256': thumbprint },
-    { ...claims, jti: randomUUID(), nbf, exp: nbf + 600 },
+    { ...claims, jti: randomUUID(), iat: nbf, nbf, exp: nbf + 600 },
   );
 }
 

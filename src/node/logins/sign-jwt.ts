@@ -18,10 +18,15 @@ export function signJwt(
   header: { readonly alg: 'RS256' | 'PS256'; readonly [name: string]: string },
   claims: object,
 ): string {
-  const { constants, sign } = process.getBuiltinModule('node:crypto');
   const signed = [{ ...header, typ: 'JWT' }, claims]
     .map(part => Buffer.from(JSON.stringify(part)).toString('base64url'))
     .join('.');
-  const padding = header.alg === 'PS256' && { padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: 32 };
-  return `${signed}.${sign('sha256', Buffer.from(signed), { key, ...padding }).toString('base64url')}`;
+  return `${signed}.${jwsSignature(key, header.alg, signed)}`;
+}
+
+/** Returns the third part of a JWT for its first two. */
+export function jwsSignature(key: KeyObject, alg: 'RS256' | 'PS256', signed: string): string {
+  const { constants, sign } = process.getBuiltinModule('node:crypto');
+  const padding = alg === 'PS256' && { padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: 32 };
+  return sign('sha256', Buffer.from(signed), { key, ...padding }).toString('base64url');
 }
