@@ -21,6 +21,7 @@ export {
 export { createFakeVault, type FakeKeys, FakeVault, type FakeVaultOptions } from './faces/fake-vault.ts';
 export type { Inspector, RaftView, TokenView } from './faces/inspector.ts';
 export type { LoadBalancing } from './faces/load-balancer.ts';
+export { oidcRedirect } from './faces/oidc-redirect.ts';
 export type { SeedRole, SeedState } from './faces/seed-state.ts';
 export type { DirectoryUsers } from './faces/set-directory.ts';
 export type {

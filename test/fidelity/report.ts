@@ -127,6 +127,9 @@ ${table(
   provenance.map(({ flavor, build, source, date }) => [flavor, build, source, date]),
 )}
 
+That build of Vault has no logins for clouds, GitHub or Okta. Their scenarios (\`dev-full\`) are recorded on Vault 1.21.2 from
+conda-forge, with stand-ins on loopback for the providers.
+
 ## Per operation
 
 How many answers are equal. Four numbers mean: in everything, in status, in keys and types, in the text of a refusal.

@@ -2,8 +2,10 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Flavor } from '../../src/testing/wire/flavor.ts';
+import { proofNames } from './proofs.ts';
 
-export type ServerKind = 'dev' | 'dev-postgres' | 'raft' | 'raft-3';
+/** `dev-full` is a Vault with every plugin, whose providers and clouds are stand-ins. */
+export type ServerKind = 'dev' | 'dev-full' | 'dev-postgres' | 'raft' | 'raft-3';
 
 export interface Until {
   readonly status?: number;
@@ -75,12 +77,19 @@ export function parseScenario(file: string, text: string): Scenario {
   refuseOthers(parsed, ['title', 'server', 'flavors', 'steps'], problem => where('', problem));
   const { title, server = 'dev', flavors = allFlavors, steps } = parsed;
   if (typeof title !== 'string' || title === '') throw where('', '"title" must be a text');
-  if (server !== 'dev' && server !== 'dev-postgres' && server !== 'raft' && server !== 'raft-3') {
-    throw where('', '"server" must be "dev", "dev-postgres", "raft" or "raft-3"');
+  if (
+    server !== 'dev' &&
+    server !== 'dev-full' &&
+    server !== 'dev-postgres' &&
+    server !== 'raft' &&
+    server !== 'raft-3'
+  ) {
+    throw where('', '"server" must be "dev", "dev-full", "dev-postgres", "raft" or "raft-3"');
   }
   if (!isFlavors(flavors)) throw where('', `"flavors" must be some of ${allFlavors.join(', ')}`);
   if (!Array.isArray(steps) || steps.length === 0) throw where('', '"steps" must be a list with steps');
   const saved = new Set(server === 'dev-postgres' ? ['root', 'postgres'] : ['root']);
+  if (server === 'dev-full') for (const name of proofNames) saved.add(name);
   const read = steps.map((step: unknown, index) =>
     readStep(step, saved, problem => where(` step ${index + 1}`, problem)),
   );

@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createFakeCluster, createFakeVault, type Fake } from '../../src/testing/index.ts';
 import type { Flavor } from '../../src/testing/wire/flavor.ts';
+import { directories, startClouds } from '../logins/cloud-stand-ins.ts';
+import { fullVault } from '../logins/plugin-server.ts';
 import { freePort, returnPort } from '../servers/free-port.ts';
 import {
   type FlavorId,
@@ -15,9 +17,11 @@ import {
   unsealWith,
   waitUntil,
 } from '../servers/index.ts';
+import { installServer } from '../servers/install-server.ts';
 import { postgresPlugin } from '../servers/postgres-plugin.ts';
 import { createDoomedFolder, removeDoomedFolder } from '../servers/reaper.ts';
 import { startPostgres } from '../servers/start-postgres.ts';
+import { proofsAt } from './proofs.ts';
 import { type RawAnswer, type RawRequest, rawFetch, rawRequest } from './raw-request.ts';
 import type { ServerKind } from './scenario.ts';
 
@@ -50,8 +54,19 @@ export function realIdOf(flavor: Flavor): FlavorId {
   return realIds[flavor];
 }
 
-/** The fake never connects to a database. */
-const fakeNames = new Map([['postgres', '127.0.0.1:0']]);
+/** The fake connects to no database and no provider. It is told the users that the stand-ins have. */
+function surroundings(fake: Fake, kind: ServerKind, ask: Running['ask']): Pick<Running, 'names' | 'ask'> {
+  if (kind !== 'dev-full') return { names: new Map([['postgres', '127.0.0.1:0']]), ask };
+  return {
+    names: proofsAt(fake.clock.now()),
+    async ask(node, request) {
+      const answer = await ask(node, request);
+      const mount = request.path.replace('sys/auth/', '');
+      if (request.method === 'POST' && directories[mount]) fake.setDirectory(mount, directories[mount]);
+      return answer;
+    },
+  };
+}
 
 /** Each request through `fetch`, without a port. */
 export const fakeInProcess: Target = {
@@ -61,9 +76,8 @@ export const fakeInProcess: Target = {
     const { fake, urls, rootToken, fetch } = makeFake(flavor, kind, startMs);
     return {
       ...timeOf(fake),
-      names: fakeNames,
       rootToken,
-      ask: (node, request) => rawFetch(fetch, urls[node - 1] ?? '', request),
+      ...surroundings(fake, kind, (node, request) => rawFetch(fetch, urls[node - 1] ?? '', request)),
       stop: async () => await fake[Symbol.asyncDispose](),
     };
   },
@@ -78,9 +92,8 @@ export const fakeOverLoopback: Target = {
     const { urls } = await fake.listen();
     return {
       ...timeOf(fake),
-      names: fakeNames,
       rootToken,
-      ask: (node, request) => rawRequest(urls[node - 1] ?? '', request),
+      ...surroundings(fake, kind, (node, request) => rawRequest(urls[node - 1] ?? '', request)),
       stop: async () => await fake[Symbol.asyncDispose](),
     };
   },
@@ -92,7 +105,8 @@ export const realServer: Target = {
   real: true,
   start(flavor, kind) {
     if (kind === 'dev-postgres') return startWithPostgres(flavor);
-    return kind === 'dev' ? startDev(flavor) : startRaft(flavor, kind);
+    if (kind === 'dev-full') return startWithClouds();
+    return kind === 'dev' ? startDev(realIdOf(flavor)) : startRaft(flavor, kind);
   },
 };
 
@@ -101,7 +115,7 @@ function makeFake(
   kind: ServerKind,
   startMs: number = Date.now(),
 ): { fake: Fake; urls: readonly string[]; rootToken: string; fetch: typeof globalThis.fetch } {
-  if (kind === 'dev' || kind === 'dev-postgres') {
+  if (kind.startsWith('dev')) {
     const fake = createFakeVault({ flavor, rootToken: 'root', seed: 'fidelity', now: standing(startMs) });
     return { fake, urls: [fake.url], rootToken: 'root', fetch: fake.fetch };
   }
@@ -181,7 +195,7 @@ async function formInOrder(cluster: ServerCluster): Promise<string> {
 
 async function startWithPostgres(flavor: Flavor): Promise<Running> {
   const plugin = await postgresPlugin(realIdOf(flavor));
-  const [server, postgres] = await Promise.all([startDev(flavor, plugin?.extra), startPostgres()]);
+  const [server, postgres] = await Promise.all([startDev(realIdOf(flavor), plugin?.extra), startPostgres()]);
   await plugin?.register(server.address, server.rootToken);
   return {
     ...server,
@@ -194,8 +208,22 @@ async function startWithPostgres(flavor: Flavor): Promise<Running> {
   };
 }
 
-async function startDev(flavor: Flavor, config?: string): Promise<Running & { readonly address: string }> {
-  const id = realIdOf(flavor);
+async function startWithClouds(): Promise<Running> {
+  await installServer(fullVault);
+  const clouds = await startClouds();
+  const server = await startDev(fullVault, undefined, clouds.env);
+  return {
+    ...server,
+    names: proofsAt(Date.now()),
+    stop: () => server.stop().finally(clouds[Symbol.asyncDispose]),
+  };
+}
+
+async function startDev(
+  id: FlavorId,
+  config?: string,
+  env?: object,
+): Promise<Running & { readonly address: string }> {
   const available = serverAvailable(id);
   if (!available.ok) throw new Error(`${id} cannot be started: ${available.reason}`);
   const folder = createDoomedFolder();
@@ -208,7 +236,7 @@ async function startDev(flavor: Flavor, config?: string): Promise<Running & { re
   }
   const child = spawn(available.path, ['server', '-dev', ...flags], {
     cwd: folder,
-    env: { PATH: process.env['PATH'] ?? '', HOME: folder },
+    env: { PATH: process.env['PATH'] ?? '', HOME: folder, ...env },
     stdio: 'ignore',
   });
   const ended = new Promise<void>(resolve => child.once('exit', () => resolve()));

@@ -1,12 +1,12 @@
-import { generateKeyPairSync, subtle, X509Certificate } from 'node:crypto';
+import { createPublicKey, subtle, X509Certificate } from 'node:crypto';
 import { inspect } from 'node:util';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { type AuthMethod, VaultClient } from '../../src/index.ts';
 import { isSafeForAgent } from '../../src/node/logins/aws-credentials.ts';
 import { aws, azure, gcp } from '../../src/node/logins/index.ts';
 import { signAwsRequest } from '../../src/node/logins/sign-aws-request.ts';
-import { der, integer, objectId, sequence, time, toPem } from '../../src/testing/x509/der.ts';
 import { failure } from '../failure.ts';
+import { certificateOf, cloudIssuer } from './cloud-stand-ins.ts';
 import { loginContext } from './describe-login.ts';
 import { startHttpStandIn } from './http-stand-in.ts';
 import { temporaryFile } from './temporary-file.ts';
@@ -40,9 +40,8 @@ async function sentBy(
   return JSON.parse(requests[0]?.body ?? '');
 }
 
-const rsa = generateKeyPairSync('rsa', { modulusLength: 2048 });
-const privatePem = rsa.privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
-const spki = rsa.publicKey.export({ type: 'spki', format: 'der' });
+const { privatePem, publicPem } = cloudIssuer;
+const spki = createPublicKey(publicPem).export({ type: 'spki', format: 'der' });
 
 /** Header and claims of a JWT, after Web Crypto has verified it. */
 async function verified(jwt: string, name: 'RSASSA-PKCS1-v1_5' | 'RSA-PSS') {
@@ -252,10 +251,7 @@ describe('azure', () => {
   });
 
   it('signs an assertion with a certificate', async () => {
-    // Only the key of the certificate matters, so it has no names and no signature.
-    const algorithm = sequence(objectId('2a864886f70d01010b'));
-    const content = sequence(integer(1), algorithm, sequence(), sequence(time(0), time(0)), sequence(), spki);
-    const pem = toPem('CERTIFICATE', sequence(content, algorithm, der(3, Buffer.of(0))));
+    const pem = certificateOf(publicPem);
     const { at, address, form } = await cloud({ [tokenPath]: token });
     await sentBy(azure({ ...at, ...application, certificateFile: temporaryFile(`${pem}\n${privatePem}`) }));
     const [header, claims] = await verified(form()['client_assertion'] ?? '', 'RSA-PSS');

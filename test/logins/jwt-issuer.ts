@@ -2,6 +2,7 @@ import { generateKeyPairSync, sign } from 'node:crypto';
 
 export interface JwtIssuer {
   readonly publicPem: string;
+  readonly privatePem: string;
   readonly jwks: object;
   /** Returns a JWT that is valid from 2020 to 2100, on the clock of a fake too, unless `claims` say otherwise. */
   sign(claims: object): string;
@@ -15,6 +16,7 @@ export function jwtIssuer(alg: 'ES256' | 'RS256' = 'ES256'): JwtIssuer {
       : generateKeyPairSync('rsa', { modulusLength: 2048 });
   return {
     publicPem: publicKey.export({ type: 'spki', format: 'pem' }).toString(),
+    privatePem: privateKey.export({ type: 'pkcs8', format: 'pem' }).toString(),
     jwks: { keys: [{ ...publicKey.export({ format: 'jwk' }), alg, kid: 'test', use: 'sig' }] },
     sign(claims) {
       const signed = [

@@ -3,7 +3,7 @@ import type { Call } from '../endpoint/engine.ts';
 import type { TokenEntry } from '../records/token.ts';
 import { inCidrs } from '../server/cidr.ts';
 import { sanitizePolicies } from '../server/sanitize-policies.ts';
-import { refuse, refuseMulti } from '../wire/refusal.ts';
+import { type Refusal, refuse, refuseMulti } from '../wire/refusal.ts';
 import type { TokenSettings } from './token-fields.ts';
 
 /** Denies a login from an address that the role does not allow. */
@@ -35,8 +35,8 @@ export function limitsOf(settings: TokenSettings): Pick<LoginGrant, 'ttl' | 'max
 }
 
 /** Refuses a renewal if a login would now get other policies than the token has. */
-export function checkSamePolicies(entry: TokenEntry, policies: readonly string[]): void {
+export function checkSamePolicies(entry: TokenEntry, policies: readonly string[], refusal?: Refusal): void {
   const listed = (names: readonly string[]): string => sanitizePolicies(names, true).join('\n');
   if (listed(entry.policies) !== listed(policies))
-    throw refuseMulti('failed to renew entry: policies have changed, not renewing');
+    throw refusal ?? refuseMulti('failed to renew entry: policies have changed, not renewing');
 }

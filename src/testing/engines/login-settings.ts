@@ -42,9 +42,17 @@ export function mergeSettings({ storage, input, core }: Call, key: string): Logi
 }
 
 export function settingsView(table: SettingsTable, settings: LoginSettings, openbao: boolean): JsonObject {
+  return {
+    ...ownView(table, settings.own, openbao),
+    ...tokenSettingsView(settings, openbao),
+    ...settings.old,
+  };
+}
+
+/** The fields of the table that have a default, as they are read back. */
+export function ownView(table: SettingsTable, own: JsonObject, openbao: boolean): JsonObject {
   const shown = Object.entries(table).filter(
     ([, [, preset, only]]) => preset !== undefined && !(only && openbao),
   );
-  const own = Object.fromEntries(shown.map(([name, [, preset]]) => [name, settings.own[name] ?? preset]));
-  return { ...own, ...tokenSettingsView(settings, openbao), ...settings.old };
+  return Object.fromEntries(shown.map(([name, [, preset]]) => [name, own[name] ?? preset]));
 }

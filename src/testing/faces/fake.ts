@@ -141,8 +141,8 @@ export class Fake implements AsyncDisposable {
   }
 
   /**
-   * Sets the users that an `ldap`, `radius`, `okta` or `github` auth method finds, in place of the directory that a real
-   * server would ask. Enable the method at `path` first. Each call replaces the users of the last.
+   * Sets the users that an `ldap`, `radius`, `okta`, `github` or `aws` auth method finds, in place of the directory that
+   * a real server would ask. Enable the method at `path` first. Each call replaces the users of the last.
    */
   setDirectory(path: string, users: DirectoryUsers): void {
     setDirectory(this.harness, path, users);

@@ -3,7 +3,10 @@ import { settle } from '../cluster/settle.ts';
 import { putAccounts } from '../engines/directory/accounts.ts';
 import type { Harness } from '../front/harness.ts';
 
-/** Users by name. For GitHub, `password` is the user's token and `groups` are the teams. */
+/**
+ * Users by name. For GitHub, `password` is the user's token and `groups` are the teams. For AWS, the name is an ARN and
+ * `password` is its access key id.
+ */
 export type DirectoryUsers = Readonly<
   Record<string, { readonly password: string; readonly groups?: readonly string[] }>
 >;
@@ -28,8 +31,11 @@ export function setDirectory(harness: Harness, path: string, users: DirectoryUse
   if (node === undefined)
     throw new InvalidInputError('setDirectory', 'no node is active; initialize and unseal first');
   const mount = node.core.mounts.at(`auth/${String(path).replace(/^auth\/|\/$/g, '')}/`);
-  if (mount === undefined || !/^(?:ldap|radius|okta|github)$/.test(mount.type)) {
-    throw new InvalidInputError('setDirectory path', 'must be where ldap, radius, okta or github is enabled');
+  if (mount === undefined || !/^(?:ldap|radius|okta|github|aws)$/.test(mount.type)) {
+    throw new InvalidInputError(
+      'setDirectory path',
+      'must be where ldap, radius, okta, github or aws is enabled',
+    );
   }
   putAccounts(node.core.mounts.storage(mount), accounts);
   node.group?.changes.spread();

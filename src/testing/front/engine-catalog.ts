@@ -78,6 +78,21 @@ export const engineCatalog: EngineCatalog = new EngineCatalog(
       part: new LazyPart(async () => (await import('../engines/radius/radius-engine.ts')).radiusEngine),
     },
     {
+      type: 'aws',
+      class: 'auth',
+      part: new LazyPart(async () => (await import('../engines/cloud/aws-engine.ts')).awsEngine),
+    },
+    {
+      type: 'azure',
+      class: 'auth',
+      part: new LazyPart(async () => (await import('../engines/cloud/azure-engine.ts')).azureEngine),
+    },
+    {
+      type: 'gcp',
+      class: 'auth',
+      part: new LazyPart(async () => (await import('../engines/cloud/gcp-engine.ts')).gcpEngine),
+    },
+    {
       type: 'database',
       class: 'secret',
       part: new LazyPart(async () => (await import('../engines/database/database-engine.ts')).databaseEngine),

@@ -10,7 +10,7 @@ async function setUp() {
   const root = anyone.withToken('root');
   await root.sys.audit.enable('file', { type: 'file', options: { file_path: 'discard' } });
   await root.sys.mounts.enable('aws', { type: 'aws' });
-  await root.sys.auth.enable('gcp', { type: 'gcp' });
+  await root.sys.auth.enable('oci', { type: 'oci' });
   return { fake, anyone, root };
 }
 
@@ -18,7 +18,7 @@ it('a type without routes fails loudly, also at a login', async () => {
   const { anyone, root } = await setUp();
   await expect(root.send({ route: 'GET /aws/creds/app' })).rejects.toMatchObject(unsupported);
   await expect(root.send({ route: 'LIST /aws/roles' })).rejects.toMatchObject(unsupported);
-  await expect(anyone.send({ route: 'POST /auth/gcp/login' })).rejects.toMatchObject(unsupported);
+  await expect(anyone.send({ route: 'POST /auth/oci/login' })).rejects.toMatchObject(unsupported);
 });
 
 it('a type without routes is moved, tuned, listed and disabled', async () => {
@@ -30,7 +30,7 @@ it('a type without routes is moved, tuned, listed and disabled', async () => {
     config: { max_lease_ttl: 3600 },
   });
   expect((await root.send({ route: 'GET /sys/internal/specs/openapi' })).status).toBe(200);
-  await root.sys.auth.disable('gcp');
+  await root.sys.auth.disable('oci');
   expect(Object.keys(await root.sys.auth.list())).toEqual(['token/']);
 });
 

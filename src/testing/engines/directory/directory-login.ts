@@ -19,6 +19,8 @@ export interface Member {
 /** How one auth method asks its directory. */
 export interface Directory {
   readonly unconfigured: Refusal;
+  /** Refuses a renewal after the policies have changed, if the words are not the usual ones. */
+  readonly changed?: Refusal;
   /** Throws the server's refusal. */
   memberOf(
     credentials: Credentials,
@@ -52,7 +54,7 @@ export function renewalAt(directory: Directory): NonNullable<Engine['renewed']> 
   return (entry, storage, core) => {
     const config = configOf(directory, storage);
     const { policies } = directory.memberOf(entry.internal as Credentials, { storage, core, config });
-    checkSamePolicies(entry, [...config.token_policies, ...policies]);
+    checkSamePolicies(entry, [...config.token_policies, ...policies], directory.changed);
     return limitsOf(config);
   };
 }

@@ -17,13 +17,19 @@ export function configRoutes(
   type: string,
   table: SettingsTable,
   complete: (own: JsonObject) => JsonObject,
+  warningsOf: (own: JsonObject) => readonly string[] = () => [],
 ): RouteTable {
   const { read, write } = endpoints({
     read: {
       fields: {},
       run({ storage, core }) {
         const config = storage.get<LoginSettings>('config');
-        return config && { data: settingsView(table, config, core.facts.openbao) };
+        return (
+          config && {
+            data: settingsView(table, config, core.facts.openbao),
+            warnings: warningsOf(config.own),
+          }
+        );
       },
     },
     write: {
@@ -31,7 +37,8 @@ export function configRoutes(
       run(call: Call) {
         const config = mergeSettings(call, 'config');
         call.storage.put('config', { ...config, own: { ...config.own, ...complete(config.own) } });
-        return undefined;
+        const warnings = warningsOf(config.own);
+        return warnings.length > 0 ? { data: null, warnings } : undefined;
       },
     },
   });
@@ -40,6 +47,8 @@ export function configRoutes(
 
 export interface MappingSpec<F extends Fields> {
   readonly fields: F;
+  /** The old kind of map: a missing entry is an empty answer, and a read of the folder lists it. */
+  readonly isPathMap?: boolean;
   /** What is stored and read back. */
   entry(input: InputOf<F>, name: string, storage: Storage): JsonObject;
   /** The name under which an entry is kept. Default: in lower case. */
@@ -61,7 +70,7 @@ export function mappingRoutes<const F extends Fields>(
       fields: {},
       run(call) {
         const data = call.storage.get<JsonObject>(keyOf(call));
-        return data && { data };
+        return data || spec.isPathMap ? { data: data ?? null } : undefined;
       },
     },
     write: {
@@ -74,6 +83,7 @@ export function mappingRoutes<const F extends Fields>(
   const path = `/auth/{+${type}}/${folder}`;
   return {
     [`LIST ${path}`]: list,
+    ...(spec.isPathMap && { [`GET ${path}`]: list }),
     [`GET ${path}/{+name}`]: read,
     [`POST ${path}/{+name}`]: write,
     [`DELETE ${path}/{+name}`]: remove,

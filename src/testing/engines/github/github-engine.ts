@@ -1,6 +1,6 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Engine } from '../../endpoint/engine.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse, refuseMulti } from '../../wire/refusal.ts';
 import { findAccount } from '../directory/accounts.ts';
 import { type Directory, logInAt, renewalAt } from '../directory/directory-login.ts';
 import { configRoutes, listIn, mappingRoutes } from '../directory/directory-routes.ts';
@@ -16,6 +16,7 @@ const settings: SettingsTable = {
 
 const directory: Directory = {
   unconfigured: refuse('configuration has not been set', 500),
+  changed: refuseMulti('failed to renew entry: policies do not match'),
   memberOf({ password }, { storage, config: { own } }) {
     const account = findAccount(storage, password);
     if (account === undefined)
@@ -34,6 +35,7 @@ const directory: Directory = {
 const mapRoutes = (folder: string): Engine['routes'] =>
   mappingRoutes('github', folder, {
     fields: { value: 'string' },
+    isPathMap: true,
     entry: ({ value }, key) => ({ key, value }),
   });
 

@@ -34,6 +34,9 @@ export type JwtConfig = {
   readonly jwt_supported_algs: readonly string[];
   readonly jwt_validation_pubkeys: readonly string[];
   readonly namespace_in_state: boolean;
+  readonly oidc_client_id?: string | undefined;
+  readonly oidc_discovery_ca_pem?: string | undefined;
+  readonly oidc_discovery_url?: string | undefined;
   readonly oidc_response_mode: string;
   readonly oidc_response_types: readonly string[];
 };
@@ -62,11 +65,15 @@ export function writeConfig({ storage, input, core }: Call<InputOf<typeof config
         : "exactly one of 'jwt_validation_pubkeys', 'jwks_url', 'jwks_pairs' or 'oidc_discovery_url' must be set",
     );
   }
-  if (pubkeys.length === 0) throw new UnsupportedByFake('auth/jwt/config with keys that must be fetched');
+  const { oidc_client_id, oidc_discovery_url, oidc_discovery_ca_pem = '' } = input;
+  const forBrowsers = oidc_client_id &&
+    oidc_discovery_url && { oidc_client_id, oidc_discovery_url, oidc_discovery_ca_pem };
+  if (pubkeys.length === 0 && !forBrowsers)
+    throw new UnsupportedByFake('auth/jwt/config with keys that must be fetched');
   if (Boolean(input.oidc_client_id) !== Boolean(input.oidc_client_secret)) {
     throw refuse("both 'oidc_client_id' and 'oidc_client_secret' must be set for OIDC");
   }
-  if (input.oidc_client_id) throw refuse("'oidc_discovery_url' must be set for OIDC");
+  if (oidc_client_id && !forBrowsers) throw refuse("'oidc_discovery_url' must be set for OIDC");
   for (const pem of pubkeys) readPublicKey(pem);
   const algs = input.jwt_supported_algs ?? [];
   for (const alg of algs) {
@@ -86,6 +93,7 @@ export function writeConfig({ storage, input, core }: Call<InputOf<typeof config
     jwt_supported_algs: algs,
     jwt_validation_pubkeys: pubkeys,
     namespace_in_state: input.namespace_in_state ?? readConfig(storage)?.namespace_in_state ?? true,
+    ...forBrowsers,
     oidc_response_mode: mode,
     oidc_response_types: types,
   });
@@ -110,9 +118,9 @@ export function configView(config: JwtConfig, openbao: boolean): JsonObject {
     jwt_supported_algs: config.jwt_supported_algs,
     jwt_validation_pubkeys: config.jwt_validation_pubkeys,
     namespace_in_state: config.namespace_in_state,
-    oidc_client_id: '',
-    oidc_discovery_ca_pem: '',
-    oidc_discovery_url: '',
+    oidc_client_id: config.oidc_client_id ?? '',
+    oidc_discovery_ca_pem: config.oidc_discovery_ca_pem ?? '',
+    oidc_discovery_url: config.oidc_discovery_url ?? '',
     oidc_response_mode: config.oidc_response_mode,
     oidc_response_types: config.oidc_response_types,
     ...(openbao && { override_allowed_server_names: [] }),

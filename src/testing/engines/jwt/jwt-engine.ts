@@ -1,49 +1,14 @@
-import type { Answer, LoginGrant } from '../../endpoint/answer.ts';
+import type { LoginGrant } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Engine } from '../../endpoint/engine.ts';
 import type { TokenEntry } from '../../records/token.ts';
-import { goQuote } from '../../wire/go-quote.ts';
-import { Refusal, refuse, refuseMulti } from '../../wire/refusal.ts';
-import { UnsupportedByFake } from '../../wire/unsupported.ts';
+import { refuseMulti } from '../../wire/refusal.ts';
 import { listPage, pageFields } from '../list-page.ts';
-import { checkAddress, grantOf, limitsOf } from '../login-grant.ts';
-import { checkBoundClaims, checkToken, identityOf } from './claims.ts';
+import { limitsOf } from '../login-grant.ts';
 import { configFields, configView, readConfig, writeConfig } from './jwt-config.ts';
+import { logIn } from './jwt-login.ts';
 import { readRole, roleFields, roleView, writeRole } from './jwt-role.ts';
 import { oidcRoutes } from './oidc-routes.ts';
-import { readPublicKey, verifyJwt } from './verify-jwt.ts';
-
-type LoginInput = { readonly role?: string; readonly jwt?: string };
-
-function logIn(call: Call<LoginInput, unknown>): Answer {
-  const { storage, core, request, input } = call;
-  if (!core.facts.openbao && request.data['distributed_claim_access_token'] !== undefined) {
-    throw new UnsupportedByFake('distributed_claim_access_token of auth/jwt/login');
-  }
-  const config = readConfig(storage);
-  if (config === undefined) throw refuse('could not load configuration');
-  const roleName = input.role || config.default_role;
-  if (roleName === '') throw refuse('missing role');
-  const role = readRole(storage, roleName);
-  if (role === undefined) throw refuse(`role ${goQuote(roleName)} could not be found`);
-  if (role.role_type === 'oidc') throw refuse('role with oidc role_type is not allowed');
-  if (!input.jwt) throw refuse('missing token');
-  checkAddress(call, role);
-  const token = verifyJwt(input.jwt, config.jwt_validation_pubkeys.map(readPublicKey));
-  checkToken(token, config, role, core.now());
-  const { name, metadata, groups } = identityOf(token.claims, role);
-  checkBoundClaims(token.claims, role);
-  if (name === '') throw new Refusal(500, 'missing name in alias');
-  return {
-    login: {
-      ...grantOf(call, role, name),
-      metadata,
-      alias: { name, metadata },
-      groupAliases: groups,
-      internal: { role: role.name },
-    },
-  };
-}
 
 /** Applies the present limits of the role. */
 function renewed(entry: TokenEntry, storage: Call['storage']): Partial<LoginGrant> {

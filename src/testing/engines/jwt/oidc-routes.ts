@@ -1,45 +1,35 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
-import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import type { RouteTable } from '../../endpoint/engine.ts';
 import { goQuote } from '../../wire/go-quote.ts';
-import { type Refusal, refuse } from '../../wire/refusal.ts';
+import { refuse } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
+import { beginLogin, finishLogin, loginFailed } from './browser-login.ts';
 import { readConfig } from './jwt-config.ts';
 
 const openbao = ['openbao-2.7', 'openbao-2.6'] as const;
 
-const loginFailed = ({ core }: Pick<Call, 'core'>, why: string): Refusal =>
-  refuse(`${core.facts.openbao ? 'OpenBao' : 'Vault'} login failed. ${why}`);
-
-/** Logins with a browser and with CEL. They answer as on a mount that is configured for JWTs only. */
+/** Logins with a browser, and the answers of a mount that has no CEL role. */
 export const oidcRoutes: RouteTable = endpoints({
   'POST /auth/{+jwt}/oidc/auth_url': {
     fields: { role: 'string', redirect_uri: 'string', client_nonce: 'string' },
     unauthenticated: true,
-    run({ storage }) {
-      const isConfigured = readConfig(storage) !== undefined;
-      throw refuse(
-        isConfigured ? 'OIDC login is not configured for this mount' : 'could not load configuration',
-      );
-    },
+    run: beginLogin,
   },
   'GET /auth/{+jwt}/oidc/callback': {
-    fields: {},
+    fields: { state: 'string', code: 'string', client_nonce: 'string' },
     freeForm: true,
     unauthenticated: true,
-    run(call) {
-      const isConfigured = readConfig(call.storage) !== undefined;
-      throw loginFailed(
-        call,
-        isConfigured ? 'Expired or missing OAuth state.' : 'Could not load configuration',
-      );
-    },
+    run: finishLogin,
   },
   'POST /auth/{+jwt}/oidc/callback': {
     fields: {},
     freeForm: true,
     unauthenticated: true,
     run(call) {
-      if (readConfig(call.storage) === undefined) throw loginFailed(call, 'Could not load configuration.');
+      const config = readConfig(call.storage);
+      if (config === undefined) throw loginFailed(call, 'Could not load configuration.');
+      if (config.oidc_client_id && config.oidc_response_mode === 'form_post')
+        throw new UnsupportedByFake('a form that is posted to auth/oidc/oidc/callback');
       return { status: 405 };
     },
   },

@@ -18,11 +18,18 @@ const settings: SettingsTable = {
   ttl: ['duration'],
 };
 
+const bypassWarning =
+  'Okta MFA bypass is configured. In addition to ignoring Okta MFA requests, certain other account statuses will not be seen, such as PASSWORD_EXPIRED. Authentication will succeed in these cases.';
+
 const directory: Directory = {
   unconfigured: refuse('Okta auth method not configured'),
   memberOf({ username, password }, { storage, config: { own } }) {
     const account = findAccount(storage, password, username);
-    if (account === undefined) throw refuse('Okta auth failed: Authentication failed (E0000004)');
+    if (account === undefined) {
+      throw refuse(
+        `Okta auth failed: HTTP Method: POST - URL: https://${own['org_name']}.${own['base_url'] || 'okta.com'}/api/v1/authn: - HTTP Status Code: 401, OKTA Error Code: E0000004, OKTA Error Summary: Authentication failed, OKTA Error Causes: []`,
+      );
+    }
     const user = `users/${username}`;
     // Okta tells a user's groups only to a server with an API token.
     const groups = [
@@ -41,11 +48,16 @@ export const oktaEngine: Engine = {
   type: 'okta',
   class: 'auth',
   routes: {
-    ...configRoutes('okta', settings, own => {
-      const name = own['org_name'] || own['organization'];
-      if (!name) throw refuse('org_name is missing');
-      return { org_name: name, organization: name };
-    }),
+    ...configRoutes(
+      'okta',
+      settings,
+      own => {
+        const name = own['org_name'] || own['organization'];
+        if (!name) throw refuse('org_name is missing');
+        return { org_name: name, organization: name };
+      },
+      own => (own['bypass_okta_mfa'] ? [bypassWarning] : []),
+    ),
     ...mappingRoutes('okta', 'groups', {
       fields: { policies: 'comma-strings' },
       entry: ({ policies = [] }) => ({ policies: sanitizePolicies(policies) }),
@@ -59,8 +71,13 @@ export const oktaEngine: Engine = {
       'POST /auth/{+okta}/login/{+username}': {
         fields: { password: 'string', totp: 'string', provider: 'string', nonce: 'string' },
         unauthenticated: true,
-        run: call =>
-          logInAt(directory, call, { username: call.params.username, password: call.input.password ?? '' }),
+        run: call => ({
+          data: {},
+          ...logInAt(directory, call, {
+            username: call.params.username,
+            password: call.input.password ?? '',
+          }),
+        }),
       },
       'GET /auth/{+okta}/verify/{+nonce}': { fields: {}, unauthenticated: true, run: () => undefined },
     }),

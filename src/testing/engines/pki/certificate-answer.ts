@@ -40,9 +40,7 @@ export function certificateData(
     ...key,
     ...(shownChain.length > 0 && { ca_chain: shownChain.map(each => encoded(input, each)) }),
     certificate:
-      input.format === 'pem_bundle'
-        ? [key?.private_key ?? [], pem, chain].flat().join('\n')
-        : encoded(input, pem),
+      input.format === 'pem_bundle' ? [made.key ?? [], pem, chain].flat().join('\n') : encoded(input, pem),
     issuing_ca: encoded(input, chain[0] ?? pem),
     serial_number: serialOf(pem),
     expiration: expiryMsOf(pem) / 1000,

@@ -105,9 +105,10 @@ export function endOf(
         'Either ttl or not_after should be provided. Both should not be provided in the same request.',
       );
     const notAfterMs = Date.parse(fixed);
-    if (Number.isNaN(notAfterMs))
+    const afterDate = /^\d{4}-\d\d-\d\d(?!T)(.*)/.exec(fixed)?.[1];
+    if (Number.isNaN(notAfterMs) || afterDate !== undefined)
       throw refuse(
-        `parsing time "${fixed}" as "2006-01-02T15:04:05Z07:00": cannot parse "${fixed}" as "2006"`,
+        `parsing time "${fixed}" as "2006-01-02T15:04:05Z07:00": cannot parse "${afterDate ?? fixed}" as "${afterDate === undefined ? 2006 : 'T'}"`,
       );
     return { notAfterMs, warnings: [] };
   }

@@ -1,3 +1,4 @@
+import type { Facts } from '../../wire/flavor.ts';
 import { refuse } from '../../wire/refusal.ts';
 import type { AlternativeNames } from '../../x509/names.ts';
 import { globMatches } from '../jwt/claims.ts';
@@ -13,13 +14,15 @@ export interface AskedNames extends AlternativeNames {
 export function checkNames(
   role: Role,
   { commonName, names, ips, uris, via }: AskedNames,
-  isOpenBao: boolean,
+  facts: Facts,
 ): void {
   if (commonName === '' && role.require_cn) {
     throw refuse(
       'the common_name field is required, or must be provided in a CSR with "use_csr_common_name" set to true, unless "require_cn" is set to false',
     );
   }
+  if (facts.flavor === 'openbao-2.7' && commonName.endsWith('.'))
+    throw refuse(`idna: invalid label "${commonName}"`);
   if (commonName !== '' && !allows(role, commonName))
     throw refuse(`common name ${commonName} not allowed by this role`);
   const other = names.find(name => !allows(role, name));
@@ -31,7 +34,7 @@ export function checkNames(
   if (ips.length > 0 && !role.allow_ip_sans) {
     const inVault = via === 'CSR' ? 'some via CSR' : `[${ips.join(' ')}]`;
     throw refuse(
-      `IP Subject Alternative Names are not allowed in this role, but was provided ${isOpenBao ? `via ${via}` : inVault}`,
+      `IP Subject Alternative Names are not allowed in this role, but was provided ${facts.openbao ? `via ${via}` : inVault}`,
     );
   }
   if (uris.every(uri => role.allowed_uri_sans.some(glob => globMatches(glob, uri)))) return;
@@ -44,8 +47,8 @@ export function checkNames(
 
 function allows(role: Role, name: string): boolean {
   const host = name.slice(name.indexOf('@') + 1);
-  if (host.includes('*') && !role.allow_wildcard_certificates) return false;
-  if (role.enforce_hostnames && !isHostname(host)) return false;
+  if (host.includes('*') && (!role.allow_wildcard_certificates || host !== name)) return false;
+  if (role.enforce_hostnames && !isHostname(host.replace(/^([^.*]*)\*/, '$1x'))) return false;
   if (role.allow_any_name) return true;
   const isBelow = (domain: string): boolean => role.allow_subdomains && host.endsWith(`.${domain}`);
   if (role.allow_localhost && ['localhost', 'localdomain'].some(local => host === local || isBelow(local)))

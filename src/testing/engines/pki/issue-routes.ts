@@ -20,6 +20,7 @@ import { type AskedNames, checkNames } from './check-names.ts';
 import { chainOf, signingIssuer, urlExtensions } from './issuers.ts';
 import { type Role, usableRole } from './pki-role.ts';
 import { newPrivateKey } from './private-key.ts';
+import { openbao } from './settings.ts';
 
 /** Makes a certificate for the key of a CSR, or else for a new key. */
 function issue(call: Call<RequestInput>, role: Role, csr?: SigningRequest): Answer {
@@ -28,7 +29,7 @@ function issue(call: Call<RequestInput>, role: Role, csr?: SigningRequest): Answ
   checkRequest(call);
   const issuer = signingIssuer(storage, role.issuer_ref);
   const asked = askedNames(call, role, csr);
-  checkNames(role, asked, openbao);
+  checkNames(role, asked, core.facts);
   const { notAfterMs, warnings } = endOf(call, role);
   if (notAfterMs > expiryMsOf(issuer.pem)) {
     throw refuse(
@@ -37,6 +38,11 @@ function issue(call: Call<RequestInput>, role: Role, csr?: SigningRequest): Answ
   }
   const ttl = Math.max(1, Math.round((notAfterMs - core.now()) / 1000));
   const notBeforeMs = core.now() - (role.not_before_duration || 30) * 1000;
+  if (openbao && notBeforeMs > notAfterMs) {
+    throw refuse(
+      `The certificate's Not Before (${goTime(notBeforeMs)}) is later than the certificate's Not After (${goTime(notAfterMs)})`,
+    );
+  }
   const key = csr ? undefined : newPrivateKey(role, core.random);
   const subject = distinguishedName(asked.commonName, role);
   const pem = writeCertificate(issuer.signer, {
@@ -111,8 +117,25 @@ function checkKey(role: Role, { publicKey }: SigningRequest): void {
 
 export const issueRoutes: RouteTable = endpoints({
   'POST /{+pki}/issue/{role}': {
-    fields: requestFields,
-    run: call => issue(call, usableRole(call, call.params.role)),
+    fields: { ...requestFields, key_type: 'string', key_bits: 'int' },
+    fieldsOnly: { key_type: openbao, key_bits: openbao },
+    run(call) {
+      const role = usableRole(call, call.params.role);
+      const { key_type, key_bits = 0 } = call.input;
+      if (role.key_type !== 'any') {
+        const answer = issue(call, role);
+        const ignored =
+          key_type || key_bits
+            ? ['parameters key_type and key_bits ignored as role had specific values']
+            : [];
+        return { ...answer, warnings: [...(answer.warnings ?? []), ...ignored] };
+      }
+      if (key_type) return issue(call, { ...role, key_type, key_bits });
+      const unless = call.core.facts.openbao
+        ? ' without providing key_type and/or key_bits request parameters'
+        : ', only signing';
+      throw refuse(`role key type "any" not allowed for issuing certificates${unless}`);
+    },
   },
   'POST /{+pki}/sign/{role}': {
     fields: { ...requestFields, csr: 'string' },

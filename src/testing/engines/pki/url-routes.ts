@@ -1,6 +1,7 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { RouteTable } from '../../endpoint/engine.ts';
 import type { Storage } from '../../storage/storage.ts';
+import { refuse } from '../../wire/refusal.ts';
 import { type Urls, urlExtensions } from './issuers.ts';
 import { requireDefaults, withZeroes } from './settings.ts';
 
@@ -29,6 +30,12 @@ export const urlRoutes: RouteTable = endpoints({
     fields,
     run(call) {
       requireDefaults(call, call.input, { enable_templating: false, delta_crl_distribution_points: [] });
+      for (const [name, urls] of Object.entries(call.input)) {
+        // Servers also take an address without a scheme.
+        const wrong = Array.isArray(urls) && urls.find(url => !/^\S+[.:]\S+$/.test(url));
+        if (wrong)
+          throw refuse(`invalid URL found in Authority Information Access (AIA) parameter ${name}: ${wrong}`);
+      }
       const data = withZeroes(fields, { ...call.storage.get<Urls>('urls'), ...call.input });
       call.storage.put('urls', data);
       return { data };

@@ -6,6 +6,7 @@ import { shipsWith } from '../../server/shipped-plugins.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { refuse } from '../../wire/refusal.ts';
 import { mountConfig } from './mount-config.ts';
+import { isDeprecated } from './mount-info.ts';
 import { pathsOf } from './mount-paths.ts';
 
 interface MountInput {
@@ -69,7 +70,9 @@ export function enableMount(
     external_entropy_access: input.external_entropy_access ?? false,
   });
   core.engineOf(mount)?.mounted?.(mounts.storage(mount), core);
-  return undefined;
+  return isDeprecated(mount)
+    ? { data: null, warnings: ['mount entry associated with deprecated builtin'] }
+    : undefined;
 }
 
 /** The old way to name a type: `type: "plugin"`, and the name beside it. */

@@ -3,12 +3,17 @@ import type { JsonObject } from '../../wire/json.ts';
 
 const builtIn = new Set(['system', 'identity', 'cubbyhole', 'token', 'ns_token', 'database']);
 
+export function isDeprecated({ type }: Mount): boolean {
+  return type === 'ad' || type === 'pcf';
+}
+
 /** A mount as lists show it. */
 export function mountInfo(mount: Mount): JsonObject {
+  const status = isDeprecated(mount) ? 'deprecated' : 'supported';
   return {
     accessor: mount.accessor,
     config: mount.config,
-    deprecation_status: builtIn.has(mount.type.replace(/^ns_/, '')) ? undefined : 'supported',
+    deprecation_status: builtIn.has(mount.type.replace(/^ns_/, '')) ? undefined : status,
     description: mount.description,
     external_entropy_access: mount.external_entropy_access,
     local: mount.local,

@@ -1,55 +1,32 @@
-import { randomUUID } from 'node:crypto';
-import { beforeAll, expect, it, onTestFinished } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { openSession, VaultClient } from '../../src/index.ts';
 import { oidc } from '../../src/node/logins/index.ts';
 import { failure } from '../failure.ts';
 import { expectSecondFactor, mountLogin } from '../logins/describe-login.ts';
-import { startHttpStandIn } from '../logins/http-stand-in.ts';
-import { jwtIssuer } from '../logins/jwt-issuer.ts';
+import { startOidcProvider } from '../logins/oidc-stand-in.ts';
 import { initAndUnseal, startCluster } from '../servers/index.ts';
-import { describeOnServers } from '../servers/vitest/index.ts';
+import { target } from './target.ts';
 
-const issuer = jwtIssuer('RS256');
-
-describeOnServers('a login in a browser', flavor => {
+describe('a login in a browser', () => {
   let vault: VaultClient;
   let root: VaultClient;
   beforeAll(async () => {
-    const cluster = await startCluster({ flavor: flavor.id, storage: 'inmem' });
+    const { flavor, line } = target();
+    if (flavor === undefined) {
+      const fake = (await import('../../src/testing/index.ts')).createFakeVault({ flavor: line });
+      vault = new VaultClient({ address: fake.url, transport: fake.transport });
+      root = vault.withToken(fake.keys.root);
+      return () => fake[Symbol.asyncDispose]();
+    }
+    const cluster = await startCluster({ flavor, storage: 'inmem' });
     vault = new VaultClient({ address: cluster.first.address });
     root = vault.withToken((await initAndUnseal(cluster)).rootToken);
     return () => cluster.stop();
   });
 
   /** A mount whose provider logs everybody in as Ada. `claims` replace those of the ID token. */
-  async function mounted({ claims = {}, config = {} } = {}) {
-    const nonces = new Map<string | null, string | null>();
-    const provider = await startHttpStandIn(({ url: { origin, pathname, searchParams }, body }) => {
-      if (pathname === '/keys') return [200, issuer.jwks];
-      if (pathname === '/authorize') {
-        const code = randomUUID();
-        nonces.set(code, searchParams.get('nonce'));
-        return [
-          302,
-          '',
-          { location: `${searchParams.get('redirect_uri')}?code=${code}&state=${searchParams.get('state')}` },
-        ];
-      }
-      if (pathname === '/token') {
-        const nonce = nonces.get(new URLSearchParams(body).get('code'));
-        const id_token = issuer.sign({ iss: origin, sub: 'ada', aud: 'vault', nonce, ...claims });
-        return [200, { access_token: 'unused', token_type: 'Bearer', id_token }];
-      }
-      return [
-        200,
-        {
-          issuer: origin,
-          authorization_endpoint: `${origin}/authorize`,
-          token_endpoint: `${origin}/token`,
-          jwks_uri: `${origin}/keys`,
-        },
-      ];
-    });
+  async function mounted({ claims = {}, config = {}, role = {} } = {}) {
+    const provider = await startOidcProvider(claims);
     onTestFinished(async () => await provider[Symbol.asyncDispose]());
     const mount = await mountLogin(root, 'oidc', {
       config: {
@@ -63,6 +40,7 @@ describeOnServers('a login in a browser', flavor => {
         user_claim: 'sub',
         allowed_redirect_uris: 'http://127.0.0.1:8250/oidc/callback',
         policies: 'app',
+        ...role,
       },
     });
     return {
@@ -110,6 +88,29 @@ describeOnServers('a login in a browser', flavor => {
   it('fails for an ID token with another nonce', async () => {
     const error = await failure(openSession(vault, oidc(await mounted({ claims: { nonce: 'another' } }))));
     expect(error.message).toMatch(/nonce.*does not try again/);
+  });
+
+  it.each([
+    [{ bound_claims: { sub: 'bob' } }, 'does not match any associated bound claim values'],
+    [{ bound_subject: 'bob' }, 'sub claim does not match bound subject'],
+    [{ bound_audiences: 'other' }, 'invalid id_token audiences'],
+  ])('fails for a role with %o', async (role, words) => {
+    expect((await failure(openSession(vault, oidc(await mounted({ role }))))).message).toContain(words);
+  });
+
+  it('takes a state once, and only with the nonce of the client that began', async () => {
+    const path = `auth/${(await mounted()).mount}/oidc`;
+    const begin = async () => {
+      const body = { role: 'app', redirect_uri: 'http://127.0.0.1:8250/oidc/callback', client_nonce: 'mine' };
+      const { data } = await root.write<{ auth_url: string }>(`${path}/auth_url`, body);
+      const query = Object.fromEntries((await callbackOf(data.auth_url)).searchParams);
+      return (client_nonce: string) =>
+        root.send({ route: `GET /${path}/callback`, query: { ...query, client_nonce } });
+    };
+    expect((await failure((await begin())('other'))).message).toContain('invalid client_nonce');
+    const finish = await begin();
+    await finish('mine');
+    expect((await failure(finish('mine'))).message).toContain('Expired or missing OAuth state');
   });
 
   it("shows the provider's refusal without control characters", async () => {

@@ -1,0 +1,146 @@
+import type { Answer } from '../../endpoint/answer.ts';
+import { endpoints } from '../../endpoint/endpoints.ts';
+import type { Call, Engine } from '../../endpoint/engine.ts';
+import type { InputOf } from '../../endpoint/fields.ts';
+import { goQuoteList } from '../../wire/go-quote.ts';
+import { goTime } from '../../wire/go-time.ts';
+import type { JsonObject } from '../../wire/json.ts';
+import { refuse, refuseMulti } from '../../wire/refusal.ts';
+import { audiencesOf, timeClaim } from '../jwt/claims.ts';
+import { checkAddress, grantOf, limitsOf } from '../login-grant.ts';
+import { unsupportedRoute } from '../pki/settings.ts';
+import {
+  claimsOf,
+  cloudConfigRoutes,
+  cloudRoleRoutes,
+  configOf,
+  hasBounds,
+  listOf,
+  requireUnset,
+  roleOf,
+} from './cloud-routes.ts';
+
+const loginFields = {
+  role: 'string',
+  jwt: 'string',
+  subscription_id: 'string',
+  resource_group_name: 'string',
+  vm_name: 'string',
+  vmss_name: 'string',
+  resource_id: 'string',
+} as const;
+
+type Login = InputOf<typeof loginFields>;
+
+function tokenProblem(claims: JsonObject, { resource }: JsonObject, nowMs: number): string | undefined {
+  if (!resource) return 'tenant_id is required';
+  const audiences = audiencesOf(claims);
+  if (!audiences.includes(String(resource)))
+    return `oidc: expected audience "${resource}" got ${goQuoteList(audiences)}`;
+  const endMs = timeClaim(claims, 'exp') * 1000;
+  if (endMs >= nowMs) return undefined;
+  return `oidc: token is expired (Token Expiry: ${goTime(endMs).replace(/T(.*)Z/, ' $1')} +0000 UTC)`;
+}
+
+function boundsProblem(own: JsonObject, claims: JsonObject, login: Login): string | undefined {
+  const bound = (name: string): readonly string[] => listOf(own, `bound_${name}`);
+  const lacks = (name: string, values: readonly unknown[]): boolean =>
+    bound(name).length > 0 &&
+    !bound(name).some(one => values.some(value => String(value).toLowerCase() === one.toLowerCase()));
+  if (['', '**'].includes(`${bound('service_principal_ids')}${bound('group_ids')}`))
+    return "expected specific bound_group_ids or bound_service_principal_ids; both cannot be empty or '*'";
+  if (lacks('service_principal_ids', ['*', claims['oid']]))
+    return `service principal not authorized: ${claims['oid']}`;
+  const groups = listOf(claims, 'groups');
+  if (lacks('group_ids', ['*', ...groups])) return `groups not authorized: [${groups.join(' ')}]`;
+  if (['subscription_ids', 'resource_groups', 'scale_sets'].flatMap(bound).length === 0) return undefined;
+  if (!login.subscription_id || !login.resource_group_name)
+    return 'subscription_id and resource_group_name are required';
+  if (lacks('scale_sets', [login.vmss_name])) return 'scale set not authorized';
+  if (lacks('subscription_ids', [login.subscription_id])) return 'subscription not authorized';
+  return lacks('resource_groups', [login.resource_group_name]) ? 'resource group not authorized' : undefined;
+}
+
+function logIn(call: Call<Login>): Answer {
+  const { storage, core, input } = call;
+  const { role: name, jwt, subscription_id = '', resource_group_name = '', ...machine } = input;
+  if (!jwt || !name) throw refuse(`${jwt ? 'role' : 'jwt'} is required`);
+  const role = roleOf(storage, name);
+  if (role === undefined) throw refuse(`invalid role name "${name}"`);
+  requireUnset(role.own, ['bound_locations']);
+  checkAddress(call, role);
+  if (!/^(?:[\da-f-]{36})?$/i.test(subscription_id))
+    throw refuse(`invalid subscription id "${subscription_id}"`);
+  const claims = claimsOf(jwt, 'oidc: malformed jwt', 500);
+  const problem =
+    tokenProblem(claims, configOf(storage), core.now()) ?? boundsProblem(role.own, claims, input);
+  if (problem !== undefined) throw refuse(problem, 500);
+  const principal = String(claims['oid'] ?? '');
+  const known = Object.entries({ ...machine, app_id: String(claims['appid'] ?? '') }).filter(
+    ([, value]) => value,
+  );
+  const metadata = { ...Object.fromEntries(known), subscription_id, resource_group_name };
+  return {
+    login: {
+      ...grantOf(call, role, principal),
+      metadata: { ...metadata, role: name },
+      alias: { name: principal, metadata },
+      groupAliases: listOf(claims, 'groups'),
+      internal: { name },
+    },
+  };
+}
+
+const bounds = [
+  'group_ids',
+  'locations',
+  'resource_groups',
+  'scale_sets',
+  'service_principal_ids',
+  'subscription_ids',
+];
+
+/** Logins with an access token of Entra ID. Its signature is trusted, and so is what a login says of its machine. */
+export const azureEngine: Engine = {
+  type: 'azure',
+  class: 'auth',
+  routes: {
+    ...cloudConfigRoutes('/auth/{+azure}/config', {
+      table: {
+        client_id: ['string', ''],
+        client_secret: ['string'],
+        environment: ['string', ''],
+        max_retries: ['int', 3],
+        max_retry_delay: ['duration'],
+        resource: ['string', ''],
+        retry_delay: ['duration'],
+        root_password_ttl: ['duration', 15_768_000],
+        tenant_id: ['string', ''],
+      },
+      check(own) {
+        for (const name of ['tenant_id', 'resource'])
+          if (!own[name]) throw refuseMulti(`${name} is required`);
+      },
+      view: ({ max_retry_delay = 60, retry_delay = 4 }) => ({
+        max_retry_delay: Number(max_retry_delay) * 1e9,
+        retry_delay: Number(retry_delay) * 1e9,
+      }),
+    }),
+    ...cloudRoleRoutes('azure', {
+      table: Object.fromEntries(bounds.map(name => [`bound_${name}`, ['comma-strings', null]])),
+      check(own) {
+        if (!hasBounds(own))
+          throw refuse('must have at least one bound constraint when creating/updating a role');
+      },
+    }),
+    ...endpoints({ 'POST /auth/{+azure}/login': { fields: loginFields, unauthenticated: true, run: logIn } }),
+  },
+  unmatched: unsupportedRoute,
+  renewed(entry, storage) {
+    const name = String(entry.internal?.['name']);
+    const role = roleOf(storage, name);
+    if (role === undefined)
+      throw refuseMulti(`failed to renew entry: role ${name} does not exist during renewal`);
+    return limitsOf(role);
+  },
+};

@@ -1,0 +1,122 @@
+import type { Answer } from '../../endpoint/answer.ts';
+import { endpoints } from '../../endpoint/endpoints.ts';
+import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import type { Storage } from '../../storage/storage.ts';
+import type { JsonObject } from '../../wire/json.ts';
+import { refuse } from '../../wire/refusal.ts';
+import { UnsupportedByFake } from '../../wire/unsupported.ts';
+import { verifyJwt } from '../jwt/verify-jwt.ts';
+import { listPage } from '../list-page.ts';
+import {
+  fieldsOf,
+  type LoginSettings,
+  mergeSettings,
+  ownView,
+  type SettingsTable,
+  settingsView,
+} from '../login-settings.ts';
+import { oldTokenFields } from '../old-token-fields.ts';
+
+/** A configuration or a role. */
+interface SettingsSpec {
+  readonly table: SettingsTable;
+  /** Throws the server's refusal of a write. */
+  check?(own: JsonObject, before: JsonObject | undefined): void;
+  /** What is read back besides the fields that have a default. */
+  view?(own: JsonObject): JsonObject;
+}
+
+const ofEnterprise: SettingsTable = {
+  disable_automated_rotation: ['bool', false],
+  identity_token_audience: ['string', ''],
+  identity_token_ttl: ['duration', 0],
+  rotation_period: ['duration', 0],
+  rotation_schedule: ['string', ''],
+  rotation_window: ['duration', 0],
+};
+
+/** @param unset - What is read before the first write. Default: 404. */
+export function cloudConfigRoutes(path: string, spec: SettingsSpec, unset?: JsonObject): RouteTable {
+  const table = { ...spec.table, ...ofEnterprise };
+  const { read, write } = endpoints({
+    read: {
+      fields: {},
+      run({ storage }) {
+        const own = storage.get<JsonObject>('config') ?? unset;
+        return own && { data: { ...ownView(table, own, false), ...spec.view?.(own) } };
+      },
+    },
+    write: {
+      ...fieldsOf(table),
+      run({ storage, input }: Call) {
+        const own = { ...configOf(storage), ...input };
+        spec.check?.(own, undefined);
+        return void storage.put('config', own);
+      },
+    },
+  });
+  return { [`GET ${path}`]: read, [`POST ${path}`]: write };
+}
+
+/** @param written - The answer to a write. Default: 204. */
+export function cloudRoleRoutes(type: string, spec: SettingsSpec, written?: Answer): RouteTable {
+  const keyOf = ({ params }: Call): string => `role/${params['name']?.toLowerCase()}`;
+  const stored = (call: Call) => call.storage.get<LoginSettings>(keyOf(call));
+  const { list, read, write, remove } = endpoints({
+    list: { fields: {}, run: call => listPage(call, call.storage.list('role/')) },
+    read: {
+      fields: {},
+      run(call) {
+        const role = stored(call);
+        return role && { data: { ...settingsView(spec.table, role, false), ...spec.view?.(role.own) } };
+      },
+    },
+    write: {
+      fields: { ...fieldsOf(spec.table).fields, ...oldTokenFields },
+      exists: (call: Call) => stored(call) !== undefined,
+      run(call: Call) {
+        const role = mergeSettings(call, keyOf(call));
+        spec.check?.(role.own, stored(call)?.own);
+        call.storage.put(keyOf(call), { ...role, own: { role_id: call.core.random.uuid(), ...role.own } });
+        return written;
+      },
+    },
+    remove: { fields: {}, run: call => void call.storage.delete(keyOf(call)) },
+  });
+  const path = `/auth/{+${type}}/role`;
+  return {
+    [`LIST ${path}`]: list,
+    ...(type !== 'azure' && { [`LIST ${path}s`]: list }),
+    [`GET ${path}/{name}`]: read,
+    [`POST ${path}/{name}`]: write,
+    [`DELETE ${path}/{name}`]: remove,
+  };
+}
+
+export function configOf(storage: Storage): JsonObject {
+  return storage.get<JsonObject>('config') ?? {};
+}
+
+export function roleOf(storage: Storage, name: string): LoginSettings | undefined {
+  return storage.get<LoginSettings>(`role/${name.toLowerCase()}`);
+}
+
+export function listOf(own: JsonObject, name: string): readonly string[] {
+  return [own[name] ?? []].flat().map(String);
+}
+
+export function hasBounds(own: JsonObject): boolean {
+  return Object.keys(own).some(name => /^bound_(?!cidrs)/.test(name) && listOf(own, name).length > 0);
+}
+
+/** Fails a login that depends on what only the cloud knows, so that a bound is never ignored. */
+export function requireUnset(own: JsonObject, names: readonly string[]): void {
+  const set = names.find(name => own[name] && listOf(own, name).length > 0);
+  if (set !== undefined) throw new UnsupportedByFake(`a login with ${set}`);
+}
+
+/** The claims of a token. The fake has no key of any cloud, so it trusts the signature. */
+export function claimsOf(jwt: string, problem: string, status?: number): JsonObject {
+  if (jwt.split('.').length === 3) return verifyJwt(jwt, 'any').claims;
+  throw refuse(`${problem}: go-jose/go-jose: compact JWS format must have three parts`, status);
+}

@@ -1,0 +1,53 @@
+import type { Answer } from '../../endpoint/answer.ts';
+import type { Call } from '../../endpoint/engine.ts';
+import { goQuote } from '../../wire/go-quote.ts';
+import type { JsonObject } from '../../wire/json.ts';
+import { Refusal, refuse } from '../../wire/refusal.ts';
+import { UnsupportedByFake } from '../../wire/unsupported.ts';
+import { checkAddress, grantOf } from '../login-grant.ts';
+import { checkBoundClaims, checkToken, identityOf } from './claims.ts';
+import { readConfig } from './jwt-config.ts';
+import { type JwtRole, readRole } from './jwt-role.ts';
+import { readPublicKey, verifyJwt } from './verify-jwt.ts';
+
+type LoginInput = { readonly role?: string; readonly jwt?: string };
+
+export function roleToLogIn(storage: Call['storage'], name: string): JwtRole {
+  if (name === '') throw refuse('missing role');
+  const role = readRole(storage, name);
+  if (role === undefined) throw refuse(`role ${goQuote(name)} could not be found`);
+  return role;
+}
+
+export function logIn(call: Call<LoginInput, unknown>): Answer {
+  const { storage, core, request, input } = call;
+  if (!core.facts.openbao && request.data['distributed_claim_access_token'] !== undefined) {
+    throw new UnsupportedByFake('distributed_claim_access_token of auth/jwt/login');
+  }
+  const config = readConfig(storage);
+  if (config === undefined) throw refuse('could not load configuration');
+  const role = roleToLogIn(storage, input.role || config.default_role);
+  if (role.role_type === 'oidc') throw refuse('role with oidc role_type is not allowed');
+  if (!input.jwt) throw refuse('missing token');
+  checkAddress(call, role);
+  if (config.oidc_discovery_url) throw new UnsupportedByFake('auth/jwt/login with keys that must be fetched');
+  const token = verifyJwt(input.jwt, config.jwt_validation_pubkeys.map(readPublicKey));
+  checkToken(token, config, role, core.now());
+  return grantFor(call, role, token.claims);
+}
+
+/** The login of the owner of a verified token, if the role accepts its claims. */
+export function grantFor(call: Pick<Call, 'mount' | 'request'>, role: JwtRole, claims: JsonObject): Answer {
+  const { name, metadata, groups } = identityOf(claims, role);
+  checkBoundClaims(claims, role);
+  if (name === '') throw new Refusal(500, 'missing name in alias');
+  return {
+    login: {
+      ...grantOf(call, role, name),
+      metadata,
+      alias: { name, metadata },
+      groupAliases: groups,
+      internal: { role: role.name },
+    },
+  };
+}
