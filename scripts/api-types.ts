@@ -2,10 +2,15 @@
  * Writes the types of every operation, `src/api/engines.ts`: `npm run api-types`.
  *
  * `npm run api-types -- openbao-2.7.2 vault-1.21.0`, or `-- all`, first starts these servers and records anew what they
- * offer and answer. What this build of a server lacks, and an earlier one had, is kept.
+ * offer and answer. The engines that the minimal build of Vault lacks are recorded from the nearest full build.
  */
-import { writeFileSync } from 'node:fs';
-import { type FlavorId, flavorIdOf, flavorIds } from '../test/servers/flavors.ts';
+import { realpathSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { startClouds } from '../test/logins/cloud-stand-ins.ts';
+import { fullVault } from '../test/logins/plugin-server.ts';
+import { type FlavorId, flavorIdOf, flavorIds, flavors } from '../test/servers/flavors.ts';
+import { installServer } from '../test/servers/install-server.ts';
+import { createDoomedFolder } from '../test/servers/reaper.ts';
 import type { Sample } from './api/answers.ts';
 import { withSample } from './api/answers.ts';
 import { recordAnswers } from './api/answers-of-server.ts';
@@ -14,18 +19,26 @@ import { type Operations, partsOf } from './api/operation.ts';
 import { startApi } from './api/record-server.ts';
 import { writeTypes } from './api/write-types.ts';
 
-async function record(id: FlavorId): Promise<void> {
-  await using api = await startApi(id);
+/** Records the answers of a server, and returns its operations. */
+async function tour(id: FlavorId): Promise<Operations> {
+  await installServer(id);
+  await using clouds = await startClouds();
+  const plugins = realpathSync(createDoomedFolder());
+  writeFileSync(join(plugins, 'tour'), '');
+  await using api = await startApi(id, {
+    // The Kubernetes engine only checks that these two are set.
+    env: {
+      ...clouds.env,
+      KUBERNETES_SERVICE_HOST: 'kubernetes.example',
+      KUBERNETES_SERVICE_PORT_HTTPS: '443',
+    },
+    extra: `plugin_directory = ${JSON.stringify(plugins)}\nintrospection_endpoint = true`,
+  });
   const { answers, refusals } = await recordAnswers(api);
   const operations: Record<string, Operations[string]> = { ...api.operations };
   for (const [name, reason] of refusals) {
     if (/enterprise-only/i.test(reason)) operations[name] = { ...operations[name], enterprise: true };
   }
-  const engines = new Set(Object.keys(operations).map(name => partsOf(name).engine));
-  const before = readServers().find(each => each.id === id)?.operations ?? {};
-  for (const [name, operation] of Object.entries(before))
-    if (!engines.has(partsOf(name).engine)) operations[name] = operation;
-  writeServer({ id, recorded: new Date().toISOString().slice(0, 10), operations });
 
   const all: Record<string, readonly Sample[]> = { ...readAnswers() };
   for (const [name, samples] of answers) all[name] = samples.reduce(withSample, all[name] ?? []);
@@ -36,6 +49,16 @@ async function record(id: FlavorId): Promise<void> {
   console.log(`${id}: ${Object.keys(operations).length} operations, ${answers.size} of them answered`);
   for (const reason of api.notMounted) console.log(`  not mounted: ${reason}`);
   for (const [name, reason] of unanswered) console.log(`  no answer: ${name}: ${reason}`);
+  return operations;
+}
+
+async function record(id: FlavorId): Promise<void> {
+  const own = await tour(id);
+  const engines = new Set(Object.keys(own).map(name => partsOf(name).engine));
+  const full = flavors[id].source === 'go' ? await tour(fullVault) : {};
+  const missing = Object.entries(full).filter(([name]) => !engines.has(partsOf(name).engine));
+  const operations = { ...own, ...Object.fromEntries(missing) };
+  writeServer({ id, recorded: new Date().toISOString().slice(0, 10), operations });
 }
 
 async function main(): Promise<void> {

@@ -8,6 +8,8 @@ export type FieldTypes = Readonly<Record<string, string>>;
 const ownAnswers: FieldTypes = {
   'cubbyhole read {+path}': 'Values',
   'kv1 read {+path}': 'Values',
+  'sys read external-keys/configs/{config}': 'Values',
+  'sys read external-keys/configs/{config}/keys/{key}': 'Values',
   'sys read internal/specs/openapi': 'Values',
   'sys write internal/specs/openapi': 'Values',
   'sys write workflows/execute/{+path}': 'unknown',
@@ -50,13 +52,13 @@ export function answerType(
   if (seen.length === 0 && samples.some(each => each !== null)) return typeOfSamples(samples);
   const fields = [...new Set([...Object.keys(declared), ...seen.flatMap(each => Object.keys(each))])].sort();
   if (fields.length === 0) return samples.length > 0 || /^\S+ delete\b/.test(name) ? 'null' : 'unknown';
-  const lines = fields.map(field => {
+  const lines = fields.map((field): Field => {
     const values = seen.flatMap(each => (field in each ? [each[field] as Sample] : []));
     const said = declared[field] ?? written[field];
     const type = ownFields[name]?.[field] ?? fieldType(values, said);
-    return `${keyOf(field)}${values.length < seen.length ? '?' : ''}: ${type}`;
+    return [field, values.length < seen.length ? '?' : '', type];
   });
-  return `{ ${lines.join('; ')} }${samples.includes(null) ? ' | null' : ''}`;
+  return `{ ${membersOf(lines).join('; ')} }${samples.includes(null) ? ' | null' : ''}`;
 }
 
 function hasFields(sample: Sample): sample is Readonly<Record<string, Sample>> {
@@ -83,7 +85,14 @@ function listType(samples: readonly Sample[]): string {
   return infos.length === 0 ? 'Keys' : `Keys<${typeOfSamples(infos)}>`;
 }
 
-/** A field as a type names it. */
-export function keyOf(name: string): string {
-  return /^[a-z_]\w*$/i.test(name) ? name : JSON.stringify(name);
+export type Field = readonly [name: string, mark: '' | '?', type: string];
+
+/** The members of an object type. Fields that differ only in their name share one, which `Op` splits again. */
+export function membersOf(fields: readonly Field[]): readonly string[] {
+  const groups = new Map<string, string>();
+  for (const [name, mark, type] of fields) {
+    const rest = `${mark}: ${type}`;
+    groups.set(rest, `${groups.get(rest) ?? ''} ${name}`.trim());
+  }
+  return [...groups].map(([rest, names]) => (/^[a-z_]\w*$/i.test(names) ? names : `'${names}'`) + rest);
 }

@@ -1,27 +1,51 @@
 import type { OperationName } from './operation.ts';
 import type { RunningApi } from './record-server.ts';
 import { Recorder } from './recorder.ts';
+import { tourAcme } from './tour/acme.ts';
+import { callsOut, tourClouds } from './tour/clouds.ts';
+import { tourExtensions } from './tour/extensions.ts';
 import { tourIdentity } from './tour/identity.ts';
 import { tourAppRole, tourOtherLogins, tourTokens } from './tour/logins.ts';
 import { tourDatabase, tourLdap, tourWebServices } from './tour/outside-engines.ts';
 import { tourPki } from './tour/pki.ts';
+import { tourSecondParties } from './tour/second-parties.ts';
 import { tourKv, tourSsh, tourTotp } from './tour/secret-engines.ts';
 import { tourSeal, tourSys } from './tour/sys.ts';
 import { tourTransit } from './tour/transit.ts';
 
 /** What would end the tour, or hold it up. */
 const neverSwept =
-  /^sys \w+ (?:seal|step-down|monitor|pprof\/(?:profile|trace)|storage\/raft\/(?:remove-peer|snapshot$|snapshot-force|bootstrap)|raw)|^sys write (?:init|rekey|rotate\/root|unseal)/;
+  /^sys \w+ (?:seal$|step-down|monitor|pprof\/(?:profile|trace)|storage\/raft\/(?:remove-peer|snapshot$|snapshot-force|bootstrap)|raw)|^sys write (?:init|rekey|rotate\/root|unseal)/;
 /** What takes the ground from under the rest. */
 const sweptLast = /^(?:sys delete (?:mounts|auth|audit|namespaces)|auth\/token)/;
 
 /** Calls as many operations of a server as can be had here, and keeps what their answers look like. */
 export async function recordAnswers(api: RunningApi): Promise<Recorder> {
   const recorder = new Recorder(api.cluster.first, api.token, api.operations);
-  const tours = [tourAppRole, tourPki, tourOtherLogins, tourTokens, tourTransit, tourKv, tourSsh, tourTotp];
-  for (const tour of [...tours, tourDatabase, tourWebServices, tourLdap, tourIdentity, tourSys])
+  const tours = [
+    tourAppRole,
+    tourPki,
+    tourAcme,
+    tourOtherLogins,
+    tourTokens,
+    tourTransit,
+    tourKv,
+    tourSsh,
+    tourTotp,
+  ];
+  for (const tour of [
+    ...tours,
+    tourDatabase,
+    tourWebServices,
+    tourLdap,
+    tourClouds,
+    tourIdentity,
+    tourSecondParties,
+    tourExtensions,
+    tourSys,
+  ])
     await tour(recorder);
-  const never = (name: OperationName): boolean => neverSwept.test(name);
+  const never = (name: OperationName): boolean => neverSwept.test(name) || callsOut.test(name);
   await recorder.sweep(['read', 'list', 'scan'], never);
   await recorder.sweep(['delete'], name => never(name) || sweptLast.test(name));
   await recorder.sweep(['delete'], never);

@@ -31,4 +31,8 @@ export function partsOf(name: OperationName): {
 export const fixedEngines: readonly string[] = ['sys', 'identity', 'cubbyhole', 'auth/token'];
 
 /** Second names for one engine: servers document them twice, alike. */
-export const sameEngines: Readonly<Record<string, string>> = { 'auth/oidc': 'auth/jwt', openldap: 'ldap' };
+export const sameEngines: Readonly<Record<string, string>> = {
+  'auth/oidc': 'auth/jwt',
+  'auth/pcf': 'auth/cf',
+  openldap: 'ldap',
+};

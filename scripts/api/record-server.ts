@@ -1,7 +1,7 @@
 import { type FlavorId, flavors } from '../../test/servers/flavors.ts';
 import { unsealWith } from '../../test/servers/init-and-unseal.ts';
 import { plainRequest } from '../../test/servers/plain-request.ts';
-import { type ServerCluster, startCluster } from '../../test/servers/start-cluster.ts';
+import { type ServerCluster, type StartOptions, startCluster } from '../../test/servers/start-cluster.ts';
 import { waitUntil } from '../../test/servers/wait-until.ts';
 import { type Operations, sameEngines } from './operation.ts';
 import { type ApiDocument, readDocument } from './read-document.ts';
@@ -17,8 +17,16 @@ export interface RunningApi extends AsyncDisposable {
 }
 
 /** Starts one node of a server, mounts every engine and auth method that is built in, and reads what it offers. */
-export async function startApi(flavor: FlavorId): Promise<RunningApi> {
-  const cluster = await startCluster({ flavor, allowApiAudit: true, extraListener: oldCeremonies(flavor) });
+export async function startApi(
+  flavor: FlavorId,
+  more: Pick<StartOptions, 'env' | 'extra'> = {},
+): Promise<RunningApi> {
+  const cluster = await startCluster({
+    ...more,
+    flavor,
+    allowApiAudit: true,
+    extraListener: oldCeremonies(flavor),
+  });
   try {
     const { body, text: initAnswer } = await plainRequest(cluster.first, 'PUT', 'sys/init', {
       body: { secret_shares: 1, secret_threshold: 1 },

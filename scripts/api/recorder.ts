@@ -31,6 +31,11 @@ export class Recorder {
   readonly answers: Map<OperationName, readonly Sample[]> = new Map();
   /** What was refused, with the server's words. */
   readonly refusals: Map<OperationName, string> = new Map();
+  /** The latest answer as it came. */
+  last: { readonly headers: globalThis.Headers; readonly text: string } = {
+    headers: new Headers(),
+    text: '',
+  };
   readonly #server: { readonly address: string };
   readonly #token: string;
   /** `{name}` may be written for `{+name}`. */
@@ -90,7 +95,8 @@ export class Recorder {
       headers,
     );
     if (status < 200 || status > 299) {
-      if (!this.answers.has(name)) this.refusals.set(name, `${status} ${text.trim().slice(0, 300)}`);
+      if (!this.answers.has(name) && !this.refusals.has(name))
+        this.refusals.set(name, `${status} ${text.trim().slice(0, 300)}`);
       return {};
     }
     for (const [, parameter = ''] of path.matchAll(/\{(\w+)\}/g)) {
@@ -113,7 +119,8 @@ export class Recorder {
     try {
       const init = { method, headers, signal, ...(body && { body: JSON.stringify(body) }) };
       const response = await fetch(`${this.#server.address}/v1/${path}`, init);
-      return { status: response.status, text: await response.text() };
+      this.last = { headers: response.headers, text: await textOf(response) };
+      return { status: response.status, text: this.last.text };
     } catch (error) {
       // A server that panics closes the connection.
       return { status: 0, text: String(error) };
@@ -143,6 +150,13 @@ export class Recorder {
       }
     }
   }
+}
+
+/** The log of a server never ends, so only its start is read. */
+async function textOf(response: Response): Promise<string> {
+  if (!response.url.includes('/sys/monitor')) return await response.text();
+  for await (const chunk of response.body ?? []) return Buffer.from(chunk).toString();
+  return '';
 }
 
 function readAnswer(text: string): { readonly sample: Sample; readonly answer: Answer } {

@@ -5,7 +5,7 @@ export class SharedTypes {
 
   /** A mark in place of a long type, which `unfold` replaces when all are known. */
   use(operation: string, type: string): string {
-    if (type.length < 80) return type;
+    if (type.length < 16) return type;
     this.#operations.set(type, [...(this.#operations.get(type) ?? []), operation]);
     return `«${type}»`;
   }

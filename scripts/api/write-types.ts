@@ -1,4 +1,4 @@
-import { answerType, type FieldTypes, keyOf } from './answer-type.ts';
+import { answerType, type Field, type FieldTypes, membersOf } from './answer-type.ts';
 import type { Answers, RecordedServer } from './api-files.ts';
 import { nameOf, type Operation, type OperationName, partsOf, sameEngines } from './operation.ts';
 import { SharedTypes, typeName } from './shared-types.ts';
@@ -36,22 +36,20 @@ export function writeTypes(servers: readonly RecordedServer[], answers: Answers)
       answerType(name, variants, answers[name] ?? [], plainFields(written)),
     );
     const where =
-      on.join() === servers.map(({ id }) => id).join() ? '' : `; on: ${on.map(id => `'${id}'`).join(' | ')}`;
+      on.join() === servers.map(({ id }) => id).join() ? '' : `, ${on.map(id => `'${id}'`).join(' | ')}`;
     const verbs = engines.get(engine) ?? new Map<string, string[]>();
     engines.set(engine, verbs);
-    verbs.set(verb, [
-      ...(verbs.get(verb) ?? []),
-      `    '${path}': { takes: ${takes}; gives: ${gives}${where} };`,
-    ]);
+    verbs.set(verb, [...(verbs.get(verb) ?? []), `    '${path}': Op<${takes}, ${gives}${where}>;`]);
   }
   return [
     '/**',
     ' * Every operation of these servers, with all engines and auth methods that are built in:',
     ` * ${servers.map(({ id, recorded }) => `${id} (${recorded})`).join(', ')}.`,
+    ' * The engines that a minimal build of Vault lacks are from the nearest full build.',
     ' *',
     ' * Written by `npm run api-types` from their own OpenAPI documents and from recorded answers. Do not edit.',
     ' */',
-    "import type { Duration, Keys, None, OwnFields, Texts, Values } from './operation.ts';",
+    "import type { Duration, Keys, None, Op, OwnFields, Texts, Values } from './operation.ts';",
     '',
     ...shared.declare(),
     '',
@@ -102,14 +100,18 @@ function fieldsType(name: OperationName, path: string, variants: readonly Operat
   }
   const fields = [...types]
     .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([field, each]) => {
-      const type = [...each].join(' | ');
-      return needed.get(field) === variants.length
-        ? `${keyOf(field)}: ${type}`
-        : `${keyOf(field)}?: ${type} | undefined`;
-    });
-  const parameters = [...path.matchAll(/\{\+?(\w+)\}/g)].map(([, each]) => `${each}: string`);
-  const all = [...parameters, ...fields, ...(openFields.test(name) ? ['[field: string]: unknown'] : [])];
+    .map(
+      ([field, each]): Field => [
+        field,
+        needed.get(field) === variants.length ? '' : '?',
+        [...each].join(' | '),
+      ],
+    );
+  const parameters = [...path.matchAll(/\{\+?(\w+)\}/g)].map(([, each = '']): Field => [each, '', 'string']);
+  const all = [
+    ...membersOf([...parameters, ...fields]),
+    ...(openFields.test(name) ? ['[field: string]: unknown'] : []),
+  ];
   return all.length === 0 ? 'None' : `{ ${all.join('; ')} }`;
 }
 

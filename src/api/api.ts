@@ -6,10 +6,11 @@ import type { Operation, OperationAnswer, OperationArguments } from './operation
 export type EngineName = keyof Engines;
 
 /** The operations of one verb: a path as the API pages write it, then its parameters and fields in one object. */
+// With `infer`, the compiler works out the operation that is called, not every one of this verb.
 export type CallPath<Paths> = <Path extends keyof Paths & string>(
   path: Path,
-  ...rest: Paths[Path] extends Operation ? OperationArguments<Paths[Path]> : never
-) => Promise<Paths[Path] extends Operation ? OperationAnswer<Paths[Path]['gives']> : never>;
+  ...rest: Paths[Path] extends infer Called extends Operation ? OperationArguments<Called> : never
+) => Promise<Paths[Path] extends infer Called extends Operation ? OperationAnswer<Called['gives']> : never>;
 
 /** The operations of an engine, by the words of the servers' command line. */
 export type EngineApi<Name extends EngineName> = {

@@ -1,1304 +1,1931 @@
 /**
  * Every operation of these servers, with all engines and auth methods that are built in:
- * openbao-2.7.2 (2026-12-21), openbao-2.6.2 (2026-12-21), vault-1.21.0 (2026-12-21).
+ * openbao-2.7.2 (2026-12-25), openbao-2.6.2 (2026-12-25), vault-1.21.0 (2026-12-25).
+ * The engines that a minimal build of Vault lacks are from the nearest full build.
  *
  * Written by `npm run api-types` from their own OpenAPI documents and from recorded answers. Do not edit.
  */
-import type { Duration, Keys, None, OwnFields, Texts, Values } from './operation.ts';
+import type { Duration, Keys, None, Op, OwnFields, Texts, Values } from './operation.ts';
 
-type ApproleRoleCustomSecretIdData = { secret_id: string; secret_id_accessor: string; secret_id_num_uses: number; secret_id_ttl: number };
-type ApproleRoleSecretIdAccessorLookupData = { cidr_list: readonly string[]; creation_time: string; expiration_time: string; last_updated_time: string; metadata: Texts; secret_id_accessor: string; secret_id_num_uses: number; secret_id_ttl: number; token_bound_cidrs: readonly string[] } | null;
-type JwtCelRoleFields = { name: string; bound_audiences?: readonly string[] | undefined; cel_program?: Values | undefined; clock_skew_leeway?: Duration | undefined; expiration_leeway?: Duration | undefined; message?: string | undefined; not_before_leeway?: Duration | undefined };
-type JwtCelRoleData = { bound_audiences: readonly string[]; cel_program: { expression: string }; clock_skew_leeway: number; expiration_leeway: number; message: string; name: string; not_before_leeway: number };
-type KerberosConfigLdapFields = { anonymous_group_search?: boolean | undefined; binddn?: string | undefined; bindpass?: string | undefined; case_sensitive_names?: boolean | undefined; certificate?: string | undefined; client_tls_cert?: string | undefined; client_tls_key?: string | undefined; connection_timeout?: Duration | undefined; deny_null_bind?: boolean | undefined; dereference_aliases?: "always" | "finding" | "never" | "searching" | undefined; discoverdn?: boolean | undefined; groupattr?: string | undefined; groupdn?: string | undefined; groupfilter?: string | undefined; insecure_tls?: boolean | undefined; max_page_size?: number | undefined; request_timeout?: Duration | undefined; starttls?: boolean | undefined; tls_max_version?: "tls10" | "tls11" | "tls12" | "tls13" | undefined; tls_min_version?: "tls10" | "tls11" | "tls12" | "tls13" | undefined; token_bound_cidrs?: readonly string[] | undefined; token_explicit_max_ttl?: Duration | undefined; token_max_ttl?: Duration | undefined; token_no_default_policy?: boolean | undefined; token_num_uses?: number | undefined; token_period?: Duration | undefined; token_policies?: readonly string[] | undefined; token_strictly_bind_ip?: boolean | undefined; token_ttl?: Duration | undefined; token_type?: string | undefined; upndomain?: string | undefined; url?: string | undefined; use_pre111_group_cn_behavior?: boolean | undefined; use_token_groups?: boolean | undefined; userattr?: string | undefined; userdn?: string | undefined; userfilter?: string | undefined; username_as_alias?: boolean | undefined };
-type TokenLookupData = { accessor: string; bound_cidrs?: readonly string[]; creation_time: number; creation_ttl: number; display_name: string; entity_id: string; expire_time: null | string; explicit_max_ttl: number; external_namespace_policies?: Values; id: string; identity_policies?: readonly string[]; issue_time?: string; last_renewal?: string; last_renewal_time?: number; meta: Texts | null; namespace_path?: string; num_uses: number; orphan: boolean; path: string; period?: number; policies: readonly string[]; renewable?: boolean; role?: string; ttl: number; type: string };
-type TokenCreateFields = { display_name?: string | undefined; entity_alias?: string | undefined; explicit_max_ttl?: string | undefined; id?: string | undefined; lease?: string | undefined; meta?: Texts | undefined; no_default_policy?: boolean | undefined; no_parent?: boolean | undefined; num_uses?: number | undefined; period?: string | undefined; policies?: readonly string[] | undefined; renewable?: boolean | undefined; ttl?: string | undefined; type?: string | undefined };
+type AdLibraryFields = { name: string };
+type AdLibraryData = { disable_check_in_enforcement: boolean; 'max_ttl ttl': number; service_account_names: readonly string[] };
+type AdLibraryManageCheckInFields = { name: string; service_account_names?: readonly string[] };
+type AdLibraryManageCheckInData = { check_ins: readonly unknown[] };
+type AdLibraryFields2 = { name: string; disable_check_in_enforcement?: boolean; 'max_ttl ttl'?: Duration; service_account_names?: readonly string[] };
+type AdLibraryCheckInData = { check_ins: readonly string[] };
+type AdLibraryCheckOutFields = { name: string; ttl?: Duration };
+type AdLibraryCheckOutData = { 'password service_account_name': string };
+type AlicloudConfigData = { access_key: string };
+type AlicloudRoleFields = { role: string };
+type ApproleRoleFields = { role_name: string };
+type ApproleRoleSecretIdAccessorDestroyFields = { role_name: string; secret_id_accessor?: string };
+type ApproleRoleSecretIdDestroyFields = { role_name: string; secret_id?: string };
+type ApproleRoleCustomSecretIdData = { 'secret_id secret_id_accessor': string; 'secret_id_num_uses secret_id_ttl': number };
+type ApproleRoleSecretIdAccessorLookupData = { 'cidr_list token_bound_cidrs': readonly string[]; 'creation_time expiration_time last_updated_time secret_id_accessor': string; metadata: Texts; 'secret_id_num_uses secret_id_ttl': number } | null;
+type AwsConfigCertificateFields = { cert_name: string };
+type AwsConfigStsFields = { account_id: string };
+type AwsIdentityAccesslistFields = { instance_id: string };
+type AwsRoletagBlacklistFields = { role_tag: string };
+type AwsConfigTidyIdentityAccesslistData = { disable_periodic_tidy: boolean; safety_buffer: number };
+type AwsRoletagBlacklistData = { 'creation_time expiration_time': string };
+type AwsConfigTidyIdentityAccesslistFields = { disable_periodic_tidy?: boolean; safety_buffer?: Duration };
+type AwsTidyIdentityAccesslistFields = { safety_buffer?: Duration };
+type GcpLoginFields = { 'jwt role'?: string };
+type GcpRoleLabelsFields = { name: string; 'add remove'?: readonly string[] };
+type GithubMapTeamsData = { keys: readonly string[] };
+type GithubMapTeamsData2 = { 'key value': string };
+type GithubLoginFields = { token?: string };
+type GithubMapTeamsFields = { key: string; value?: string };
+type JwtCelRoleFields = { name: string; bound_audiences?: readonly string[]; cel_program?: Values; 'clock_skew_leeway expiration_leeway not_before_leeway'?: Duration; message?: string };
+type JwtCelRoleData = { bound_audiences: readonly string[]; cel_program: { expression: string }; 'clock_skew_leeway expiration_leeway not_before_leeway': number; 'message name': string };
+type KerberosGroupsData = { policies: readonly string[] };
+type KerberosGroupsFields = { name: string; policies?: readonly string[] };
+type LdapLoginFields = { username: string; password?: string };
+type LdapUsersFields = { name: string; 'groups policies'?: readonly string[] };
+type TokenLookupData = { 'accessor display_name entity_id id path type': string; 'bound_cidrs identity_policies'?: readonly string[]; 'creation_time creation_ttl explicit_max_ttl num_uses ttl': number; expire_time: null | string; external_namespace_policies?: Values; 'issue_time last_renewal namespace_path role'?: string; 'last_renewal_time period'?: number; meta: Texts | null; orphan: boolean; policies: readonly string[]; renewable?: boolean };
+type TokenCreateFields = { 'display_name entity_alias explicit_max_ttl id lease period ttl type'?: string; meta?: Texts; 'no_default_policy no_parent renewable'?: boolean; num_uses?: number; policies?: readonly string[] };
+type TokenLookupAccessorFields = { accessor?: string };
+type TokenRenewFields = { increment?: Duration; token?: string };
+type UserpassUsersFields = { username: string };
+type AwsCredsFields = { name: string; 'role_arn role_session_name ttl'?: string };
+type AwsCredsData = { 'access_key secret_key': string; 'arn security_token'?: string; session_token: null | string; ttl?: number };
+type AwsStaticRolesData = { 'assume_role_arn assume_role_session_name external_id id name username': string; rotation_period: number };
+type AwsStsData = { 'access_key arn secret_key security_token session_token': string; ttl: number };
+type AwsCredsFields2 = { name: string; 'mfa_code role_arn role_session_name'?: string; ttl?: Duration };
+type CubbyholeFields = { path: string };
+type CubbyholeFields2 = { read_snapshot_id?: string };
+type CubbyholeFields3 = { path: string; read_snapshot_id?: string };
+type DatabaseCredsData = { 'password username': string };
+type DatabaseStaticCredsFields = { name: string; read_snapshot_id?: string };
+type GcpKeyFields = { roleset: string; 'key_algorithm key_type ttl'?: string };
+type GcpRolesetTokenFields = { roleset: string };
+type GcpKeyFields2 = { roleset: string; 'key_algorithm key_type'?: string; ttl?: Duration };
+type GcpkmsDecryptFields = { key: string; 'additional_authenticated_data ciphertext'?: string; key_version?: number };
+type IdentityMfaMethodDuoFields = { method_id: string };
 type IdentityAliasIdData = Keys<{ canonical_id: string; custom_metadata: Texts | null; local: boolean; metadata: Texts | null; mount_accessor: string; mount_path: string; mount_type: string; name: string }>;
-type IdentityAliasIdData2 = { canonical_id: string; creation_time: string; custom_metadata: unknown; id: string; last_update_time: string; local: boolean; merged_from_canonical_ids: unknown; metadata: unknown; mount_accessor: string; mount_path: string; mount_type: string; name: string; namespace_id: string };
-type IdentityEntityIdData = { aliases: readonly { canonical_id: string; creation_time: string; custom_metadata: Texts; id: string; last_update_time: string; local: boolean; merged_from_canonical_ids: unknown; metadata: unknown; mount_accessor: string; mount_path: string; mount_type: string; name: string }[]; creation_time: string; direct_group_ids: readonly unknown[]; disabled: boolean; group_ids: readonly unknown[]; id: string; inherited_group_ids: readonly unknown[]; last_update_time: string; merged_entity_ids: unknown; metadata: Texts; name: string; namespace_id: string; policies: readonly string[] };
-type IdentityMfaMethodTotpData = { algorithm: string; digits: number; id: string; issuer: string; key_size: number; max_validation_attempts: number; name: string; namespace_id: string; namespace_path: string; period: number; qr_size: number; skew: number; type: string };
+type IdentityAliasIdData2 = { 'canonical_id creation_time id last_update_time mount_accessor mount_path mount_type name namespace_id': string; 'custom_metadata merged_from_canonical_ids metadata': unknown; local: boolean };
+type IdentityEntityIdData = { aliases: readonly { canonical_id: string; creation_time: string; custom_metadata: Texts; id: string; last_update_time: string; local: boolean; merged_from_canonical_ids: unknown; metadata: unknown; mount_accessor: string; mount_path: string; mount_type: string; name: string }[]; 'creation_time id last_update_time name namespace_id': string; 'direct_group_ids group_ids inherited_group_ids': readonly unknown[]; disabled: boolean; merged_entity_ids: unknown; metadata: Texts; policies: readonly string[] };
+type IdentityMfaMethodTotpData = { 'algorithm id issuer name namespace_id namespace_path type': string; 'digits key_size max_validation_attempts period qr_size skew': number };
 type IdentityOidcWellKnownKeysData = { keys: readonly { alg: string; e: string; kid: string; kty: string; n: string; use: string }[] };
-type IdentityLookupEntityFields = { alias_id?: string | undefined; alias_mount_accessor?: string | undefined; alias_name?: string | undefined; id?: string | undefined; name?: string | undefined };
-type Kv2DataFields = { path: string; data?: Values | undefined; options?: Values | undefined; version?: number | undefined };
-type Kv2DataData = { created_time: string; custom_metadata: Values | null; deletion_time: string; destroyed: boolean; version: number };
-type Kv2MetadataFields = { path: string; after?: string | undefined; cas_required?: boolean | undefined; custom_metadata?: Values | undefined; delete_version_after?: Duration | undefined; exclude_deleted?: boolean | undefined; limit?: number | undefined; max_versions?: number | undefined; metadata_cas?: number | undefined; metadata_cas_required?: boolean | undefined };
-type PkiIssuerFields = { issuer_ref: string; crl_distribution_points?: readonly string[] | undefined; delta_crl_distribution_points?: readonly string[] | undefined; enable_aia_url_templating?: boolean | undefined; issuer_name?: string | undefined; issuing_certificates?: readonly string[] | undefined; leaf_not_after_behavior?: string | undefined; manual_chain?: readonly string[] | undefined; ocsp_servers?: readonly string[] | undefined; revocation_signature_algorithm?: string | undefined; usage?: readonly string[] | undefined };
-type PkiIssuerData = { ca_chain: readonly string[]; certificate: string; crl_distribution_points: readonly string[]; delta_crl_distribution_points: readonly string[]; enable_aia_url_templating?: boolean; issuer_id: string; issuer_name: string; issuing_certificates: readonly string[]; key_id: string; leaf_not_after_behavior: string; manual_chain: readonly string[] | null; ocsp_servers: readonly string[]; revocation_signature_algorithm: string; revocation_time?: number; revocation_time_rfc3339?: string; revoked: boolean; usage: string };
-type PkiRolesFields = { name: string; allow_any_name?: boolean | undefined; allow_bare_domains?: boolean | undefined; allow_glob_domains?: boolean | undefined; allow_globs_in_identity_templates?: boolean | undefined; allow_ip_sans?: boolean | undefined; allow_localhost?: boolean | undefined; allow_subdomains?: boolean | undefined; allow_wildcard_certificates?: boolean | undefined; allowed_domains?: readonly string[] | undefined; allowed_domains_template?: boolean | undefined; allowed_ip_sans_cidr?: readonly string[] | undefined; allowed_other_sans?: readonly string[] | undefined; allowed_serial_numbers?: readonly string[] | undefined; allowed_uri_sans?: readonly string[] | undefined; allowed_uri_sans_template?: boolean | undefined; allowed_user_ids?: readonly string[] | undefined; backend?: string | undefined; basic_constraints_valid_for_non_ca?: boolean | undefined; client_flag?: boolean | undefined; cn_validations?: readonly string[] | undefined; code_signing_flag?: boolean | undefined; country?: readonly string[] | undefined; email_protection_flag?: boolean | undefined; enforce_hostnames?: boolean | undefined; ext_key_usage?: readonly string[] | undefined; ext_key_usage_oids?: readonly string[] | undefined; generate_lease?: boolean | undefined; issuer_ref?: string | undefined; key_bits?: number | undefined; key_type?: "any" | "ec" | "ed25519" | "mldsa" | "rsa" | undefined; key_usage?: readonly string[] | undefined; locality?: readonly string[] | undefined; max_ttl?: Duration | undefined; no_store?: boolean | undefined; not_after?: string | undefined; not_after_bound?: "an explicit timestamp" | "forbid" | "permit" | "ttl-limited" | undefined; not_before?: string | undefined; not_before_bound?: "duration" | "forbid" | "permit" | undefined; not_before_duration?: Duration | undefined; organization?: readonly string[] | undefined; ou?: readonly string[] | undefined; policy_identifiers?: readonly string[] | undefined; postal_code?: readonly string[] | undefined; province?: readonly string[] | undefined; require_cn?: boolean | undefined; serial_number_source?: string | undefined; server_flag?: boolean | undefined; signature_bits?: number | undefined; street_address?: readonly string[] | undefined; ttl?: Duration | undefined; use_csr_common_name?: boolean | undefined; use_csr_sans?: boolean | undefined; use_pss?: boolean | undefined };
-type PkiRolesData = { allow_any_name: boolean; allow_bare_domains: boolean; allow_glob_domains: boolean; allow_globs_in_identity_templates?: boolean; allow_ip_sans: boolean; allow_localhost: boolean; allow_subdomains: boolean; allow_token_displayname: boolean; allow_wildcard_certificates: boolean; allowed_domains: readonly string[]; allowed_domains_template: boolean; allowed_ip_sans_cidr?: readonly string[]; allowed_other_sans: readonly string[]; allowed_serial_numbers: readonly string[]; allowed_uri_sans: readonly string[]; allowed_uri_sans_template: boolean; allowed_user_ids: readonly string[]; basic_constraints_valid_for_non_ca: boolean; client_flag: boolean; cn_validations: readonly string[]; code_signing_flag: boolean; country: readonly string[]; email_protection_flag: boolean; enforce_hostnames: boolean; ext_key_usage: readonly string[]; ext_key_usage_oids: readonly string[]; generate_lease: boolean; issuer_ref: string; key_bits: number; key_type: string; key_usage: readonly string[]; locality: readonly string[]; max_ttl: number; no_store: boolean; not_after: string; not_after_bound?: string; not_before?: string; not_before_bound?: string; not_before_duration: number; organization: readonly string[]; ou: readonly string[]; policy_identifiers: readonly string[]; postal_code: readonly string[]; province: readonly string[]; require_cn: boolean; serial_number_source?: string; server_flag: boolean; signature_bits: number; street_address: readonly string[]; ttl: number; use_csr_common_name: boolean; use_csr_sans: boolean; use_pss: boolean };
-type PkiAcmeDirectoryData = { keyChange: string; meta: { externalAccountRequired: boolean }; newAccount: string; newNonce: string; newOrder: string; revokeCert: string };
-type PkiCertCrlData = { ca_chain?: string; certificate: string; issuer_id?: string; revocation_time: number; revocation_time_rfc3339: string };
-type PkiConfigAcmeData = { allow_role_ext_key_usage: boolean; allowed_issuers: readonly string[]; allowed_roles: readonly string[]; default_directory_policy: string; dns_resolver: string; eab_policy: string; enabled: boolean; max_ttl?: number };
-type PkiConfigAutoTidyData = { acme_account_safety_buffer: number; enabled: boolean; interval_duration: number; issuer_safety_buffer: number; maintain_stored_certificate_counts: boolean; max_startup_backoff_duration?: number; min_startup_backoff_duration?: number; page_size?: number; pause_duration: string; publish_stored_certificate_count_metrics: boolean; revocation_queue_safety_buffer?: number; revoked_safety_buffer?: number; safety_buffer: number; tidy_acme: boolean; tidy_cert_metadata?: boolean; tidy_cert_store: boolean; tidy_cmpv2_nonce_store?: boolean; tidy_cross_cluster_revoked_certs?: boolean; tidy_expired_issuers: boolean; tidy_invalid_certs?: boolean; tidy_move_legacy_ca_bundle: boolean; tidy_revocation_queue?: boolean; tidy_revoked_cert_issuer_associations: boolean; tidy_revoked_certs: boolean };
-type PkiConfigCrlData = { allow_expired_cert_revocation?: boolean; auto_rebuild: boolean; auto_rebuild_grace_period: string; cross_cluster_revocation?: boolean; delta_rebuild_interval: string; disable: boolean; enable_delta: boolean; expiry: string; max_crl_entries?: number; ocsp_disable: boolean; ocsp_expiry: string; unified_crl?: boolean; unified_crl_on_existing_paths?: boolean };
-type PkiConfigUrlsData = { crl_distribution_points: readonly string[]; delta_crl_distribution_points: readonly string[]; enable_templating: boolean; issuing_certificates: readonly string[]; ocsp_servers: readonly string[] };
-type PkiAcmeNewAccountFields = { payload?: string | undefined; protected?: string | undefined; signature?: string | undefined };
-type PkiAcmeNewEabData = { acme_directory: string; created_on: string; id: string; key: string; key_type: string };
-type PkiAcmeOrderFields = { order_id: string; payload?: string | undefined; protected?: string | undefined; signature?: string | undefined };
-type PkiCelIssueData = { ca_chain: readonly string[]; certificate: string; expiration: number; issuing_ca: string; not_before: number; private_key: string; private_key_type: string; serial_number: string };
-type PkiConfigCaData = { existing_issuers: readonly string[]; existing_keys: readonly string[] | null; imported_issuers: readonly string[] | null; imported_keys: readonly string[] | null; mapping: Texts };
-type PkiIntermediateCrossSignData = { csr: string; external_key_ref?: string; key_id: string; private_key?: string; private_key_type?: string };
-type PkiIntermediateGenerateFields = { exported: string; add_basic_constraints?: boolean | undefined; alt_names?: string | undefined; common_name?: string | undefined; country?: readonly string[] | undefined; exclude_cn_from_sans?: boolean | undefined; external_key_ref?: string | undefined; format?: "der" | "pem" | "pem_bundle" | undefined; ip_sans?: readonly string[] | undefined; key_bits?: number | undefined; key_name?: string | undefined; key_ref?: string | undefined; key_type?: "ec" | "ed25519" | "mldsa" | "rsa" | undefined; key_usage?: readonly string[] | undefined; locality?: readonly string[] | undefined; managed_key_id?: string | undefined; managed_key_name?: string | undefined; not_after?: string | undefined; not_before?: string | undefined; not_before_duration?: Duration | undefined; organization?: readonly string[] | undefined; other_sans?: readonly string[] | undefined; ou?: readonly string[] | undefined; postal_code?: readonly string[] | undefined; private_key_format?: "" | "der" | "pem" | "pkcs8" | undefined; province?: readonly string[] | undefined; serial_number?: string | undefined; signature_bits?: number | undefined; street_address?: readonly string[] | undefined; ttl?: Duration | undefined; uri_sans?: readonly string[] | undefined; use_pss?: boolean | undefined };
-type PkiIssueData = { ca_chain: readonly string[]; certificate: string; expiration: number; issuing_ca: string; not_before?: number; private_key: string; private_key_type: string; serial_number: string };
-type PkiIssuerAcmeNewAccountFields = { issuer_ref: string; payload?: string | undefined; protected?: string | undefined; signature?: string | undefined };
-type PkiIssuerAcmeOrderFields = { issuer_ref: string; order_id: string; payload?: string | undefined; protected?: string | undefined; signature?: string | undefined };
-type PkiIssuerRolesAcmeNewAccountFields = { issuer_ref: string; role: string; payload?: string | undefined; protected?: string | undefined; signature?: string | undefined };
-type PkiIssuerRolesAcmeOrderFields = { issuer_ref: string; role: string; order_id: string; payload?: string | undefined; protected?: string | undefined; signature?: string | undefined };
-type PkiIssuerSignIntermediateData = { ca_chain: readonly string[]; certificate: string; expiration: number; issuing_ca: string; serial_number: string };
-type PkiIssuerSignVerbatimData = { ca_chain: readonly string[]; certificate: string; expiration: number; issuing_ca: string; not_before?: number; private_key?: string; private_key_type?: string; serial_number: string };
-type PkiIssuersGenerateRootFields = { exported: string; alt_names?: string | undefined; common_name?: string | undefined; country?: readonly string[] | undefined; exclude_cn_from_sans?: boolean | undefined; excluded_dns_domains?: readonly string[] | undefined; excluded_email_addresses?: readonly string[] | undefined; excluded_ip_ranges?: readonly string[] | undefined; excluded_uri_domains?: readonly string[] | undefined; ext_key_usage?: readonly string[] | undefined; ext_key_usage_oids?: readonly string[] | undefined; external_key_ref?: string | undefined; format?: "der" | "pem" | "pem_bundle" | undefined; ip_sans?: readonly string[] | undefined; issuer_name?: string | undefined; key_bits?: number | undefined; key_name?: string | undefined; key_ref?: string | undefined; key_type?: "ec" | "ed25519" | "mldsa" | "rsa" | undefined; key_usage?: readonly string[] | undefined; locality?: readonly string[] | undefined; managed_key_id?: string | undefined; managed_key_name?: string | undefined; max_path_length?: number | undefined; not_after?: string | undefined; not_before?: string | undefined; not_before_duration?: Duration | undefined; organization?: readonly string[] | undefined; other_sans?: readonly string[] | undefined; ou?: readonly string[] | undefined; permitted_dns_domains?: readonly string[] | undefined; permitted_email_addresses?: readonly string[] | undefined; permitted_ip_ranges?: readonly string[] | undefined; permitted_uri_domains?: readonly string[] | undefined; postal_code?: readonly string[] | undefined; private_key_format?: "" | "der" | "pem" | "pkcs8" | undefined; province?: readonly string[] | undefined; serial_number?: string | undefined; signature_bits?: number | undefined; street_address?: readonly string[] | undefined; ttl?: Duration | undefined; uri_sans?: readonly string[] | undefined; use_pss?: boolean | undefined };
-type PkiIssuersGenerateRootData = { certificate: string; expiration: number; external_key_ref?: string; issuer_id: string; issuer_name: string; issuing_ca: string; key_id: string; key_name: string; private_key?: string; serial_number: string };
-type PkiKeysGenerateExportedFields = { external_key_ref?: string | undefined; key_bits?: number | undefined; key_name?: string | undefined; key_type?: "ec" | "ed25519" | "mldsa" | "rsa" | undefined; managed_key_id?: string | undefined; managed_key_name?: string | undefined };
-type PkiRolesAcmeNewAccountFields = { role: string; payload?: string | undefined; protected?: string | undefined; signature?: string | undefined };
-type PkiRolesAcmeOrderFields = { role: string; order_id: string; payload?: string | undefined; protected?: string | undefined; signature?: string | undefined };
-type SysRekeyVerifyData = { n: number; nonce: string; nounce?: string; progress: number; started: boolean; t: number };
-type SysNamespacesData = Keys<{ custom_metadata: Texts; id: string; locked: boolean; path: string; tainted: boolean; uuid: string }>;
+type IdentityOidcProviderAuthorizeData = { 'code state': string };
+type IdentityOidcProviderUserinfoData = { 'name sub': string };
+type IdentityOidcWellKnownKeysFields = { child: string };
+type IdentityAliasData = { 'canonical_id id': string };
+type IdentityLookupEntityFields = { 'alias_id alias_mount_accessor alias_name id name'?: string };
+type IdentityMfaMethodDuoData = { method_id: string } | null;
+type IdentityMfaMethodTotpAdminDestroyFields = { 'entity_id method_id': string };
+type IdentityMfaMethodTotpAdminGenerateData = { 'barcode url': string };
+type Kv2DataFields = { path: string; 'data options'?: Values; version?: number };
+type Kv2DataData = { 'created_time deletion_time': string; custom_metadata: Values | null; destroyed: boolean; version: number };
+type Kv2MetadataFields = { path: string; after?: string; 'cas_required exclude_deleted metadata_cas_required'?: boolean; custom_metadata?: Values; delete_version_after?: Duration; 'limit max_versions metadata_cas'?: number };
+type Kv2DeleteFields = { path: string; versions?: readonly number[] };
+type LdapCredsData = { distinguished_names: readonly string[]; 'password username': string };
+type LdapLibraryStatusData = Readonly<Record<string, { available: boolean; borrower_client_token?: string }>>;
+type LdapRoleData = { 'creation_ldif deletion_ldif rollback_ldif username_template': string; 'default_ttl max_ttl': number };
+type LdapStaticCredData = { 'dn last_password last_vault_rotation password username': string; 'rotation_period ttl': number };
+type LdapStaticRoleData = { 'dn last_vault_rotation username': string; rotation_period: number };
+type LdapRoleFields = { 'name creation_ldif deletion_ldif': string; 'default_ttl max_ttl'?: Duration; 'rollback_ldif username_template'?: string };
+type LdapStaticRoleFields = { name: string; 'dn username'?: string; rotation_period?: Duration; skip_import_rotation?: boolean };
+type MongodbatlasConfigData = { public_key: string };
+type NomadConfigLeaseData = { 'max_ttl ttl': number };
+type NomadConfigLeaseFields = { 'max_ttl ttl'?: Duration };
+type PkiIssuerFields = { issuer_ref: string };
+type PkiKeyFields = { key_ref: string };
+type PkiCelRolesFields = { name: string; cel_program?: Values };
+type PkiCelRolesData = { cel_program: { expression: string }; name: string };
+type PkiIssuerFields2 = { issuer_ref: string; 'crl_distribution_points delta_crl_distribution_points issuing_certificates manual_chain ocsp_servers usage'?: readonly string[]; enable_aia_url_templating?: boolean; 'issuer_name leaf_not_after_behavior revocation_signature_algorithm'?: string };
+type PkiIssuerData = { 'ca_chain crl_distribution_points delta_crl_distribution_points issuing_certificates ocsp_servers': readonly string[]; 'certificate issuer_id issuer_name key_id leaf_not_after_behavior revocation_signature_algorithm usage': string; enable_aia_url_templating?: boolean; manual_chain: readonly string[] | null; revocation_time?: number; revocation_time_rfc3339?: string; revoked: boolean };
+type PkiRolesFields = { name: string; 'allow_any_name allow_bare_domains allow_glob_domains allow_globs_in_identity_templates allow_ip_sans allow_localhost allow_subdomains allow_wildcard_certificates allowed_domains_template allowed_uri_sans_template basic_constraints_valid_for_non_ca client_flag code_signing_flag email_protection_flag enforce_hostnames generate_lease no_store require_cn server_flag use_csr_common_name use_csr_sans use_pss'?: boolean; 'allowed_domains allowed_ip_sans_cidr allowed_other_sans allowed_serial_numbers allowed_uri_sans allowed_user_ids cn_validations country ext_key_usage ext_key_usage_oids key_usage locality organization ou policy_identifiers postal_code province street_address'?: readonly string[]; 'backend issuer_ref not_after not_before serial_number_source'?: string; 'key_bits signature_bits'?: number; key_type?: "any" | "ec" | "ed25519" | "mldsa" | "rsa"; 'max_ttl not_before_duration ttl'?: Duration; not_after_bound?: "an explicit timestamp" | "forbid" | "permit" | "ttl-limited"; not_before_bound?: "duration" | "forbid" | "permit" };
+type PkiRolesData = { 'allow_any_name allow_bare_domains allow_glob_domains allow_ip_sans allow_localhost allow_subdomains allow_token_displayname allow_wildcard_certificates allowed_domains_template allowed_uri_sans_template basic_constraints_valid_for_non_ca client_flag code_signing_flag email_protection_flag enforce_hostnames generate_lease no_store require_cn server_flag use_csr_common_name use_csr_sans use_pss': boolean; allow_globs_in_identity_templates?: boolean; 'allowed_domains allowed_other_sans allowed_serial_numbers allowed_uri_sans allowed_user_ids cn_validations country ext_key_usage ext_key_usage_oids key_usage locality organization ou policy_identifiers postal_code province street_address': readonly string[]; allowed_ip_sans_cidr?: readonly string[]; 'issuer_ref key_type not_after': string; 'key_bits max_ttl not_before_duration signature_bits ttl': number; 'not_after_bound not_before not_before_bound serial_number_source'?: string };
+type PkiAcmeDirectoryData = { 'keyChange newAccount newNonce newOrder revokeCert': string; meta: { externalAccountRequired: boolean } };
+type PkiCertCrlData = { 'ca_chain issuer_id'?: string; 'certificate revocation_time_rfc3339': string; revocation_time: number };
+type PkiCertFields = { serial: string };
+type PkiConfigAcmeData = { 'allow_role_ext_key_usage enabled': boolean; 'allowed_issuers allowed_roles': readonly string[]; 'default_directory_policy dns_resolver eab_policy': string; max_ttl?: number };
+type PkiConfigAutoTidyData = { 'acme_account_safety_buffer interval_duration issuer_safety_buffer safety_buffer': number; 'enabled maintain_stored_certificate_counts publish_stored_certificate_count_metrics tidy_acme tidy_cert_store tidy_expired_issuers tidy_move_legacy_ca_bundle tidy_revoked_cert_issuer_associations tidy_revoked_certs': boolean; 'max_startup_backoff_duration min_startup_backoff_duration page_size revocation_queue_safety_buffer revoked_safety_buffer'?: number; pause_duration: string; 'tidy_cert_metadata tidy_cmpv2_nonce_store tidy_cross_cluster_revoked_certs tidy_invalid_certs tidy_revocation_queue'?: boolean };
+type PkiConfigClusterData = { 'aia_path path': string };
+type PkiConfigCrlData = { 'allow_expired_cert_revocation cross_cluster_revocation unified_crl unified_crl_on_existing_paths'?: boolean; 'auto_rebuild disable enable_delta ocsp_disable': boolean; 'auto_rebuild_grace_period delta_rebuild_interval expiry ocsp_expiry': string; max_crl_entries?: number };
+type PkiConfigIssuersData = { default: string; default_follows_latest_issuer: boolean };
+type PkiConfigKeysData = { default: string };
+type PkiConfigUrlsData = { 'crl_distribution_points delta_crl_distribution_points issuing_certificates ocsp_servers': readonly string[]; enable_templating: boolean };
+type PkiCrlRotateData = { success: boolean };
+type PkiIssuerRolesAcmeDirectoryFields = { 'issuer_ref role': string };
+type PkiAcmeAccountData = { contact?: readonly string[]; 'orders status': string };
+type PkiAcmeAuthorizationData = { challenges: readonly { status: string; token: string; type: string; url: string; validated?: string }[]; expires?: string; identifier: { type: string; value: string }; status: string; wildcard: boolean };
+type PkiAcmeChallengeData = { 'status token type url': string };
+type PkiAcmeNewAccountFields = { 'payload protected signature'?: string };
+type PkiAcmeNewAccountData = { contact: readonly string[]; 'orders status': string };
+type PkiAcmeNewEabData = { 'acme_directory created_on id key key_type': string };
+type PkiAcmeNewOrderData = { authorizations: readonly string[]; 'expires finalize status': string; identifiers: readonly { type: string; value: string }[] };
+type PkiAcmeOrderFields = { order_id: string; 'payload protected signature'?: string };
+type PkiAcmeOrderData = { authorizations: readonly string[]; certificate?: string; 'expires finalize status': string; identifiers: readonly { type: string; value: string }[] };
+type PkiAcmeOrderFinalizeData = { authorizations: readonly string[]; 'certificate expires finalize status': string; identifiers: readonly { type: string; value: string }[] };
+type PkiAcmeOrdersData = { orders: readonly string[] };
+type PkiAcmeRevokeCertData = { revocation_time: number; 'revocation_time_rfc3339 state': string };
+type PkiCelIssueData = { ca_chain: readonly string[]; 'certificate issuing_ca private_key private_key_type serial_number': string; 'expiration not_before': number };
+type PkiConfigCaFields = { pem_bundle?: string };
+type PkiConfigCaData = { existing_issuers: readonly string[]; 'existing_keys imported_issuers imported_keys': readonly string[] | null; mapping: Texts };
+type PkiConfigKeysFields = { default?: string };
+type PkiIntermediateCrossSignData = { 'csr key_id': string; 'external_key_ref private_key private_key_type'?: string };
+type PkiIntermediateGenerateFields = { exported: string; 'add_basic_constraints exclude_cn_from_sans use_pss'?: boolean; 'alt_names common_name external_key_ref key_name key_ref managed_key_id managed_key_name not_after not_before serial_number'?: string; 'country ip_sans key_usage locality organization other_sans ou postal_code province street_address uri_sans'?: readonly string[]; format?: "der" | "pem" | "pem_bundle"; 'key_bits signature_bits'?: number; key_type?: "ec" | "ed25519" | "mldsa" | "rsa"; 'not_before_duration ttl'?: Duration; private_key_format?: "" | "der" | "pem" | "pkcs8" };
+type PkiIssueData = { authority_key_id?: string; ca_chain: readonly string[]; 'certificate issuing_ca private_key private_key_type serial_number': string; expiration: number; not_before?: number };
+type PkiIssuerAcmeNewAccountFields = { issuer_ref: string; 'payload protected signature'?: string };
+type PkiIssuerAcmeOrderFields = { 'issuer_ref order_id': string; 'payload protected signature'?: string };
+type PkiIssuerRolesAcmeNewAccountFields = { 'issuer_ref role': string; 'payload protected signature'?: string };
+type PkiIssuerRolesAcmeOrderFields = { 'issuer_ref role order_id': string; 'payload protected signature'?: string };
+type PkiIssuerSignIntermediateData = { ca_chain: readonly string[]; 'certificate issuing_ca serial_number': string; expiration: number };
+type PkiIssuerSignSelfIssuedData = { 'certificate issuing_ca': string };
+type PkiIssuerSignVerbatimData = { 'authority_key_id private_key private_key_type'?: string; ca_chain: readonly string[]; 'certificate issuing_ca serial_number': string; expiration: number; not_before?: number };
+type PkiIssuersGenerateRootFields = { exported: string; 'alt_names common_name external_key_ref issuer_name key_name key_ref managed_key_id managed_key_name not_after not_before serial_number'?: string; 'country excluded_dns_domains excluded_email_addresses excluded_ip_ranges excluded_uri_domains ext_key_usage ext_key_usage_oids ip_sans key_usage locality organization other_sans ou permitted_dns_domains permitted_email_addresses permitted_ip_ranges permitted_uri_domains postal_code province street_address uri_sans'?: readonly string[]; 'exclude_cn_from_sans use_pss'?: boolean; format?: "der" | "pem" | "pem_bundle"; 'key_bits max_path_length signature_bits'?: number; key_type?: "ec" | "ed25519" | "mldsa" | "rsa"; 'not_before_duration ttl'?: Duration; private_key_format?: "" | "der" | "pem" | "pkcs8" };
+type PkiIssuersGenerateRootData = { 'certificate issuer_id issuer_name issuing_ca key_id key_name serial_number': string; expiration: number; 'external_key_ref private_key'?: string };
+type PkiKeyData = { 'key_id key_name key_type': string };
+type PkiKeysGenerateExportedFields = { 'external_key_ref key_name managed_key_id managed_key_name'?: string; key_bits?: number; key_type?: "ec" | "ed25519" | "mldsa" | "rsa" };
+type PkiRolesAcmeNewAccountFields = { role: string; 'payload protected signature'?: string };
+type PkiRolesAcmeOrderFields = { 'role order_id': string; 'payload protected signature'?: string };
+type SshConfigCaData = { 'issuer_id issuer_name'?: string; public_key: string };
+type SshConfigZeroaddressData = { roles: readonly string[] };
+type SshIssuerData = { 'issuer_id issuer_name public_key': string };
+type SysConfigAuditingRequestHeadersFields = { header: string };
+type SysExternalKeysConfigsFields = { config: string };
+type SysExternalKeysConfigsKeysFields = { 'config key': string };
+type SysManagedKeysFields = { 'type name': string };
+type SysNamespacesData = { status: string } | null;
+type SysRekeyVerifyData = { 'n progress t': number; nonce: string; nounce?: string; started: boolean };
+type SysRotateRecoveryVerifyData = { 'n progress t': number; nonce: string; started: boolean };
+type SysLeasesLookupFields = { prefix: string };
+type SysManagedKeysFields2 = { type: string };
+type SysNamespacesData2 = Keys<{ custom_metadata: Texts; id: string; locked: boolean; path: string; tainted: boolean; uuid: string }>;
 type SysWorkflowsManageData = Keys<{ allow_unauthenticated: boolean; cas_required: boolean; description: string; path: string; version: number; workflow: string }>;
-type SysExternalKeysConfigsFields = { config: string; plugin: string; verify?: boolean | undefined; [field: string]: unknown };
-type SysExternalKeysConfigsKeysFields = { config: string; key: string; verify?: boolean | undefined; [field: string]: unknown };
-type SysNamespacesFields = { path: string; custom_metadata?: Values | undefined; pgp_keys?: readonly string[] | undefined; seal?: string | undefined };
-type SysNamespacesData2 = { custom_metadata: Texts; id: string; key_shares?: Values; key_threshold?: number; locked: boolean; path: string; tainted: boolean; uuid: string };
-type SysPoliciesAclFields = { name: string; allow_slashes_in_identity_templates?: boolean | undefined; allow_wildcards_in_identity_templates?: boolean | undefined; cas?: number | undefined; cas_required?: boolean | undefined; expiration?: string | undefined; policy?: string | undefined; ttl?: Duration | undefined };
-type SysAuthTuneData = { allowed_managed_keys?: readonly string[]; allowed_response_headers?: readonly string[]; audit_non_hmac_request_keys?: readonly string[]; audit_non_hmac_response_keys?: readonly string[]; default_lease_ttl: number; description: string; external_entropy_access?: boolean; force_no_cache: boolean; identity_token_key?: string; listing_visibility?: string; max_lease_ttl: number; options?: Values; passthrough_request_headers?: readonly string[]; plugin_version?: string; token_type: string; trim_request_trailing_slashes?: boolean; user_lockout_counter_reset_duration?: number; user_lockout_disable?: boolean; user_lockout_duration?: number; user_lockout_threshold?: number };
-type SysGenerateRootData = { complete: boolean; encoded_root_token: string; encoded_token: string; nonce: string; otp: string; otp_length: number; pgp_fingerprint: string; progress: number; required: number; started: boolean };
-type SysInternalCountersConfigFields = { default_report_months?: number | undefined; enabled?: string | undefined; retention_months?: number | undefined };
-type SysNamespacesSealStatusData = { initialized: boolean; n: number; nonce: string; progress: number; sealed: boolean; t: number; type: string };
-type SysSealStatusData = { build_date?: string; cluster_id?: string; cluster_name?: string; commit_date?: string; hcp_link_resource_ID?: string; hcp_link_status?: string; initialized: boolean; migration: boolean; n: number; nonce: string; progress: number; recovery_seal: boolean; recovery_seal_type?: string; removed_from_cluster?: boolean; sealed: boolean; storage_type: string; t: number; type: string; version: string };
+type SysExternalKeysConfigsFields2 = { 'config plugin': string; verify?: boolean; [field: string]: unknown };
+type SysExternalKeysConfigsKeysFields2 = { 'config key': string; verify?: boolean; [field: string]: unknown };
+type SysNamespacesFields = { path: string; custom_metadata?: Values; pgp_keys?: readonly string[]; seal?: string };
+type SysNamespacesData3 = { custom_metadata: Texts; 'id path uuid': string; key_shares?: Values; key_threshold?: number; 'locked tainted': boolean };
+type SysPoliciesAclFields = { name: string; 'allow_slashes_in_identity_templates allow_wildcards_in_identity_templates cas_required'?: boolean; cas?: number; 'expiration policy'?: string; ttl?: Duration };
+type SysActivationFlagsData = { activated: readonly string[] };
+type SysAuthTuneData = { 'allowed_managed_keys allowed_response_headers audit_non_hmac_request_keys audit_non_hmac_response_keys passthrough_request_headers'?: readonly string[]; 'default_lease_ttl max_lease_ttl': number; 'description token_type': string; 'external_entropy_access trim_request_trailing_slashes user_lockout_disable'?: boolean; force_no_cache: boolean; 'identity_token_key listing_visibility plugin_version'?: string; options?: Values; 'user_lockout_counter_reset_duration user_lockout_duration user_lockout_threshold'?: number };
+type SysGenerateRootData = { 'complete started': boolean; 'encoded_root_token encoded_token nonce otp pgp_fingerprint': string; 'otp_length progress required': number };
+type SysInternalCountersConfigFields = { 'default_report_months retention_months'?: number; enabled?: string };
+type SysInternalSpecsOpenapiFields = { context?: string; generic_mount_paths?: boolean };
+type SysInternalUiAuthenticatedMessagesData = { key_info?: Values; keys?: readonly string[] };
+type SysInternalUiNamespacesData = { keys?: readonly string[] };
+type SysNamespacesSealStatusData = { 'initialized sealed': boolean; 'n progress t': number; 'nonce type': string };
+type SysRemountStatusFields = { migration_id: string };
+type SysRotateConfigData = { enabled: boolean; interval: number | string; max_operations: number };
+type SysRotateRecoveryBackupData = { 'keys keys_base64': readonly string[]; nonce: string };
+type SysSealStatusData = { 'build_date cluster_id cluster_name commit_date hcp_link_resource_ID hcp_link_status recovery_seal_type'?: string; 'initialized migration recovery_seal sealed': boolean; 'n progress t': number; 'nonce storage_type type version': string; removed_from_cluster?: boolean };
 type SysStorageRaftConfigurationData = { config: { index: number; servers: readonly { address: string; leader: boolean; node_id: string; protocol_version: string; voter: boolean }[] } };
-type SysWorkflowsManageData2 = { allow_unauthenticated: boolean; cas_required: boolean; description: string; path: string; version: number; workflow: string };
-type SysAuthFields = { path: string; config?: Values | undefined; description?: string | undefined; external_entropy_access?: boolean | undefined; local?: boolean | undefined; options?: Texts | undefined; plugin_name?: string | undefined; plugin_version?: string | undefined; seal_wrap?: boolean | undefined; type?: string | undefined };
-type SysAuthTuneFields = { path: string; allowed_response_headers?: readonly string[] | undefined; audit_non_hmac_request_keys?: readonly string[] | undefined; audit_non_hmac_response_keys?: readonly string[] | undefined; default_lease_ttl?: string | undefined; description?: string | undefined; identity_token_key?: string | undefined; listing_visibility?: string | undefined; max_lease_ttl?: string | undefined; options?: Texts | undefined; passthrough_request_headers?: readonly string[] | undefined; plugin_version?: string | undefined; token_type?: string | undefined; trim_request_trailing_slashes?: boolean | undefined; user_lockout_config?: Values | undefined };
-type SysLeasesRenewFields = { url_lease_id: string; increment?: Duration | undefined; lease_id?: string | undefined };
-type SysLeasesRevokeFields = { url_lease_id: string; lease_id?: string | undefined; sync?: boolean | undefined };
-type SysRotateConfigFields = { enabled?: boolean | undefined; interval?: Duration | undefined; max_operations?: number | undefined };
-type SysRotateRecoveryInitFields = { backup?: boolean | undefined; pgp_keys?: readonly string[] | undefined; require_verification?: boolean | undefined; secret_shares: number; secret_threshold: number };
-type SysRotateRecoveryInitData = { backup?: boolean; complete?: boolean; keys?: readonly string[]; keys_base64?: readonly string[]; n: number; nonce: string; pgp_fingerprints?: readonly string[]; progress: number; required: number; started: boolean; t: number; verification_nonce: string; verification_required: boolean };
-type SysToolsHashFields = { algorithm?: string | undefined; format?: string | undefined; input?: string | undefined; urlalgorithm?: string | undefined };
-type SysToolsHashFields2 = { urlalgorithm: string; algorithm?: string | undefined; format?: string | undefined; input?: string | undefined };
-type SysToolsRandomFields = { bytes?: number | undefined; format?: string | undefined; source?: string | undefined; urlbytes?: string | undefined };
-type SysToolsRandomFields2 = { urlbytes: string; bytes?: number | undefined; format?: string | undefined; source?: string | undefined };
-type SysToolsRandomFields3 = { source: string; bytes?: number | undefined; format?: string | undefined; urlbytes?: string | undefined };
-type SysToolsRandomFields4 = { source: string; urlbytes: string; bytes?: number | undefined; format?: string | undefined };
-type TransitKeysData = { allow_plaintext_backup: boolean; auto_rotate_period: number; convergent_encryption?: boolean; deletion_allowed: boolean; derived: boolean; exportable: boolean; imported_key: boolean; kdf?: string; keys: Readonly<Record<string, number | { certificate_chain: string; creation_time: string; hybrid_public_key?: string; name: string; public_key: string }>>; latest_version: number; min_available_version: number; min_decryption_version: number; min_encryption_version: number; name: string; soft_deleted?: boolean; supports_decryption: boolean; supports_derivation: boolean; supports_encryption: boolean; supports_signing: boolean; type: string };
-type TransitKeysRotateData = { allow_plaintext_backup: boolean; auto_rotate_period: number; deletion_allowed: boolean; derived: boolean; exportable: boolean; imported_key: boolean; keys: Readonly<Record<string, number>>; latest_version: number; min_available_version: number; min_decryption_version: number; min_encryption_version: number; name: string; soft_deleted?: boolean; supports_decryption: boolean; supports_derivation: boolean; supports_encryption: boolean; supports_signing: boolean; type: string };
+type SysWorkflowsManageData2 = { 'allow_unauthenticated cas_required': boolean; 'description path workflow': string; version: number };
+type SysWrappingLookupData = { 'creation_path creation_time': string; creation_ttl: number };
+type SysAuthFields = { path: string; config?: Values; 'description plugin_name plugin_version type'?: string; 'external_entropy_access local seal_wrap'?: boolean; options?: Texts };
+type SysAuthTuneFields = { path: string; 'allowed_response_headers audit_non_hmac_request_keys audit_non_hmac_response_keys passthrough_request_headers'?: readonly string[]; 'default_lease_ttl description identity_token_key listing_visibility max_lease_ttl plugin_version token_type'?: string; options?: Texts; trim_request_trailing_slashes?: boolean; user_lockout_config?: Values };
+type SysCapabilitiesData = Readonly<Record<string, readonly string[]>>;
+type SysConfigReloadFields = { subsystem: string };
+type SysGenerateRootFields = { pgp_key?: string };
+type SysGenerateRootUpdateFields = { 'key nonce'?: string };
+type SysLeasesRenewFields = { url_lease_id: string; increment?: Duration; lease_id?: string };
+type SysLeasesRevokePrefixFields = { prefix: string; sync?: boolean };
+type SysLeasesRevokeFields = { url_lease_id: string; lease_id?: string; sync?: boolean };
+type SysNamespacesApiLockLockData = { unlock_key: string };
+type SysPluginsReloadBackendData = { reload_id: string };
+type SysRotateConfigFields = { enabled?: boolean; interval?: Duration; max_operations?: number };
+type SysRotateRecoveryInitFields = { 'backup require_verification'?: boolean; pgp_keys?: readonly string[]; 'secret_shares secret_threshold': number };
+type SysRotateRecoveryInitData = { 'backup complete'?: boolean; 'keys keys_base64 pgp_fingerprints'?: readonly string[]; 'n progress required t': number; 'nonce verification_nonce': string; 'started verification_required': boolean };
+type SysStorageRaftBootstrapChallengeFields = { server_id?: string };
+type SysToolsHashFields = { 'algorithm format input urlalgorithm'?: string };
+type SysToolsHashFields2 = { urlalgorithm: string; 'algorithm format input'?: string };
+type SysToolsRandomFields = { bytes?: number; 'format source urlbytes'?: string };
+type SysToolsRandomData = { random_bytes: string };
+type SysToolsRandomFields2 = { urlbytes: string; bytes?: number; 'format source'?: string };
+type SysToolsRandomFields3 = { source: string; bytes?: number; 'format urlbytes'?: string };
+type SysToolsRandomFields4 = { 'source urlbytes': string; bytes?: number; format?: string };
+type SysWorkflowsExecuteFields = { path: string; [field: string]: unknown };
+type TotpCodeData = { valid: boolean };
+type TransitByokExportData = { keys: Texts; 'name type': string };
+type TransitCacheConfigData = { size: number };
+type TransitConfigKeysData = { disable_upsert: boolean };
+type TransitKeysData = { 'allow_plaintext_backup deletion_allowed derived exportable imported_key supports_decryption supports_derivation supports_encryption supports_signing': boolean; 'auto_rotate_period latest_version min_available_version min_decryption_version min_encryption_version': number; 'convergent_encryption soft_deleted'?: boolean; kdf?: string; keys: Readonly<Record<string, number | { certificate_chain: string; creation_time: string; hybrid_public_key?: string; name: string; public_key: string }>>; 'name type': string };
+type TransitKeysRotateData = { 'allow_plaintext_backup deletion_allowed derived exportable imported_key supports_decryption supports_derivation supports_encryption supports_signing': boolean; 'auto_rotate_period latest_version min_available_version min_decryption_version min_encryption_version': number; keys: Readonly<Record<string, number>>; 'name type': string; soft_deleted?: boolean };
+
+export interface Ad {
+  delete: {
+    'config': Op<None, null, 'vault-1.21.0'>;
+    'library/{name}': Op<AdLibraryFields, null, 'vault-1.21.0'>;
+    'roles/{name}': Op<AdLibraryFields, null, 'vault-1.21.0'>;
+  };
+  list: {
+    'library': Op<None, Keys, 'vault-1.21.0'>;
+    'roles': Op<None, Keys, 'vault-1.21.0'>;
+  };
+  read: {
+    'config': Op<None, { 'binddn certificate formatter password_policy tls_max_version tls_min_version upndomain url userdn': string; 'insecure_tls starttls use_pre111_group_cn_behavior': boolean; 'last_rotation_tolerance length max_ttl ttl': number }, 'vault-1.21.0'>;
+    'creds/{name}': Op<AdLibraryFields, { 'current_password username': string }, 'vault-1.21.0'>;
+    'library/{name}': Op<AdLibraryFields, AdLibraryData, 'vault-1.21.0'>;
+    'library/{name}/status': Op<AdLibraryFields, Readonly<Record<string, { available: boolean; borrower_client_token: string }>>, 'vault-1.21.0'>;
+    'roles/{name}': Op<AdLibraryFields, { 'password_last_set service_account_name': string; ttl: number }, 'vault-1.21.0'>;
+    'rotate-root': Op<None, unknown, 'vault-1.21.0'>;
+  };
+  write: {
+    'config': Op<{ 'anonymous_group_search case_sensitive_names deny_null_bind discoverdn enable_samaccountname_login insecure_tls starttls use_pre111_group_cn_behavior use_token_groups username_as_alias'?: boolean; 'binddn bindpass certificate client_tls_cert client_tls_key formatter groupattr groupdn groupfilter password_policy upndomain url userattr userdn userfilter'?: string; 'connection_timeout last_rotation_tolerance max_ttl request_timeout ttl'?: Duration; dereference_aliases?: "always" | "finding" | "never" | "searching"; 'length max_page_size'?: number; 'tls_max_version tls_min_version'?: "tls10" | "tls11" | "tls12" | "tls13" }, null, 'vault-1.21.0'>;
+    'library/manage/{name}/check-in': Op<AdLibraryManageCheckInFields, AdLibraryManageCheckInData, 'vault-1.21.0'>;
+    'library/{name}': Op<AdLibraryFields2, null, 'vault-1.21.0'>;
+    'library/{name}/check-in': Op<AdLibraryManageCheckInFields, AdLibraryCheckInData, 'vault-1.21.0'>;
+    'library/{name}/check-out': Op<AdLibraryCheckOutFields, AdLibraryCheckOutData, 'vault-1.21.0'>;
+    'roles/{name}': Op<{ name: string; service_account_name?: string; ttl?: Duration }, null, 'vault-1.21.0'>;
+    'rotate-role/{name}': Op<AdLibraryFields, null, 'vault-1.21.0'>;
+    'rotate-root': Op<None, null, 'vault-1.21.0'>;
+  };
+}
+
+export interface Alicloud {
+  delete: {
+    'config': Op<None, null, 'vault-1.21.0'>;
+    'role/{name}': Op<AdLibraryFields, null, 'vault-1.21.0'>;
+  };
+  list: {
+    'role': Op<None, Keys, 'vault-1.21.0'>;
+  };
+  read: {
+    'config': Op<None, AlicloudConfigData, 'vault-1.21.0'>;
+    'creds/{name}': Op<AdLibraryFields, unknown, 'vault-1.21.0'>;
+    'role/{name}': Op<AdLibraryFields, { inline_policies: string | null; 'max_ttl ttl': number; remote_policies: readonly string[] | null; role_arn: string }, 'vault-1.21.0'>;
+  };
+  write: {
+    'config': Op<{ 'access_key secret_key'?: string }, null, 'vault-1.21.0'>;
+    'role/{name}': Op<{ name: string; 'inline_policies role_arn'?: string; 'max_ttl ttl'?: Duration; remote_policies?: readonly string[] }, null, 'vault-1.21.0'>;
+  };
+}
+
+export interface AuthAlicloud {
+  delete: {
+    'role/{role}': Op<AlicloudRoleFields, null, 'vault-1.21.0'>;
+  };
+  list: {
+    'role': Op<None, Keys, 'vault-1.21.0'>;
+    'roles': Op<None, Keys, 'vault-1.21.0'>;
+  };
+  read: {
+    'role/{role}': Op<AlicloudRoleFields, { 'arn token_type': string; 'token_bound_cidrs token_policies': readonly string[]; 'token_explicit_max_ttl token_max_ttl token_num_uses token_period token_ttl': number; token_no_default_policy: boolean }, 'vault-1.21.0'>;
+  };
+  write: {
+    'login': Op<{ 'identity_request_headers identity_request_url'?: string; role: string }, 'login', 'vault-1.21.0'>;
+    'role/{role}': Op<{ role: string; 'arn token_type'?: string; 'bound_cidrs policies token_bound_cidrs token_policies'?: readonly string[]; 'max_ttl period token_explicit_max_ttl token_max_ttl token_period token_ttl ttl'?: Duration; token_no_default_policy?: boolean; token_num_uses?: number }, null, 'vault-1.21.0'>;
+  };
+}
 
 export interface AuthApprole {
   delete: {
-    'role/{role_name}': { takes: { role_name: string }; gives: null };
-    'role/{role_name}/bind-secret-id': { takes: { role_name: string }; gives: null };
-    'role/{role_name}/bound-cidr-list': { takes: { role_name: string }; gives: null };
-    'role/{role_name}/period': { takes: { role_name: string }; gives: null };
-    'role/{role_name}/policies': { takes: { role_name: string }; gives: null };
-    'role/{role_name}/secret-id-accessor/destroy': { takes: { role_name: string; secret_id_accessor?: string | undefined }; gives: null };
-    'role/{role_name}/secret-id-bound-cidrs': { takes: { role_name: string }; gives: null };
-    'role/{role_name}/secret-id-num-uses': { takes: { role_name: string }; gives: null };
-    'role/{role_name}/secret-id-ttl': { takes: { role_name: string }; gives: null };
-    'role/{role_name}/secret-id/destroy': { takes: { role_name: string; secret_id?: string | undefined }; gives: null };
-    'role/{role_name}/token-bound-cidrs': { takes: { role_name: string }; gives: null };
-    'role/{role_name}/token-max-ttl': { takes: { role_name: string }; gives: null };
-    'role/{role_name}/token-num-uses': { takes: { role_name: string }; gives: null };
-    'role/{role_name}/token-ttl': { takes: { role_name: string }; gives: null };
+    'role/{role_name}': Op<ApproleRoleFields, null>;
+    'role/{role_name}/bind-secret-id': Op<ApproleRoleFields, null>;
+    'role/{role_name}/bound-cidr-list': Op<ApproleRoleFields, null>;
+    'role/{role_name}/period': Op<ApproleRoleFields, null>;
+    'role/{role_name}/policies': Op<ApproleRoleFields, null>;
+    'role/{role_name}/secret-id-accessor/destroy': Op<ApproleRoleSecretIdAccessorDestroyFields, null>;
+    'role/{role_name}/secret-id-bound-cidrs': Op<ApproleRoleFields, null>;
+    'role/{role_name}/secret-id-num-uses': Op<ApproleRoleFields, null>;
+    'role/{role_name}/secret-id-ttl': Op<ApproleRoleFields, null>;
+    'role/{role_name}/secret-id/destroy': Op<ApproleRoleSecretIdDestroyFields, null>;
+    'role/{role_name}/token-bound-cidrs': Op<ApproleRoleFields, null>;
+    'role/{role_name}/token-max-ttl': Op<ApproleRoleFields, null>;
+    'role/{role_name}/token-num-uses': Op<ApproleRoleFields, null>;
+    'role/{role_name}/token-ttl': Op<ApproleRoleFields, null>;
   };
   list: {
-    'role': { takes: None; gives: Keys };
-    'role/{role_name}/secret-id': { takes: { role_name: string }; gives: Keys };
+    'role': Op<None, Keys>;
+    'role/{role_name}/secret-id': Op<ApproleRoleFields, Keys>;
   };
   read: {
-    'role/{role_name}': { takes: { role_name: string }; gives: { bind_secret_id: boolean; local_secret_ids: boolean; period?: number; policies?: readonly string[]; secret_id_bound_cidrs: null | readonly string[]; secret_id_num_uses: number; secret_id_ttl: number; token_bound_cidrs: readonly string[]; token_explicit_max_ttl: number; token_max_ttl: number; token_no_default_policy: boolean; token_num_uses: number; token_period: number; token_policies: readonly string[]; token_strictly_bind_ip?: boolean; token_ttl: number; token_type: string } };
-    'role/{role_name}/bind-secret-id': { takes: { role_name: string }; gives: { bind_secret_id: boolean } };
-    'role/{role_name}/bound-cidr-list': { takes: { role_name: string }; gives: { bound_cidr_list: readonly string[] | null } };
-    'role/{role_name}/local-secret-ids': { takes: { role_name: string }; gives: { local_secret_ids: boolean } };
-    'role/{role_name}/period': { takes: { role_name: string }; gives: { period?: number; token_period: number } };
-    'role/{role_name}/policies': { takes: { role_name: string }; gives: { policies?: readonly string[]; token_policies: readonly string[] } };
-    'role/{role_name}/role-id': { takes: { role_name: string }; gives: { role_id: string } };
-    'role/{role_name}/secret-id-bound-cidrs': { takes: { role_name: string }; gives: { secret_id_bound_cidrs: readonly string[] } };
-    'role/{role_name}/secret-id-num-uses': { takes: { role_name: string }; gives: { secret_id_num_uses: number } };
-    'role/{role_name}/secret-id-ttl': { takes: { role_name: string }; gives: { secret_id_ttl: number } };
-    'role/{role_name}/token-bound-cidrs': { takes: { role_name: string }; gives: { token_bound_cidrs: readonly string[] } };
-    'role/{role_name}/token-max-ttl': { takes: { role_name: string }; gives: { token_max_ttl: number } };
-    'role/{role_name}/token-num-uses': { takes: { role_name: string }; gives: { token_num_uses: number } };
-    'role/{role_name}/token-ttl': { takes: { role_name: string }; gives: { token_ttl: number } };
+    'role/{role_name}': Op<ApproleRoleFields, { 'bind_secret_id local_secret_ids token_no_default_policy': boolean; period?: number; policies?: readonly string[]; secret_id_bound_cidrs: null | readonly string[]; 'secret_id_num_uses secret_id_ttl token_explicit_max_ttl token_max_ttl token_num_uses token_period token_ttl': number; 'token_bound_cidrs token_policies': readonly string[]; token_strictly_bind_ip?: boolean; token_type: string }>;
+    'role/{role_name}/bind-secret-id': Op<ApproleRoleFields, { bind_secret_id: boolean }>;
+    'role/{role_name}/bound-cidr-list': Op<ApproleRoleFields, { bound_cidr_list: readonly string[] | null }>;
+    'role/{role_name}/local-secret-ids': Op<ApproleRoleFields, { local_secret_ids: boolean }>;
+    'role/{role_name}/period': Op<ApproleRoleFields, { period?: number; token_period: number }>;
+    'role/{role_name}/policies': Op<ApproleRoleFields, { policies?: readonly string[]; token_policies: readonly string[] }>;
+    'role/{role_name}/role-id': Op<ApproleRoleFields, { role_id: string }>;
+    'role/{role_name}/secret-id-bound-cidrs': Op<ApproleRoleFields, { secret_id_bound_cidrs: readonly string[] }>;
+    'role/{role_name}/secret-id-num-uses': Op<ApproleRoleFields, { secret_id_num_uses: number }>;
+    'role/{role_name}/secret-id-ttl': Op<ApproleRoleFields, { secret_id_ttl: number }>;
+    'role/{role_name}/token-bound-cidrs': Op<ApproleRoleFields, { token_bound_cidrs: readonly string[] }>;
+    'role/{role_name}/token-max-ttl': Op<ApproleRoleFields, { token_max_ttl: number }>;
+    'role/{role_name}/token-num-uses': Op<ApproleRoleFields, { token_num_uses: number }>;
+    'role/{role_name}/token-ttl': Op<ApproleRoleFields, { token_ttl: number }>;
   };
   write: {
-    'login': { takes: { role_id?: string | undefined; secret_id?: string | undefined }; gives: 'login' };
-    'role/{role_name}': { takes: { role_name: string; bind_secret_id?: boolean | undefined; bound_cidr_list?: readonly string[] | undefined; local_secret_ids?: boolean | undefined; period?: Duration | undefined; policies?: readonly string[] | undefined; role_id?: string | undefined; secret_id_bound_cidrs?: readonly string[] | undefined; secret_id_num_uses?: number | undefined; secret_id_ttl?: Duration | undefined; token_bound_cidrs?: readonly string[] | undefined; token_explicit_max_ttl?: Duration | undefined; token_max_ttl?: Duration | undefined; token_no_default_policy?: boolean | undefined; token_num_uses?: number | undefined; token_period?: Duration | undefined; token_policies?: readonly string[] | undefined; token_strictly_bind_ip?: boolean | undefined; token_ttl?: Duration | undefined; token_type?: string | undefined }; gives: null };
-    'role/{role_name}/bind-secret-id': { takes: { role_name: string; bind_secret_id?: boolean | undefined }; gives: null };
-    'role/{role_name}/bound-cidr-list': { takes: { role_name: string; bound_cidr_list?: readonly string[] | undefined }; gives: null };
-    'role/{role_name}/custom-secret-id': { takes: { role_name: string; cidr_list?: readonly string[] | undefined; metadata?: string | undefined; num_uses?: number | undefined; secret_id?: string | undefined; token_bound_cidrs?: readonly string[] | undefined; ttl?: Duration | undefined }; gives: ApproleRoleCustomSecretIdData };
-    'role/{role_name}/period': { takes: { role_name: string; period?: Duration | undefined; token_period?: Duration | undefined }; gives: null };
-    'role/{role_name}/policies': { takes: { role_name: string; policies?: readonly string[] | undefined; token_policies?: readonly string[] | undefined }; gives: null };
-    'role/{role_name}/role-id': { takes: { role_name: string; role_id?: string | undefined }; gives: null };
-    'role/{role_name}/secret-id': { takes: { role_name: string; after?: string | undefined; cidr_list?: readonly string[] | undefined; limit?: number | undefined; metadata?: string | undefined; num_uses?: number | undefined; token_bound_cidrs?: readonly string[] | undefined; ttl?: Duration | undefined }; gives: ApproleRoleCustomSecretIdData };
-    'role/{role_name}/secret-id-accessor/destroy': { takes: { role_name: string; secret_id_accessor?: string | undefined }; gives: null };
-    'role/{role_name}/secret-id-accessor/lookup': { takes: { role_name: string; secret_id_accessor?: string | undefined }; gives: ApproleRoleSecretIdAccessorLookupData };
-    'role/{role_name}/secret-id-bound-cidrs': { takes: { role_name: string; secret_id_bound_cidrs?: readonly string[] | undefined }; gives: null };
-    'role/{role_name}/secret-id-num-uses': { takes: { role_name: string; secret_id_num_uses?: number | undefined }; gives: null };
-    'role/{role_name}/secret-id-ttl': { takes: { role_name: string; secret_id_ttl?: Duration | undefined }; gives: null };
-    'role/{role_name}/secret-id/destroy': { takes: { role_name: string; secret_id?: string | undefined }; gives: null };
-    'role/{role_name}/secret-id/lookup': { takes: { role_name: string; secret_id?: string | undefined }; gives: ApproleRoleSecretIdAccessorLookupData };
-    'role/{role_name}/token-bound-cidrs': { takes: { role_name: string; token_bound_cidrs?: readonly string[] | undefined }; gives: null };
-    'role/{role_name}/token-max-ttl': { takes: { role_name: string; token_max_ttl?: Duration | undefined }; gives: null };
-    'role/{role_name}/token-num-uses': { takes: { role_name: string; token_num_uses?: number | undefined }; gives: null };
-    'role/{role_name}/token-ttl': { takes: { role_name: string; token_ttl?: Duration | undefined }; gives: null };
-    'tidy/secret-id': { takes: None; gives: null };
+    'login': Op<{ 'role_id secret_id'?: string }, 'login'>;
+    'role/{role_name}': Op<{ role_name: string; 'bind_secret_id local_secret_ids token_no_default_policy token_strictly_bind_ip'?: boolean; 'bound_cidr_list policies secret_id_bound_cidrs token_bound_cidrs token_policies'?: readonly string[]; 'period secret_id_ttl token_explicit_max_ttl token_max_ttl token_period token_ttl'?: Duration; 'role_id token_type'?: string; 'secret_id_num_uses token_num_uses'?: number }, null>;
+    'role/{role_name}/bind-secret-id': Op<{ role_name: string; bind_secret_id?: boolean }, null>;
+    'role/{role_name}/bound-cidr-list': Op<{ role_name: string; bound_cidr_list?: readonly string[] }, null>;
+    'role/{role_name}/custom-secret-id': Op<{ role_name: string; 'cidr_list token_bound_cidrs'?: readonly string[]; 'metadata secret_id'?: string; num_uses?: number; ttl?: Duration }, ApproleRoleCustomSecretIdData>;
+    'role/{role_name}/period': Op<{ role_name: string; 'period token_period'?: Duration }, null>;
+    'role/{role_name}/policies': Op<{ role_name: string; 'policies token_policies'?: readonly string[] }, null>;
+    'role/{role_name}/role-id': Op<{ role_name: string; role_id?: string }, null>;
+    'role/{role_name}/secret-id': Op<{ role_name: string; 'after metadata'?: string; 'cidr_list token_bound_cidrs'?: readonly string[]; 'limit num_uses'?: number; ttl?: Duration }, ApproleRoleCustomSecretIdData>;
+    'role/{role_name}/secret-id-accessor/destroy': Op<ApproleRoleSecretIdAccessorDestroyFields, null>;
+    'role/{role_name}/secret-id-accessor/lookup': Op<ApproleRoleSecretIdAccessorDestroyFields, ApproleRoleSecretIdAccessorLookupData>;
+    'role/{role_name}/secret-id-bound-cidrs': Op<{ role_name: string; secret_id_bound_cidrs?: readonly string[] }, null>;
+    'role/{role_name}/secret-id-num-uses': Op<{ role_name: string; secret_id_num_uses?: number }, null>;
+    'role/{role_name}/secret-id-ttl': Op<{ role_name: string; secret_id_ttl?: Duration }, null>;
+    'role/{role_name}/secret-id/destroy': Op<ApproleRoleSecretIdDestroyFields, null>;
+    'role/{role_name}/secret-id/lookup': Op<ApproleRoleSecretIdDestroyFields, ApproleRoleSecretIdAccessorLookupData>;
+    'role/{role_name}/token-bound-cidrs': Op<{ role_name: string; token_bound_cidrs?: readonly string[] }, null>;
+    'role/{role_name}/token-max-ttl': Op<{ role_name: string; token_max_ttl?: Duration }, null>;
+    'role/{role_name}/token-num-uses': Op<{ role_name: string; token_num_uses?: number }, null>;
+    'role/{role_name}/token-ttl': Op<{ role_name: string; token_ttl?: Duration }, null>;
+    'tidy/secret-id': Op<None, null>;
+  };
+}
+
+export interface AuthAws {
+  delete: {
+    'config/certificate/{cert_name}': Op<AwsConfigCertificateFields, null, 'vault-1.21.0'>;
+    'config/client': Op<None, null, 'vault-1.21.0'>;
+    'config/sts/{account_id}': Op<AwsConfigStsFields, null, 'vault-1.21.0'>;
+    'config/tidy/identity-accesslist': Op<None, null, 'vault-1.21.0'>;
+    'config/tidy/identity-whitelist': Op<None, null, 'vault-1.21.0'>;
+    'config/tidy/roletag-blacklist': Op<None, null, 'vault-1.21.0'>;
+    'config/tidy/roletag-denylist': Op<None, null, 'vault-1.21.0'>;
+    'identity-accesslist/{instance_id}': Op<AwsIdentityAccesslistFields, null, 'vault-1.21.0'>;
+    'identity-whitelist/{instance_id}': Op<AwsIdentityAccesslistFields, null, 'vault-1.21.0'>;
+    'role/{role}': Op<AlicloudRoleFields, null, 'vault-1.21.0'>;
+    'roletag-blacklist/{+role_tag}': Op<AwsRoletagBlacklistFields, null, 'vault-1.21.0'>;
+    'roletag-denylist/{+role_tag}': Op<AwsRoletagBlacklistFields, null, 'vault-1.21.0'>;
+  };
+  list: {
+    'config/certificates': Op<None, Keys, 'vault-1.21.0'>;
+    'config/sts': Op<None, Keys, 'vault-1.21.0'>;
+    'identity-accesslist': Op<None, Keys, 'vault-1.21.0'>;
+    'identity-whitelist': Op<None, Keys, 'vault-1.21.0'>;
+    'role': Op<None, Keys, 'vault-1.21.0'>;
+    'roles': Op<None, Keys, 'vault-1.21.0'>;
+    'roletag-blacklist': Op<None, Keys, 'vault-1.21.0'>;
+    'roletag-denylist': Op<None, Keys, 'vault-1.21.0'>;
+  };
+  read: {
+    'config/certificate/{cert_name}': Op<AwsConfigCertificateFields, { 'aws_public_cert type': string }, 'vault-1.21.0'>;
+    'config/client': Op<None, { 'access_key endpoint iam_endpoint iam_server_id_header_value identity_token_audience role_arn rotation_schedule sts_endpoint sts_region': string; allowed_sts_header_values: readonly string[] | null; 'disable_automated_rotation use_sts_region_from_client': boolean; 'identity_token_ttl max_retries rotation_period rotation_window': number }, 'vault-1.21.0'>;
+    'config/identity': Op<None, { 'ec2_alias iam_alias': string; 'ec2_metadata iam_metadata': readonly string[] }, 'vault-1.21.0'>;
+    'config/sts/{account_id}': Op<AwsConfigStsFields, { sts_role: string }, 'vault-1.21.0'>;
+    'config/tidy/identity-accesslist': Op<None, AwsConfigTidyIdentityAccesslistData, 'vault-1.21.0'>;
+    'config/tidy/identity-whitelist': Op<None, AwsConfigTidyIdentityAccesslistData, 'vault-1.21.0'>;
+    'config/tidy/roletag-blacklist': Op<None, AwsConfigTidyIdentityAccesslistData, 'vault-1.21.0'>;
+    'config/tidy/roletag-denylist': Op<None, AwsConfigTidyIdentityAccesslistData, 'vault-1.21.0'>;
+    'identity-accesslist/{instance_id}': Op<AwsIdentityAccesslistFields, unknown, 'vault-1.21.0'>;
+    'identity-whitelist/{instance_id}': Op<AwsIdentityAccesslistFields, unknown, 'vault-1.21.0'>;
+    'role/{role}': Op<AlicloudRoleFields, { 'allow_instance_migration disallow_reauthentication resolve_aws_unique_ids token_no_default_policy': boolean; 'auth_type inferred_aws_region inferred_entity_type role_id role_tag token_type': string; 'bound_account_id bound_ami_id bound_iam_instance_profile_arn bound_iam_principal_arn bound_iam_role_arn bound_region bound_subnet_id bound_vpc_id token_bound_cidrs token_policies': readonly string[]; bound_ec2_instance_id: readonly string[] | null; bound_iam_principal_id: readonly unknown[]; 'token_explicit_max_ttl token_max_ttl token_num_uses token_period token_ttl': number }, 'vault-1.21.0'>;
+    'roletag-blacklist/{+role_tag}': Op<AwsRoletagBlacklistFields, AwsRoletagBlacklistData, 'vault-1.21.0'>;
+    'roletag-denylist/{+role_tag}': Op<AwsRoletagBlacklistFields, AwsRoletagBlacklistData, 'vault-1.21.0'>;
+  };
+  write: {
+    'config/certificate/{cert_name}': Op<{ cert_name: string; 'aws_public_cert type'?: string }, null, 'vault-1.21.0'>;
+    'config/client': Op<{ 'access_key endpoint iam_endpoint iam_server_id_header_value identity_token_audience role_arn rotation_schedule secret_key sts_endpoint sts_region'?: string; allowed_sts_header_values?: readonly string[]; 'disable_automated_rotation use_sts_region_from_client'?: boolean; 'identity_token_ttl rotation_period rotation_window'?: Duration; max_retries?: number }, null, 'vault-1.21.0'>;
+    'config/identity': Op<{ 'ec2_alias iam_alias'?: string; 'ec2_metadata iam_metadata'?: readonly string[] }, null, 'vault-1.21.0'>;
+    'config/rotate-root': Op<None, unknown, 'vault-1.21.0'>;
+    'config/sts/{account_id}': Op<{ account_id: string; 'external_id sts_role'?: string }, null, 'vault-1.21.0'>;
+    'config/tidy/identity-accesslist': Op<AwsConfigTidyIdentityAccesslistFields, null, 'vault-1.21.0'>;
+    'config/tidy/identity-whitelist': Op<AwsConfigTidyIdentityAccesslistFields, null, 'vault-1.21.0'>;
+    'config/tidy/roletag-blacklist': Op<AwsConfigTidyIdentityAccesslistFields, null, 'vault-1.21.0'>;
+    'config/tidy/roletag-denylist': Op<AwsConfigTidyIdentityAccesslistFields, null, 'vault-1.21.0'>;
+    'login': Op<{ 'iam_http_request_method iam_request_body iam_request_headers iam_request_url identity nonce pkcs7 role signature'?: string }, 'login', 'vault-1.21.0'>;
+    'role/{role}': Op<{ role: string; 'allow_instance_migration disallow_reauthentication resolve_aws_unique_ids token_no_default_policy'?: boolean; 'auth_type inferred_aws_region inferred_entity_type role_tag token_type'?: string; 'bound_account_id bound_ami_id bound_ec2_instance_id bound_iam_instance_profile_arn bound_iam_principal_arn bound_iam_role_arn bound_region bound_subnet_id bound_vpc_id policies token_bound_cidrs token_policies'?: readonly string[]; 'max_ttl period token_explicit_max_ttl token_max_ttl token_period token_ttl ttl'?: Duration; token_num_uses?: number }, null, 'vault-1.21.0'>;
+    'role/{role}/tag': Op<{ role: string; 'allow_instance_migration disallow_reauthentication'?: boolean; instance_id?: string; max_ttl?: Duration; policies?: readonly string[] }, { 'tag_key tag_value': string }, 'vault-1.21.0'>;
+    'roletag-blacklist/{+role_tag}': Op<AwsRoletagBlacklistFields, null, 'vault-1.21.0'>;
+    'roletag-denylist/{+role_tag}': Op<AwsRoletagBlacklistFields, null, 'vault-1.21.0'>;
+    'tidy/identity-accesslist': Op<AwsTidyIdentityAccesslistFields, null, 'vault-1.21.0'>;
+    'tidy/identity-whitelist': Op<AwsTidyIdentityAccesslistFields, null, 'vault-1.21.0'>;
+    'tidy/roletag-blacklist': Op<AwsTidyIdentityAccesslistFields, null, 'vault-1.21.0'>;
+    'tidy/roletag-denylist': Op<AwsTidyIdentityAccesslistFields, null, 'vault-1.21.0'>;
+  };
+}
+
+export interface AuthAzure {
+  delete: {
+    'config': Op<None, null, 'vault-1.21.0'>;
+    'role/{name}': Op<AdLibraryFields, null, 'vault-1.21.0'>;
+  };
+  list: {
+    'role': Op<None, Keys, 'vault-1.21.0'>;
+  };
+  read: {
+    'config': Op<None, { 'client_id environment identity_token_audience resource rotation_schedule tenant_id': string; disable_automated_rotation: boolean; 'identity_token_ttl max_retries max_retry_delay retry_delay root_password_ttl rotation_period rotation_window': number }, 'vault-1.21.0'>;
+    'role/{name}': Op<AdLibraryFields, { 'bound_group_ids bound_locations bound_resource_groups bound_scale_sets': readonly string[] | null; 'bound_service_principal_ids bound_subscription_ids token_bound_cidrs token_policies': readonly string[]; 'token_explicit_max_ttl token_max_ttl token_num_uses token_period token_ttl': number; token_no_default_policy: boolean; token_type: string }, 'vault-1.21.0'>;
+  };
+  write: {
+    'config': Op<{ 'client_id client_secret environment identity_token_audience resource rotation_schedule tenant_id'?: string; disable_automated_rotation?: boolean; 'identity_token_ttl max_retry_delay retry_delay root_password_ttl rotation_period rotation_window'?: Duration; max_retries?: number }, null, 'vault-1.21.0'>;
+    'login': Op<{ 'jwt resource_group_name resource_id role subscription_id vm_name vmss_name'?: string }, 'login', 'vault-1.21.0'>;
+    'role/{name}': Op<{ name: string; 'bound_group_ids bound_locations bound_resource_groups bound_scale_sets bound_service_principal_ids bound_subscription_ids policies token_bound_cidrs token_policies'?: readonly string[]; 'max_ttl period token_explicit_max_ttl token_max_ttl token_period token_ttl ttl'?: Duration; 'num_uses token_num_uses'?: number; token_no_default_policy?: boolean; token_type?: string }, null, 'vault-1.21.0'>;
+    'rotate-root': Op<None, unknown, 'vault-1.21.0'>;
   };
 }
 
 export interface AuthCert {
   delete: {
-    'certs/{name}': { takes: { name: string }; gives: null };
-    'crls/{name}': { takes: { name: string }; gives: null };
+    'certs/{name}': Op<AdLibraryFields, null>;
+    'crls/{name}': Op<AdLibraryFields, null>;
   };
   list: {
-    'certs': { takes: None; gives: Keys };
-    'crls': { takes: None; gives: Keys };
+    'certs': Op<None, Keys>;
+    'crls': Op<None, Keys>;
   };
   read: {
-    'certs/{name}': { takes: { name: string }; gives: { allowed_common_names: readonly string[] | null; allowed_dns_sans: readonly string[] | null; allowed_email_sans: readonly string[] | null; allowed_metadata_extensions: readonly string[] | null; allowed_names: readonly string[] | null; allowed_organizational_units: readonly string[] | null; allowed_organizations?: readonly string[] | null; allowed_uri_sans: readonly string[] | null; certificate: string; display_name: string; ocsp_ca_certificates: string; ocsp_enabled: boolean; ocsp_fail_open: boolean; ocsp_max_retries?: number; ocsp_query_all_servers: boolean; ocsp_servers_override: readonly string[] | null; ocsp_this_update_max_age?: number; required_extensions: readonly string[] | null; token_bound_cidrs: readonly string[]; token_explicit_max_ttl: number; token_max_ttl: number; token_no_default_policy: boolean; token_num_uses: number; token_period: number; token_policies: readonly string[]; token_strictly_bind_ip?: boolean; token_ttl: number; token_type: string } };
-    'config': { takes: None; gives: { disable_binding: boolean; enable_identity_alias_metadata: boolean; enable_metadata_on_failures?: boolean; ocsp_cache_size: number; role_cache_size?: number } };
-    'crls/{name}': { takes: { name: string }; gives: { cdp?: unknown; serials: Readonly<Record<string, Values>> } };
+    'certs/{name}': Op<AdLibraryFields, { 'allowed_common_names allowed_dns_sans allowed_email_sans allowed_metadata_extensions allowed_names allowed_organizational_units allowed_uri_sans ocsp_servers_override required_extensions': readonly string[] | null; allowed_organizations?: readonly string[] | null; 'certificate display_name ocsp_ca_certificates token_type': string; 'ocsp_enabled ocsp_fail_open ocsp_query_all_servers token_no_default_policy': boolean; 'ocsp_max_retries ocsp_this_update_max_age'?: number; 'token_bound_cidrs token_policies': readonly string[]; 'token_explicit_max_ttl token_max_ttl token_num_uses token_period token_ttl': number; token_strictly_bind_ip?: boolean }>;
+    'config': Op<None, { 'disable_binding enable_identity_alias_metadata': boolean; enable_metadata_on_failures?: boolean; ocsp_cache_size: number; role_cache_size?: number }>;
+    'crls/{name}': Op<AdLibraryFields, { cdp?: unknown; serials: Readonly<Record<string, Values>> }>;
   };
   write: {
-    'certs/{name}': { takes: { name: string; allowed_common_names?: readonly string[] | undefined; allowed_dns_sans?: readonly string[] | undefined; allowed_email_sans?: readonly string[] | undefined; allowed_metadata_extensions?: readonly string[] | undefined; allowed_names?: readonly string[] | undefined; allowed_organizational_units?: readonly string[] | undefined; allowed_organizations?: readonly string[] | undefined; allowed_uri_sans?: readonly string[] | undefined; bound_cidrs?: readonly string[] | undefined; certificate?: string | undefined; display_name?: string | undefined; lease?: number | undefined; max_ttl?: Duration | undefined; ocsp_ca_certificates?: string | undefined; ocsp_enabled?: boolean | undefined; ocsp_fail_open?: boolean | undefined; ocsp_max_retries?: number | undefined; ocsp_query_all_servers?: boolean | undefined; ocsp_servers_override?: readonly string[] | undefined; ocsp_this_update_max_age?: Duration | undefined; period?: Duration | undefined; policies?: readonly string[] | undefined; required_extensions?: readonly string[] | undefined; token_bound_cidrs?: readonly string[] | undefined; token_explicit_max_ttl?: Duration | undefined; token_max_ttl?: Duration | undefined; token_no_default_policy?: boolean | undefined; token_num_uses?: number | undefined; token_period?: Duration | undefined; token_policies?: readonly string[] | undefined; token_strictly_bind_ip?: boolean | undefined; token_ttl?: Duration | undefined; token_type?: string | undefined; ttl?: Duration | undefined }; gives: null };
-    'config': { takes: { disable_binding?: boolean | undefined; enable_identity_alias_metadata?: boolean | undefined; enable_metadata_on_failures?: boolean | undefined; ocsp_cache_size?: number | undefined; role_cache_size?: number | undefined }; gives: null };
-    'crls/{name}': { takes: { name: string; crl?: string | undefined; url?: string | undefined }; gives: null };
-    'login': { takes: { name?: string | undefined }; gives: 'login' };
+    'certs/{name}': Op<{ name: string; 'allowed_common_names allowed_dns_sans allowed_email_sans allowed_metadata_extensions allowed_names allowed_organizational_units allowed_organizations allowed_uri_sans bound_cidrs ocsp_servers_override policies required_extensions token_bound_cidrs token_policies'?: readonly string[]; 'certificate display_name ocsp_ca_certificates token_type'?: string; 'lease ocsp_max_retries token_num_uses'?: number; 'max_ttl ocsp_this_update_max_age period token_explicit_max_ttl token_max_ttl token_period token_ttl ttl'?: Duration; 'ocsp_enabled ocsp_fail_open ocsp_query_all_servers token_no_default_policy token_strictly_bind_ip'?: boolean }, null>;
+    'config': Op<{ 'disable_binding enable_identity_alias_metadata enable_metadata_on_failures'?: boolean; 'ocsp_cache_size role_cache_size'?: number }, null>;
+    'crls/{name}': Op<{ name: string; 'crl url'?: string }, null>;
+    'login': Op<{ name?: string }, 'login'>;
+  };
+}
+
+export interface AuthCf {
+  delete: {
+    'config': Op<None, null, 'vault-1.21.0'>;
+    'roles/{role}': Op<AlicloudRoleFields, null, 'vault-1.21.0'>;
+  };
+  list: {
+    'roles': Op<None, Keys, 'vault-1.21.0'>;
+  };
+  read: {
+    'config': Op<None, unknown, 'vault-1.21.0'>;
+    'roles/{role}': Op<AlicloudRoleFields, { 'bound_application_ids token_bound_cidrs token_policies': readonly string[]; 'bound_instance_ids bound_organization_ids bound_space_ids': readonly string[] | null; 'disable_ip_matching token_no_default_policy': boolean; 'token_explicit_max_ttl token_max_ttl token_num_uses token_period token_ttl': number; token_type: string }, 'vault-1.21.0'>;
+  };
+  write: {
+    'config': Op<{ 'cf_api_addr cf_api_mutual_tls_certificate cf_api_mutual_tls_key cf_client_id cf_client_secret cf_password cf_username pcf_api_addr pcf_password pcf_username'?: string; 'cf_api_trusted_certificates identity_ca_certificates pcf_api_trusted_certificates'?: readonly string[]; 'cf_timeout login_max_seconds_not_before'?: Duration; login_max_seconds_not_after?: number }, unknown, 'vault-1.21.0'>;
+    'login': Op<{ 'cf_instance_cert role signature signing_time': string }, 'login', 'vault-1.21.0'>;
+    'roles/{role}': Op<{ role: string; 'bound_application_ids bound_cidrs bound_instance_ids bound_organization_ids bound_space_ids policies token_bound_cidrs token_policies'?: readonly string[]; 'disable_ip_matching token_no_default_policy'?: boolean; 'max_ttl period token_explicit_max_ttl token_max_ttl token_period token_ttl ttl'?: Duration; token_num_uses?: number; token_type?: string }, null, 'vault-1.21.0'>;
+  };
+}
+
+export interface AuthGcp {
+  delete: {
+    'role/{name}': Op<AdLibraryFields, null, 'vault-1.21.0'>;
+  };
+  list: {
+    'role': Op<None, Keys, 'vault-1.21.0'>;
+    'roles': Op<None, Keys, 'vault-1.21.0'>;
+  };
+  read: {
+    'config': Op<None, { 'client_email identity_token_audience private_key_id rotation_schedule': string; custom_endpoint: { api: string; compute: string; crm: string; iam: string }; disable_automated_rotation: boolean; 'gce_metadata iam_metadata': readonly string[]; 'identity_token_ttl rotation_period rotation_window': number }, 'vault-1.21.0'>;
+    'role/{name}': Op<AdLibraryFields, { 'add_group_aliases token_no_default_policy': boolean; allow_gce_inference?: boolean; bound_labels?: Texts; 'bound_projects bound_service_accounts bound_zones'?: readonly string[]; max_jwt_exp?: number; 'role_id token_type type': string; 'token_bound_cidrs token_policies': readonly string[]; 'token_explicit_max_ttl token_max_ttl token_num_uses token_period token_ttl': number }, 'vault-1.21.0'>;
+  };
+  write: {
+    'config': Op<{ 'credentials gce_alias google_certs_endpoint iam_alias identity_token_audience rotation_schedule service_account_email'?: string; custom_endpoint?: Texts; disable_automated_rotation?: boolean; 'gce_metadata iam_metadata'?: readonly string[]; 'identity_token_ttl rotation_period rotation_window'?: Duration }, null, 'vault-1.21.0'>;
+    'config/rotate-root': Op<None, unknown, 'vault-1.21.0'>;
+    'login': Op<GcpLoginFields, 'login', 'vault-1.21.0'>;
+    'role/{name}': Op<{ name: string; 'add_group_aliases allow_gce_inference token_no_default_policy'?: boolean; 'bound_instance_group bound_region bound_zone project_id token_type type'?: string; 'bound_instance_groups bound_labels bound_projects bound_regions bound_service_accounts bound_zones policies service_accounts token_bound_cidrs token_policies'?: readonly string[]; 'max_jwt_exp max_ttl period token_explicit_max_ttl token_max_ttl token_period token_ttl ttl'?: Duration; token_num_uses?: number }, null, 'vault-1.21.0'>;
+    'role/{name}/labels': Op<GcpRoleLabelsFields, null, 'vault-1.21.0'>;
+    'role/{name}/service-accounts': Op<GcpRoleLabelsFields, null, 'vault-1.21.0'>;
+  };
+}
+
+export interface AuthGithub {
+  delete: {
+    'map/teams/{key}': Op<{ key: string }, null, 'vault-1.21.0'>;
+    'map/users/{key}': Op<{ key: string }, null, 'vault-1.21.0'>;
+  };
+  list: {
+    'map/teams': Op<None, Keys, 'vault-1.21.0'>;
+    'map/users': Op<None, Keys, 'vault-1.21.0'>;
+  };
+  read: {
+    'config': Op<None, { 'base_url organization token_type': string; 'organization_id token_explicit_max_ttl token_max_ttl token_num_uses token_period token_ttl': number; 'token_bound_cidrs token_policies': readonly string[]; token_no_default_policy: boolean }, 'vault-1.21.0'>;
+    'map/teams': Op<None, GithubMapTeamsData, 'vault-1.21.0'>;
+    'map/teams/{key}': Op<{ key: string }, GithubMapTeamsData2, 'vault-1.21.0'>;
+    'map/users': Op<None, GithubMapTeamsData, 'vault-1.21.0'>;
+    'map/users/{key}': Op<{ key: string }, GithubMapTeamsData2, 'vault-1.21.0'>;
+  };
+  write: {
+    'config': Op<{ 'base_url token_type'?: string; 'max_ttl token_explicit_max_ttl token_max_ttl token_period token_ttl ttl'?: Duration; organization: string; 'organization_id token_num_uses'?: number; 'token_bound_cidrs token_policies'?: readonly string[]; token_no_default_policy?: boolean }, null, 'vault-1.21.0'>;
+    'login': Op<GithubLoginFields, 'login', 'vault-1.21.0'>;
+    'map/teams/{key}': Op<GithubMapTeamsFields, null, 'vault-1.21.0'>;
+    'map/users/{key}': Op<GithubMapTeamsFields, null, 'vault-1.21.0'>;
   };
 }
 
 export interface AuthJwt {
   delete: {
-    'cel/role/{name}': { takes: { name: string }; gives: null; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'role/{name}': { takes: { name: string }; gives: null };
+    'cel/role/{name}': Op<AdLibraryFields, null, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'role/{name}': Op<AdLibraryFields, null>;
   };
   list: {
-    'cel/role': { takes: None; gives: Keys; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'role': { takes: None; gives: Keys };
+    'cel/role': Op<None, Keys, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'role': Op<None, Keys>;
   };
   patch: {
-    'cel/role/{name}': { takes: JwtCelRoleFields; gives: JwtCelRoleData; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
+    'cel/role/{name}': Op<JwtCelRoleFields, JwtCelRoleData, 'openbao-2.7.2' | 'openbao-2.6.2'>;
   };
   read: {
-    'cel/role/{name}': { takes: { name: string }; gives: JwtCelRoleData; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'config': { takes: None; gives: { bound_issuer: string; default_role: string; jwks_ca_pem: string; jwks_pairs?: readonly Values[]; jwks_url: string; jwt_supported_algs: readonly string[]; jwt_validation_pubkeys: readonly string[]; namespace_in_state: boolean; oidc_client_id: string; oidc_discovery_ca_pem: string; oidc_discovery_url: string; oidc_response_mode: string; oidc_response_types: readonly string[]; override_allowed_server_names?: readonly string[]; provider_config: Values; status?: string; unsupported_critical_cert_extensions?: readonly string[] } };
-    'oidc/callback': { takes: { client_nonce?: string | undefined; code?: string | undefined; confirmation?: string | undefined; error?: string | undefined; error_description?: string | undefined; error_uri?: string | undefined; state?: string | undefined }; gives: unknown };
-    'role/{name}': { takes: { name: string }; gives: { allowed_redirect_uris: readonly string[] | null; bound_audiences: readonly string[]; bound_claims: Texts | null; bound_claims_type: string; bound_subject: string; callback_mode?: string; claim_mappings: Texts | null; clock_skew_leeway: number; expiration_leeway: number; groups_claim: string; max_age: number; not_before_leeway: number; oauth2_metadata?: unknown; oidc_disable_confirmation?: boolean; oidc_scopes: readonly string[] | null; role_type: string; token_bound_cidrs: readonly string[]; token_explicit_max_ttl: number; token_max_ttl: number; token_no_default_policy: boolean; token_num_uses: number; token_period: number; token_policies: readonly string[]; token_policies_template_claims?: boolean; token_strictly_bind_ip?: boolean; token_ttl: number; token_type: string; user_claim: string; user_claim_json_pointer: boolean; verbose_oidc_logging: boolean } };
+    'cel/role/{name}': Op<AdLibraryFields, JwtCelRoleData, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'config': Op<None, { 'bound_issuer default_role jwks_ca_pem jwks_url oidc_client_id oidc_discovery_ca_pem oidc_discovery_url oidc_response_mode': string; jwks_pairs?: readonly Values[]; 'jwt_supported_algs jwt_validation_pubkeys oidc_response_types': readonly string[]; namespace_in_state: boolean; 'override_allowed_server_names unsupported_critical_cert_extensions'?: readonly string[]; provider_config: Values; status?: string }>;
+    'oidc/callback': Op<{ 'client_nonce code confirmation error error_description error_uri state'?: string }, 'login'>;
+    'role/{name}': Op<AdLibraryFields, { 'allowed_redirect_uris oidc_scopes': readonly string[] | null; 'bound_audiences token_bound_cidrs token_policies': readonly string[]; 'bound_claims claim_mappings': Texts | null; 'bound_claims_type bound_subject groups_claim role_type token_type user_claim': string; callback_mode?: string; 'clock_skew_leeway expiration_leeway max_age not_before_leeway token_explicit_max_ttl token_max_ttl token_num_uses token_period token_ttl': number; oauth2_metadata?: unknown; 'oidc_disable_confirmation token_policies_template_claims token_strictly_bind_ip'?: boolean; 'token_no_default_policy user_claim_json_pointer verbose_oidc_logging': boolean }>;
   };
   write: {
-    'cel/login': { takes: { jwt?: string | undefined; role?: string | undefined }; gives: 'login'; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'cel/role/{name}': { takes: JwtCelRoleFields; gives: JwtCelRoleData; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'config': { takes: { bound_issuer?: string | undefined; default_role?: string | undefined; jwks_ca_pem?: string | undefined; jwks_pairs?: readonly Values[] | undefined; jwks_url?: string | undefined; jwt_supported_algs?: readonly string[] | undefined; jwt_validation_pubkeys?: readonly string[] | undefined; namespace_in_state?: boolean | undefined; oidc_client_id?: string | undefined; oidc_client_secret?: string | undefined; oidc_discovery_ca_pem?: string | undefined; oidc_discovery_url?: string | undefined; oidc_response_mode?: string | undefined; oidc_response_types?: readonly string[] | undefined; override_allowed_server_names?: readonly string[] | undefined; provider_config?: Values | undefined; skip_jwks_validation?: boolean | undefined; unsupported_critical_cert_extensions?: readonly string[] | undefined }; gives: null };
-    'login': { takes: { distributed_claim_access_token?: string | undefined; jwt?: string | undefined; role?: string | undefined }; gives: 'login' };
-    'oidc/auth_url': { takes: { client_nonce?: string | undefined; redirect_uri?: string | undefined; role?: string | undefined }; gives: unknown };
-    'oidc/callback': { takes: { client_nonce?: string | undefined; code?: string | undefined; confirmation?: string | undefined; error?: string | undefined; error_description?: string | undefined; error_uri?: string | undefined; id_token?: string | undefined; state?: string | undefined }; gives: unknown };
-    'oidc/poll': { takes: { client_nonce?: string | undefined; state?: string | undefined }; gives: unknown; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'role/{name}': { takes: { name: string; allowed_redirect_uris?: readonly string[] | undefined; bound_audiences?: readonly string[] | undefined; bound_cidrs?: readonly string[] | undefined; bound_claims?: Values | undefined; bound_claims_type?: string | undefined; bound_subject?: string | undefined; cel_program?: Values | undefined; claim_mappings?: Texts | undefined; clock_skew_leeway?: Duration | undefined; expiration_leeway?: Duration | undefined; groups_claim?: string | undefined; max_age?: Duration | undefined; max_ttl?: Duration | undefined; message?: string | undefined; not_before_leeway?: Duration | undefined; num_uses?: number | undefined; oidc_scopes?: readonly string[] | undefined; period?: Duration | undefined; policies?: readonly string[] | undefined; role_type?: string | undefined; token_bound_cidrs?: readonly string[] | undefined; token_explicit_max_ttl?: Duration | undefined; token_max_ttl?: Duration | undefined; token_no_default_policy?: boolean | undefined; token_num_uses?: number | undefined; token_period?: Duration | undefined; token_policies?: readonly string[] | undefined; token_ttl?: Duration | undefined; token_type?: string | undefined; ttl?: Duration | undefined; user_claim?: string | undefined; user_claim_json_pointer?: boolean | undefined; verbose_oidc_logging?: boolean | undefined }; gives: null };
+    'cel/login': Op<GcpLoginFields, 'login', 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'cel/role/{name}': Op<JwtCelRoleFields, JwtCelRoleData, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'config': Op<{ 'bound_issuer default_role jwks_ca_pem jwks_url oidc_client_id oidc_client_secret oidc_discovery_ca_pem oidc_discovery_url oidc_response_mode'?: string; jwks_pairs?: readonly Values[]; 'jwt_supported_algs jwt_validation_pubkeys oidc_response_types override_allowed_server_names unsupported_critical_cert_extensions'?: readonly string[]; 'namespace_in_state skip_jwks_validation'?: boolean; provider_config?: Values }, null>;
+    'login': Op<{ 'distributed_claim_access_token jwt role'?: string }, 'login'>;
+    'oidc/auth_url': Op<{ 'client_nonce redirect_uri role'?: string }, { auth_url: string; 'poll_interval state'?: string }>;
+    'oidc/callback': Op<{ 'client_nonce code confirmation error error_description error_uri id_token state'?: string }, 'bytes'>;
+    'oidc/poll': Op<{ 'client_nonce state'?: string }, 'login', 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'role/{name}': Op<{ name: string; 'allowed_redirect_uris bound_audiences bound_cidrs oidc_scopes policies token_bound_cidrs token_policies'?: readonly string[]; 'bound_claims cel_program'?: Values; 'bound_claims_type bound_subject groups_claim message role_type token_type user_claim'?: string; claim_mappings?: Texts; 'clock_skew_leeway expiration_leeway max_age max_ttl not_before_leeway period token_explicit_max_ttl token_max_ttl token_period token_ttl ttl'?: Duration; 'num_uses token_num_uses'?: number; 'token_no_default_policy user_claim_json_pointer verbose_oidc_logging'?: boolean }, null>;
   };
 }
 
 export interface AuthKerberos {
   delete: {
-    'groups/{+name}': { takes: { name: string }; gives: null; on: 'openbao-2.6.2' };
+    'groups/{+name}': Op<AdLibraryFields, null, 'openbao-2.6.2' | 'vault-1.21.0'>;
   };
   list: {
-    'groups': { takes: None; gives: Keys; on: 'openbao-2.6.2' };
+    'groups': Op<None, Keys, 'openbao-2.6.2' | 'vault-1.21.0'>;
   };
   read: {
-    'config': { takes: None; gives: unknown; on: 'openbao-2.6.2' };
-    'config/ldap': { takes: None; gives: { anonymous_group_search: boolean; binddn: string; case_sensitive_names: boolean; certificate: string; connection_timeout: number; deny_null_bind: boolean; dereference_aliases: string; discoverdn: boolean; groupattr: string; groupdn: string; groupfilter: string; insecure_tls: boolean; max_page_size: number; request_timeout: number; starttls: boolean; tls_max_version: string; tls_min_version: string; token_bound_cidrs: readonly string[]; token_explicit_max_ttl: number; token_max_ttl: number; token_no_default_policy: boolean; token_num_uses: number; token_period: number; token_policies: readonly string[]; token_strictly_bind_ip: boolean; token_ttl: number; token_type: string; upndomain: string; url: string; use_token_groups: boolean; userattr: string; userdn: string; userfilter: string; username_as_alias: boolean }; on: 'openbao-2.6.2' };
-    'groups/{+name}': { takes: { name: string }; gives: { policies: readonly string[] }; on: 'openbao-2.6.2' };
-    'login': { takes: None; gives: unknown; on: 'openbao-2.6.2' };
+    'config': Op<None, { 'add_group_aliases remove_instance_name': boolean; decode_pac?: boolean; service_account: string }, 'openbao-2.6.2' | 'vault-1.21.0'>;
+    'config/ldap': Op<None, { 'anonymous_group_search case_sensitive_names deny_null_bind discoverdn insecure_tls starttls token_no_default_policy use_token_groups username_as_alias': boolean; 'binddn certificate dereference_aliases groupattr groupdn groupfilter tls_max_version tls_min_version token_type upndomain url userattr userdn userfilter': string; 'connection_timeout max_page_size request_timeout token_explicit_max_ttl token_max_ttl token_num_uses token_period token_ttl': number; 'enable_samaccountname_login token_strictly_bind_ip'?: boolean; 'token_bound_cidrs token_policies': readonly string[] }, 'openbao-2.6.2' | 'vault-1.21.0'>;
+    'groups/{+name}': Op<AdLibraryFields, KerberosGroupsData, 'openbao-2.6.2' | 'vault-1.21.0'>;
+    'login': Op<None, unknown, 'openbao-2.6.2' | 'vault-1.21.0'>;
   };
   write: {
-    'config': { takes: { add_group_aliases?: boolean | undefined; decode_pac?: boolean | undefined; keytab?: string | undefined; remove_instance_name?: boolean | undefined; service_account?: string | undefined }; gives: unknown; on: 'openbao-2.6.2' };
-    'config/ldap': { takes: KerberosConfigLdapFields; gives: null; on: 'openbao-2.6.2' };
-    'groups/{+name}': { takes: { name: string; policies?: readonly string[] | undefined }; gives: null; on: 'openbao-2.6.2' };
-    'login': { takes: { authorization?: string | undefined }; gives: 'login'; on: 'openbao-2.6.2' };
+    'config': Op<{ 'add_group_aliases decode_pac remove_instance_name'?: boolean; 'keytab service_account'?: string }, null, 'openbao-2.6.2' | 'vault-1.21.0'>;
+    'config/ldap': Op<{ 'anonymous_group_search case_sensitive_names deny_null_bind discoverdn enable_samaccountname_login insecure_tls starttls token_no_default_policy token_strictly_bind_ip use_pre111_group_cn_behavior use_token_groups username_as_alias'?: boolean; 'binddn bindpass certificate client_tls_cert client_tls_key groupattr groupdn groupfilter token_type upndomain url userattr userdn userfilter'?: string; 'connection_timeout request_timeout token_explicit_max_ttl token_max_ttl token_period token_ttl'?: Duration; dereference_aliases?: "always" | "finding" | "never" | "searching"; 'max_page_size token_num_uses'?: number; 'tls_max_version tls_min_version'?: "tls10" | "tls11" | "tls12" | "tls13"; 'token_bound_cidrs token_policies'?: readonly string[] }, null, 'openbao-2.6.2' | 'vault-1.21.0'>;
+    'groups/{+name}': Op<KerberosGroupsFields, null, 'openbao-2.6.2' | 'vault-1.21.0'>;
+    'login': Op<{ authorization?: string }, 'login', 'openbao-2.6.2' | 'vault-1.21.0'>;
   };
 }
 
 export interface AuthKubernetes {
   delete: {
-    'role/{name}': { takes: { name: string }; gives: null; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
+    'role/{name}': Op<AdLibraryFields, null>;
   };
   list: {
-    'role': { takes: None; gives: Keys; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
+    'role': Op<None, Keys>;
   };
   read: {
-    'config': { takes: None; gives: { disable_iss_validation: boolean; disable_local_ca_jwt: boolean; issuer: string; kubernetes_ca_cert: string; kubernetes_host: string; pem_keys: readonly string[]; token_reviewer_jwt_set: boolean }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'role/{name}': { takes: { name: string }; gives: { alias_name_source: string; bound_service_account_names: readonly string[]; bound_service_account_namespace_selector: string; bound_service_account_namespaces: readonly string[]; token_bound_cidrs: readonly string[]; token_explicit_max_ttl: number; token_max_ttl: number; token_no_default_policy: boolean; token_num_uses: number; token_period: number; token_policies: readonly string[]; token_strictly_bind_ip: boolean; token_ttl: number; token_type: string }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
+    'config': Op<None, { 'disable_iss_validation disable_local_ca_jwt token_reviewer_jwt_set': boolean; 'issuer kubernetes_ca_cert kubernetes_host': string; pem_keys: readonly string[]; use_annotations_as_alias_metadata?: boolean }>;
+    'role/{name}': Op<AdLibraryFields, { 'alias_name_source bound_service_account_namespace_selector token_type': string; 'bound_service_account_names bound_service_account_namespaces token_bound_cidrs token_policies': readonly string[]; 'token_explicit_max_ttl token_max_ttl token_num_uses token_period token_ttl': number; token_no_default_policy: boolean; token_strictly_bind_ip?: boolean }>;
   };
   write: {
-    'config': { takes: { disable_iss_validation?: boolean | undefined; disable_local_ca_jwt?: boolean | undefined; issuer?: string | undefined; kubernetes_ca_cert?: string | undefined; kubernetes_host?: string | undefined; pem_keys?: readonly string[] | undefined; token_reviewer_jwt?: string | undefined }; gives: null; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'login': { takes: { jwt?: string | undefined; role?: string | undefined }; gives: 'login'; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'role/{name}': { takes: { name: string; alias_name_source?: string | undefined; audience?: string | undefined; bound_cidrs?: readonly string[] | undefined; bound_service_account_names?: readonly string[] | undefined; bound_service_account_namespace_selector?: string | undefined; bound_service_account_namespaces?: readonly string[] | undefined; max_ttl?: Duration | undefined; num_uses?: number | undefined; period?: Duration | undefined; policies?: readonly string[] | undefined; token_bound_cidrs?: readonly string[] | undefined; token_explicit_max_ttl?: Duration | undefined; token_max_ttl?: Duration | undefined; token_no_default_policy?: boolean | undefined; token_num_uses?: number | undefined; token_period?: Duration | undefined; token_policies?: readonly string[] | undefined; token_strictly_bind_ip?: boolean | undefined; token_ttl?: Duration | undefined; token_type?: string | undefined; ttl?: Duration | undefined }; gives: null; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
+    'config': Op<{ 'disable_iss_validation disable_local_ca_jwt use_annotations_as_alias_metadata'?: boolean; 'issuer kubernetes_ca_cert kubernetes_host token_reviewer_jwt'?: string; pem_keys?: readonly string[] }, null>;
+    'login': Op<GcpLoginFields, 'login'>;
+    'role/{name}': Op<{ name: string; 'alias_name_source audience bound_service_account_namespace_selector token_type'?: string; 'bound_cidrs bound_service_account_names bound_service_account_namespaces policies token_bound_cidrs token_policies'?: readonly string[]; 'max_ttl period token_explicit_max_ttl token_max_ttl token_period token_ttl ttl'?: Duration; 'num_uses token_num_uses'?: number; 'token_no_default_policy token_strictly_bind_ip'?: boolean }, null>;
   };
 }
 
 export interface AuthLdap {
   delete: {
-    'groups/{+name}': { takes: { name: string }; gives: null; on: 'openbao-2.6.2' };
-    'users/{+name}': { takes: { name: string }; gives: null; on: 'openbao-2.6.2' };
+    'groups/{+name}': Op<AdLibraryFields, null, 'openbao-2.6.2' | 'vault-1.21.0'>;
+    'users/{+name}': Op<AdLibraryFields, null, 'openbao-2.6.2' | 'vault-1.21.0'>;
   };
   list: {
-    'groups': { takes: None; gives: Keys; on: 'openbao-2.6.2' };
-    'users': { takes: None; gives: Keys; on: 'openbao-2.6.2' };
+    'groups': Op<None, Keys, 'openbao-2.6.2' | 'vault-1.21.0'>;
+    'users': Op<None, Keys, 'openbao-2.6.2' | 'vault-1.21.0'>;
   };
   read: {
-    'config': { takes: None; gives: { anonymous_group_search: boolean; binddn: string; case_sensitive_names: boolean; certificate: string; connection_timeout: number; deny_null_bind: boolean; dereference_aliases: string; discoverdn: boolean; groupattr: string; groupdn: string; groupfilter: string; insecure_tls: boolean; max_page_size: number; request_timeout: number; starttls: boolean; tls_max_version: string; tls_min_version: string; token_bound_cidrs: readonly string[]; token_explicit_max_ttl: number; token_max_ttl: number; token_no_default_policy: boolean; token_num_uses: number; token_period: number; token_policies: readonly string[]; token_strictly_bind_ip: boolean; token_ttl: number; token_type: string; upndomain: string; url: string; use_pre111_group_cn_behavior: boolean; use_token_groups: boolean; userattr: string; userdn: string; userfilter: string; username_as_alias: boolean }; on: 'openbao-2.6.2' };
-    'groups/{+name}': { takes: { name: string }; gives: { policies: readonly string[] }; on: 'openbao-2.6.2' };
-    'users/{+name}': { takes: { name: string }; gives: { groups: string; policies: readonly string[] }; on: 'openbao-2.6.2' };
+    'config': Op<None, { 'anonymous_group_search case_sensitive_names deny_null_bind discoverdn insecure_tls starttls token_no_default_policy use_pre111_group_cn_behavior use_token_groups username_as_alias': boolean; 'binddn certificate dereference_aliases groupattr groupdn groupfilter tls_max_version tls_min_version token_type upndomain url userattr userdn userfilter': string; 'connection_timeout max_page_size request_timeout token_explicit_max_ttl token_max_ttl token_num_uses token_period token_ttl': number; 'disable_automated_rotation enable_samaccountname_login token_strictly_bind_ip'?: boolean; 'password_policy rotation_schedule rotation_url'?: string; 'rotation_period rotation_window'?: number; 'token_bound_cidrs token_policies': readonly string[] }, 'openbao-2.6.2' | 'vault-1.21.0'>;
+    'groups/{+name}': Op<AdLibraryFields, KerberosGroupsData, 'openbao-2.6.2' | 'vault-1.21.0'>;
+    'users/{+name}': Op<AdLibraryFields, { groups: string; policies: readonly string[] }, 'openbao-2.6.2' | 'vault-1.21.0'>;
   };
   write: {
-    'config': { takes: KerberosConfigLdapFields; gives: null; on: 'openbao-2.6.2' };
-    'groups/{+name}': { takes: { name: string; policies?: readonly string[] | undefined }; gives: null; on: 'openbao-2.6.2' };
-    'login/{+username}': { takes: { username: string; password?: string | undefined }; gives: 'login'; on: 'openbao-2.6.2' };
-    'users/{+name}': { takes: { name: string; groups?: readonly string[] | undefined; policies?: readonly string[] | undefined }; gives: null; on: 'openbao-2.6.2' };
+    'config': Op<{ 'anonymous_group_search case_sensitive_names deny_null_bind disable_automated_rotation discoverdn enable_samaccountname_login insecure_tls starttls token_no_default_policy token_strictly_bind_ip use_pre111_group_cn_behavior use_token_groups username_as_alias'?: boolean; 'binddn bindpass certificate client_tls_cert client_tls_key groupattr groupdn groupfilter password_policy rotation_schedule rotation_url token_type upndomain url userattr userdn userfilter'?: string; 'connection_timeout request_timeout rotation_period rotation_window token_explicit_max_ttl token_max_ttl token_period token_ttl'?: Duration; dereference_aliases?: "always" | "finding" | "never" | "searching"; 'max_page_size token_num_uses'?: number; 'tls_max_version tls_min_version'?: "tls10" | "tls11" | "tls12" | "tls13"; 'token_bound_cidrs token_policies'?: readonly string[] }, null, 'openbao-2.6.2' | 'vault-1.21.0'>;
+    'config/rotate-root': Op<None, null, 'vault-1.21.0'>;
+    'groups/{+name}': Op<KerberosGroupsFields, null, 'openbao-2.6.2' | 'vault-1.21.0'>;
+    'login/{+username}': Op<LdapLoginFields, 'login', 'openbao-2.6.2' | 'vault-1.21.0'>;
+    'users/{+name}': Op<LdapUsersFields, null, 'openbao-2.6.2' | 'vault-1.21.0'>;
+  };
+}
+
+export interface AuthOci {
+  delete: {
+    'config': Op<None, null, 'vault-1.21.0'>;
+    'role/{role}': Op<AlicloudRoleFields, null, 'vault-1.21.0'>;
+  };
+  list: {
+    'role': Op<None, Keys, 'vault-1.21.0'>;
+  };
+  read: {
+    'config': Op<None, { home_tenancy_id: string }, 'vault-1.21.0'>;
+    'role/{role}': Op<AlicloudRoleFields, { 'ocid_list token_bound_cidrs token_policies': readonly string[]; 'token_explicit_max_ttl token_max_ttl token_num_uses token_period token_ttl': number; token_no_default_policy: boolean; token_type: string }, 'vault-1.21.0'>;
+  };
+  write: {
+    'config': Op<{ home_tenancy_id?: string }, null, 'vault-1.21.0'>;
+    'login/{role}': Op<{ role: string; request_headers?: string }, 'login', 'vault-1.21.0'>;
+    'role/{role}': Op<{ role: string; 'ocid_list token_bound_cidrs token_policies'?: readonly string[]; 'token_explicit_max_ttl token_max_ttl token_period token_ttl'?: Duration; token_no_default_policy?: boolean; token_num_uses?: number; token_type?: string }, null, 'vault-1.21.0'>;
+  };
+}
+
+export interface AuthOkta {
+  delete: {
+    'groups/{+name}': Op<AdLibraryFields, null, 'vault-1.21.0'>;
+    'users/{+name}': Op<AdLibraryFields, null, 'vault-1.21.0'>;
+  };
+  list: {
+    'groups': Op<None, Keys, 'vault-1.21.0'>;
+    'users': Op<None, Keys, 'vault-1.21.0'>;
+  };
+  read: {
+    'config': Op<None, { 'base_url org_name organization token_type': string; 'bypass_okta_mfa token_no_default_policy': boolean; 'token_bound_cidrs token_policies': readonly string[]; 'token_explicit_max_ttl token_max_ttl token_num_uses token_period token_ttl': number }, 'vault-1.21.0'>;
+    'groups/{+name}': Op<AdLibraryFields, KerberosGroupsData, 'vault-1.21.0'>;
+    'users/{+name}': Op<AdLibraryFields, { 'groups policies': readonly string[] }, 'vault-1.21.0'>;
+    'verify/{+nonce}': Op<{ nonce: string }, unknown, 'vault-1.21.0'>;
+  };
+  write: {
+    'config': Op<{ 'api_token base_url org_name organization token token_type'?: string; 'bypass_okta_mfa production token_no_default_policy'?: boolean; 'max_ttl token_explicit_max_ttl token_max_ttl token_period token_ttl ttl'?: Duration; 'token_bound_cidrs token_policies'?: readonly string[]; token_num_uses?: number }, null, 'vault-1.21.0'>;
+    'groups/{+name}': Op<KerberosGroupsFields, null, 'vault-1.21.0'>;
+    'login/{+username}': Op<{ username: string; 'nonce password provider totp'?: string }, 'login', 'vault-1.21.0'>;
+    'users/{+name}': Op<LdapUsersFields, null, 'vault-1.21.0'>;
   };
 }
 
 export interface AuthRadius {
   delete: {
-    'users/{+name}': { takes: { name: string }; gives: null; on: 'openbao-2.6.2' };
+    'users/{+name}': Op<AdLibraryFields, null, 'openbao-2.6.2' | 'vault-1.21.0'>;
   };
   list: {
-    'users': { takes: None; gives: Keys; on: 'openbao-2.6.2' };
+    'users': Op<None, Keys, 'openbao-2.6.2' | 'vault-1.21.0'>;
   };
   read: {
-    'config': { takes: None; gives: { dial_timeout: number; host: string; nas_identifier: string; nas_port: number; port: number; read_timeout: number; token_bound_cidrs: readonly string[]; token_explicit_max_ttl: number; token_max_ttl: number; token_no_default_policy: boolean; token_num_uses: number; token_period: number; token_policies: readonly string[]; token_strictly_bind_ip: boolean; token_ttl: number; token_type: string; unregistered_user_policies: readonly unknown[] }; on: 'openbao-2.6.2' };
-    'users/{+name}': { takes: { name: string }; gives: { policies: readonly string[] }; on: 'openbao-2.6.2' };
+    'config': Op<None, { 'dial_timeout nas_port port read_timeout token_explicit_max_ttl token_max_ttl token_num_uses token_period token_ttl': number; 'host nas_identifier token_type': string; 'token_bound_cidrs token_policies': readonly string[]; token_no_default_policy: boolean; token_strictly_bind_ip?: boolean; unregistered_user_policies: readonly unknown[] }, 'openbao-2.6.2' | 'vault-1.21.0'>;
+    'users/{+name}': Op<AdLibraryFields, KerberosGroupsData, 'openbao-2.6.2' | 'vault-1.21.0'>;
   };
   write: {
-    'config': { takes: { dial_timeout?: Duration | undefined; host?: string | undefined; nas_identifier?: string | undefined; nas_port?: number | undefined; port?: number | undefined; read_timeout?: Duration | undefined; secret?: string | undefined; token_bound_cidrs?: readonly string[] | undefined; token_explicit_max_ttl?: Duration | undefined; token_max_ttl?: Duration | undefined; token_no_default_policy?: boolean | undefined; token_num_uses?: number | undefined; token_period?: Duration | undefined; token_policies?: readonly string[] | undefined; token_strictly_bind_ip?: boolean | undefined; token_ttl?: Duration | undefined; token_type?: string | undefined; unregistered_user_policies?: string | undefined }; gives: null; on: 'openbao-2.6.2' };
-    'login': { takes: { password?: string | undefined; urlusername?: string | undefined; username?: string | undefined }; gives: 'login'; on: 'openbao-2.6.2' };
-    'login/{+urlusername}': { takes: { urlusername: string; password?: string | undefined; username?: string | undefined }; gives: 'login'; on: 'openbao-2.6.2' };
-    'users/{+name}': { takes: { name: string; policies?: readonly string[] | undefined }; gives: null; on: 'openbao-2.6.2' };
+    'config': Op<{ 'dial_timeout read_timeout token_explicit_max_ttl token_max_ttl token_period token_ttl'?: Duration; 'host nas_identifier secret token_type unregistered_user_policies'?: string; 'nas_port port token_num_uses'?: number; 'token_bound_cidrs token_policies'?: readonly string[]; 'token_no_default_policy token_strictly_bind_ip'?: boolean }, null, 'openbao-2.6.2' | 'vault-1.21.0'>;
+    'login': Op<{ 'password urlusername username'?: string }, 'login', 'openbao-2.6.2' | 'vault-1.21.0'>;
+    'login/{+urlusername}': Op<{ urlusername: string; 'password username'?: string }, 'login', 'openbao-2.6.2' | 'vault-1.21.0'>;
+    'users/{+name}': Op<KerberosGroupsFields, null, 'openbao-2.6.2' | 'vault-1.21.0'>;
   };
 }
 
 export interface AuthToken {
   delete: {
-    'roles/{role_name}': { takes: { role_name: string }; gives: null };
+    'roles/{role_name}': Op<ApproleRoleFields, null>;
   };
   list: {
-    'accessors': { takes: None; gives: Keys };
-    'roles': { takes: None; gives: Keys };
+    'accessors': Op<None, Keys>;
+    'roles': Op<None, Keys>;
   };
   read: {
-    'lookup': { takes: { token?: string | undefined }; gives: TokenLookupData };
-    'lookup-self': { takes: None; gives: TokenLookupData };
-    'roles/{role_name}': { takes: { role_name: string }; gives: { allowed_entity_aliases: readonly string[] | null; allowed_policies: readonly string[]; allowed_policies_glob: readonly string[]; disallowed_policies: readonly string[]; disallowed_policies_glob: readonly string[]; explicit_max_ttl: number; name: string; orphan: boolean; path_suffix: string; period: number; renewable: boolean; token_bound_cidrs?: readonly string[]; token_explicit_max_ttl: number; token_no_default_policy: boolean; token_num_uses?: number; token_period: number; token_type: string } };
+    'lookup': Op<GithubLoginFields, TokenLookupData>;
+    'lookup-self': Op<None, TokenLookupData>;
+    'roles/{role_name}': Op<ApproleRoleFields, { allowed_entity_aliases: readonly string[] | null; 'allowed_policies allowed_policies_glob disallowed_policies disallowed_policies_glob': readonly string[]; 'explicit_max_ttl period token_explicit_max_ttl token_period': number; 'name path_suffix token_type': string; 'orphan renewable token_no_default_policy': boolean; token_bound_cidrs?: readonly string[]; token_num_uses?: number }>;
   };
   write: {
-    'create': { takes: TokenCreateFields; gives: 'login' };
-    'create-orphan': { takes: TokenCreateFields; gives: 'login' };
-    'create/{role_name}': { takes: { role_name: string; display_name?: string | undefined; entity_alias?: string | undefined; explicit_max_ttl?: string | undefined; id?: string | undefined; lease?: string | undefined; meta?: Texts | undefined; no_default_policy?: boolean | undefined; no_parent?: boolean | undefined; num_uses?: number | undefined; period?: string | undefined; policies?: readonly string[] | undefined; renewable?: boolean | undefined; ttl?: string | undefined; type?: string | undefined }; gives: 'login' };
-    'lookup': { takes: { token?: string | undefined }; gives: { accessor: string; bound_cidrs?: readonly string[]; creation_time: number; creation_ttl: number; display_name: string; entity_id: string; expire_time: string; explicit_max_ttl: number; external_namespace_policies?: Values; id: string; identity_policies?: readonly string[]; issue_time: string; last_renewal?: string; last_renewal_time?: number; meta: Texts | null; namespace_path?: string; num_uses: number; orphan: boolean; path: string; period?: number; policies: readonly string[]; renewable: boolean; role?: string; ttl: number; type: string } };
-    'lookup-accessor': { takes: { accessor?: string | undefined }; gives: { accessor: string; bound_cidrs?: readonly string[]; creation_time: number; creation_ttl: number; display_name: string; entity_id: string; expire_time: string; explicit_max_ttl: number; external_namespace_policies?: Values; id: string; identity_policies?: readonly string[]; issue_time: string; last_renewal?: string; last_renewal_time?: number; meta: Texts; namespace_path?: string; num_uses: number; orphan: boolean; path: string; period?: number; policies: readonly string[]; renewable: boolean; role?: string; ttl: number; type: string } };
-    'lookup-self': { takes: { token?: string | undefined }; gives: { accessor: string; bound_cidrs?: readonly string[]; creation_time: number; creation_ttl: number; display_name: string; entity_id: string; expire_time: string | null; explicit_max_ttl: number; external_namespace_policies?: Values; id: string; identity_policies?: readonly string[]; issue_time?: string; last_renewal?: string; last_renewal_time?: number; meta: Values | null; namespace_path?: string; num_uses: number; orphan: boolean; path: string; period?: number; policies: readonly string[]; renewable?: boolean; role?: string; ttl: number; type: string } };
-    'renew': { takes: { increment?: Duration | undefined; token?: string | undefined }; gives: 'login' };
-    'renew-accessor': { takes: { accessor?: string | undefined; increment?: Duration | undefined }; gives: 'login' };
-    'renew-self': { takes: { increment?: Duration | undefined; token?: string | undefined }; gives: 'login' };
-    'revoke': { takes: { token?: string | undefined }; gives: null };
-    'revoke-accessor': { takes: { accessor?: string | undefined }; gives: null };
-    'revoke-orphan': { takes: { token?: string | undefined }; gives: null };
-    'revoke-self': { takes: None; gives: null };
-    'roles/{role_name}': { takes: { role_name: string; allowed_entity_aliases?: readonly string[] | undefined; allowed_policies?: readonly string[] | undefined; allowed_policies_glob?: readonly string[] | undefined; bound_cidrs?: readonly string[] | undefined; disallowed_policies?: readonly string[] | undefined; disallowed_policies_glob?: readonly string[] | undefined; explicit_max_ttl?: Duration | undefined; orphan?: boolean | undefined; path_suffix?: string | undefined; period?: Duration | undefined; renewable?: boolean | undefined; token_bound_cidrs?: readonly string[] | undefined; token_explicit_max_ttl?: Duration | undefined; token_no_default_policy?: boolean | undefined; token_num_uses?: number | undefined; token_period?: Duration | undefined; token_type?: string | undefined }; gives: null };
-    'tidy': { takes: None; gives: null };
+    'create': Op<TokenCreateFields, 'login'>;
+    'create-orphan': Op<TokenCreateFields, 'login'>;
+    'create/{role_name}': Op<{ role_name: string; 'display_name entity_alias explicit_max_ttl id lease period ttl type'?: string; meta?: Texts; 'no_default_policy no_parent renewable'?: boolean; num_uses?: number; policies?: readonly string[] }, 'login'>;
+    'lookup': Op<GithubLoginFields, { 'accessor display_name entity_id expire_time id issue_time path type': string; 'bound_cidrs identity_policies'?: readonly string[]; 'creation_time creation_ttl explicit_max_ttl num_uses ttl': number; external_namespace_policies?: Values; 'last_renewal namespace_path role'?: string; 'last_renewal_time period'?: number; meta: Texts | null; 'orphan renewable': boolean; policies: readonly string[] }>;
+    'lookup-accessor': Op<TokenLookupAccessorFields, { 'accessor display_name entity_id expire_time id issue_time path type': string; 'bound_cidrs identity_policies'?: readonly string[]; 'creation_time creation_ttl explicit_max_ttl num_uses ttl': number; external_namespace_policies?: Values; 'last_renewal namespace_path role'?: string; 'last_renewal_time period'?: number; meta: Texts; 'orphan renewable': boolean; policies: readonly string[] }>;
+    'lookup-self': Op<GithubLoginFields, { 'accessor display_name entity_id id path type': string; 'bound_cidrs identity_policies'?: readonly string[]; 'creation_time creation_ttl explicit_max_ttl num_uses ttl': number; expire_time: string | null; external_namespace_policies?: Values; 'issue_time last_renewal namespace_path role'?: string; 'last_renewal_time period'?: number; meta: Values | null; orphan: boolean; policies: readonly string[]; renewable?: boolean }>;
+    'renew': Op<TokenRenewFields, 'login'>;
+    'renew-accessor': Op<{ accessor?: string; increment?: Duration }, 'login'>;
+    'renew-self': Op<TokenRenewFields, 'login'>;
+    'revoke': Op<GithubLoginFields, null>;
+    'revoke-accessor': Op<TokenLookupAccessorFields, null>;
+    'revoke-orphan': Op<GithubLoginFields, null>;
+    'revoke-self': Op<None, null>;
+    'roles/{role_name}': Op<{ role_name: string; 'allowed_entity_aliases allowed_policies allowed_policies_glob bound_cidrs disallowed_policies disallowed_policies_glob token_bound_cidrs'?: readonly string[]; 'explicit_max_ttl period token_explicit_max_ttl token_period'?: Duration; 'orphan renewable token_no_default_policy'?: boolean; 'path_suffix token_type'?: string; token_num_uses?: number }, null>;
+    'tidy': Op<None, null>;
   };
 }
 
 export interface AuthUserpass {
   delete: {
-    'users/{username}': { takes: { username: string }; gives: null };
+    'users/{username}': Op<UserpassUsersFields, null>;
   };
   list: {
-    'users': { takes: None; gives: Keys };
+    'users': Op<None, Keys>;
   };
   read: {
-    'users/{username}': { takes: { username: string }; gives: { token_bound_cidrs: readonly string[]; token_explicit_max_ttl: number; token_max_ttl: number; token_no_default_policy: boolean; token_num_uses: number; token_period: number; token_policies: readonly string[]; token_strictly_bind_ip?: boolean; token_ttl: number; token_type: string } };
+    'users/{username}': Op<UserpassUsersFields, { 'token_bound_cidrs token_policies': readonly string[]; 'token_explicit_max_ttl token_max_ttl token_num_uses token_period token_ttl': number; token_no_default_policy: boolean; token_strictly_bind_ip?: boolean; token_type: string }>;
   };
   write: {
-    'login/{username}': { takes: { username: string; password?: string | undefined }; gives: 'login' };
-    'users/{username}': { takes: { username: string; bound_cidrs?: readonly string[] | undefined; max_ttl?: Duration | undefined; password?: string | undefined; password_hash?: string | undefined; policies?: readonly string[] | undefined; token_bound_cidrs?: readonly string[] | undefined; token_explicit_max_ttl?: Duration | undefined; token_max_ttl?: Duration | undefined; token_no_default_policy?: boolean | undefined; token_num_uses?: number | undefined; token_period?: Duration | undefined; token_policies?: readonly string[] | undefined; token_strictly_bind_ip?: boolean | undefined; token_ttl?: Duration | undefined; token_type?: string | undefined; ttl?: Duration | undefined }; gives: null };
-    'users/{username}/password': { takes: { username: string; password?: string | undefined; password_hash?: string | undefined }; gives: null };
-    'users/{username}/policies': { takes: { username: string; policies?: readonly string[] | undefined; token_policies?: readonly string[] | undefined }; gives: null };
+    'login/{username}': Op<LdapLoginFields, 'login'>;
+    'users/{username}': Op<{ username: string; 'bound_cidrs policies token_bound_cidrs token_policies'?: readonly string[]; 'max_ttl token_explicit_max_ttl token_max_ttl token_period token_ttl ttl'?: Duration; 'password password_hash token_type'?: string; 'token_no_default_policy token_strictly_bind_ip'?: boolean; token_num_uses?: number }, null>;
+    'users/{username}/password': Op<{ username: string; 'password password_hash'?: string }, null>;
+    'users/{username}/policies': Op<{ username: string; 'policies token_policies'?: readonly string[] }, null>;
+  };
+}
+
+export interface Aws {
+  delete: {
+    'roles/{name}': Op<AdLibraryFields, null, 'vault-1.21.0'>;
+    'static-roles/{name}': Op<AdLibraryFields, null, 'vault-1.21.0'>;
+  };
+  list: {
+    'roles': Op<None, Keys, 'vault-1.21.0'>;
+    'static-roles': Op<None, Keys, 'vault-1.21.0'>;
+  };
+  read: {
+    'config/lease': Op<None, { 'lease lease_max': string }, 'vault-1.21.0'>;
+    'config/root': Op<None, { 'access_key iam_endpoint identity_token_audience region role_arn rotation_schedule sts_endpoint sts_region username_template': string; disable_automated_rotation: boolean; 'identity_token_ttl max_retries rotation_period rotation_window': number; 'sts_fallback_endpoints sts_fallback_regions': readonly string[] }, 'vault-1.21.0'>;
+    'creds/{name}': Op<AwsCredsFields, AwsCredsData, 'vault-1.21.0'>;
+    'roles/{name}': Op<AdLibraryFields, { 'credential_type external_id mfa_serial_number permissions_boundary_arn policy_document user_path': string; 'default_sts_ttl max_sts_ttl': number; 'iam_groups policy_arns': readonly string[] | null; 'iam_tags session_tags': Texts | null; role_arns: readonly string[] }, 'vault-1.21.0'>;
+    'static-creds/{name}': Op<AdLibraryFields, { 'access_key expiration secret_key': string }, 'vault-1.21.0'>;
+    'static-roles/{name}': Op<AdLibraryFields, AwsStaticRolesData, 'vault-1.21.0'>;
+    'sts/{name}': Op<AwsCredsFields, AwsStsData, 'vault-1.21.0'>;
+  };
+  write: {
+    'config/lease': Op<{ 'lease lease_max'?: string }, null, 'vault-1.21.0'>;
+    'config/root': Op<{ 'access_key iam_endpoint identity_token_audience region role_arn rotation_schedule secret_key sts_endpoint sts_region username_template'?: string; disable_automated_rotation?: boolean; 'identity_token_ttl rotation_period rotation_window'?: Duration; max_retries?: number; 'sts_fallback_endpoints sts_fallback_regions'?: readonly string[] }, null, 'vault-1.21.0'>;
+    'config/rotate-root': Op<None, AlicloudConfigData, 'vault-1.21.0'>;
+    'creds/{name}': Op<AwsCredsFields2, AwsCredsData, 'vault-1.21.0'>;
+    'roles/{name}': Op<{ name: string; 'arn credential_type external_id mfa_serial_number permissions_boundary_arn policy policy_document user_path'?: string; 'default_sts_ttl max_sts_ttl'?: Duration; 'iam_groups policy_arns role_arns'?: readonly string[]; 'iam_tags session_tags'?: Texts }, null, 'vault-1.21.0'>;
+    'static-roles/{name}': Op<{ name: string; rotation_period?: Duration; username?: string }, AwsStaticRolesData, 'vault-1.21.0'>;
+    'sts/{name}': Op<AwsCredsFields2, AwsStsData, 'vault-1.21.0'>;
+  };
+}
+
+export interface Azure {
+  delete: {
+    'config': Op<None, null, 'vault-1.21.0'>;
+    'roles/{name}': Op<AdLibraryFields, null, 'vault-1.21.0'>;
+  };
+  list: {
+    'roles': Op<None, Keys, 'vault-1.21.0'>;
+  };
+  read: {
+    'config': Op<None, { 'client_id environment identity_token_audience rotation_schedule subscription_id tenant_id': string; disable_automated_rotation: boolean; 'identity_token_ttl root_password_ttl rotation_period rotation_window': number }, 'vault-1.21.0'>;
+    'creds/{role}': Op<AlicloudRoleFields, unknown, 'vault-1.21.0'>;
+    'roles/{name}': Op<AdLibraryFields, unknown, 'vault-1.21.0'>;
+  };
+  write: {
+    'config': Op<{ 'client_id client_secret environment identity_token_audience rotation_schedule subscription_id tenant_id'?: string; disable_automated_rotation?: boolean; 'identity_token_ttl root_password_ttl rotation_period rotation_window'?: Duration }, null, 'vault-1.21.0'>;
+    'roles/{name}': Op<{ name: string; 'application_object_id azure_groups azure_roles sign_in_audience'?: string; 'explicit_max_ttl max_ttl ttl'?: Duration; 'permanently_delete persist_app'?: boolean; tags?: readonly string[] }, unknown, 'vault-1.21.0'>;
+    'rotate-root': Op<None, unknown, 'vault-1.21.0'>;
+  };
+}
+
+export interface Consul {
+  delete: {
+    'roles/{name}': Op<AdLibraryFields, null, 'vault-1.21.0'>;
+  };
+  list: {
+    'roles': Op<None, Keys, 'vault-1.21.0'>;
+  };
+  read: {
+    'config/access': Op<None, { 'address scheme': string }, 'vault-1.21.0'>;
+    'creds/{role}': Op<AlicloudRoleFields, { 'accessor consul_namespace partition token': string; local: boolean }, 'vault-1.21.0'>;
+    'roles/{name}': Op<AdLibraryFields, { 'consul_namespace partition token_type': string; consul_policies: readonly string[]; 'lease max_ttl ttl': number; local: boolean }, 'vault-1.21.0'>;
+  };
+  write: {
+    'config/access': Op<{ 'address ca_cert client_cert client_key scheme token'?: string }, null, 'vault-1.21.0'>;
+    'roles/{name}': Op<{ name: string; 'consul_namespace partition policy token_type'?: string; 'consul_policies consul_roles node_identities policies service_identities'?: readonly string[]; 'lease max_ttl ttl'?: Duration; local?: boolean }, null, 'vault-1.21.0'>;
   };
 }
 
 export interface Cubbyhole {
   delete: {
-    '{+path}': { takes: { path: string }; gives: null };
+    '{+path}': Op<CubbyholeFields, null>;
   };
   list: {
-    '': { takes: { read_snapshot_id?: string | undefined }; gives: Keys };
-    '{+path}': { takes: { path: string; read_snapshot_id?: string | undefined }; gives: Keys };
+    '': Op<CubbyholeFields2, Keys>;
+    '{+path}': Op<CubbyholeFields3, Keys>;
   };
   read: {
-    '{+path}': { takes: { path: string; read_snapshot_id?: string | undefined }; gives: Values };
+    '{+path}': Op<CubbyholeFields3, Values>;
   };
   write: {
-    '{+path}': { takes: OwnFields; gives: null };
+    '{+path}': Op<OwnFields, null>;
   };
 }
 
 export interface Database {
   delete: {
-    'config/{name}': { takes: { name: string }; gives: null };
-    'roles/{name}': { takes: { name: string }; gives: null };
-    'static-roles/{name}': { takes: { name: string }; gives: null };
+    'config/{name}': Op<AdLibraryFields, null>;
+    'roles/{name}': Op<AdLibraryFields, null>;
+    'static-roles/{name}': Op<AdLibraryFields, null>;
   };
   list: {
-    'config': { takes: None; gives: Keys };
-    'roles': { takes: None; gives: Keys };
-    'static-roles': { takes: { read_snapshot_id?: string | undefined }; gives: Keys };
+    'config': Op<None, Keys>;
+    'roles': Op<None, Keys>;
+    'static-roles': Op<CubbyholeFields2, Keys>;
   };
   read: {
-    'config/{name}': { takes: { name: string }; gives: { allowed_roles: readonly string[]; connection_details: { host: string; port: number; username: string }; password_policy: string; plugin_name: string; plugin_version: string; root_credentials_rotate_statements: readonly unknown[] } };
-    'creds/{name}': { takes: { name: string }; gives: { password: string; username: string } };
-    'roles/{name}': { takes: { name: string }; gives: { creation_statements: readonly string[]; credential_type: string; db_name: string; default_ttl: number; max_ttl: number; renew_statements: readonly string[]; revocation_statements: readonly string[]; rollback_statements: readonly string[] } };
-    'static-creds/{name}': { takes: { name: string; read_snapshot_id?: string | undefined }; gives: { last_vault_rotation: string; password: string; rotation_period: number; ttl: number; username: string } };
-    'static-roles/{name}': { takes: { name: string; read_snapshot_id?: string | undefined }; gives: { credential_type: string; db_name: string; last_vault_rotation: string; rotation_period: number; rotation_statements: readonly string[]; username: string } };
+    'config/{name}': Op<AdLibraryFields, { allowed_roles: readonly string[]; connection_details: { host: string; port: number; username: string }; 'disable_automated_rotation skip_static_role_import_rotation verify_connection'?: boolean; 'password_policy plugin_name plugin_version': string; root_credentials_rotate_statements: readonly unknown[]; 'rotation_period rotation_window'?: number; rotation_schedule?: string }>;
+    'creds/{name}': Op<AdLibraryFields, DatabaseCredsData>;
+    'roles/{name}': Op<AdLibraryFields, { 'creation_statements renew_statements revocation_statements rollback_statements': readonly string[]; 'credential_type db_name': string; 'default_ttl max_ttl': number }>;
+    'static-creds/{name}': Op<DatabaseStaticCredsFields, { 'last_vault_rotation password username': string; 'rotation_period ttl': number }>;
+    'static-roles/{name}': Op<DatabaseStaticCredsFields, { 'credential_type db_name last_vault_rotation username': string; rotation_period: number; rotation_statements: readonly string[]; skip_import_rotation?: boolean }>;
   };
   write: {
-    'config/{name}': { takes: { name: string; allowed_roles?: readonly string[] | undefined; disable_automated_rotation?: boolean | undefined; password_policy?: string | undefined; plugin_name?: string | undefined; plugin_version?: string | undefined; root_rotation_statements?: readonly string[] | undefined; rotation_period?: Duration | undefined; rotation_schedule?: string | undefined; rotation_window?: Duration | undefined; verify_connection?: boolean | undefined; [field: string]: unknown }; gives: null };
-    'reload/{plugin_name}': { takes: { plugin_name: string }; gives: { connections: readonly unknown[]; count: number }; on: 'vault-1.21.0' };
-    'reset/{name}': { takes: { name: string }; gives: null };
-    'roles/{name}': { takes: { name: string; creation_statements?: readonly string[] | undefined; credential_config?: Texts | undefined; credential_type?: string | undefined; db_name?: string | undefined; default_ttl?: Duration | undefined; max_ttl?: Duration | undefined; renew_statements?: readonly string[] | undefined; revocation_statements?: readonly string[] | undefined; rollback_statements?: readonly string[] | undefined }; gives: null };
-    'rotate-role/{name}': { takes: { name: string }; gives: null };
-    'rotate-root/{name}': { takes: { name: string }; gives: null };
-    'static-roles/{name}': { takes: { name: string; credential_config?: Texts | undefined; credential_type?: string | undefined; db_name?: string | undefined; recover_snapshot_id?: string | undefined; rotation_period?: Duration | undefined; rotation_schedule?: string | undefined; rotation_statements?: readonly string[] | undefined; rotation_window?: Duration | undefined; self_managed_password?: string | undefined; username?: string | undefined }; gives: null };
+    'config/{name}': Op<{ name: string; 'allowed_roles root_rotation_statements'?: readonly string[]; 'disable_automated_rotation verify_connection'?: boolean; 'password_policy plugin_name plugin_version rotation_schedule'?: string; 'rotation_period rotation_window'?: Duration; [field: string]: unknown }, null>;
+    'reload/{plugin_name}': Op<{ plugin_name: string }, { connections: readonly string[]; count: number }, 'vault-1.21.0'>;
+    'reset/{name}': Op<AdLibraryFields, null>;
+    'roles/{name}': Op<{ name: string; 'creation_statements renew_statements revocation_statements rollback_statements'?: readonly string[]; credential_config?: Texts; 'credential_type db_name'?: string; 'default_ttl max_ttl'?: Duration }, null>;
+    'rotate-role/{name}': Op<AdLibraryFields, null>;
+    'rotate-root/{name}': Op<AdLibraryFields, null>;
+    'static-roles/{name}': Op<{ name: string; credential_config?: Texts; 'credential_type db_name recover_snapshot_id rotation_schedule self_managed_password username'?: string; 'rotation_period rotation_window'?: Duration; rotation_statements?: readonly string[] }, null>;
+  };
+}
+
+export interface Gcp {
+  delete: {
+    'impersonated-account/{name}': Op<AdLibraryFields, null, 'vault-1.21.0'>;
+    'roleset/{name}': Op<AdLibraryFields, null, 'vault-1.21.0'>;
+    'static-account/{name}': Op<AdLibraryFields, null, 'vault-1.21.0'>;
+  };
+  list: {
+    'impersonated-account': Op<None, Keys, 'vault-1.21.0'>;
+    'impersonated-accounts': Op<None, Keys, 'vault-1.21.0'>;
+    'roleset': Op<None, Keys, 'vault-1.21.0'>;
+    'rolesets': Op<None, Keys, 'vault-1.21.0'>;
+    'static-account': Op<None, Keys, 'vault-1.21.0'>;
+    'static-accounts': Op<None, Keys, 'vault-1.21.0'>;
+  };
+  read: {
+    'config': Op<None, { disable_automated_rotation: boolean; 'identity_token_audience rotation_schedule service_account_email': string; 'identity_token_ttl max_ttl rotation_period rotation_window ttl': number }, 'vault-1.21.0'>;
+    'impersonated-account/{name}': Op<AdLibraryFields, unknown, 'vault-1.21.0'>;
+    'impersonated-account/{name}/token': Op<AdLibraryFields, unknown, 'vault-1.21.0'>;
+    'key/{roleset}': Op<GcpKeyFields, unknown, 'vault-1.21.0'>;
+    'roleset/{name}': Op<AdLibraryFields, unknown, 'vault-1.21.0'>;
+    'roleset/{roleset}/key': Op<GcpKeyFields, unknown, 'vault-1.21.0'>;
+    'roleset/{roleset}/token': Op<GcpRolesetTokenFields, unknown, 'vault-1.21.0'>;
+    'static-account/{name}': Op<AdLibraryFields, unknown, 'vault-1.21.0'>;
+    'static-account/{name}/key': Op<{ name: string; 'key_algorithm key_type ttl'?: string }, unknown, 'vault-1.21.0'>;
+    'static-account/{name}/token': Op<AdLibraryFields, unknown, 'vault-1.21.0'>;
+    'token/{roleset}': Op<GcpRolesetTokenFields, unknown, 'vault-1.21.0'>;
+  };
+  write: {
+    'config': Op<{ 'credentials identity_token_audience rotation_schedule service_account_email'?: string; disable_automated_rotation?: boolean; 'identity_token_ttl max_ttl rotation_period rotation_window ttl'?: Duration }, null, 'vault-1.21.0'>;
+    'config/rotate-root': Op<None, unknown, 'vault-1.21.0'>;
+    'impersonated-account/{name}': Op<{ name: string; service_account_email?: string; token_scopes?: readonly string[]; ttl?: Duration }, unknown, 'vault-1.21.0'>;
+    'impersonated-account/{name}/token': Op<AdLibraryFields, unknown, 'vault-1.21.0'>;
+    'key/{roleset}': Op<GcpKeyFields2, unknown, 'vault-1.21.0'>;
+    'roleset/{name}': Op<{ name: string; 'bindings project secret_type'?: string; token_scopes?: readonly string[] }, unknown, 'vault-1.21.0'>;
+    'roleset/{name}/rotate': Op<AdLibraryFields, unknown, 'vault-1.21.0'>;
+    'roleset/{name}/rotate-key': Op<AdLibraryFields, unknown, 'vault-1.21.0'>;
+    'roleset/{roleset}/key': Op<GcpKeyFields2, unknown, 'vault-1.21.0'>;
+    'roleset/{roleset}/token': Op<GcpRolesetTokenFields, unknown, 'vault-1.21.0'>;
+    'static-account/{name}': Op<{ name: string; 'bindings secret_type service_account_email'?: string; token_scopes?: readonly string[] }, unknown, 'vault-1.21.0'>;
+    'static-account/{name}/key': Op<{ name: string; 'key_algorithm key_type'?: string; ttl?: Duration }, unknown, 'vault-1.21.0'>;
+    'static-account/{name}/rotate-key': Op<AdLibraryFields, unknown, 'vault-1.21.0'>;
+    'static-account/{name}/token': Op<AdLibraryFields, unknown, 'vault-1.21.0'>;
+    'token/{roleset}': Op<GcpRolesetTokenFields, unknown, 'vault-1.21.0'>;
+  };
+}
+
+export interface Gcpkms {
+  delete: {
+    'config': Op<None, null, 'vault-1.21.0'>;
+    'keys/deregister/{key}': Op<{ key: string }, null, 'vault-1.21.0'>;
+    'keys/trim/{key}': Op<{ key: string }, null, 'vault-1.21.0'>;
+    'keys/{key}': Op<{ key: string }, null, 'vault-1.21.0'>;
+  };
+  list: {
+    'keys': Op<None, Keys, 'vault-1.21.0'>;
+  };
+  read: {
+    'config': Op<None, { scopes: readonly string[] }, 'vault-1.21.0'>;
+    'keys/config/{key}': Op<{ key: string }, unknown, 'vault-1.21.0'>;
+    'keys/{key}': Op<{ key: string }, unknown, 'vault-1.21.0'>;
+    'pubkey/{key}': Op<{ key: string }, unknown, 'vault-1.21.0'>;
+  };
+  write: {
+    'config': Op<{ credentials?: string; scopes?: readonly string[] }, null, 'vault-1.21.0'>;
+    'decrypt/{key}': Op<GcpkmsDecryptFields, unknown, 'vault-1.21.0'>;
+    'encrypt/{key}': Op<{ key: string; 'additional_authenticated_data plaintext'?: string; key_version?: number }, unknown, 'vault-1.21.0'>;
+    'keys/config/{key}': Op<{ key: string; 'max_version min_version'?: number }, unknown, 'vault-1.21.0'>;
+    'keys/deregister/{key}': Op<{ key: string }, unknown, 'vault-1.21.0'>;
+    'keys/register/{key}': Op<{ key: string; crypto_key?: string; verify?: boolean }, unknown, 'vault-1.21.0'>;
+    'keys/rotate/{key}': Op<{ key: string }, unknown, 'vault-1.21.0'>;
+    'keys/trim/{key}': Op<{ key: string }, unknown, 'vault-1.21.0'>;
+    'keys/{key}': Op<{ key: string; 'algorithm crypto_key key_ring protection_level purpose'?: string; labels?: Texts; rotation_period?: Duration }, unknown, 'vault-1.21.0'>;
+    'reencrypt/{key}': Op<GcpkmsDecryptFields, unknown, 'vault-1.21.0'>;
+    'sign/{key}': Op<{ key: string; digest?: string; key_version?: number }, unknown, 'vault-1.21.0'>;
+    'verify/{key}': Op<{ key: string; 'digest signature'?: string; key_version?: number }, unknown, 'vault-1.21.0'>;
   };
 }
 
 export interface Identity {
   delete: {
-    'alias/id/{id}': { takes: { id: string }; gives: null };
-    'entity-alias/id/{id}': { takes: { id: string }; gives: null };
-    'entity/id/{id}': { takes: { id: string }; gives: null };
-    'entity/name/{+name}': { takes: { name: string }; gives: null };
-    'group-alias/id/{id}': { takes: { id: string }; gives: null };
-    'group/id/{id}': { takes: { id: string }; gives: null };
-    'group/name/{+name}': { takes: { name: string }; gives: null };
-    'mfa/login-enforcement/{name}': { takes: { name: string }; gives: null };
-    'mfa/method/duo/{method_id}': { takes: { method_id: string }; gives: null };
-    'mfa/method/okta/{method_id}': { takes: { method_id: string }; gives: null };
-    'mfa/method/pingid/{method_id}': { takes: { method_id: string }; gives: null };
-    'mfa/method/totp/{method_id}': { takes: { method_id: string }; gives: null };
-    'oidc/assignment/{name}': { takes: { name: string }; gives: null };
-    'oidc/client/{name}': { takes: { name: string }; gives: null };
-    'oidc/key/{name}': { takes: { name: string }; gives: null };
-    'oidc/provider/{name}': { takes: { name: string }; gives: null };
-    'oidc/role/{name}': { takes: { name: string }; gives: null };
-    'oidc/scope/{name}': { takes: { name: string }; gives: null };
-    'persona/id/{id}': { takes: { id: string }; gives: null };
+    'alias/id/{id}': Op<{ id: string }, null>;
+    'entity-alias/id/{id}': Op<{ id: string }, null>;
+    'entity/id/{id}': Op<{ id: string }, null>;
+    'entity/name/{+name}': Op<AdLibraryFields, null>;
+    'group-alias/id/{id}': Op<{ id: string }, null>;
+    'group/id/{id}': Op<{ id: string }, null>;
+    'group/name/{+name}': Op<AdLibraryFields, null>;
+    'mfa/login-enforcement/{name}': Op<AdLibraryFields, null>;
+    'mfa/method/duo/{method_id}': Op<IdentityMfaMethodDuoFields, null>;
+    'mfa/method/okta/{method_id}': Op<IdentityMfaMethodDuoFields, null>;
+    'mfa/method/pingid/{method_id}': Op<IdentityMfaMethodDuoFields, null>;
+    'mfa/method/totp/{method_id}': Op<IdentityMfaMethodDuoFields, null>;
+    'oidc/assignment/{name}': Op<AdLibraryFields, null>;
+    'oidc/client/{name}': Op<AdLibraryFields, null>;
+    'oidc/key/{name}': Op<AdLibraryFields, null>;
+    'oidc/provider/{name}': Op<AdLibraryFields, null>;
+    'oidc/role/{name}': Op<AdLibraryFields, null>;
+    'oidc/scope/{name}': Op<AdLibraryFields, null>;
+    'persona/id/{id}': Op<{ id: string }, null>;
   };
   list: {
-    'alias/id': { takes: None; gives: IdentityAliasIdData };
-    'entity-alias/id': { takes: None; gives: IdentityAliasIdData };
-    'entity/id': { takes: None; gives: Keys<{ aliases?: readonly { id: string; mount_accessor: string; mount_path: string; mount_type: string; name: string }[]; name: string }> };
-    'entity/name': { takes: None; gives: Keys };
-    'group-alias/id': { takes: None; gives: Keys<{ canonical_id: string; custom_metadata: unknown; local: boolean; metadata: unknown; mount_accessor: string; mount_path: string; mount_type: string; name: string }> };
-    'group/id': { takes: None; gives: Keys<{ alias?: { id: string; mount_accessor: string; mount_path: string; mount_type: string; name: string }; name: string; num_member_entities: number; num_parent_groups: number }> };
-    'group/name': { takes: None; gives: Keys };
-    'mfa/login-enforcement': { takes: None; gives: Keys<{ auth_method_accessors: readonly unknown[]; auth_method_types: readonly unknown[]; id: string; identity_entity_ids: readonly string[]; identity_group_ids: readonly unknown[]; mfa_method_ids: readonly string[]; name: string; namespace_id: string; namespace_path: string }> };
-    'mfa/method': { takes: None; gives: Keys<{ admin_url?: string; algorithm?: string; api_hostname?: string; authenticator_url?: string; base_url?: string; digits?: number; id: string; idp_url?: string; issuer?: string; key_size?: number; max_validation_attempts?: number; mount_accessor?: string; name: string; namespace_id: string; namespace_path: string; org_alias?: string; org_name?: string; period?: number; pushinfo?: string; qr_size?: number; skew?: number; type: string; use_passcode?: boolean; use_signature?: boolean; username_format?: string }> };
-    'mfa/method/duo': { takes: None; gives: Keys<{ api_hostname: string; id: string; mount_accessor: string; name: string; namespace_id: string; namespace_path: string; pushinfo: string; type: string; use_passcode: boolean; username_format: string }> };
-    'mfa/method/okta': { takes: None; gives: Keys<{ base_url: string; id: string; mount_accessor: string; name: string; namespace_id: string; namespace_path: string; org_name: string; type: string; username_format: string }> };
-    'mfa/method/pingid': { takes: None; gives: Keys<{ admin_url: string; authenticator_url: string; id: string; idp_url: string; name: string; namespace_id: string; namespace_path: string; org_alias: string; type: string; use_signature: boolean }> };
-    'mfa/method/totp': { takes: None; gives: Keys<{ algorithm: string; digits: number; id: string; issuer: string; key_size: number; max_validation_attempts: number; name: string; namespace_id: string; namespace_path: string; period: number; qr_size: number; skew: number; type: string }> };
-    'oidc/assignment': { takes: None; gives: Keys };
-    'oidc/client': { takes: None; gives: Keys<{ access_token_ttl: number; assignments: readonly string[]; authorization_code?: boolean; client_credentials?: boolean; client_id: string; client_type: string; id_token_ttl: number; key: string; redirect_uris: readonly string[] }> };
-    'oidc/key': { takes: None; gives: Keys };
-    'oidc/provider': { takes: { allowed_client_id?: string | undefined }; gives: Keys<{ allowed_client_ids: readonly string[]; issuer: string; scopes_supported: readonly string[] }> };
-    'oidc/role': { takes: None; gives: Keys };
-    'oidc/scope': { takes: None; gives: Keys };
-    'persona/id': { takes: None; gives: IdentityAliasIdData };
+    'alias/id': Op<None, IdentityAliasIdData>;
+    'entity-alias/id': Op<None, IdentityAliasIdData>;
+    'entity/id': Op<None, Keys<{ aliases?: readonly { id: string; mount_accessor: string; mount_path: string; mount_type: string; name: string }[]; name: string }>>;
+    'entity/name': Op<None, Keys>;
+    'group-alias/id': Op<None, Keys<{ canonical_id: string; custom_metadata: unknown; local: boolean; metadata: unknown; mount_accessor: string; mount_path: string; mount_type: string; name: string }>>;
+    'group/id': Op<None, Keys<{ alias?: { id: string; mount_accessor: string; mount_path: string; mount_type: string; name: string }; name: string; num_member_entities: number; num_parent_groups: number }>>;
+    'group/name': Op<None, Keys>;
+    'mfa/login-enforcement': Op<None, Keys<{ auth_method_accessors: readonly unknown[]; auth_method_types: readonly unknown[]; id: string; identity_entity_ids: readonly string[]; identity_group_ids: readonly unknown[]; mfa_method_ids: readonly string[]; name: string; namespace_id: string; namespace_path: string }>>;
+    'mfa/method': Op<None, Keys<{ admin_url?: string; algorithm?: string; api_hostname?: string; authenticator_url?: string; base_url?: string; digits?: number; id: string; idp_url?: string; issuer?: string; key_size?: number; max_validation_attempts?: number; mount_accessor?: string; name: string; namespace_id: string; namespace_path: string; org_alias?: string; org_name?: string; period?: number; pushinfo?: string; qr_size?: number; skew?: number; type: string; use_passcode?: boolean; use_signature?: boolean; username_format?: string }>>;
+    'mfa/method/duo': Op<None, Keys<{ api_hostname: string; id: string; mount_accessor: string; name: string; namespace_id: string; namespace_path: string; pushinfo: string; type: string; use_passcode: boolean; username_format: string }>>;
+    'mfa/method/okta': Op<None, Keys<{ base_url: string; id: string; mount_accessor: string; name: string; namespace_id: string; namespace_path: string; org_name: string; type: string; username_format: string }>>;
+    'mfa/method/pingid': Op<None, Keys<{ admin_url: string; authenticator_url: string; id: string; idp_url: string; name: string; namespace_id: string; namespace_path: string; org_alias: string; type: string; use_signature: boolean }>>;
+    'mfa/method/totp': Op<None, Keys<{ algorithm: string; digits: number; id: string; issuer: string; key_size: number; max_validation_attempts: number; name: string; namespace_id: string; namespace_path: string; period: number; qr_size: number; skew: number; type: string }>>;
+    'oidc/assignment': Op<None, Keys>;
+    'oidc/client': Op<None, Keys<{ access_token_ttl: number; assignments: readonly string[]; authorization_code?: boolean; client_credentials?: boolean; client_id: string; client_type: string; id_token_ttl: number; key: string; redirect_uris: readonly string[] }>>;
+    'oidc/key': Op<None, Keys>;
+    'oidc/provider': Op<{ allowed_client_id?: string }, Keys<{ allowed_client_ids: readonly string[]; issuer: string; scopes_supported: readonly string[] }>>;
+    'oidc/role': Op<None, Keys>;
+    'oidc/scope': Op<None, Keys>;
+    'persona/id': Op<None, IdentityAliasIdData>;
   };
   read: {
-    'alias/id/{id}': { takes: { id: string }; gives: IdentityAliasIdData2 };
-    'entity-alias/id/{id}': { takes: { id: string }; gives: { canonical_id: string; creation_time: string; custom_metadata: Texts; id: string; last_update_time: string; local: boolean; merged_from_canonical_ids: unknown; metadata: unknown; mount_accessor: string; mount_path: string; mount_type: string; name: string; namespace_id: string } };
-    'entity/id/{id}': { takes: { id: string }; gives: IdentityEntityIdData };
-    'entity/name/{+name}': { takes: { name: string }; gives: { aliases: readonly { canonical_id: string; creation_time: string; custom_metadata: Texts; id: string; last_update_time: string; local: boolean; merged_from_canonical_ids: unknown; metadata: unknown; mount_accessor: string; mount_path: string; mount_type: string; name: string }[]; creation_time: string; direct_group_ids: readonly unknown[]; disabled: boolean; group_ids: readonly unknown[]; id: string; inherited_group_ids: readonly unknown[]; last_update_time: string; merged_entity_ids: unknown; metadata: Texts | null; name: string; namespace_id: string; policies: readonly string[] } };
-    'group-alias/id/{id}': { takes: { id: string }; gives: IdentityAliasIdData2 };
-    'group/id/{id}': { takes: { id: string }; gives: { alias: { canonical_id?: string; creation_time?: string; id?: string; last_update_time?: string; merged_from_canonical_ids?: unknown; metadata?: unknown; mount_accessor?: string; mount_path?: string; mount_type?: string; name?: string }; creation_time: string; id: string; last_update_time: string; member_entity_ids: null | readonly string[]; member_group_ids: readonly string[] | null; metadata: Texts | null; modify_index: number; name: string; namespace_id: string; parent_group_ids: unknown; policies: readonly string[] | null; type: string } };
-    'group/name/{+name}': { takes: { name: string }; gives: { alias: Values; creation_time: string; id: string; last_update_time: string; member_entity_ids: readonly string[]; member_group_ids: readonly string[] | null; metadata: Texts; modify_index: number; name: string; namespace_id: string; parent_group_ids: unknown; policies: readonly string[] | null; type: string } };
-    'mfa/login-enforcement/{name}': { takes: { name: string }; gives: { auth_method_accessors: readonly string[]; auth_method_types: readonly string[]; id: string; identity_entity_ids: readonly string[]; identity_group_ids: readonly string[]; mfa_method_ids: readonly string[]; name: string; namespace_id: string; namespace_path: string } };
-    'mfa/method/duo/{method_id}': { takes: { method_id: string }; gives: { api_hostname: string; id: string; mount_accessor: string; name: string; namespace_id: string; namespace_path: string; pushinfo: string; type: string; use_passcode: boolean; username_format: string } };
-    'mfa/method/okta/{method_id}': { takes: { method_id: string }; gives: { base_url: string; id: string; mount_accessor: string; name: string; namespace_id: string; namespace_path: string; org_name: string; type: string; username_format: string } };
-    'mfa/method/pingid/{method_id}': { takes: { method_id: string }; gives: { admin_url: string; authenticator_url: string; id: string; idp_url: string; name: string; namespace_id: string; namespace_path: string; org_alias: string; type: string; use_signature: boolean } };
-    'mfa/method/totp/{method_id}': { takes: { method_id: string }; gives: IdentityMfaMethodTotpData };
-    'mfa/method/{method_id}': { takes: { method_id: string }; gives: IdentityMfaMethodTotpData };
-    'oidc/.well-known/keys': { takes: None; gives: IdentityOidcWellKnownKeysData };
-    'oidc/.well-known/openid-configuration': { takes: None; gives: { id_token_signing_alg_values_supported: readonly string[]; issuer: string; jwks_uri: string; response_types_supported: readonly string[]; subject_types_supported: readonly string[] } };
-    'oidc/assignment/{name}': { takes: { name: string }; gives: { entity_ids: readonly string[]; group_ids: readonly string[] } };
-    'oidc/client/{name}': { takes: { name: string }; gives: { access_token_ttl: number; assignments: readonly string[]; authorization_code?: boolean; client_credentials?: boolean; client_id: string; client_secret: string; client_type: string; id_token_ttl: number; key: string; redirect_uris: readonly string[] } };
-    'oidc/config': { takes: None; gives: { issuer: string } };
-    'oidc/key/{name}': { takes: { name: string }; gives: { algorithm: string; allowed_client_ids: readonly string[]; rotation_period: number; verification_ttl: number } };
-    'oidc/provider/{name}': { takes: { name: string }; gives: { allowed_client_ids: readonly string[]; issuer: string; scopes_supported: readonly string[] } };
-    'oidc/provider/{name}/.well-known/keys': { takes: { name: string }; gives: IdentityOidcWellKnownKeysData };
-    'oidc/provider/{name}/.well-known/openid-configuration': { takes: { name: string }; gives: { authorization_endpoint: string; claims_supported: readonly unknown[]; code_challenge_methods_supported?: readonly string[]; grant_types_supported: readonly string[]; id_token_signing_alg_values_supported: readonly string[]; issuer: string; jwks_uri: string; request_parameter_supported: boolean; request_uri_parameter_supported: boolean; response_types_supported: readonly string[]; scopes_supported: readonly string[]; subject_types_supported: readonly string[]; token_endpoint: string; token_endpoint_auth_methods_supported: readonly string[]; userinfo_endpoint: string } };
-    'oidc/provider/{name}/authorize': { takes: { name: string; client_id?: string | undefined; code_challenge?: string | undefined; code_challenge_method?: string | undefined; max_age?: number | undefined; nonce?: string | undefined; redirect_uri?: string | undefined; response_type?: string | undefined; scope?: string | undefined; state?: string | undefined }; gives: { code: string; state: string } };
-    'oidc/provider/{name}/userinfo': { takes: { name: string }; gives: { name: string; sub: string } };
-    'oidc/role/{name}': { takes: { name: string }; gives: { client_id: string; key: string; template: string; ttl: number } };
-    'oidc/scope/{name}': { takes: { name: string }; gives: { description: string; template: string } };
-    'oidc/token/{name}': { takes: { name: string }; gives: { client_id: string; token: string; ttl: number } };
-    'oidc/{child}/.well-known/keys': { takes: { child: string }; gives: unknown; on: 'vault-1.21.0' };
-    'oidc/{child}/.well-known/openid-configuration': { takes: { child: string }; gives: unknown; on: 'vault-1.21.0' };
-    'persona/id/{id}': { takes: { id: string }; gives: { canonical_id: string; creation_time: string; custom_metadata: Texts; id: string; last_update_time: string; local: boolean; merged_from_canonical_ids: unknown; metadata: Texts | null; mount_accessor: string; mount_path: string; mount_type: string; name: string; namespace_id: string } };
+    'alias/id/{id}': Op<{ id: string }, IdentityAliasIdData2>;
+    'entity-alias/id/{id}': Op<{ id: string }, { 'canonical_id creation_time id last_update_time mount_accessor mount_path mount_type name namespace_id': string; custom_metadata: Texts; local: boolean; 'merged_from_canonical_ids metadata': unknown }>;
+    'entity/id/{id}': Op<{ id: string }, IdentityEntityIdData>;
+    'entity/name/{+name}': Op<AdLibraryFields, { aliases: readonly { canonical_id: string; creation_time: string; custom_metadata: Texts; id: string; last_update_time: string; local: boolean; merged_from_canonical_ids: unknown; metadata: unknown; mount_accessor: string; mount_path: string; mount_type: string; name: string }[]; 'creation_time id last_update_time name namespace_id': string; 'direct_group_ids group_ids inherited_group_ids': readonly unknown[]; disabled: boolean; merged_entity_ids: unknown; metadata: Texts | null; policies: readonly string[] }>;
+    'group-alias/id/{id}': Op<{ id: string }, IdentityAliasIdData2>;
+    'group/id/{id}': Op<{ id: string }, { alias: { canonical_id?: string; creation_time?: string; id?: string; last_update_time?: string; merged_from_canonical_ids?: unknown; metadata?: unknown; mount_accessor?: string; mount_path?: string; mount_type?: string; name?: string }; 'creation_time id last_update_time name namespace_id type': string; member_entity_ids: null | readonly string[]; 'member_group_ids policies': readonly string[] | null; metadata: Texts | null; modify_index: number; parent_group_ids: unknown }>;
+    'group/name/{+name}': Op<AdLibraryFields, { alias: Values; 'creation_time id last_update_time name namespace_id type': string; member_entity_ids: readonly string[]; 'member_group_ids policies': readonly string[] | null; metadata: Texts; modify_index: number; parent_group_ids: unknown }>;
+    'mfa/login-enforcement/{name}': Op<AdLibraryFields, { 'auth_method_accessors auth_method_types identity_entity_ids identity_group_ids mfa_method_ids': readonly string[]; 'id name namespace_id namespace_path': string }>;
+    'mfa/method/duo/{method_id}': Op<IdentityMfaMethodDuoFields, { 'api_hostname id mount_accessor name namespace_id namespace_path pushinfo type username_format': string; use_passcode: boolean }>;
+    'mfa/method/okta/{method_id}': Op<IdentityMfaMethodDuoFields, { 'base_url id mount_accessor name namespace_id namespace_path org_name type username_format': string }>;
+    'mfa/method/pingid/{method_id}': Op<IdentityMfaMethodDuoFields, { 'admin_url authenticator_url id idp_url name namespace_id namespace_path org_alias type': string; use_signature: boolean }>;
+    'mfa/method/totp/{method_id}': Op<IdentityMfaMethodDuoFields, IdentityMfaMethodTotpData>;
+    'mfa/method/{method_id}': Op<IdentityMfaMethodDuoFields, IdentityMfaMethodTotpData>;
+    'oidc/.well-known/keys': Op<None, IdentityOidcWellKnownKeysData>;
+    'oidc/.well-known/openid-configuration': Op<None, { 'id_token_signing_alg_values_supported response_types_supported subject_types_supported': readonly string[]; 'issuer jwks_uri': string }>;
+    'oidc/assignment/{name}': Op<AdLibraryFields, { 'entity_ids group_ids': readonly string[] }>;
+    'oidc/client/{name}': Op<AdLibraryFields, { 'access_token_ttl id_token_ttl': number; 'assignments redirect_uris': readonly string[]; 'authorization_code client_credentials'?: boolean; 'client_id client_secret client_type key': string }>;
+    'oidc/config': Op<None, { issuer: string }>;
+    'oidc/key/{name}': Op<AdLibraryFields, { algorithm: string; allowed_client_ids: readonly string[]; 'rotation_period verification_ttl': number }>;
+    'oidc/provider/{name}': Op<AdLibraryFields, { 'allowed_client_ids scopes_supported': readonly string[]; issuer: string }>;
+    'oidc/provider/{name}/.well-known/keys': Op<AdLibraryFields, IdentityOidcWellKnownKeysData>;
+    'oidc/provider/{name}/.well-known/openid-configuration': Op<AdLibraryFields, { 'authorization_endpoint issuer jwks_uri token_endpoint userinfo_endpoint': string; claims_supported: readonly unknown[]; code_challenge_methods_supported?: readonly string[]; 'grant_types_supported id_token_signing_alg_values_supported response_types_supported scopes_supported subject_types_supported token_endpoint_auth_methods_supported': readonly string[]; 'request_parameter_supported request_uri_parameter_supported': boolean }>;
+    'oidc/provider/{name}/authorize': Op<{ name: string; 'client_id code_challenge code_challenge_method nonce redirect_uri response_type scope state'?: string; max_age?: number }, IdentityOidcProviderAuthorizeData>;
+    'oidc/provider/{name}/userinfo': Op<AdLibraryFields, IdentityOidcProviderUserinfoData>;
+    'oidc/role/{name}': Op<AdLibraryFields, { 'client_id key template': string; ttl: number }>;
+    'oidc/scope/{name}': Op<AdLibraryFields, { 'description template': string }>;
+    'oidc/token/{name}': Op<AdLibraryFields, { 'client_id token': string; ttl: number }>;
+    'oidc/{child}/.well-known/keys': Op<IdentityOidcWellKnownKeysFields, unknown, 'vault-1.21.0'>;
+    'oidc/{child}/.well-known/openid-configuration': Op<IdentityOidcWellKnownKeysFields, unknown, 'vault-1.21.0'>;
+    'persona/id/{id}': Op<{ id: string }, { 'canonical_id creation_time id last_update_time mount_accessor mount_path mount_type name namespace_id': string; custom_metadata: Texts; local: boolean; merged_from_canonical_ids: unknown; metadata: Texts | null }>;
   };
   write: {
-    'alias': { takes: { canonical_id?: string | undefined; entity_id?: string | undefined; id?: string | undefined; mount_accessor?: string | undefined; name?: string | undefined }; gives: { canonical_id: string; id: string } };
-    'alias/id/{id}': { takes: { id: string; canonical_id?: string | undefined; entity_id?: string | undefined; mount_accessor?: string | undefined; name?: string | undefined }; gives: null };
-    'entity': { takes: { disabled?: boolean | undefined; id?: string | undefined; metadata?: Texts | undefined; name?: string | undefined; policies?: readonly string[] | undefined }; gives: { aliases: unknown; id: string; name: string } };
-    'entity-alias': { takes: { canonical_id?: string | undefined; custom_metadata?: Texts | undefined; entity_id?: string | undefined; id?: string | undefined; mount_accessor?: string | undefined; name?: string | undefined }; gives: { canonical_id: string; id: string } };
-    'entity-alias/id/{id}': { takes: { id: string; canonical_id?: string | undefined; custom_metadata?: Texts | undefined; entity_id?: string | undefined; mount_accessor?: string | undefined; name?: string | undefined }; gives: null };
-    'entity/batch-delete': { takes: { entity_ids?: readonly string[] | undefined }; gives: null };
-    'entity/id/{id}': { takes: { id: string; disabled?: boolean | undefined; metadata?: Texts | undefined; name?: string | undefined; policies?: readonly string[] | undefined }; gives: null };
-    'entity/merge': { takes: { conflicting_alias_ids_to_keep?: readonly string[] | undefined; force?: boolean | undefined; from_entity_ids?: readonly string[] | undefined; to_entity_id?: string | undefined }; gives: null };
-    'entity/name/{+name}': { takes: { name: string; disabled?: boolean | undefined; id?: string | undefined; metadata?: Texts | undefined; policies?: readonly string[] | undefined }; gives: { aliases: unknown; id: string; name: string } | null };
-    'group': { takes: { id?: string | undefined; member_entity_ids?: readonly string[] | undefined; member_group_ids?: readonly string[] | undefined; metadata?: Texts | undefined; name?: string | undefined; policies?: readonly string[] | undefined; type?: string | undefined }; gives: { id: string; name: string } };
-    'group-alias': { takes: { canonical_id?: string | undefined; id?: string | undefined; mount_accessor?: string | undefined; name?: string | undefined }; gives: { canonical_id: string; id: string } };
-    'group-alias/id/{id}': { takes: { id: string; canonical_id?: string | undefined; mount_accessor?: string | undefined; name?: string | undefined }; gives: null };
-    'group/id/{id}': { takes: { id: string; member_entity_ids?: readonly string[] | undefined; member_group_ids?: readonly string[] | undefined; metadata?: Texts | undefined; name?: string | undefined; policies?: readonly string[] | undefined; type?: string | undefined }; gives: null };
-    'group/name/{+name}': { takes: { name: string; id?: string | undefined; member_entity_ids?: readonly string[] | undefined; member_group_ids?: readonly string[] | undefined; metadata?: Texts | undefined; policies?: readonly string[] | undefined; type?: string | undefined }; gives: null };
-    'lookup/entity': { takes: IdentityLookupEntityFields; gives: IdentityEntityIdData };
-    'lookup/group': { takes: IdentityLookupEntityFields; gives: { alias: Values; creation_time: string; id: string; last_update_time: string; member_entity_ids: readonly string[]; member_group_ids: unknown; metadata: Texts; modify_index: number; name: string; namespace_id: string; parent_group_ids: unknown; policies: unknown; type: string } };
-    'mfa/login-enforcement/{name}': { takes: { name: string; auth_method_accessors?: readonly string[] | undefined; auth_method_types?: readonly string[] | undefined; identity_entity_ids?: readonly string[] | undefined; identity_group_ids?: readonly string[] | undefined; mfa_method_ids: readonly string[] }; gives: null };
-    'mfa/method/duo': { takes: { api_hostname?: string | undefined; integration_key?: string | undefined; method_name?: string | undefined; push_info?: string | undefined; secret_key?: string | undefined; use_passcode?: boolean | undefined; username_format?: string | undefined }; gives: { method_id: string }; on: 'vault-1.21.0' };
-    'mfa/method/duo/{method_id}': { takes: { method_id: string; api_hostname?: string | undefined; integration_key?: string | undefined; method_name?: string | undefined; push_info?: string | undefined; secret_key?: string | undefined; use_passcode?: boolean | undefined; username_format?: string | undefined }; gives: { method_id: string } | null };
-    'mfa/method/okta': { takes: { api_token?: string | undefined; base_url?: string | undefined; method_name?: string | undefined; org_name?: string | undefined; primary_email?: boolean | undefined; production?: boolean | undefined; username_format?: string | undefined }; gives: { method_id: string }; on: 'vault-1.21.0' };
-    'mfa/method/okta/{method_id}': { takes: { method_id: string; api_token?: string | undefined; base_url?: string | undefined; method_name?: string | undefined; org_name?: string | undefined; primary_email?: boolean | undefined; production?: boolean | undefined; username_format?: string | undefined }; gives: { method_id: string } | null };
-    'mfa/method/pingid': { takes: { method_name?: string | undefined; settings_file_base64?: string | undefined; username_format?: string | undefined }; gives: { method_id: string }; on: 'vault-1.21.0' };
-    'mfa/method/pingid/{method_id}': { takes: { method_id: string; method_name?: string | undefined; settings_file_base64?: string | undefined; username_format?: string | undefined }; gives: { method_id: string } | null };
-    'mfa/method/totp': { takes: { algorithm?: string | undefined; digits?: number | undefined; enable_self_enrollment?: boolean | undefined; issuer?: string | undefined; key_size?: number | undefined; max_validation_attempts?: number | undefined; method_name?: string | undefined; period?: Duration | undefined; qr_size?: number | undefined; skew?: number | undefined }; gives: { method_id: string }; on: 'vault-1.21.0' };
-    'mfa/method/totp/admin-destroy': { takes: { entity_id: string; method_id: string }; gives: null };
-    'mfa/method/totp/admin-generate': { takes: { entity_id: string; method_id: string }; gives: { barcode: string; url: string } };
-    'mfa/method/totp/generate': { takes: { method_id: string }; gives: { barcode: string; url: string } };
-    'mfa/method/totp/{method_id}': { takes: { method_id: string; algorithm?: string | undefined; digits?: number | undefined; enable_self_enrollment?: boolean | undefined; issuer?: string | undefined; key_size?: number | undefined; max_validation_attempts?: number | undefined; method_name?: string | undefined; period?: Duration | undefined; qr_size?: number | undefined; skew?: number | undefined }; gives: { method_id: string } | null };
-    'oidc/assignment/{name}': { takes: { name: string; entity_ids?: readonly string[] | undefined; group_ids?: readonly string[] | undefined }; gives: null };
-    'oidc/client/{name}': { takes: { name: string; access_token_ttl?: Duration | undefined; assignments?: readonly string[] | undefined; authorization_code?: boolean | undefined; client_credentials?: boolean | undefined; client_type?: string | undefined; id_token_ttl?: Duration | undefined; key?: string | undefined; redirect_uris?: readonly string[] | undefined }; gives: null };
-    'oidc/config': { takes: { issuer?: string | undefined }; gives: null };
-    'oidc/introspect': { takes: { client_id?: string | undefined; token?: string | undefined }; gives: { active: boolean } };
-    'oidc/key/{name}': { takes: { name: string; algorithm?: string | undefined; allowed_client_ids?: readonly string[] | undefined; rotation_period?: Duration | undefined; verification_ttl?: Duration | undefined }; gives: null };
-    'oidc/key/{name}/rotate': { takes: { name: string; verification_ttl?: Duration | undefined }; gives: null };
-    'oidc/provider/{name}': { takes: { name: string; allowed_client_ids?: readonly string[] | undefined; issuer?: string | undefined; scopes_supported?: readonly string[] | undefined }; gives: null };
-    'oidc/provider/{name}/authorize': { takes: { name: string; client_id: string; code_challenge?: string | undefined; code_challenge_method?: string | undefined; max_age?: number | undefined; nonce?: string | undefined; redirect_uri: string; response_type: string; scope: string; state?: string | undefined }; gives: { code: string; state: string } };
-    'oidc/provider/{name}/token': { takes: { name: string; client_id?: string | undefined; client_secret?: string | undefined; code: string; code_verifier?: string | undefined; grant_type: string; redirect_uri: string; scope?: string | undefined }; gives: { access_token: string; expires_in: number; id_token: string; token_type: string } };
-    'oidc/provider/{name}/userinfo': { takes: { name: string }; gives: { name: string; sub: string } };
-    'oidc/role/{name}': { takes: { name: string; client_id?: string | undefined; key: string; template?: string | undefined; ttl?: Duration | undefined }; gives: null };
-    'oidc/scope/{name}': { takes: { name: string; description?: string | undefined; template?: string | undefined }; gives: null };
-    'persona': { takes: { entity_id?: string | undefined; id?: string | undefined; metadata?: Texts | undefined; mount_accessor?: string | undefined; name?: string | undefined }; gives: null };
-    'persona/id/{id}': { takes: { id: string; entity_id?: string | undefined; metadata?: Texts | undefined; mount_accessor?: string | undefined; name?: string | undefined }; gives: null };
+    'alias': Op<{ 'canonical_id entity_id id mount_accessor name'?: string }, IdentityAliasData>;
+    'alias/id/{id}': Op<{ id: string; 'canonical_id entity_id mount_accessor name'?: string }, null>;
+    'entity': Op<{ disabled?: boolean; 'id name'?: string; metadata?: Texts; policies?: readonly string[] }, { aliases: unknown; 'id name': string }>;
+    'entity-alias': Op<{ 'canonical_id entity_id id mount_accessor name'?: string; custom_metadata?: Texts }, IdentityAliasData>;
+    'entity-alias/id/{id}': Op<{ id: string; 'canonical_id entity_id mount_accessor name'?: string; custom_metadata?: Texts }, null>;
+    'entity/batch-delete': Op<{ entity_ids?: readonly string[] }, null>;
+    'entity/id/{id}': Op<{ id: string; disabled?: boolean; metadata?: Texts; name?: string; policies?: readonly string[] }, null>;
+    'entity/merge': Op<{ 'conflicting_alias_ids_to_keep from_entity_ids'?: readonly string[]; force?: boolean; to_entity_id?: string }, null>;
+    'entity/name/{+name}': Op<{ name: string; disabled?: boolean; id?: string; metadata?: Texts; policies?: readonly string[] }, { aliases: unknown; 'id name': string } | null>;
+    'group': Op<{ 'id name type'?: string; 'member_entity_ids member_group_ids policies'?: readonly string[]; metadata?: Texts }, { 'id name': string }>;
+    'group-alias': Op<{ 'canonical_id id mount_accessor name'?: string }, IdentityAliasData>;
+    'group-alias/id/{id}': Op<{ id: string; 'canonical_id mount_accessor name'?: string }, null>;
+    'group/id/{id}': Op<{ id: string; 'member_entity_ids member_group_ids policies'?: readonly string[]; metadata?: Texts; 'name type'?: string }, null>;
+    'group/name/{+name}': Op<{ name: string; 'id type'?: string; 'member_entity_ids member_group_ids policies'?: readonly string[]; metadata?: Texts }, null>;
+    'lookup/entity': Op<IdentityLookupEntityFields, IdentityEntityIdData>;
+    'lookup/group': Op<IdentityLookupEntityFields, { alias: Values; 'creation_time id last_update_time name namespace_id type': string; member_entity_ids: readonly string[]; 'member_group_ids parent_group_ids policies': unknown; metadata: Texts; modify_index: number }>;
+    'mfa/login-enforcement/{name}': Op<{ name: string; 'auth_method_accessors auth_method_types identity_entity_ids identity_group_ids'?: readonly string[]; mfa_method_ids: readonly string[] }, null>;
+    'mfa/method/duo': Op<{ 'api_hostname integration_key method_name push_info secret_key username_format'?: string; use_passcode?: boolean }, IdentityMfaMethodDuoFields, 'vault-1.21.0'>;
+    'mfa/method/duo/{method_id}': Op<{ method_id: string; 'api_hostname integration_key method_name push_info secret_key username_format'?: string; use_passcode?: boolean }, IdentityMfaMethodDuoData>;
+    'mfa/method/okta': Op<{ 'api_token base_url method_name org_name username_format'?: string; 'primary_email production'?: boolean }, IdentityMfaMethodDuoFields, 'vault-1.21.0'>;
+    'mfa/method/okta/{method_id}': Op<{ method_id: string; 'api_token base_url method_name org_name username_format'?: string; 'primary_email production'?: boolean }, IdentityMfaMethodDuoData>;
+    'mfa/method/pingid': Op<{ 'method_name settings_file_base64 username_format'?: string }, IdentityMfaMethodDuoFields, 'vault-1.21.0'>;
+    'mfa/method/pingid/{method_id}': Op<{ method_id: string; 'method_name settings_file_base64 username_format'?: string }, IdentityMfaMethodDuoData>;
+    'mfa/method/totp': Op<{ 'algorithm issuer method_name'?: string; 'digits key_size max_validation_attempts qr_size skew'?: number; enable_self_enrollment?: boolean; period?: Duration }, IdentityMfaMethodDuoFields, 'vault-1.21.0'>;
+    'mfa/method/totp/admin-destroy': Op<IdentityMfaMethodTotpAdminDestroyFields, null>;
+    'mfa/method/totp/admin-generate': Op<IdentityMfaMethodTotpAdminDestroyFields, IdentityMfaMethodTotpAdminGenerateData>;
+    'mfa/method/totp/generate': Op<IdentityMfaMethodDuoFields, IdentityMfaMethodTotpAdminGenerateData>;
+    'mfa/method/totp/{method_id}': Op<{ method_id: string; 'algorithm issuer method_name'?: string; 'digits key_size max_validation_attempts qr_size skew'?: number; enable_self_enrollment?: boolean; period?: Duration }, IdentityMfaMethodDuoData>;
+    'oidc/assignment/{name}': Op<{ name: string; 'entity_ids group_ids'?: readonly string[] }, null>;
+    'oidc/client/{name}': Op<{ name: string; 'access_token_ttl id_token_ttl'?: Duration; 'assignments redirect_uris'?: readonly string[]; 'authorization_code client_credentials'?: boolean; 'client_type key'?: string }, null>;
+    'oidc/config': Op<{ issuer?: string }, null>;
+    'oidc/introspect': Op<{ 'client_id token'?: string }, { active: boolean }>;
+    'oidc/key/{name}': Op<{ name: string; algorithm?: string; allowed_client_ids?: readonly string[]; 'rotation_period verification_ttl'?: Duration }, null>;
+    'oidc/key/{name}/rotate': Op<{ name: string; verification_ttl?: Duration }, null>;
+    'oidc/provider/{name}': Op<{ name: string; 'allowed_client_ids scopes_supported'?: readonly string[]; issuer?: string }, null>;
+    'oidc/provider/{name}/authorize': Op<{ 'name client_id redirect_uri response_type scope': string; 'code_challenge code_challenge_method nonce state'?: string; max_age?: number }, IdentityOidcProviderAuthorizeData>;
+    'oidc/provider/{name}/token': Op<{ 'name code grant_type redirect_uri': string; 'client_id client_secret code_verifier scope'?: string }, { 'access_token id_token token_type': string; expires_in: number }>;
+    'oidc/provider/{name}/userinfo': Op<AdLibraryFields, IdentityOidcProviderUserinfoData>;
+    'oidc/role/{name}': Op<{ 'name key': string; 'client_id template'?: string; ttl?: Duration }, null>;
+    'oidc/scope/{name}': Op<{ name: string; 'description template'?: string }, null>;
+    'persona': Op<{ 'entity_id id mount_accessor name'?: string; metadata?: Texts }, null>;
+    'persona/id/{id}': Op<{ id: string; 'entity_id mount_accessor name'?: string; metadata?: Texts }, null>;
   };
 }
 
 export interface Kubernetes {
   delete: {
-    'config': { takes: None; gives: null; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'roles/{name}': { takes: { name: string }; gives: null; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
+    'config': Op<None, null>;
+    'roles/{name}': Op<AdLibraryFields, null>;
   };
   list: {
-    'roles': { takes: None; gives: Keys; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
+    'roles': Op<None, Keys>;
   };
   read: {
-    'check': { takes: None; gives: unknown; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'config': { takes: None; gives: { disable_local_ca_jwt: boolean; kubernetes_ca_cert: string; kubernetes_host: string }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'roles/{name}': { takes: { name: string }; gives: { allowed_kubernetes_namespace_selector: string; allowed_kubernetes_namespaces: readonly string[]; extra_annotations: Texts | null; extra_labels: Texts | null; generated_role_rules: string; kubernetes_role_name: string; kubernetes_role_type: string; name: string; name_template: string; service_account_name: string; token_default_audiences: readonly string[] | null; token_default_ttl: number; token_max_ttl: number }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
+    'check': Op<None, null>;
+    'config': Op<None, { disable_local_ca_jwt: boolean; 'kubernetes_ca_cert kubernetes_host': string }>;
+    'roles/{name}': Op<AdLibraryFields, { 'allowed_kubernetes_namespace_selector generated_role_rules kubernetes_role_name kubernetes_role_type name name_template service_account_name': string; allowed_kubernetes_namespaces: readonly string[]; 'extra_annotations extra_labels': Texts | null; token_default_audiences: readonly string[] | null; 'token_default_ttl token_max_ttl': number }>;
   };
   write: {
-    'config': { takes: { disable_local_ca_jwt?: boolean | undefined; kubernetes_ca_cert?: string | undefined; kubernetes_host?: string | undefined; service_account_jwt?: string | undefined }; gives: null; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'creds/{name}': { takes: { name: string; audiences?: readonly string[] | undefined; cluster_role_binding?: boolean | undefined; kubernetes_namespace: string; ttl?: Duration | undefined }; gives: { service_account_name: string; service_account_namespace: string; service_account_token: string }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'roles/{name}': { takes: { name: string; allowed_kubernetes_namespace_selector?: string | undefined; allowed_kubernetes_namespaces?: readonly string[] | undefined; extra_annotations?: Texts | undefined; extra_labels?: Texts | undefined; generated_role_rules?: string | undefined; kubernetes_role_name?: string | undefined; kubernetes_role_type?: string | undefined; name_template?: string | undefined; service_account_name?: string | undefined; token_default_audiences?: readonly string[] | undefined; token_default_ttl?: Duration | undefined; token_max_ttl?: Duration | undefined }; gives: null; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
+    'config': Op<{ disable_local_ca_jwt?: boolean; 'kubernetes_ca_cert kubernetes_host service_account_jwt'?: string }, null>;
+    'creds/{name}': Op<{ 'name kubernetes_namespace': string; audiences?: readonly string[]; cluster_role_binding?: boolean; ttl?: Duration }, { 'service_account_name service_account_namespace service_account_token': string }>;
+    'roles/{name}': Op<{ name: string; 'allowed_kubernetes_namespace_selector generated_role_rules kubernetes_role_name kubernetes_role_type name_template service_account_name'?: string; 'allowed_kubernetes_namespaces token_default_audiences'?: readonly string[]; 'extra_annotations extra_labels'?: Texts; 'token_default_ttl token_max_ttl'?: Duration }, null>;
   };
 }
 
 export interface Kv1 {
   delete: {
-    '{+path}': { takes: { path: string }; gives: null };
+    '{+path}': Op<CubbyholeFields, null>;
   };
   list: {
-    '': { takes: { read_snapshot_id?: string | undefined }; gives: Keys };
-    '{+path}': { takes: { path: string; read_snapshot_id?: string | undefined }; gives: Keys };
+    '': Op<CubbyholeFields2, Keys>;
+    '{+path}': Op<CubbyholeFields3, Keys>;
   };
   read: {
-    '{+path}': { takes: { path: string; read_snapshot_id?: string | undefined }; gives: Values };
+    '{+path}': Op<CubbyholeFields3, Values>;
   };
   scan: {
-    '': { takes: None; gives: Keys; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    '{+path}': { takes: { path: string }; gives: Keys; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
+    '': Op<None, Keys, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    '{+path}': Op<CubbyholeFields, Keys, 'openbao-2.7.2' | 'openbao-2.6.2'>;
   };
   write: {
-    '{+path}': { takes: OwnFields; gives: null };
+    '{+path}': Op<OwnFields, null>;
   };
 }
 
 export interface Kv2 {
   delete: {
-    'data/{+path}': { takes: { path: string }; gives: null };
-    'metadata/{+path}': { takes: { path: string }; gives: null };
+    'data/{+path}': Op<CubbyholeFields, null>;
+    'metadata/{+path}': Op<CubbyholeFields, null>;
   };
   list: {
-    'detailed-metadata': { takes: None; gives: Keys<{ cas_required?: boolean; created_time?: string; current_metadata_version?: number; current_version?: number; custom_metadata?: Texts; delete_version_after?: string; max_versions?: number; metadata_cas_required?: boolean; oldest_version?: number; updated_time?: string; versions?: Readonly<Record<string, { created_time: string; deletion_time: string; destroyed: boolean }>> }>; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'detailed-metadata/{+path}': { takes: { path: string }; gives: Keys<{ cas_required: boolean; created_time: string; current_metadata_version: number; current_version: number; custom_metadata: Texts; delete_version_after: string; max_versions: number; metadata_cas_required: boolean; oldest_version: number; updated_time: string; versions: Readonly<Record<string, { created_time: string; deletion_time: string; destroyed: boolean }>> }>; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'metadata': { takes: None; gives: Keys };
-    'metadata/{+path}': { takes: { path: string }; gives: Keys };
+    'detailed-metadata': Op<None, Keys<{ cas_required?: boolean; created_time?: string; current_metadata_version?: number; current_version?: number; custom_metadata?: Texts; delete_version_after?: string; max_versions?: number; metadata_cas_required?: boolean; oldest_version?: number; updated_time?: string; versions?: Readonly<Record<string, { created_time: string; deletion_time: string; destroyed: boolean }>> }>, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'detailed-metadata/{+path}': Op<CubbyholeFields, Keys<{ cas_required: boolean; created_time: string; current_metadata_version: number; current_version: number; custom_metadata: Texts; delete_version_after: string; max_versions: number; metadata_cas_required: boolean; oldest_version: number; updated_time: string; versions: Readonly<Record<string, { created_time: string; deletion_time: string; destroyed: boolean }>> }>, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'metadata': Op<None, Keys>;
+    'metadata/{+path}': Op<CubbyholeFields, Keys>;
   };
   patch: {
-    'data/{+path}': { takes: Kv2DataFields; gives: Kv2DataData };
-    'metadata/{+path}': { takes: Kv2MetadataFields; gives: null };
+    'data/{+path}': Op<Kv2DataFields, Kv2DataData>;
+    'metadata/{+path}': Op<Kv2MetadataFields, null>;
   };
   read: {
-    'config': { takes: None; gives: { cas_required: boolean; delete_version_after: string; max_versions: number; metadata_cas_required?: boolean } };
-    'data/{+path}': { takes: { path: string; version?: number | undefined }; gives: { data: Values; metadata: { created_time: string; custom_metadata: Texts | null; deletion_time: string; destroyed: boolean; version: number } } };
-    'metadata/{+path}': { takes: { path: string }; gives: { cas_required: boolean; created_time: string; current_metadata_version?: number; current_version: number; custom_metadata: Texts | null; delete_version_after: string; last_updated_by?: { actor: string; client_id: string; operation: string }; max_versions: number; metadata_cas_required?: boolean; oldest_version: number; updated_time: string; versions: Readonly<Record<string, { created_by?: { actor: string; client_id: string; operation: string }; created_time: string; deleted_by?: null | { actor: string; client_id: string; operation: string }; deletion_time: string; destroyed: boolean }>> } };
-    'subkeys/{+path}': { takes: { path: string; depth?: number | undefined; version?: number | undefined }; gives: { metadata: { created_time: string; custom_metadata: Texts | null; deletion_time: string; destroyed: boolean; version: number }; subkeys: Values } };
+    'config': Op<None, { cas_required: boolean; delete_version_after: string; max_versions: number; metadata_cas_required?: boolean }>;
+    'data/{+path}': Op<{ path: string; version?: number }, { data: Values; metadata: { created_time: string; custom_metadata: Texts | null; deletion_time: string; destroyed: boolean; version: number } }>;
+    'metadata/{+path}': Op<CubbyholeFields, { cas_required: boolean; 'created_time delete_version_after updated_time': string; current_metadata_version?: number; 'current_version max_versions oldest_version': number; custom_metadata: Texts | null; last_updated_by?: { actor: string; client_id: string; operation: string }; metadata_cas_required?: boolean; versions: Readonly<Record<string, { created_by?: { actor: string; client_id: string; operation: string }; created_time: string; deleted_by?: null | { actor: string; client_id: string; operation: string }; deletion_time: string; destroyed: boolean }>> }>;
+    'subkeys/{+path}': Op<{ path: string; 'depth version'?: number }, { metadata: { created_time: string; custom_metadata: Texts | null; deletion_time: string; destroyed: boolean; version: number }; subkeys: Values }>;
   };
   scan: {
-    'detailed-metadata': { takes: None; gives: Keys<{ cas_required: boolean; created_time: string; current_metadata_version: number; current_version: number; custom_metadata: Texts | null; delete_version_after: string; max_versions: number; metadata_cas_required: boolean; oldest_version: number; updated_time: string; versions: Readonly<Record<string, { created_time: string; deletion_time: string; destroyed: boolean }>> }>; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'detailed-metadata/{+path}': { takes: { path: string }; gives: Keys; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'metadata': { takes: None; gives: Keys; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'metadata/{+path}': { takes: { path: string }; gives: Keys; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
+    'detailed-metadata': Op<None, Keys<{ cas_required: boolean; created_time: string; current_metadata_version: number; current_version: number; custom_metadata: Texts | null; delete_version_after: string; max_versions: number; metadata_cas_required: boolean; oldest_version: number; updated_time: string; versions: Readonly<Record<string, { created_time: string; deletion_time: string; destroyed: boolean }>> }>, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'detailed-metadata/{+path}': Op<CubbyholeFields, Keys, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'metadata': Op<None, Keys, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'metadata/{+path}': Op<CubbyholeFields, Keys, 'openbao-2.7.2' | 'openbao-2.6.2'>;
   };
   write: {
-    'config': { takes: { cas_required?: boolean | undefined; delete_version_after?: Duration | undefined; max_versions?: number | undefined; metadata_cas_required?: boolean | undefined }; gives: null };
-    'data/{+path}': { takes: Kv2DataFields; gives: Kv2DataData };
-    'delete/{+path}': { takes: { path: string; versions?: readonly number[] | undefined }; gives: null };
-    'destroy/{+path}': { takes: { path: string; versions?: readonly number[] | undefined }; gives: null };
-    'metadata/{+path}': { takes: Kv2MetadataFields; gives: null };
-    'undelete/{+path}': { takes: { path: string; versions?: readonly number[] | undefined }; gives: null };
+    'config': Op<{ 'cas_required metadata_cas_required'?: boolean; delete_version_after?: Duration; max_versions?: number }, null>;
+    'data/{+path}': Op<Kv2DataFields, Kv2DataData>;
+    'delete/{+path}': Op<Kv2DeleteFields, null>;
+    'destroy/{+path}': Op<Kv2DeleteFields, null>;
+    'metadata/{+path}': Op<Kv2MetadataFields, null>;
+    'undelete/{+path}': Op<Kv2DeleteFields, null>;
   };
 }
 
 export interface Ldap {
   delete: {
-    'config': { takes: None; gives: null; on: 'openbao-2.6.2' };
-    'library/{name}': { takes: { name: string }; gives: null; on: 'openbao-2.6.2' };
-    'role/{name}': { takes: { name: string }; gives: null; on: 'openbao-2.6.2' };
-    'static-role/{name}': { takes: { name: string }; gives: null; on: 'openbao-2.6.2' };
+    'config': Op<None, null, 'openbao-2.6.2' | 'vault-1.21.0'>;
+    'library/{+name}': Op<AdLibraryFields, null, 'vault-1.21.0'>;
+    'library/{name}': Op<AdLibraryFields, null, 'openbao-2.6.2'>;
+    'role/{+name}': Op<AdLibraryFields, null, 'vault-1.21.0'>;
+    'role/{name}': Op<AdLibraryFields, null, 'openbao-2.6.2'>;
+    'static-role/{+name}': Op<AdLibraryFields, null, 'vault-1.21.0'>;
+    'static-role/{name}': Op<AdLibraryFields, null, 'openbao-2.6.2'>;
   };
   list: {
-    'library': { takes: None; gives: Keys; on: 'openbao-2.6.2' };
-    'role': { takes: None; gives: Keys; on: 'openbao-2.6.2' };
-    'static-role': { takes: None; gives: Keys; on: 'openbao-2.6.2' };
+    'library': Op<None, Keys, 'openbao-2.6.2' | 'vault-1.21.0'>;
+    'library/{+path}': Op<CubbyholeFields, Keys, 'vault-1.21.0'>;
+    'library{+path}': Op<CubbyholeFields, Keys, 'vault-1.21.0'>;
+    'role': Op<None, Keys, 'openbao-2.6.2' | 'vault-1.21.0'>;
+    'role/{+path}': Op<CubbyholeFields, Keys, 'vault-1.21.0'>;
+    'role{+path}': Op<CubbyholeFields, Keys, 'vault-1.21.0'>;
+    'static-role': Op<None, Keys, 'openbao-2.6.2' | 'vault-1.21.0'>;
+    'static-role/{+path}': Op<CubbyholeFields, Keys, 'vault-1.21.0'>;
+    'static-role{+path}': Op<CubbyholeFields, Keys, 'vault-1.21.0'>;
   };
   read: {
-    'config': { takes: None; gives: { anonymous_group_search: boolean; binddn: string; case_sensitive_names: boolean; certificate: string; connection_timeout: number; deny_null_bind: boolean; dereference_aliases: string; discoverdn: boolean; groupattr: string; groupdn: string; groupfilter: string; insecure_tls: boolean; last_bind_password_rotation: string; max_page_size: number; request_timeout: number; schema: string; skip_static_role_import_rotation: boolean; starttls: boolean; tls_max_version: string; tls_min_version: string; upndomain: string; url: string; use_token_groups: boolean; userattr: string; userdn: string; userfilter: string; username_as_alias: boolean }; on: 'openbao-2.6.2' };
-    'creds/{name}': { takes: { name: string }; gives: { distinguished_names: readonly string[]; password: string; username: string }; on: 'openbao-2.6.2' };
-    'library/{name}': { takes: { name: string }; gives: { disable_check_in_enforcement: boolean; max_ttl: number; service_account_names: readonly string[]; ttl: number }; on: 'openbao-2.6.2' };
-    'library/{name}/status': { takes: { name: string }; gives: Readonly<Record<string, { available: boolean; borrower_client_token?: string }>>; on: 'openbao-2.6.2' };
-    'role/{name}': { takes: { name: string }; gives: { creation_ldif: string; default_ttl: number; deletion_ldif: string; max_ttl: number; rollback_ldif: string; username_template: string }; on: 'openbao-2.6.2' };
-    'static-cred/{name}': { takes: { name: string }; gives: { dn: string; last_password: string; last_vault_rotation: string; password: string; rotation_period: number; ttl: number; username: string }; on: 'openbao-2.6.2' };
-    'static-role/{name}': { takes: { name: string }; gives: { dn: string; last_vault_rotation: string; rotation_period: number; username: string }; on: 'openbao-2.6.2' };
+    'config': Op<None, { 'anonymous_group_search case_sensitive_names deny_null_bind discoverdn insecure_tls skip_static_role_import_rotation starttls use_token_groups username_as_alias': boolean; 'binddn certificate dereference_aliases groupattr groupdn groupfilter last_bind_password_rotation schema tls_max_version tls_min_version upndomain url userattr userdn userfilter': string; 'connection_timeout max_page_size request_timeout': number; 'credential_type rotation_schedule'?: string; 'disable_automated_rotation enable_samaccountname_login'?: boolean; 'rotation_period rotation_window'?: number }, 'openbao-2.6.2' | 'vault-1.21.0'>;
+    'creds/{+name}': Op<AdLibraryFields, LdapCredsData, 'vault-1.21.0'>;
+    'creds/{name}': Op<AdLibraryFields, LdapCredsData, 'openbao-2.6.2'>;
+    'library/{+name}': Op<AdLibraryFields, AdLibraryData, 'vault-1.21.0'>;
+    'library/{+name}/status': Op<AdLibraryFields, LdapLibraryStatusData, 'vault-1.21.0'>;
+    'library/{name}': Op<AdLibraryFields, AdLibraryData, 'openbao-2.6.2'>;
+    'library/{name}/status': Op<AdLibraryFields, LdapLibraryStatusData, 'openbao-2.6.2'>;
+    'role/{+name}': Op<AdLibraryFields, LdapRoleData, 'vault-1.21.0'>;
+    'role/{name}': Op<AdLibraryFields, LdapRoleData, 'openbao-2.6.2'>;
+    'static-cred/{+name}': Op<AdLibraryFields, LdapStaticCredData, 'vault-1.21.0'>;
+    'static-cred/{name}': Op<AdLibraryFields, LdapStaticCredData, 'openbao-2.6.2'>;
+    'static-role/{+name}': Op<AdLibraryFields, LdapStaticRoleData, 'vault-1.21.0'>;
+    'static-role/{name}': Op<AdLibraryFields, LdapStaticRoleData, 'openbao-2.6.2'>;
   };
   write: {
-    'config': { takes: { anonymous_group_search?: boolean | undefined; binddn?: string | undefined; bindpass?: string | undefined; case_sensitive_names?: boolean | undefined; certificate?: string | undefined; client_tls_cert?: string | undefined; client_tls_key?: string | undefined; connection_timeout?: Duration | undefined; deny_null_bind?: boolean | undefined; dereference_aliases?: "always" | "finding" | "never" | "searching" | undefined; discoverdn?: boolean | undefined; groupattr?: string | undefined; groupdn?: string | undefined; groupfilter?: string | undefined; insecure_tls?: boolean | undefined; length?: number | undefined; max_page_size?: number | undefined; max_ttl?: Duration | undefined; password_policy?: string | undefined; request_timeout?: Duration | undefined; schema?: string | undefined; skip_static_role_import_rotation?: boolean | undefined; starttls?: boolean | undefined; tls_max_version?: "tls10" | "tls11" | "tls12" | "tls13" | undefined; tls_min_version?: "tls10" | "tls11" | "tls12" | "tls13" | undefined; ttl?: Duration | undefined; upndomain?: string | undefined; url?: string | undefined; use_pre111_group_cn_behavior?: boolean | undefined; use_token_groups?: boolean | undefined; userattr?: string | undefined; userdn?: string | undefined; userfilter?: string | undefined; username_as_alias?: boolean | undefined }; gives: null; on: 'openbao-2.6.2' };
-    'library/manage/{name}/check-in': { takes: { name: string; service_account_names?: readonly string[] | undefined }; gives: { check_ins: readonly unknown[] }; on: 'openbao-2.6.2' };
-    'library/{name}': { takes: { name: string; disable_check_in_enforcement?: boolean | undefined; max_ttl?: Duration | undefined; service_account_names?: readonly string[] | undefined; ttl?: Duration | undefined }; gives: null; on: 'openbao-2.6.2' };
-    'library/{name}/check-in': { takes: { name: string; service_account_names?: readonly string[] | undefined }; gives: { check_ins: readonly string[] }; on: 'openbao-2.6.2' };
-    'library/{name}/check-out': { takes: { name: string; ttl?: Duration | undefined }; gives: { password: string; service_account_name: string }; on: 'openbao-2.6.2' };
-    'role/{name}': { takes: { name: string; creation_ldif: string; default_ttl?: Duration | undefined; deletion_ldif: string; max_ttl?: Duration | undefined; rollback_ldif?: string | undefined; username_template?: string | undefined }; gives: null; on: 'openbao-2.6.2' };
-    'rotate-role/{name}': { takes: { name: string }; gives: null; on: 'openbao-2.6.2' };
-    'rotate-root': { takes: None; gives: null; on: 'openbao-2.6.2' };
-    'static-role/{name}': { takes: { name: string; dn?: string | undefined; rotation_period?: Duration | undefined; skip_import_rotation?: boolean | undefined; username?: string | undefined }; gives: null; on: 'openbao-2.6.2' };
+    'config': Op<{ 'anonymous_group_search case_sensitive_names deny_null_bind disable_automated_rotation discoverdn enable_samaccountname_login insecure_tls skip_static_role_import_rotation starttls use_pre111_group_cn_behavior use_token_groups username_as_alias'?: boolean; 'binddn bindpass certificate client_tls_cert client_tls_key credential_type groupattr groupdn groupfilter password_policy rotation_schedule schema upndomain url userattr userdn userfilter'?: string; 'connection_timeout max_ttl request_timeout rotation_period rotation_window ttl'?: Duration; dereference_aliases?: "always" | "finding" | "never" | "searching"; 'length max_page_size'?: number; 'tls_max_version tls_min_version'?: "tls10" | "tls11" | "tls12" | "tls13" }, null, 'openbao-2.6.2' | 'vault-1.21.0'>;
+    'library/manage/{+name}/check-in': Op<AdLibraryManageCheckInFields, AdLibraryManageCheckInData, 'vault-1.21.0'>;
+    'library/manage/{name}/check-in': Op<AdLibraryManageCheckInFields, AdLibraryManageCheckInData, 'openbao-2.6.2'>;
+    'library/{+name}': Op<AdLibraryFields2, null, 'vault-1.21.0'>;
+    'library/{+name}/check-in': Op<AdLibraryManageCheckInFields, AdLibraryCheckInData, 'vault-1.21.0'>;
+    'library/{+name}/check-out': Op<AdLibraryCheckOutFields, AdLibraryCheckOutData, 'vault-1.21.0'>;
+    'library/{name}': Op<AdLibraryFields2, null, 'openbao-2.6.2'>;
+    'library/{name}/check-in': Op<AdLibraryManageCheckInFields, AdLibraryCheckInData, 'openbao-2.6.2'>;
+    'library/{name}/check-out': Op<AdLibraryCheckOutFields, AdLibraryCheckOutData, 'openbao-2.6.2'>;
+    'role/{+name}': Op<LdapRoleFields, null, 'vault-1.21.0'>;
+    'role/{name}': Op<LdapRoleFields, null, 'openbao-2.6.2'>;
+    'rotate-role/{+name}': Op<{ name: string; 'dn username'?: string }, null, 'vault-1.21.0'>;
+    'rotate-role/{name}': Op<AdLibraryFields, null, 'openbao-2.6.2'>;
+    'rotate-root': Op<None, null, 'openbao-2.6.2' | 'vault-1.21.0'>;
+    'static-role/{+name}': Op<LdapStaticRoleFields, null, 'vault-1.21.0'>;
+    'static-role/{name}': Op<LdapStaticRoleFields, null, 'openbao-2.6.2'>;
+  };
+}
+
+export interface Mongodbatlas {
+  delete: {
+    'roles/{name}': Op<AdLibraryFields, null, 'vault-1.21.0'>;
+  };
+  list: {
+    'roles': Op<None, Keys, 'vault-1.21.0'>;
+  };
+  read: {
+    'config': Op<None, MongodbatlasConfigData, 'vault-1.21.0'>;
+    'creds/{name}': Op<AdLibraryFields, unknown, 'vault-1.21.0'>;
+    'roles/{name}': Op<AdLibraryFields, { 'cidr_blocks ip_addresses project_roles': readonly string[] | null; 'database_name organization_id project_id': string; 'max_ttl ttl': number; roles: readonly string[] }, 'vault-1.21.0'>;
+  };
+  write: {
+    'config': Op<{ 'private_key public_key': string }, null, 'vault-1.21.0'>;
+    'creds/{name}': Op<AdLibraryFields, unknown, 'vault-1.21.0'>;
+    'roles/{name}': Op<{ name: string; 'cidr_blocks ip_addresses project_roles'?: readonly string[]; 'max_ttl ttl'?: Duration; 'organization_id project_id'?: string; roles: readonly string[] }, null, 'vault-1.21.0'>;
+  };
+}
+
+export interface Nomad {
+  delete: {
+    'config/access': Op<None, null, 'vault-1.21.0'>;
+    'config/lease': Op<None, null, 'vault-1.21.0'>;
+    'role/{name}': Op<AdLibraryFields, null, 'vault-1.21.0'>;
+  };
+  list: {
+    'role': Op<None, Keys, 'vault-1.21.0'>;
+  };
+  read: {
+    'config/access': Op<None, { 'address ca_cert client_cert': string; max_token_name_length: number }, 'vault-1.21.0'>;
+    'config/lease': Op<None, NomadConfigLeaseData, 'vault-1.21.0'>;
+    'creds/{name}': Op<AdLibraryFields, { 'accessor_id secret_id': string }, 'vault-1.21.0'>;
+    'role/{name}': Op<AdLibraryFields, { global: boolean; policies: readonly string[]; type: string }, 'vault-1.21.0'>;
+  };
+  write: {
+    'config/access': Op<{ 'address ca_cert client_cert client_key token'?: string; max_token_name_length?: number }, null, 'vault-1.21.0'>;
+    'config/lease': Op<NomadConfigLeaseFields, null, 'vault-1.21.0'>;
+    'role/{name}': Op<{ name: string; global?: boolean; policies?: readonly string[]; type?: string }, null, 'vault-1.21.0'>;
   };
 }
 
 export interface Pki {
   delete: {
-    'cel/roles/{name}': { takes: { name: string }; gives: null; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'eab/{key_id}': { takes: { key_id: string }; gives: null };
-    'issuer/{issuer_ref}': { takes: { issuer_ref: string }; gives: null };
-    'key/{key_ref}': { takes: { key_ref: string }; gives: null };
-    'roles/{name}': { takes: { name: string }; gives: null };
-    'root': { takes: None; gives: null };
+    'cel/roles/{name}': Op<AdLibraryFields, null, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'eab/{key_id}': Op<{ key_id: string }, null>;
+    'issuer/{issuer_ref}': Op<PkiIssuerFields, null>;
+    'key/{key_ref}': Op<PkiKeyFields, null>;
+    'roles/{name}': Op<AdLibraryFields, null>;
+    'root': Op<None, null>;
   };
   list: {
-    'acme/mgmt/account/keyid': { takes: None; gives: Keys; on: 'vault-1.21.0' };
-    'cel/roles': { takes: None; gives: Keys; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'certs': { takes: None; gives: Keys };
-    'certs/detailed': { takes: None; gives: Keys<{ common_name: string; dns_names: readonly string[]; issuer: string; key_bits: number; key_type: string; not_after: string; not_before: string }>; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'certs/revoked': { takes: None; gives: Keys };
-    'eab': { takes: None; gives: Keys<{ acme_directory: string; created_on: string; key_type: string }> };
-    'issuers': { takes: None; gives: Keys<{ is_default: boolean; issuer_name: string; key_id: string; serial_number: string }> };
-    'keys': { takes: None; gives: Keys<{ is_default: boolean; key_name: string }> };
-    'roles': { takes: None; gives: Keys };
+    'acme/mgmt/account/keyid': Op<None, Keys, 'vault-1.21.0'>;
+    'cel/roles': Op<None, Keys, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'certs': Op<None, Keys>;
+    'certs/detailed': Op<None, Keys<{ common_name: string; dns_names: readonly string[]; issuer: string; key_bits: number; key_type: string; not_after: string; not_before: string }>, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'certs/revoked': Op<None, Keys>;
+    'eab': Op<None, Keys<{ acme_directory: string; created_on: string; key_type: string }>>;
+    'issuers': Op<None, Keys<{ is_default: boolean; issuer_name: string; key_id: string; serial_number: string }>>;
+    'keys': Op<None, Keys<{ is_default: boolean; key_name: string }>>;
+    'roles': Op<None, Keys>;
   };
   patch: {
-    'cel/roles/{name}': { takes: { name: string; cel_program?: Values | undefined }; gives: { cel_program: { expression: string }; name: string }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'issuer/{issuer_ref}': { takes: PkiIssuerFields; gives: PkiIssuerData };
-    'roles/{name}': { takes: PkiRolesFields; gives: PkiRolesData };
+    'cel/roles/{name}': Op<PkiCelRolesFields, PkiCelRolesData, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'issuer/{issuer_ref}': Op<PkiIssuerFields2, PkiIssuerData>;
+    'roles/{name}': Op<PkiRolesFields, PkiRolesData>;
   };
   read: {
-    'acme/directory': { takes: None; gives: PkiAcmeDirectoryData };
-    'acme/mgmt/account/keyid/{keyid}': { takes: { keyid: string }; gives: unknown; on: 'vault-1.21.0' };
-    'acme/new-nonce': { takes: None; gives: null };
-    'ca': { takes: None; gives: 'bytes' };
-    'ca/pem': { takes: None; gives: 'bytes' };
-    'ca_chain': { takes: None; gives: 'bytes' };
-    'cel/roles/{name}': { takes: { name: string }; gives: { cel_program: { expression: string }; name: string }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'cert/ca_chain': { takes: None; gives: { ca_chain: string; certificate: string; issuer_id?: string; revocation_time: number; revocation_time_rfc3339: string } };
-    'cert/crl': { takes: None; gives: PkiCertCrlData };
-    'cert/delta-crl': { takes: None; gives: PkiCertCrlData };
-    'cert/{serial}': { takes: { serial: string }; gives: PkiCertCrlData };
-    'cert/{serial}/raw': { takes: { serial: string }; gives: 'bytes' };
-    'cert/{serial}/raw/pem': { takes: { serial: string }; gives: 'bytes' };
-    'config/acme': { takes: None; gives: PkiConfigAcmeData };
-    'config/auto-tidy': { takes: None; gives: PkiConfigAutoTidyData };
-    'config/cluster': { takes: None; gives: { aia_path: string; path: string } };
-    'config/crl': { takes: None; gives: PkiConfigCrlData };
-    'config/issuers': { takes: None; gives: { default: string; default_follows_latest_issuer: boolean } };
-    'config/keys': { takes: None; gives: { default: string } };
-    'config/urls': { takes: None; gives: PkiConfigUrlsData };
-    'crl': { takes: None; gives: 'bytes' };
-    'crl/delta': { takes: None; gives: 'bytes' };
-    'crl/delta/pem': { takes: None; gives: 'bytes' };
-    'crl/pem': { takes: None; gives: 'bytes' };
-    'crl/rotate': { takes: None; gives: { success: boolean } };
-    'crl/rotate-delta': { takes: None; gives: { success: boolean } };
-    'issuer/{issuer_ref}': { takes: { issuer_ref: string }; gives: PkiIssuerData };
-    'issuer/{issuer_ref}/acme/directory': { takes: { issuer_ref: string }; gives: PkiAcmeDirectoryData };
-    'issuer/{issuer_ref}/acme/new-nonce': { takes: { issuer_ref: string }; gives: null };
-    'issuer/{issuer_ref}/crl': { takes: { issuer_ref: string }; gives: { crl: string } };
-    'issuer/{issuer_ref}/crl/delta': { takes: { issuer_ref: string }; gives: { crl: string } };
-    'issuer/{issuer_ref}/crl/delta/der': { takes: { issuer_ref: string }; gives: 'bytes' };
-    'issuer/{issuer_ref}/crl/delta/pem': { takes: { issuer_ref: string }; gives: 'bytes' };
-    'issuer/{issuer_ref}/crl/der': { takes: { issuer_ref: string }; gives: 'bytes' };
-    'issuer/{issuer_ref}/crl/pem': { takes: { issuer_ref: string }; gives: 'bytes' };
-    'issuer/{issuer_ref}/der': { takes: { issuer_ref: string }; gives: 'bytes' };
-    'issuer/{issuer_ref}/json': { takes: { issuer_ref: string }; gives: { ca_chain: readonly string[]; certificate: string; issuer_id: string; issuer_name: string } };
-    'issuer/{issuer_ref}/pem': { takes: { issuer_ref: string }; gives: 'bytes' };
-    'issuer/{issuer_ref}/roles/{role}/acme/directory': { takes: { issuer_ref: string; role: string }; gives: PkiAcmeDirectoryData };
-    'issuer/{issuer_ref}/roles/{role}/acme/new-nonce': { takes: { issuer_ref: string; role: string }; gives: null };
-    'key/{key_ref}': { takes: { key_ref: string }; gives: { key_id: string; key_name: string; key_type: string; managed_key_id?: string; managed_key_name?: string; subject_key_id: string } };
-    'ocsp/{+req}': { takes: { req: string }; gives: unknown };
-    'roles/{name}': { takes: { name: string }; gives: PkiRolesData };
-    'roles/{role}/acme/directory': { takes: { role: string }; gives: PkiAcmeDirectoryData };
-    'roles/{role}/acme/new-nonce': { takes: { role: string }; gives: null };
-    'tidy-status': { takes: None; gives: { acme_account_deleted_count: number; acme_account_revoked_count: number; acme_account_safety_buffer: number; acme_orders_deleted_count: number; cert_metadata_deleted_count?: number; cert_store_deleted_count: number; cmpv2_nonce_deleted_count?: number; cross_revoked_cert_deleted_count?: number; current_cert_store_count: number | null; current_revoked_cert_count: number | null; error: string | null; internal_backend_uuid: string; issuer_safety_buffer: number; last_auto_tidy_finished: string; message: string | null; missing_issuer_cert_count: number; page_size?: number; pause_duration: string; revocation_queue_deleted_count?: number; revocation_queue_safety_buffer?: number; revoked_cert_deleted_count: number; revoked_safety_buffer?: number; safety_buffer: number; state: string; tidy_acme: boolean; tidy_cert_metadata?: boolean; tidy_cert_store: boolean; tidy_cmpv2_nonce_store?: boolean; tidy_cross_cluster_revoked_certs?: boolean; tidy_expired_issuers: boolean; tidy_invalid_certs?: boolean; tidy_move_legacy_ca_bundle: boolean; tidy_revocation_queue?: boolean; tidy_revoked_cert_issuer_associations: boolean; tidy_revoked_certs: boolean; time_finished: string; time_started: string; total_acme_account_count: number } };
+    'acme/directory': Op<None, PkiAcmeDirectoryData>;
+    'acme/mgmt/account/keyid/{keyid}': Op<{ keyid: string }, { contacts: unknown; 'created_time directory key_id revoked_time status': string; eab: Values; orders: readonly { cert_expiry: string; cert_serial_number: string; identifiers: readonly string[]; order_expiry: string; order_id: string; status: string }[] }, 'vault-1.21.0'>;
+    'acme/new-nonce': Op<None, null>;
+    'ca': Op<None, 'bytes'>;
+    'ca/pem': Op<None, 'bytes'>;
+    'ca_chain': Op<None, 'bytes'>;
+    'cel/roles/{name}': Op<AdLibraryFields, PkiCelRolesData, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'cert/ca_chain': Op<None, { 'authority_key_id issuer_id'?: string; 'ca_chain certificate revocation_time_rfc3339': string; revocation_time: number }>;
+    'cert/crl': Op<None, PkiCertCrlData>;
+    'cert/delta-crl': Op<None, PkiCertCrlData>;
+    'cert/{serial}': Op<PkiCertFields, { 'authority_key_id ca_chain issuer_id'?: string; 'certificate revocation_time_rfc3339': string; revocation_time: number }>;
+    'cert/{serial}/raw': Op<PkiCertFields, 'bytes'>;
+    'cert/{serial}/raw/pem': Op<PkiCertFields, 'bytes'>;
+    'config/acme': Op<None, PkiConfigAcmeData>;
+    'config/auto-tidy': Op<None, PkiConfigAutoTidyData>;
+    'config/cluster': Op<None, PkiConfigClusterData>;
+    'config/crl': Op<None, PkiConfigCrlData>;
+    'config/issuers': Op<None, PkiConfigIssuersData>;
+    'config/keys': Op<None, PkiConfigKeysData>;
+    'config/urls': Op<None, PkiConfigUrlsData>;
+    'crl': Op<None, 'bytes'>;
+    'crl/delta': Op<None, 'bytes'>;
+    'crl/delta/pem': Op<None, 'bytes'>;
+    'crl/pem': Op<None, 'bytes'>;
+    'crl/rotate': Op<None, PkiCrlRotateData>;
+    'crl/rotate-delta': Op<None, PkiCrlRotateData>;
+    'issuer/{issuer_ref}': Op<PkiIssuerFields, PkiIssuerData>;
+    'issuer/{issuer_ref}/acme/directory': Op<PkiIssuerFields, PkiAcmeDirectoryData>;
+    'issuer/{issuer_ref}/acme/new-nonce': Op<PkiIssuerFields, null>;
+    'issuer/{issuer_ref}/crl': Op<PkiIssuerFields, { crl: string }>;
+    'issuer/{issuer_ref}/crl/delta': Op<PkiIssuerFields, { crl: string }>;
+    'issuer/{issuer_ref}/crl/delta/der': Op<PkiIssuerFields, 'bytes'>;
+    'issuer/{issuer_ref}/crl/delta/pem': Op<PkiIssuerFields, 'bytes'>;
+    'issuer/{issuer_ref}/crl/der': Op<PkiIssuerFields, 'bytes'>;
+    'issuer/{issuer_ref}/crl/pem': Op<PkiIssuerFields, 'bytes'>;
+    'issuer/{issuer_ref}/der': Op<PkiIssuerFields, 'bytes'>;
+    'issuer/{issuer_ref}/json': Op<PkiIssuerFields, { ca_chain: readonly string[]; 'certificate issuer_id issuer_name': string }>;
+    'issuer/{issuer_ref}/pem': Op<PkiIssuerFields, 'bytes'>;
+    'issuer/{issuer_ref}/roles/{role}/acme/directory': Op<PkiIssuerRolesAcmeDirectoryFields, PkiAcmeDirectoryData>;
+    'issuer/{issuer_ref}/roles/{role}/acme/new-nonce': Op<PkiIssuerRolesAcmeDirectoryFields, null>;
+    'key/{key_ref}': Op<PkiKeyFields, { 'key_id key_name key_type subject_key_id': string; 'managed_key_id managed_key_name'?: string }>;
+    'ocsp/{+req}': Op<{ req: string }, 'bytes'>;
+    'roles/{name}': Op<AdLibraryFields, PkiRolesData>;
+    'roles/{role}/acme/directory': Op<AlicloudRoleFields, PkiAcmeDirectoryData>;
+    'roles/{role}/acme/new-nonce': Op<AlicloudRoleFields, null>;
+    'tidy-status': Op<None, { 'acme_account_deleted_count acme_account_revoked_count acme_account_safety_buffer acme_orders_deleted_count cert_store_deleted_count issuer_safety_buffer missing_issuer_cert_count revoked_cert_deleted_count safety_buffer total_acme_account_count': number; 'cert_metadata_deleted_count cmpv2_nonce_deleted_count cross_revoked_cert_deleted_count page_size revocation_queue_deleted_count revocation_queue_safety_buffer revoked_safety_buffer'?: number; 'current_cert_store_count current_revoked_cert_count': number | null; 'error message': string | null; 'internal_backend_uuid last_auto_tidy_finished pause_duration state time_finished time_started': string; 'tidy_acme tidy_cert_store tidy_expired_issuers tidy_move_legacy_ca_bundle tidy_revoked_cert_issuer_associations tidy_revoked_certs': boolean; 'tidy_cert_metadata tidy_cmpv2_nonce_store tidy_cross_cluster_revoked_certs tidy_invalid_certs tidy_revocation_queue'?: boolean }>;
   };
   write: {
-    'acme/account/{kid}': { takes: { kid: string; payload?: string | undefined; protected?: string | undefined; signature?: string | undefined }; gives: unknown };
-    'acme/authorization/{+auth_id}': { takes: { auth_id: string; payload?: string | undefined; protected?: string | undefined; signature?: string | undefined }; gives: unknown };
-    'acme/challenge/{+auth_id}/{+challenge_type}': { takes: { auth_id: string; challenge_type: string; payload?: string | undefined; protected?: string | undefined; signature?: string | undefined }; gives: unknown };
-    'acme/mgmt/account/keyid/{keyid}': { takes: { keyid: string; status: "revoked" | "valid" }; gives: unknown; on: 'vault-1.21.0' };
-    'acme/new-account': { takes: PkiAcmeNewAccountFields; gives: unknown };
-    'acme/new-eab': { takes: None; gives: PkiAcmeNewEabData };
-    'acme/new-order': { takes: PkiAcmeNewAccountFields; gives: unknown };
-    'acme/order/{order_id}': { takes: PkiAcmeOrderFields; gives: unknown };
-    'acme/order/{order_id}/cert': { takes: PkiAcmeOrderFields; gives: unknown };
-    'acme/order/{order_id}/finalize': { takes: PkiAcmeOrderFields; gives: unknown };
-    'acme/orders': { takes: PkiAcmeNewAccountFields; gives: unknown };
-    'acme/revoke-cert': { takes: PkiAcmeNewAccountFields; gives: unknown };
-    'cel/issue/{role}': { takes: { role: string; key_bits?: number | undefined; key_type?: "" | "ec" | "ed25519" | "mldsa" | "rsa" | undefined; not_after?: string | undefined; not_before?: string | undefined; not_before_duration?: number | undefined; remove_roots_from_chain?: boolean | undefined; signature_bits?: number | undefined; ttl?: Duration | undefined; use_pss?: boolean | undefined }; gives: PkiCelIssueData; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'cel/roles/{name}': { takes: { name: string; cel_program?: Values | undefined }; gives: { cel_program: { expression: string }; name: string }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'cel/sign/{role}': { takes: { role: string; csr?: string | undefined; not_after?: string | undefined; not_before?: string | undefined; not_before_duration?: number | undefined; remove_roots_from_chain?: boolean | undefined; signature_bits?: number | undefined; ttl?: Duration | undefined; use_pss?: boolean | undefined }; gives: PkiCelIssueData; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'config/acme': { takes: { allow_role_ext_key_usage?: boolean | undefined; allowed_issuers?: readonly string[] | undefined; allowed_roles?: readonly string[] | undefined; default_directory_policy?: string | undefined; dns_resolver?: string | undefined; eab_policy?: string | undefined; enabled?: boolean | undefined; max_ttl?: Duration | undefined }; gives: PkiConfigAcmeData };
-    'config/auto-tidy': { takes: { acme_account_safety_buffer?: Duration | undefined; enabled?: boolean | undefined; interval_duration?: Duration | undefined; issuer_safety_buffer?: Duration | undefined; maintain_stored_certificate_counts?: boolean | undefined; max_startup_backoff_duration?: Duration | undefined; min_startup_backoff_duration?: Duration | undefined; page_size?: number | undefined; pause_duration?: string | undefined; publish_stored_certificate_count_metrics?: boolean | undefined; revocation_queue_safety_buffer?: Duration | undefined; revoked_safety_buffer?: Duration | undefined; safety_buffer?: Duration | undefined; tidy_acme?: boolean | undefined; tidy_cert_metadata?: boolean | undefined; tidy_cert_store?: boolean | undefined; tidy_cmpv2_nonce_store?: boolean | undefined; tidy_cross_cluster_revoked_certs?: boolean | undefined; tidy_expired_issuers?: boolean | undefined; tidy_invalid_certs?: boolean | undefined; tidy_move_legacy_ca_bundle?: boolean | undefined; tidy_revocation_list?: boolean | undefined; tidy_revocation_queue?: boolean | undefined; tidy_revoked_cert_issuer_associations?: boolean | undefined; tidy_revoked_certs?: boolean | undefined }; gives: PkiConfigAutoTidyData };
-    'config/ca': { takes: { pem_bundle?: string | undefined }; gives: PkiConfigCaData };
-    'config/cluster': { takes: { aia_path?: string | undefined; path?: string | undefined }; gives: { aia_path: string; path: string } };
-    'config/crl': { takes: { allow_expired_cert_revocation?: boolean | undefined; auto_rebuild?: boolean | undefined; auto_rebuild_grace_period?: string | undefined; cross_cluster_revocation?: boolean | undefined; delta_rebuild_interval?: string | undefined; disable?: boolean | undefined; enable_delta?: boolean | undefined; expiry?: string | undefined; max_crl_entries?: number | undefined; ocsp_disable?: boolean | undefined; ocsp_expiry?: string | undefined; unified_crl?: boolean | undefined; unified_crl_on_existing_paths?: boolean | undefined }; gives: PkiConfigCrlData };
-    'config/issuers': { takes: { default?: string | undefined; default_follows_latest_issuer?: boolean | undefined }; gives: { default: string; default_follows_latest_issuer: boolean } };
-    'config/keys': { takes: { default?: string | undefined }; gives: { default: string } };
-    'config/urls': { takes: { crl_distribution_points?: readonly string[] | undefined; delta_crl_distribution_points?: readonly string[] | undefined; enable_templating?: boolean | undefined; issuing_certificates?: readonly string[] | undefined; ocsp_servers?: readonly string[] | undefined }; gives: PkiConfigUrlsData };
-    'intermediate/cross-sign': { takes: { add_basic_constraints?: boolean | undefined; alt_names?: string | undefined; common_name?: string | undefined; country?: readonly string[] | undefined; exclude_cn_from_sans?: boolean | undefined; exported?: "external" | "internal" | "kms" | undefined; external_key_ref?: string | undefined; format?: "der" | "pem" | "pem_bundle" | undefined; ip_sans?: readonly string[] | undefined; key_bits?: number | undefined; key_name?: string | undefined; key_ref?: string | undefined; key_type?: "ec" | "ed25519" | "mldsa" | "rsa" | undefined; key_usage?: readonly string[] | undefined; locality?: readonly string[] | undefined; managed_key_id?: string | undefined; managed_key_name?: string | undefined; not_after?: string | undefined; not_before?: string | undefined; not_before_duration?: Duration | undefined; organization?: readonly string[] | undefined; other_sans?: readonly string[] | undefined; ou?: readonly string[] | undefined; postal_code?: readonly string[] | undefined; private_key_format?: "" | "der" | "pem" | "pkcs8" | undefined; province?: readonly string[] | undefined; serial_number?: string | undefined; signature_bits?: number | undefined; street_address?: readonly string[] | undefined; ttl?: Duration | undefined; uri_sans?: readonly string[] | undefined; use_pss?: boolean | undefined }; gives: PkiIntermediateCrossSignData };
-    'intermediate/generate/{exported}': { takes: PkiIntermediateGenerateFields; gives: PkiIntermediateCrossSignData };
-    'intermediate/set-signed': { takes: { certificate?: string | undefined }; gives: { existing_issuers: readonly string[] | null; existing_keys: readonly string[] | null; imported_issuers: readonly string[]; imported_keys: readonly string[] | null; mapping: Texts } };
-    'issue/{role}': { takes: { role: string; alt_names?: string | undefined; cert_metadata?: string | undefined; common_name?: string | undefined; exclude_cn_from_sans?: boolean | undefined; format?: "der" | "pem" | "pem_bundle" | undefined; ip_sans?: readonly string[] | undefined; issuer_ref?: string | undefined; key_bits?: number | undefined; key_type?: "" | "ec" | "ed25519" | "mldsa" | "rsa" | undefined; not_after?: string | undefined; not_before?: string | undefined; other_sans?: readonly string[] | undefined; private_key_format?: "" | "der" | "pem" | "pkcs8" | undefined; remove_roots_from_chain?: boolean | undefined; serial_number?: string | undefined; ttl?: Duration | undefined; uri_sans?: readonly string[] | undefined; user_ids?: readonly string[] | undefined }; gives: PkiIssueData };
-    'issuer/{issuer_ref}': { takes: PkiIssuerFields; gives: PkiIssuerData };
-    'issuer/{issuer_ref}/acme/account/{kid}': { takes: { issuer_ref: string; kid: string; payload?: string | undefined; protected?: string | undefined; signature?: string | undefined }; gives: unknown };
-    'issuer/{issuer_ref}/acme/authorization/{+auth_id}': { takes: { issuer_ref: string; auth_id: string; payload?: string | undefined; protected?: string | undefined; signature?: string | undefined }; gives: unknown };
-    'issuer/{issuer_ref}/acme/challenge/{+auth_id}/{+challenge_type}': { takes: { issuer_ref: string; auth_id: string; challenge_type: string; payload?: string | undefined; protected?: string | undefined; signature?: string | undefined }; gives: unknown };
-    'issuer/{issuer_ref}/acme/new-account': { takes: PkiIssuerAcmeNewAccountFields; gives: unknown };
-    'issuer/{issuer_ref}/acme/new-eab': { takes: { issuer_ref: string }; gives: PkiAcmeNewEabData };
-    'issuer/{issuer_ref}/acme/new-order': { takes: PkiIssuerAcmeNewAccountFields; gives: unknown };
-    'issuer/{issuer_ref}/acme/order/{order_id}': { takes: PkiIssuerAcmeOrderFields; gives: unknown };
-    'issuer/{issuer_ref}/acme/order/{order_id}/cert': { takes: PkiIssuerAcmeOrderFields; gives: unknown };
-    'issuer/{issuer_ref}/acme/order/{order_id}/finalize': { takes: PkiIssuerAcmeOrderFields; gives: unknown };
-    'issuer/{issuer_ref}/acme/orders': { takes: PkiIssuerAcmeNewAccountFields; gives: unknown };
-    'issuer/{issuer_ref}/acme/revoke-cert': { takes: PkiIssuerAcmeNewAccountFields; gives: unknown };
-    'issuer/{issuer_ref}/issue/{role}': { takes: { issuer_ref: string; role: string; alt_names?: string | undefined; cert_metadata?: string | undefined; common_name?: string | undefined; exclude_cn_from_sans?: boolean | undefined; format?: "der" | "pem" | "pem_bundle" | undefined; ip_sans?: readonly string[] | undefined; key_bits?: number | undefined; key_type?: "" | "ec" | "ed25519" | "mldsa" | "rsa" | undefined; not_after?: string | undefined; not_before?: string | undefined; other_sans?: readonly string[] | undefined; private_key_format?: "" | "der" | "pem" | "pkcs8" | undefined; remove_roots_from_chain?: boolean | undefined; serial_number?: string | undefined; ttl?: Duration | undefined; uri_sans?: readonly string[] | undefined; user_ids?: readonly string[] | undefined }; gives: PkiIssueData };
-    'issuer/{issuer_ref}/resign-crls': { takes: { issuer_ref: string; crl_number?: number | undefined; crls?: readonly string[] | undefined; delta_crl_base_number?: number | undefined; format?: string | undefined; next_update?: string | undefined }; gives: { crl: string } };
-    'issuer/{issuer_ref}/revoke': { takes: { issuer_ref: string }; gives: { ca_chain: readonly string[]; certificate: string; crl_distribution_points: readonly string[]; delta_crl_distribution_points: readonly string[]; enable_aia_url_templating?: boolean; issuer_id: string; issuer_name: string; issuing_certificates: readonly string[]; key_id: string; leaf_not_after_behavior: string; manual_chain: readonly string[] | null; ocsp_servers: readonly string[]; revocation_signature_algorithm: string; revocation_time: number; revocation_time_rfc3339: string; revoked: boolean; usage: string } };
-    'issuer/{issuer_ref}/roles/{role}/acme/account/{kid}': { takes: { issuer_ref: string; role: string; kid: string; payload?: string | undefined; protected?: string | undefined; signature?: string | undefined }; gives: unknown };
-    'issuer/{issuer_ref}/roles/{role}/acme/authorization/{+auth_id}': { takes: { issuer_ref: string; role: string; auth_id: string; payload?: string | undefined; protected?: string | undefined; signature?: string | undefined }; gives: unknown };
-    'issuer/{issuer_ref}/roles/{role}/acme/challenge/{+auth_id}/{+challenge_type}': { takes: { issuer_ref: string; role: string; auth_id: string; challenge_type: string; payload?: string | undefined; protected?: string | undefined; signature?: string | undefined }; gives: unknown };
-    'issuer/{issuer_ref}/roles/{role}/acme/new-account': { takes: PkiIssuerRolesAcmeNewAccountFields; gives: unknown };
-    'issuer/{issuer_ref}/roles/{role}/acme/new-eab': { takes: { issuer_ref: string; role: string }; gives: PkiAcmeNewEabData };
-    'issuer/{issuer_ref}/roles/{role}/acme/new-order': { takes: PkiIssuerRolesAcmeNewAccountFields; gives: unknown };
-    'issuer/{issuer_ref}/roles/{role}/acme/order/{order_id}': { takes: PkiIssuerRolesAcmeOrderFields; gives: unknown };
-    'issuer/{issuer_ref}/roles/{role}/acme/order/{order_id}/cert': { takes: PkiIssuerRolesAcmeOrderFields; gives: unknown };
-    'issuer/{issuer_ref}/roles/{role}/acme/order/{order_id}/finalize': { takes: PkiIssuerRolesAcmeOrderFields; gives: unknown };
-    'issuer/{issuer_ref}/roles/{role}/acme/orders': { takes: PkiIssuerRolesAcmeNewAccountFields; gives: unknown };
-    'issuer/{issuer_ref}/roles/{role}/acme/revoke-cert': { takes: PkiIssuerRolesAcmeNewAccountFields; gives: unknown };
-    'issuer/{issuer_ref}/sign-intermediate': { takes: { issuer_ref: string; alt_names?: string | undefined; common_name?: string | undefined; country?: readonly string[] | undefined; csr?: string | undefined; enforce_leaf_not_after_behavior?: boolean | undefined; exclude_cn_from_sans?: boolean | undefined; excluded_dns_domains?: readonly string[] | undefined; excluded_email_addresses?: readonly string[] | undefined; excluded_ip_ranges?: readonly string[] | undefined; excluded_uri_domains?: readonly string[] | undefined; ext_key_usage?: readonly string[] | undefined; ext_key_usage_oids?: readonly string[] | undefined; format?: "der" | "pem" | "pem_bundle" | undefined; ip_sans?: readonly string[] | undefined; issuer_name?: string | undefined; key_usage?: readonly string[] | undefined; locality?: readonly string[] | undefined; max_path_length?: number | undefined; not_after?: string | undefined; not_before?: string | undefined; not_before_duration?: Duration | undefined; organization?: readonly string[] | undefined; other_sans?: readonly string[] | undefined; ou?: readonly string[] | undefined; permitted_dns_domains?: readonly string[] | undefined; permitted_email_addresses?: readonly string[] | undefined; permitted_ip_ranges?: readonly string[] | undefined; permitted_uri_domains?: readonly string[] | undefined; postal_code?: readonly string[] | undefined; private_key_format?: "" | "der" | "pem" | "pkcs8" | undefined; province?: readonly string[] | undefined; serial_number?: string | undefined; signature_bits?: number | undefined; skid?: string | undefined; street_address?: readonly string[] | undefined; ttl?: Duration | undefined; uri_sans?: readonly string[] | undefined; use_csr_values?: boolean | undefined; use_pss?: boolean | undefined }; gives: PkiIssuerSignIntermediateData };
-    'issuer/{issuer_ref}/sign-revocation-list': { takes: { issuer_ref: string; crl_number?: number | undefined; delta_crl_base_number?: number | undefined; extensions?: readonly Values[] | undefined; format?: string | undefined; next_update?: string | undefined; revoked_certs?: readonly Values[] | undefined }; gives: { crl: string } };
-    'issuer/{issuer_ref}/sign-self-issued': { takes: { issuer_ref: string; certificate?: string | undefined; require_matching_certificate_algorithms?: boolean | undefined }; gives: { certificate: string; issuing_ca: string } };
-    'issuer/{issuer_ref}/sign-verbatim': { takes: { issuer_ref: string; alt_names?: string | undefined; basic_constraints_valid_for_non_ca?: boolean | undefined; cert_metadata?: string | undefined; common_name?: string | undefined; csr?: string | undefined; exclude_cn_from_sans?: boolean | undefined; ext_key_usage?: readonly string[] | undefined; ext_key_usage_oids?: readonly string[] | undefined; format?: "der" | "pem" | "pem_bundle" | undefined; ip_sans?: readonly string[] | undefined; key_usage?: readonly string[] | undefined; not_after?: string | undefined; not_before?: string | undefined; other_sans?: readonly string[] | undefined; private_key_format?: "" | "der" | "pem" | "pkcs8" | undefined; remove_roots_from_chain?: boolean | undefined; role?: string | undefined; serial_number?: string | undefined; signature_bits?: number | undefined; ttl?: Duration | undefined; uri_sans?: readonly string[] | undefined; use_pss?: boolean | undefined; user_ids?: readonly string[] | undefined }; gives: PkiIssuerSignVerbatimData };
-    'issuer/{issuer_ref}/sign-verbatim/{+role}': { takes: { issuer_ref: string; role: string; alt_names?: string | undefined; basic_constraints_valid_for_non_ca?: boolean | undefined; cert_metadata?: string | undefined; common_name?: string | undefined; csr?: string | undefined; exclude_cn_from_sans?: boolean | undefined; ext_key_usage?: readonly string[] | undefined; ext_key_usage_oids?: readonly string[] | undefined; format?: "der" | "pem" | "pem_bundle" | undefined; ip_sans?: readonly string[] | undefined; key_usage?: readonly string[] | undefined; not_after?: string | undefined; not_before?: string | undefined; other_sans?: readonly string[] | undefined; private_key_format?: "" | "der" | "pem" | "pkcs8" | undefined; remove_roots_from_chain?: boolean | undefined; serial_number?: string | undefined; signature_bits?: number | undefined; ttl?: Duration | undefined; uri_sans?: readonly string[] | undefined; use_pss?: boolean | undefined; user_ids?: readonly string[] | undefined }; gives: PkiIssuerSignVerbatimData };
-    'issuer/{issuer_ref}/sign/{role}': { takes: { issuer_ref: string; role: string; alt_names?: string | undefined; cert_metadata?: string | undefined; common_name?: string | undefined; csr?: string | undefined; exclude_cn_from_sans?: boolean | undefined; format?: "der" | "pem" | "pem_bundle" | undefined; ip_sans?: readonly string[] | undefined; not_after?: string | undefined; not_before?: string | undefined; other_sans?: readonly string[] | undefined; private_key_format?: "" | "der" | "pem" | "pkcs8" | undefined; remove_roots_from_chain?: boolean | undefined; serial_number?: string | undefined; ttl?: Duration | undefined; uri_sans?: readonly string[] | undefined; user_ids?: readonly string[] | undefined }; gives: PkiIssuerSignVerbatimData };
-    'issuers/generate/intermediate/{exported}': { takes: PkiIntermediateGenerateFields; gives: PkiIntermediateCrossSignData };
-    'issuers/generate/root/{exported}': { takes: PkiIssuersGenerateRootFields; gives: PkiIssuersGenerateRootData };
-    'issuers/import/bundle': { takes: { pem_bundle?: string | undefined }; gives: PkiConfigCaData };
-    'issuers/import/cert': { takes: { pem_bundle?: string | undefined }; gives: PkiConfigCaData };
-    'key/{key_ref}': { takes: { key_ref: string; key_name?: string | undefined }; gives: { key_id: string; key_name: string; key_type: string } };
-    'keys/generate/exported': { takes: PkiKeysGenerateExportedFields; gives: { external_key_ref?: string; key_id: string; key_name: string; key_type: string; private_key: string } };
-    'keys/generate/internal': { takes: PkiKeysGenerateExportedFields; gives: { external_key_ref?: string; key_id: string; key_name: string; key_type: string; private_key?: string } };
-    'keys/generate/kms': { takes: PkiKeysGenerateExportedFields; gives: { external_key_ref: string; key_id: string; key_name: string; key_type: string; private_key: string } };
-    'keys/import': { takes: { key_name?: string | undefined; pem_bundle?: string | undefined }; gives: { key_id: string; key_name: string; key_type: string } };
-    'ocsp': { takes: None; gives: unknown };
-    'revoke': { takes: { certificate?: string | undefined; serial_number?: string | undefined }; gives: { revocation_time: number; revocation_time_rfc3339: string; state: string } };
-    'revoke-with-key': { takes: { certificate?: string | undefined; private_key?: string | undefined; serial_number?: string | undefined }; gives: { revocation_time: number; revocation_time_rfc3339: string; state: string } };
-    'roles/{name}': { takes: PkiRolesFields; gives: PkiRolesData };
-    'roles/{role}/acme/account/{kid}': { takes: { role: string; kid: string; payload?: string | undefined; protected?: string | undefined; signature?: string | undefined }; gives: unknown };
-    'roles/{role}/acme/authorization/{+auth_id}': { takes: { role: string; auth_id: string; payload?: string | undefined; protected?: string | undefined; signature?: string | undefined }; gives: unknown };
-    'roles/{role}/acme/challenge/{+auth_id}/{+challenge_type}': { takes: { role: string; auth_id: string; challenge_type: string; payload?: string | undefined; protected?: string | undefined; signature?: string | undefined }; gives: unknown };
-    'roles/{role}/acme/new-account': { takes: PkiRolesAcmeNewAccountFields; gives: unknown };
-    'roles/{role}/acme/new-eab': { takes: { role: string }; gives: PkiAcmeNewEabData };
-    'roles/{role}/acme/new-order': { takes: PkiRolesAcmeNewAccountFields; gives: unknown };
-    'roles/{role}/acme/order/{order_id}': { takes: PkiRolesAcmeOrderFields; gives: unknown };
-    'roles/{role}/acme/order/{order_id}/cert': { takes: PkiRolesAcmeOrderFields; gives: unknown };
-    'roles/{role}/acme/order/{order_id}/finalize': { takes: PkiRolesAcmeOrderFields; gives: unknown };
-    'roles/{role}/acme/orders': { takes: PkiRolesAcmeNewAccountFields; gives: unknown };
-    'roles/{role}/acme/revoke-cert': { takes: PkiRolesAcmeNewAccountFields; gives: unknown };
-    'root/generate/{exported}': { takes: PkiIssuersGenerateRootFields; gives: PkiIssuersGenerateRootData };
-    'root/replace': { takes: { default?: string | undefined }; gives: { default: string; default_follows_latest_issuer: boolean } };
-    'root/rotate/{exported}': { takes: PkiIssuersGenerateRootFields; gives: PkiIssuersGenerateRootData };
-    'root/sign-intermediate': { takes: { alt_names?: string | undefined; common_name?: string | undefined; country?: readonly string[] | undefined; csr?: string | undefined; enforce_leaf_not_after_behavior?: boolean | undefined; exclude_cn_from_sans?: boolean | undefined; excluded_dns_domains?: readonly string[] | undefined; excluded_email_addresses?: readonly string[] | undefined; excluded_ip_ranges?: readonly string[] | undefined; excluded_uri_domains?: readonly string[] | undefined; ext_key_usage?: readonly string[] | undefined; ext_key_usage_oids?: readonly string[] | undefined; format?: "der" | "pem" | "pem_bundle" | undefined; ip_sans?: readonly string[] | undefined; issuer_name?: string | undefined; issuer_ref?: string | undefined; key_usage?: readonly string[] | undefined; locality?: readonly string[] | undefined; max_path_length?: number | undefined; not_after?: string | undefined; not_before?: string | undefined; not_before_duration?: Duration | undefined; organization?: readonly string[] | undefined; other_sans?: readonly string[] | undefined; ou?: readonly string[] | undefined; permitted_dns_domains?: readonly string[] | undefined; permitted_email_addresses?: readonly string[] | undefined; permitted_ip_ranges?: readonly string[] | undefined; permitted_uri_domains?: readonly string[] | undefined; postal_code?: readonly string[] | undefined; private_key_format?: "" | "der" | "pem" | "pkcs8" | undefined; province?: readonly string[] | undefined; serial_number?: string | undefined; signature_bits?: number | undefined; skid?: string | undefined; street_address?: readonly string[] | undefined; ttl?: Duration | undefined; uri_sans?: readonly string[] | undefined; use_csr_values?: boolean | undefined; use_pss?: boolean | undefined }; gives: PkiIssuerSignIntermediateData };
-    'root/sign-self-issued': { takes: { certificate?: string | undefined; issuer_ref?: string | undefined; require_matching_certificate_algorithms?: boolean | undefined }; gives: { certificate: string; issuing_ca: string } };
-    'sign-verbatim': { takes: { alt_names?: string | undefined; basic_constraints_valid_for_non_ca?: boolean | undefined; cert_metadata?: string | undefined; common_name?: string | undefined; csr?: string | undefined; exclude_cn_from_sans?: boolean | undefined; ext_key_usage?: readonly string[] | undefined; ext_key_usage_oids?: readonly string[] | undefined; format?: "der" | "pem" | "pem_bundle" | undefined; ip_sans?: readonly string[] | undefined; issuer_ref?: string | undefined; key_usage?: readonly string[] | undefined; not_after?: string | undefined; not_before?: string | undefined; other_sans?: readonly string[] | undefined; private_key_format?: "" | "der" | "pem" | "pkcs8" | undefined; remove_roots_from_chain?: boolean | undefined; role?: string | undefined; serial_number?: string | undefined; signature_bits?: number | undefined; ttl?: Duration | undefined; uri_sans?: readonly string[] | undefined; use_pss?: boolean | undefined; user_ids?: readonly string[] | undefined }; gives: PkiIssuerSignVerbatimData };
-    'sign-verbatim/{+role}': { takes: { role: string; alt_names?: string | undefined; basic_constraints_valid_for_non_ca?: boolean | undefined; cert_metadata?: string | undefined; common_name?: string | undefined; csr?: string | undefined; exclude_cn_from_sans?: boolean | undefined; ext_key_usage?: readonly string[] | undefined; ext_key_usage_oids?: readonly string[] | undefined; format?: "der" | "pem" | "pem_bundle" | undefined; ip_sans?: readonly string[] | undefined; issuer_ref?: string | undefined; key_usage?: readonly string[] | undefined; not_after?: string | undefined; not_before?: string | undefined; other_sans?: readonly string[] | undefined; private_key_format?: "" | "der" | "pem" | "pkcs8" | undefined; remove_roots_from_chain?: boolean | undefined; serial_number?: string | undefined; signature_bits?: number | undefined; ttl?: Duration | undefined; uri_sans?: readonly string[] | undefined; use_pss?: boolean | undefined; user_ids?: readonly string[] | undefined }; gives: PkiIssuerSignVerbatimData };
-    'sign/{role}': { takes: { role: string; alt_names?: string | undefined; cert_metadata?: string | undefined; common_name?: string | undefined; csr?: string | undefined; exclude_cn_from_sans?: boolean | undefined; format?: "der" | "pem" | "pem_bundle" | undefined; ip_sans?: readonly string[] | undefined; issuer_ref?: string | undefined; not_after?: string | undefined; not_before?: string | undefined; other_sans?: readonly string[] | undefined; private_key_format?: "" | "der" | "pem" | "pkcs8" | undefined; remove_roots_from_chain?: boolean | undefined; serial_number?: string | undefined; ttl?: Duration | undefined; uri_sans?: readonly string[] | undefined; user_ids?: readonly string[] | undefined }; gives: PkiIssuerSignVerbatimData };
-    'tidy': { takes: { acme_account_safety_buffer?: Duration | undefined; issuer_safety_buffer?: Duration | undefined; page_size?: number | undefined; pause_duration?: string | undefined; revocation_queue_safety_buffer?: Duration | undefined; revoked_safety_buffer?: Duration | undefined; safety_buffer?: Duration | undefined; tidy_acme?: boolean | undefined; tidy_cert_metadata?: boolean | undefined; tidy_cert_store?: boolean | undefined; tidy_cmpv2_nonce_store?: boolean | undefined; tidy_cross_cluster_revoked_certs?: boolean | undefined; tidy_expired_issuers?: boolean | undefined; tidy_invalid_certs?: boolean | undefined; tidy_move_legacy_ca_bundle?: boolean | undefined; tidy_revocation_list?: boolean | undefined; tidy_revocation_queue?: boolean | undefined; tidy_revoked_cert_issuer_associations?: boolean | undefined; tidy_revoked_certs?: boolean | undefined }; gives: null };
-    'tidy-cancel': { takes: None; gives: { acme_account_deleted_count: number; acme_account_revoked_count: number; acme_account_safety_buffer: number; acme_orders_deleted_count: number; cert_metadata_deleted_count: number; cert_store_deleted_count: number; cmpv2_nonce_deleted_count: number; cross_revoked_cert_deleted_count: number; current_cert_store_count: number; current_revoked_cert_count: number; error: string; internal_backend_uuid: string; issuer_safety_buffer: number; last_auto_tidy_finished: string; message: string; missing_issuer_cert_count: number; page_size: number; pause_duration: string; revocation_queue_deleted_count: number; revocation_queue_safety_buffer: number; revoked_cert_deleted_count: number; revoked_safety_buffer: number; safety_buffer: number; state: string; tidy_acme: boolean; tidy_cert_metadata: boolean; tidy_cert_store: boolean; tidy_cmpv2_nonce_store: boolean; tidy_cross_cluster_revoked_certs: boolean; tidy_expired_issuers: boolean; tidy_invalid_certs: boolean; tidy_move_legacy_ca_bundle: boolean; tidy_revocation_queue: boolean; tidy_revoked_cert_issuer_associations: boolean; tidy_revoked_certs: boolean; time_finished: string; time_started: string; total_acme_account_count: number } | null };
+    'acme/account/{kid}': Op<{ kid: string; 'payload protected signature'?: string }, PkiAcmeAccountData>;
+    'acme/authorization/{+auth_id}': Op<{ auth_id: string; 'payload protected signature'?: string }, PkiAcmeAuthorizationData>;
+    'acme/challenge/{+auth_id}/{+challenge_type}': Op<{ 'auth_id challenge_type': string; 'payload protected signature'?: string }, PkiAcmeChallengeData>;
+    'acme/mgmt/account/keyid/{keyid}': Op<{ keyid: string; status: "revoked" | "valid" }, { contacts: unknown; 'created_time directory key_id revoked_time status': string; eab: Values }, 'vault-1.21.0'>;
+    'acme/new-account': Op<PkiAcmeNewAccountFields, PkiAcmeNewAccountData>;
+    'acme/new-eab': Op<None, PkiAcmeNewEabData>;
+    'acme/new-order': Op<PkiAcmeNewAccountFields, PkiAcmeNewOrderData>;
+    'acme/order/{order_id}': Op<PkiAcmeOrderFields, PkiAcmeOrderData>;
+    'acme/order/{order_id}/cert': Op<PkiAcmeOrderFields, 'bytes'>;
+    'acme/order/{order_id}/finalize': Op<PkiAcmeOrderFields, PkiAcmeOrderFinalizeData>;
+    'acme/orders': Op<PkiAcmeNewAccountFields, PkiAcmeOrdersData>;
+    'acme/revoke-cert': Op<PkiAcmeNewAccountFields, PkiAcmeRevokeCertData>;
+    'cel/issue/{role}': Op<{ role: string; 'key_bits not_before_duration signature_bits'?: number; key_type?: "" | "ec" | "ed25519" | "mldsa" | "rsa"; 'not_after not_before'?: string; 'remove_roots_from_chain use_pss'?: boolean; ttl?: Duration }, PkiCelIssueData, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'cel/roles/{name}': Op<PkiCelRolesFields, PkiCelRolesData, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'cel/sign/{role}': Op<{ role: string; 'csr not_after not_before'?: string; 'not_before_duration signature_bits'?: number; 'remove_roots_from_chain use_pss'?: boolean; ttl?: Duration }, PkiCelIssueData, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'config/acme': Op<{ 'allow_role_ext_key_usage enabled'?: boolean; 'allowed_issuers allowed_roles'?: readonly string[]; 'default_directory_policy dns_resolver eab_policy'?: string; max_ttl?: Duration }, PkiConfigAcmeData>;
+    'config/auto-tidy': Op<{ 'acme_account_safety_buffer interval_duration issuer_safety_buffer max_startup_backoff_duration min_startup_backoff_duration revocation_queue_safety_buffer revoked_safety_buffer safety_buffer'?: Duration; 'enabled maintain_stored_certificate_counts publish_stored_certificate_count_metrics tidy_acme tidy_cert_metadata tidy_cert_store tidy_cmpv2_nonce_store tidy_cross_cluster_revoked_certs tidy_expired_issuers tidy_invalid_certs tidy_move_legacy_ca_bundle tidy_revocation_list tidy_revocation_queue tidy_revoked_cert_issuer_associations tidy_revoked_certs'?: boolean; page_size?: number; pause_duration?: string }, PkiConfigAutoTidyData>;
+    'config/ca': Op<PkiConfigCaFields, PkiConfigCaData>;
+    'config/cluster': Op<{ 'aia_path path'?: string }, PkiConfigClusterData>;
+    'config/crl': Op<{ 'allow_expired_cert_revocation auto_rebuild cross_cluster_revocation disable enable_delta ocsp_disable unified_crl unified_crl_on_existing_paths'?: boolean; 'auto_rebuild_grace_period delta_rebuild_interval expiry ocsp_expiry'?: string; max_crl_entries?: number }, PkiConfigCrlData>;
+    'config/issuers': Op<{ default?: string; default_follows_latest_issuer?: boolean }, PkiConfigIssuersData>;
+    'config/keys': Op<PkiConfigKeysFields, PkiConfigKeysData>;
+    'config/urls': Op<{ 'crl_distribution_points delta_crl_distribution_points issuing_certificates ocsp_servers'?: readonly string[]; enable_templating?: boolean }, PkiConfigUrlsData>;
+    'intermediate/cross-sign': Op<{ 'add_basic_constraints exclude_cn_from_sans use_pss'?: boolean; 'alt_names common_name external_key_ref key_name key_ref managed_key_id managed_key_name not_after not_before serial_number'?: string; 'country ip_sans key_usage locality organization other_sans ou postal_code province street_address uri_sans'?: readonly string[]; exported?: "external" | "internal" | "kms"; format?: "der" | "pem" | "pem_bundle"; 'key_bits signature_bits'?: number; key_type?: "ec" | "ed25519" | "mldsa" | "rsa"; 'not_before_duration ttl'?: Duration; private_key_format?: "" | "der" | "pem" | "pkcs8" }, PkiIntermediateCrossSignData>;
+    'intermediate/generate/{exported}': Op<PkiIntermediateGenerateFields, PkiIntermediateCrossSignData>;
+    'intermediate/set-signed': Op<{ certificate?: string }, { 'existing_issuers existing_keys imported_keys': readonly string[] | null; imported_issuers: readonly string[]; mapping: Texts }>;
+    'issue/{role}': Op<{ role: string; 'alt_names cert_metadata common_name issuer_ref not_after not_before serial_number'?: string; 'exclude_cn_from_sans remove_roots_from_chain'?: boolean; format?: "der" | "pem" | "pem_bundle"; 'ip_sans other_sans uri_sans user_ids'?: readonly string[]; key_bits?: number; key_type?: "" | "ec" | "ed25519" | "mldsa" | "rsa"; private_key_format?: "" | "der" | "pem" | "pkcs8"; ttl?: Duration }, PkiIssueData>;
+    'issuer/{issuer_ref}': Op<PkiIssuerFields2, PkiIssuerData>;
+    'issuer/{issuer_ref}/acme/account/{kid}': Op<{ 'issuer_ref kid': string; 'payload protected signature'?: string }, PkiAcmeAccountData>;
+    'issuer/{issuer_ref}/acme/authorization/{+auth_id}': Op<{ 'issuer_ref auth_id': string; 'payload protected signature'?: string }, PkiAcmeAuthorizationData>;
+    'issuer/{issuer_ref}/acme/challenge/{+auth_id}/{+challenge_type}': Op<{ 'issuer_ref auth_id challenge_type': string; 'payload protected signature'?: string }, PkiAcmeChallengeData>;
+    'issuer/{issuer_ref}/acme/new-account': Op<PkiIssuerAcmeNewAccountFields, PkiAcmeNewAccountData>;
+    'issuer/{issuer_ref}/acme/new-eab': Op<PkiIssuerFields, PkiAcmeNewEabData>;
+    'issuer/{issuer_ref}/acme/new-order': Op<PkiIssuerAcmeNewAccountFields, PkiAcmeNewOrderData>;
+    'issuer/{issuer_ref}/acme/order/{order_id}': Op<PkiIssuerAcmeOrderFields, PkiAcmeOrderData>;
+    'issuer/{issuer_ref}/acme/order/{order_id}/cert': Op<PkiIssuerAcmeOrderFields, 'bytes'>;
+    'issuer/{issuer_ref}/acme/order/{order_id}/finalize': Op<PkiIssuerAcmeOrderFields, PkiAcmeOrderFinalizeData>;
+    'issuer/{issuer_ref}/acme/orders': Op<PkiIssuerAcmeNewAccountFields, PkiAcmeOrdersData>;
+    'issuer/{issuer_ref}/acme/revoke-cert': Op<PkiIssuerAcmeNewAccountFields, PkiAcmeRevokeCertData>;
+    'issuer/{issuer_ref}/issue/{role}': Op<{ 'issuer_ref role': string; 'alt_names cert_metadata common_name not_after not_before serial_number'?: string; 'exclude_cn_from_sans remove_roots_from_chain'?: boolean; format?: "der" | "pem" | "pem_bundle"; 'ip_sans other_sans uri_sans user_ids'?: readonly string[]; key_bits?: number; key_type?: "" | "ec" | "ed25519" | "mldsa" | "rsa"; private_key_format?: "" | "der" | "pem" | "pkcs8"; ttl?: Duration }, PkiIssueData>;
+    'issuer/{issuer_ref}/resign-crls': Op<{ issuer_ref: string; 'crl_number delta_crl_base_number'?: number; crls?: readonly string[]; 'format next_update'?: string }, { crl: string }>;
+    'issuer/{issuer_ref}/revoke': Op<PkiIssuerFields, { 'ca_chain crl_distribution_points delta_crl_distribution_points issuing_certificates ocsp_servers': readonly string[]; 'certificate issuer_id issuer_name key_id leaf_not_after_behavior revocation_signature_algorithm revocation_time_rfc3339 usage': string; enable_aia_url_templating?: boolean; manual_chain: readonly string[] | null; revocation_time: number; revoked: boolean }>;
+    'issuer/{issuer_ref}/roles/{role}/acme/account/{kid}': Op<{ 'issuer_ref role kid': string; 'payload protected signature'?: string }, PkiAcmeAccountData>;
+    'issuer/{issuer_ref}/roles/{role}/acme/authorization/{+auth_id}': Op<{ 'issuer_ref role auth_id': string; 'payload protected signature'?: string }, PkiAcmeAuthorizationData>;
+    'issuer/{issuer_ref}/roles/{role}/acme/challenge/{+auth_id}/{+challenge_type}': Op<{ 'issuer_ref role auth_id challenge_type': string; 'payload protected signature'?: string }, PkiAcmeChallengeData>;
+    'issuer/{issuer_ref}/roles/{role}/acme/new-account': Op<PkiIssuerRolesAcmeNewAccountFields, PkiAcmeNewAccountData>;
+    'issuer/{issuer_ref}/roles/{role}/acme/new-eab': Op<PkiIssuerRolesAcmeDirectoryFields, PkiAcmeNewEabData>;
+    'issuer/{issuer_ref}/roles/{role}/acme/new-order': Op<PkiIssuerRolesAcmeNewAccountFields, PkiAcmeNewOrderData>;
+    'issuer/{issuer_ref}/roles/{role}/acme/order/{order_id}': Op<PkiIssuerRolesAcmeOrderFields, PkiAcmeOrderData>;
+    'issuer/{issuer_ref}/roles/{role}/acme/order/{order_id}/cert': Op<PkiIssuerRolesAcmeOrderFields, 'bytes'>;
+    'issuer/{issuer_ref}/roles/{role}/acme/order/{order_id}/finalize': Op<PkiIssuerRolesAcmeOrderFields, PkiAcmeOrderFinalizeData>;
+    'issuer/{issuer_ref}/roles/{role}/acme/orders': Op<PkiIssuerRolesAcmeNewAccountFields, PkiAcmeOrdersData>;
+    'issuer/{issuer_ref}/roles/{role}/acme/revoke-cert': Op<PkiIssuerRolesAcmeNewAccountFields, PkiAcmeRevokeCertData>;
+    'issuer/{issuer_ref}/sign-intermediate': Op<{ issuer_ref: string; 'alt_names common_name csr issuer_name not_after not_before serial_number skid'?: string; 'country excluded_dns_domains excluded_email_addresses excluded_ip_ranges excluded_uri_domains ext_key_usage ext_key_usage_oids ip_sans key_usage locality organization other_sans ou permitted_dns_domains permitted_email_addresses permitted_ip_ranges permitted_uri_domains postal_code province street_address uri_sans'?: readonly string[]; 'enforce_leaf_not_after_behavior exclude_cn_from_sans use_csr_values use_pss'?: boolean; format?: "der" | "pem" | "pem_bundle"; 'max_path_length signature_bits'?: number; 'not_before_duration ttl'?: Duration; private_key_format?: "" | "der" | "pem" | "pkcs8" }, PkiIssuerSignIntermediateData>;
+    'issuer/{issuer_ref}/sign-revocation-list': Op<{ issuer_ref: string; 'crl_number delta_crl_base_number'?: number; 'extensions revoked_certs'?: readonly Values[]; 'format next_update'?: string }, { crl: string }>;
+    'issuer/{issuer_ref}/sign-self-issued': Op<{ issuer_ref: string; certificate?: string; require_matching_certificate_algorithms?: boolean }, PkiIssuerSignSelfIssuedData>;
+    'issuer/{issuer_ref}/sign-verbatim': Op<{ issuer_ref: string; 'alt_names cert_metadata common_name csr not_after not_before role serial_number'?: string; 'basic_constraints_valid_for_non_ca exclude_cn_from_sans remove_roots_from_chain use_pss'?: boolean; 'ext_key_usage ext_key_usage_oids ip_sans key_usage other_sans uri_sans user_ids'?: readonly string[]; format?: "der" | "pem" | "pem_bundle"; private_key_format?: "" | "der" | "pem" | "pkcs8"; signature_bits?: number; ttl?: Duration }, PkiIssuerSignVerbatimData>;
+    'issuer/{issuer_ref}/sign-verbatim/{+role}': Op<{ 'issuer_ref role': string; 'alt_names cert_metadata common_name csr not_after not_before serial_number'?: string; 'basic_constraints_valid_for_non_ca exclude_cn_from_sans remove_roots_from_chain use_pss'?: boolean; 'ext_key_usage ext_key_usage_oids ip_sans key_usage other_sans uri_sans user_ids'?: readonly string[]; format?: "der" | "pem" | "pem_bundle"; private_key_format?: "" | "der" | "pem" | "pkcs8"; signature_bits?: number; ttl?: Duration }, PkiIssuerSignVerbatimData>;
+    'issuer/{issuer_ref}/sign/{role}': Op<{ 'issuer_ref role': string; 'alt_names cert_metadata common_name csr not_after not_before serial_number'?: string; 'exclude_cn_from_sans remove_roots_from_chain'?: boolean; format?: "der" | "pem" | "pem_bundle"; 'ip_sans other_sans uri_sans user_ids'?: readonly string[]; private_key_format?: "" | "der" | "pem" | "pkcs8"; ttl?: Duration }, PkiIssuerSignVerbatimData>;
+    'issuers/generate/intermediate/{exported}': Op<PkiIntermediateGenerateFields, PkiIntermediateCrossSignData>;
+    'issuers/generate/root/{exported}': Op<PkiIssuersGenerateRootFields, PkiIssuersGenerateRootData>;
+    'issuers/import/bundle': Op<PkiConfigCaFields, PkiConfigCaData>;
+    'issuers/import/cert': Op<PkiConfigCaFields, PkiConfigCaData>;
+    'key/{key_ref}': Op<{ key_ref: string; key_name?: string }, PkiKeyData>;
+    'keys/generate/exported': Op<PkiKeysGenerateExportedFields, { external_key_ref?: string; 'key_id key_name key_type private_key': string }>;
+    'keys/generate/internal': Op<PkiKeysGenerateExportedFields, { 'external_key_ref private_key'?: string; 'key_id key_name key_type': string }>;
+    'keys/generate/kms': Op<PkiKeysGenerateExportedFields, { 'external_key_ref key_id key_name key_type private_key': string }>;
+    'keys/import': Op<{ 'key_name pem_bundle'?: string }, PkiKeyData>;
+    'ocsp': Op<None, unknown>;
+    'revoke': Op<{ 'certificate serial_number'?: string }, PkiAcmeRevokeCertData>;
+    'revoke-with-key': Op<{ 'certificate private_key serial_number'?: string }, PkiAcmeRevokeCertData>;
+    'roles/{name}': Op<PkiRolesFields, PkiRolesData>;
+    'roles/{role}/acme/account/{kid}': Op<{ 'role kid': string; 'payload protected signature'?: string }, PkiAcmeAccountData>;
+    'roles/{role}/acme/authorization/{+auth_id}': Op<{ 'role auth_id': string; 'payload protected signature'?: string }, PkiAcmeAuthorizationData>;
+    'roles/{role}/acme/challenge/{+auth_id}/{+challenge_type}': Op<{ 'role auth_id challenge_type': string; 'payload protected signature'?: string }, PkiAcmeChallengeData>;
+    'roles/{role}/acme/new-account': Op<PkiRolesAcmeNewAccountFields, PkiAcmeNewAccountData>;
+    'roles/{role}/acme/new-eab': Op<AlicloudRoleFields, PkiAcmeNewEabData>;
+    'roles/{role}/acme/new-order': Op<PkiRolesAcmeNewAccountFields, PkiAcmeNewOrderData>;
+    'roles/{role}/acme/order/{order_id}': Op<PkiRolesAcmeOrderFields, PkiAcmeOrderData>;
+    'roles/{role}/acme/order/{order_id}/cert': Op<PkiRolesAcmeOrderFields, 'bytes'>;
+    'roles/{role}/acme/order/{order_id}/finalize': Op<PkiRolesAcmeOrderFields, PkiAcmeOrderFinalizeData>;
+    'roles/{role}/acme/orders': Op<PkiRolesAcmeNewAccountFields, PkiAcmeOrdersData>;
+    'roles/{role}/acme/revoke-cert': Op<PkiRolesAcmeNewAccountFields, PkiAcmeRevokeCertData>;
+    'root/generate/{exported}': Op<PkiIssuersGenerateRootFields, PkiIssuersGenerateRootData>;
+    'root/replace': Op<PkiConfigKeysFields, PkiConfigIssuersData>;
+    'root/rotate/{exported}': Op<PkiIssuersGenerateRootFields, PkiIssuersGenerateRootData>;
+    'root/sign-intermediate': Op<{ 'alt_names common_name csr issuer_name issuer_ref not_after not_before serial_number skid'?: string; 'country excluded_dns_domains excluded_email_addresses excluded_ip_ranges excluded_uri_domains ext_key_usage ext_key_usage_oids ip_sans key_usage locality organization other_sans ou permitted_dns_domains permitted_email_addresses permitted_ip_ranges permitted_uri_domains postal_code province street_address uri_sans'?: readonly string[]; 'enforce_leaf_not_after_behavior exclude_cn_from_sans use_csr_values use_pss'?: boolean; format?: "der" | "pem" | "pem_bundle"; 'max_path_length signature_bits'?: number; 'not_before_duration ttl'?: Duration; private_key_format?: "" | "der" | "pem" | "pkcs8" }, PkiIssuerSignIntermediateData>;
+    'root/sign-self-issued': Op<{ 'certificate issuer_ref'?: string; require_matching_certificate_algorithms?: boolean }, PkiIssuerSignSelfIssuedData>;
+    'sign-verbatim': Op<{ 'alt_names cert_metadata common_name csr issuer_ref not_after not_before role serial_number'?: string; 'basic_constraints_valid_for_non_ca exclude_cn_from_sans remove_roots_from_chain use_pss'?: boolean; 'ext_key_usage ext_key_usage_oids ip_sans key_usage other_sans uri_sans user_ids'?: readonly string[]; format?: "der" | "pem" | "pem_bundle"; private_key_format?: "" | "der" | "pem" | "pkcs8"; signature_bits?: number; ttl?: Duration }, PkiIssuerSignVerbatimData>;
+    'sign-verbatim/{+role}': Op<{ role: string; 'alt_names cert_metadata common_name csr issuer_ref not_after not_before serial_number'?: string; 'basic_constraints_valid_for_non_ca exclude_cn_from_sans remove_roots_from_chain use_pss'?: boolean; 'ext_key_usage ext_key_usage_oids ip_sans key_usage other_sans uri_sans user_ids'?: readonly string[]; format?: "der" | "pem" | "pem_bundle"; private_key_format?: "" | "der" | "pem" | "pkcs8"; signature_bits?: number; ttl?: Duration }, PkiIssuerSignVerbatimData>;
+    'sign/{role}': Op<{ role: string; 'alt_names cert_metadata common_name csr issuer_ref not_after not_before serial_number'?: string; 'exclude_cn_from_sans remove_roots_from_chain'?: boolean; format?: "der" | "pem" | "pem_bundle"; 'ip_sans other_sans uri_sans user_ids'?: readonly string[]; private_key_format?: "" | "der" | "pem" | "pkcs8"; ttl?: Duration }, PkiIssuerSignVerbatimData>;
+    'tidy': Op<{ 'acme_account_safety_buffer issuer_safety_buffer revocation_queue_safety_buffer revoked_safety_buffer safety_buffer'?: Duration; page_size?: number; pause_duration?: string; 'tidy_acme tidy_cert_metadata tidy_cert_store tidy_cmpv2_nonce_store tidy_cross_cluster_revoked_certs tidy_expired_issuers tidy_invalid_certs tidy_move_legacy_ca_bundle tidy_revocation_list tidy_revocation_queue tidy_revoked_cert_issuer_associations tidy_revoked_certs'?: boolean }, null>;
+    'tidy-cancel': Op<None, { 'acme_account_deleted_count acme_account_revoked_count acme_account_safety_buffer acme_orders_deleted_count cert_metadata_deleted_count cert_store_deleted_count cmpv2_nonce_deleted_count cross_revoked_cert_deleted_count current_cert_store_count current_revoked_cert_count issuer_safety_buffer missing_issuer_cert_count page_size revocation_queue_deleted_count revocation_queue_safety_buffer revoked_cert_deleted_count revoked_safety_buffer safety_buffer total_acme_account_count': number; 'error internal_backend_uuid last_auto_tidy_finished message pause_duration state time_finished time_started': string; 'tidy_acme tidy_cert_metadata tidy_cert_store tidy_cmpv2_nonce_store tidy_cross_cluster_revoked_certs tidy_expired_issuers tidy_invalid_certs tidy_move_legacy_ca_bundle tidy_revocation_queue tidy_revoked_cert_issuer_associations tidy_revoked_certs': boolean } | null>;
   };
 }
 
 export interface Rabbitmq {
   delete: {
-    'roles/{name}': { takes: { name: string }; gives: null; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
+    'roles/{name}': Op<AdLibraryFields, null>;
   };
   list: {
-    'roles': { takes: None; gives: Keys; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
+    'roles': Op<None, Keys>;
   };
   read: {
-    'config/lease': { takes: None; gives: { max_ttl: number; ttl: number }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'creds/{name}': { takes: { name: string }; gives: { password: string; username: string }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'roles/{name}': { takes: { name: string }; gives: { tags: string; vhost_topics: Values; vhosts: Readonly<Record<string, { configure: string; read: string; write: string }>> }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
+    'config/lease': Op<None, NomadConfigLeaseData>;
+    'creds/{name}': Op<AdLibraryFields, DatabaseCredsData>;
+    'roles/{name}': Op<AdLibraryFields, { tags: string; vhost_topics: Values | null; vhosts: Readonly<Record<string, { configure: string; read: string; write: string }>> }>;
   };
   write: {
-    'config/connection': { takes: { connection_uri?: string | undefined; password?: string | undefined; password_policy?: string | undefined; username?: string | undefined; username_template?: string | undefined; verify_connection?: boolean | undefined }; gives: null; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'config/lease': { takes: { max_ttl?: Duration | undefined; ttl?: Duration | undefined }; gives: null; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'roles/{name}': { takes: { name: string; tags?: string | undefined; vhost_topics?: string | undefined; vhosts?: string | undefined }; gives: null; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
+    'config/connection': Op<{ 'connection_uri password password_policy username username_template'?: string; verify_connection?: boolean }, null>;
+    'config/lease': Op<NomadConfigLeaseFields, null>;
+    'roles/{name}': Op<{ name: string; 'tags vhost_topics vhosts'?: string }, null>;
   };
 }
 
 export interface Ssh {
   delete: {
-    'config/ca': { takes: None; gives: null };
-    'config/zeroaddress': { takes: None; gives: null };
-    'issuer/{issuer_ref}': { takes: { issuer_ref: string }; gives: null; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'roles/{role}': { takes: { role: string }; gives: null };
-    'tidy/dynamic-keys': { takes: None; gives: { message: string } };
+    'config/ca': Op<None, null>;
+    'config/zeroaddress': Op<None, null>;
+    'issuer/{issuer_ref}': Op<PkiIssuerFields, null, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'roles/{role}': Op<AlicloudRoleFields, null>;
+    'tidy/dynamic-keys': Op<None, { message: string }>;
   };
   list: {
-    'issuers': { takes: None; gives: Keys<{ is_default: boolean; issuer_name: string; public_key: string }>; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'roles': { takes: None; gives: Keys<{ issuer_ref?: string; key_type: string }> };
+    'issuers': Op<None, Keys<{ is_default: boolean; issuer_name: string; public_key: string }>, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'roles': Op<None, Keys<{ issuer_ref?: string; key_type: string }>>;
   };
   read: {
-    'config/ca': { takes: { read_snapshot_id?: string | undefined }; gives: { issuer_id?: string; issuer_name?: string; public_key: string } };
-    'config/issuers': { takes: None; gives: { default: string }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'config/zeroaddress': { takes: None; gives: { roles: readonly string[] } };
-    'issuer/{issuer_ref}': { takes: { issuer_ref: string }; gives: { issuer_id: string; issuer_name: string; public_key: string }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'issuer/{issuer_ref}/public_key': { takes: { issuer_ref: string }; gives: 'bytes'; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'public_key': { takes: None; gives: 'bytes' };
-    'roles/{role}': { takes: { role: string }; gives: { algorithm_signer?: string; allow_bare_domains?: boolean; allow_commas_in_identity_templates?: boolean; allow_empty_principals?: boolean; allow_host_certificates?: boolean; allow_subdomains?: boolean; allow_user_certificates?: boolean; allow_user_key_ids?: boolean; allow_wildcards_in_identity_templates?: boolean; allowed_critical_options?: string; allowed_domains?: string; allowed_domains_template?: boolean; allowed_extensions?: string; allowed_user_key_lengths?: Values; allowed_users: string; allowed_users_template?: boolean; cidr_list?: string; default_critical_options?: Values; default_extensions?: Texts; default_extensions_template?: boolean; default_user: string; default_user_template?: boolean; exclude_cidr_list?: string; issuer_ref?: string; key_id_format?: string; key_type: string; max_ttl?: number; not_before_duration?: number; port?: number; ttl?: number } };
+    'config/ca': Op<CubbyholeFields2, SshConfigCaData>;
+    'config/issuers': Op<None, PkiConfigKeysData, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'config/zeroaddress': Op<None, SshConfigZeroaddressData>;
+    'issuer/{issuer_ref}': Op<PkiIssuerFields, SshIssuerData, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'issuer/{issuer_ref}/public_key': Op<PkiIssuerFields, 'bytes', 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'public_key': Op<None, 'bytes'>;
+    'roles/{role}': Op<AlicloudRoleFields, { 'algorithm_signer allowed_critical_options allowed_domains allowed_extensions cidr_list exclude_cidr_list issuer_ref key_id_format'?: string; 'allow_bare_domains allow_commas_in_identity_templates allow_empty_principals allow_host_certificates allow_subdomains allow_user_certificates allow_user_key_ids allow_wildcards_in_identity_templates allowed_domains_template allowed_users_template default_extensions_template default_user_template'?: boolean; 'allowed_user_key_lengths default_critical_options'?: Values; 'allowed_users default_user key_type': string; default_extensions?: Texts; 'max_ttl not_before_duration port ttl'?: number }>;
   };
   write: {
-    'config/ca': { takes: { generate_signing_key?: boolean | undefined; issuer_name?: string | undefined; key_bits?: number | undefined; key_type?: string | undefined; managed_key_id?: string | undefined; managed_key_name?: string | undefined; private_key?: string | undefined; public_key?: string | undefined; recover_snapshot_id?: string | undefined }; gives: { issuer_id?: string; issuer_name?: string; public_key: string } };
-    'config/issuers': { takes: { default?: string | undefined }; gives: { default: string }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'config/zeroaddress': { takes: { roles?: readonly string[] | undefined }; gives: null };
-    'creds/{role}': { takes: { role: string; ip?: string | undefined; username?: string | undefined }; gives: { ip: string; key: string; key_type: string; port: number; username: string } };
-    'issue/{role}': { takes: { role: string; cert_type?: string | undefined; critical_options?: Values | undefined; extensions?: Values | undefined; key_bits?: number | undefined; key_id?: string | undefined; key_type?: string | undefined; ttl?: Duration | undefined; valid_principals?: string | undefined }; gives: { issuer_id?: string; private_key: string; private_key_type: string; serial_number: string; signed_key: string } };
-    'issuer/{issuer_ref}': { takes: { issuer_ref: string; issuer_name?: string | undefined }; gives: { issuer_id: string; issuer_name: string; public_key: boolean }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'issuers/import': { takes: { generate_signing_key?: boolean | undefined; issuer_name?: string | undefined; key_bits?: number | undefined; key_type?: string | undefined; private_key?: string | undefined; public_key?: string | undefined; set_default?: boolean | undefined }; gives: { issuer_id: string; issuer_name: string; public_key: string }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'issuers/import/{issuer_name}': { takes: { issuer_name: string; generate_signing_key?: boolean | undefined; key_bits?: number | undefined; key_type?: string | undefined; private_key?: string | undefined; public_key?: string | undefined; set_default?: boolean | undefined }; gives: { issuer_id: string; issuer_name: string; public_key: string }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'lookup': { takes: { ip?: string | undefined }; gives: { roles: readonly string[] } };
-    'roles/{role}': { takes: { role: string; algorithm_signer?: "" | "default" | "rsa-sha2-256" | "rsa-sha2-512" | "ssh-rsa" | undefined; allow_bare_domains?: boolean | undefined; allow_commas_in_identity_templates?: boolean | undefined; allow_empty_principals?: boolean | undefined; allow_host_certificates?: boolean | undefined; allow_subdomains?: boolean | undefined; allow_user_certificates?: boolean | undefined; allow_user_key_ids?: boolean | undefined; allow_wildcards_in_identity_templates?: boolean | undefined; allowed_critical_options?: string | undefined; allowed_domains?: string | undefined; allowed_domains_template?: boolean | undefined; allowed_extensions?: string | undefined; allowed_user_key_lengths?: Values | undefined; allowed_users?: string | undefined; allowed_users_template?: boolean | undefined; cidr_list?: string | undefined; default_critical_options?: Values | undefined; default_extensions?: Values | undefined; default_extensions_template?: boolean | undefined; default_user?: string | undefined; default_user_template?: boolean | undefined; exclude_cidr_list?: string | undefined; issuer_ref?: string | undefined; key_id_format?: string | undefined; key_type?: "ca" | "otp" | undefined; max_ttl?: Duration | undefined; not_before_duration?: Duration | undefined; port?: number | undefined; ttl?: Duration | undefined }; gives: null };
-    'sign/{role}': { takes: { role: string; cert_type?: string | undefined; critical_options?: Values | undefined; extensions?: Values | undefined; key_id?: string | undefined; public_key?: string | undefined; ttl?: Duration | undefined; valid_principals?: string | undefined }; gives: { issuer_id?: string; serial_number: string; signed_key: string } };
-    'verify': { takes: { otp?: string | undefined }; gives: { ip: string; role_name: string; username: string } };
+    'config/ca': Op<{ generate_signing_key?: boolean; 'issuer_name key_type managed_key_id managed_key_name private_key public_key recover_snapshot_id'?: string; key_bits?: number }, SshConfigCaData>;
+    'config/issuers': Op<PkiConfigKeysFields, PkiConfigKeysData, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'config/zeroaddress': Op<{ roles?: readonly string[] }, null>;
+    'creds/{role}': Op<{ role: string; 'ip username'?: string }, { 'ip key key_type username': string; port: number }>;
+    'issue/{role}': Op<{ role: string; 'cert_type key_id key_type valid_principals'?: string; 'critical_options extensions'?: Values; key_bits?: number; ttl?: Duration }, { issuer_id?: string; 'private_key private_key_type serial_number signed_key': string }>;
+    'issuer/{issuer_ref}': Op<{ issuer_ref: string; issuer_name?: string }, { 'issuer_id issuer_name': string; public_key: boolean }, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'issuers/import': Op<{ 'generate_signing_key set_default'?: boolean; 'issuer_name key_type private_key public_key'?: string; key_bits?: number }, SshIssuerData, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'issuers/import/{issuer_name}': Op<{ issuer_name: string; 'generate_signing_key set_default'?: boolean; key_bits?: number; 'key_type private_key public_key'?: string }, SshIssuerData, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'lookup': Op<{ ip?: string }, SshConfigZeroaddressData>;
+    'roles/{role}': Op<{ role: string; algorithm_signer?: "" | "default" | "rsa-sha2-256" | "rsa-sha2-512" | "ssh-rsa"; 'allow_bare_domains allow_commas_in_identity_templates allow_empty_principals allow_host_certificates allow_subdomains allow_user_certificates allow_user_key_ids allow_wildcards_in_identity_templates allowed_domains_template allowed_users_template default_extensions_template default_user_template'?: boolean; 'allowed_critical_options allowed_domains allowed_extensions allowed_users cidr_list default_user exclude_cidr_list issuer_ref key_id_format'?: string; 'allowed_user_key_lengths default_critical_options default_extensions'?: Values; key_type?: "ca" | "otp"; 'max_ttl not_before_duration ttl'?: Duration; port?: number }, null>;
+    'sign/{role}': Op<{ role: string; 'cert_type key_id public_key valid_principals'?: string; 'critical_options extensions'?: Values; ttl?: Duration }, { issuer_id?: string; 'serial_number signed_key': string }>;
+    'verify': Op<{ otp?: string }, { 'ip role_name username': string }>;
   };
 }
 
 export interface Sys {
   delete: {
-    'audit/{+path}': { takes: { path: string }; gives: null };
-    'auth/{+path}': { takes: { path: string }; gives: null };
-    'config/auditing/request-headers/{+header}': { takes: { header: string }; gives: null };
-    'config/control-group': { takes: None; gives: null; on: 'vault-1.21.0+ent' };
-    'config/cors': { takes: None; gives: null };
-    'config/ui/headers/{header}': { takes: { header: string }; gives: null };
-    'external-keys/configs/{config}': { takes: { config: string }; gives: null; on: 'openbao-2.7.2' };
-    'external-keys/configs/{config}/keys/{key}': { takes: { config: string; key: string }; gives: null; on: 'openbao-2.7.2' };
-    'external-keys/configs/{config}/keys/{key}/grants/{+mount}': { takes: { config: string; key: string; mount: string }; gives: null; on: 'openbao-2.7.2' };
-    'generate-root': { takes: None; gives: null };
-    'generate-root-token/attempt': { takes: None; gives: null; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'generate-root/attempt': { takes: None; gives: null };
-    'loggers': { takes: None; gives: null };
-    'loggers/{+name}': { takes: { name: string }; gives: null };
-    'managed-keys/{type}/{name}': { takes: { type: string; name: string }; gives: null; on: 'vault-1.21.0+ent' };
-    'mfa/method/duo/{name}': { takes: { name: string }; gives: null; on: 'vault-1.21.0+ent' };
-    'mfa/method/okta/{name}': { takes: { name: string }; gives: null; on: 'vault-1.21.0+ent' };
-    'mfa/method/pingid/{name}': { takes: { name: string }; gives: null; on: 'vault-1.21.0+ent' };
-    'mfa/method/totp/{name}': { takes: { name: string }; gives: null; on: 'vault-1.21.0+ent' };
-    'mounts/{+path}': { takes: { path: string }; gives: null };
-    'namespaces/{+path}': { takes: { path: string }; gives: { status: string } | null; on: 'openbao-2.7.2' | 'openbao-2.6.2' | 'vault-1.21.0+ent' };
-    'namespaces/{+path}/delete-sealed': { takes: { path: string }; gives: { status: string } | null; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'plugins/catalog/{+name}': { takes: { name: string }; gives: null };
-    'plugins/catalog/{type}/{+name}': { takes: { type: string; name: string }; gives: null };
-    'plugins/pins/{type}/{name}': { takes: { type: string; name: string }; gives: null; on: 'vault-1.21.0' };
-    'plugins/runtimes/catalog/{type}/{name}': { takes: { type: string; name: string }; gives: null; on: 'vault-1.21.0' };
-    'policies/acl/{+name}': { takes: { name: string }; gives: null };
-    'policies/egp/{+name}': { takes: { name: string }; gives: null; on: 'vault-1.21.0+ent' };
-    'policies/password/{+name}': { takes: { name: string }; gives: null };
-    'policies/rgp/{+name}': { takes: { name: string }; gives: null; on: 'vault-1.21.0+ent' };
-    'policy/{+name}': { takes: { name: string }; gives: null };
-    'quotas/lease-count/{name}': { takes: { name: string }; gives: null; on: 'vault-1.21.0+ent' };
-    'quotas/rate-limit/{name}': { takes: { name: string }; gives: null };
-    'rekey/backup': { takes: None; gives: null };
-    'rekey/init': { takes: None; gives: null };
-    'rekey/recovery-key-backup': { takes: None; gives: null };
-    'rekey/verify': { takes: None; gives: SysRekeyVerifyData };
-    'replication/performance/primary/paths-filter/{id}': { takes: { id: string }; gives: null; on: 'vault-1.21.0+ent' };
-    'rotate/recovery/backup': { takes: None; gives: null; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'rotate/recovery/init': { takes: None; gives: null; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'rotate/recovery/verify': { takes: None; gives: { n: number; nonce: string; progress: number; started: boolean; t: number }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'rotate/root/backup': { takes: None; gives: null; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'rotate/root/init': { takes: None; gives: null; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'rotate/root/verify': { takes: None; gives: { n: number; nonce: string; progress: number; started: boolean; t: number }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'storage/raft/snapshot-auto/config/{name}': { takes: { name: string }; gives: null; on: 'vault-1.21.0+ent' };
-    'workflows/manage/{+path}': { takes: { path: string }; gives: null; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
+    'audit/{+path}': Op<CubbyholeFields, null>;
+    'auth/{+path}': Op<CubbyholeFields, null>;
+    'config/auditing/request-headers/{+header}': Op<SysConfigAuditingRequestHeadersFields, null>;
+    'config/control-group': Op<None, null, 'vault-1.21.0+ent'>;
+    'config/cors': Op<None, null>;
+    'config/ui/headers/{header}': Op<SysConfigAuditingRequestHeadersFields, null>;
+    'external-keys/configs/{config}': Op<SysExternalKeysConfigsFields, null, 'openbao-2.7.2'>;
+    'external-keys/configs/{config}/keys/{key}': Op<SysExternalKeysConfigsKeysFields, null, 'openbao-2.7.2'>;
+    'external-keys/configs/{config}/keys/{key}/grants/{+mount}': Op<{ 'config key mount': string }, null, 'openbao-2.7.2'>;
+    'generate-root': Op<None, null>;
+    'generate-root-token/attempt': Op<None, null, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'generate-root/attempt': Op<None, null>;
+    'loggers': Op<None, null>;
+    'loggers/{+name}': Op<AdLibraryFields, null>;
+    'managed-keys/{type}/{name}': Op<SysManagedKeysFields, null, 'vault-1.21.0+ent'>;
+    'mfa/method/duo/{name}': Op<AdLibraryFields, null, 'vault-1.21.0+ent'>;
+    'mfa/method/okta/{name}': Op<AdLibraryFields, null, 'vault-1.21.0+ent'>;
+    'mfa/method/pingid/{name}': Op<AdLibraryFields, null, 'vault-1.21.0+ent'>;
+    'mfa/method/totp/{name}': Op<AdLibraryFields, null, 'vault-1.21.0+ent'>;
+    'mounts/{+path}': Op<CubbyholeFields, null>;
+    'namespaces/{+path}': Op<CubbyholeFields, SysNamespacesData, 'openbao-2.7.2' | 'openbao-2.6.2' | 'vault-1.21.0+ent'>;
+    'namespaces/{+path}/delete-sealed': Op<CubbyholeFields, SysNamespacesData, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'plugins/catalog/{+name}': Op<AdLibraryFields, null>;
+    'plugins/catalog/{type}/{+name}': Op<SysManagedKeysFields, null>;
+    'plugins/pins/{type}/{name}': Op<SysManagedKeysFields, null, 'vault-1.21.0'>;
+    'plugins/runtimes/catalog/{type}/{name}': Op<SysManagedKeysFields, null, 'vault-1.21.0'>;
+    'policies/acl/{+name}': Op<AdLibraryFields, null>;
+    'policies/egp/{+name}': Op<AdLibraryFields, null, 'vault-1.21.0+ent'>;
+    'policies/password/{+name}': Op<AdLibraryFields, null>;
+    'policies/rgp/{+name}': Op<AdLibraryFields, null, 'vault-1.21.0+ent'>;
+    'policy/{+name}': Op<AdLibraryFields, null>;
+    'quotas/lease-count/{name}': Op<AdLibraryFields, null, 'vault-1.21.0+ent'>;
+    'quotas/rate-limit/{name}': Op<AdLibraryFields, null>;
+    'rekey/backup': Op<None, null>;
+    'rekey/init': Op<None, null>;
+    'rekey/recovery-key-backup': Op<None, null>;
+    'rekey/verify': Op<None, SysRekeyVerifyData>;
+    'replication/performance/primary/paths-filter/{id}': Op<{ id: string }, null, 'vault-1.21.0+ent'>;
+    'rotate/recovery/backup': Op<None, null, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'rotate/recovery/init': Op<None, null, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'rotate/recovery/verify': Op<None, SysRotateRecoveryVerifyData, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'rotate/root/backup': Op<None, null, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'rotate/root/init': Op<None, null, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'rotate/root/verify': Op<None, SysRotateRecoveryVerifyData, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'storage/raft/snapshot-auto/config/{name}': Op<AdLibraryFields, null, 'vault-1.21.0+ent'>;
+    'workflows/manage/{+path}': Op<CubbyholeFields, null, 'openbao-2.7.2' | 'openbao-2.6.2'>;
   };
   list: {
-    'config/ui/headers': { takes: None; gives: Keys };
-    'external-keys/configs': { takes: None; gives: Keys; on: 'openbao-2.7.2' };
-    'external-keys/configs/{config}/keys': { takes: { config: string }; gives: Keys; on: 'openbao-2.7.2' };
-    'external-keys/configs/{config}/keys/{key}/grants': { takes: { config: string; key: string }; gives: Keys; on: 'openbao-2.7.2' };
-    'leases/lookup': { takes: None; gives: Keys };
-    'leases/lookup/{+prefix}': { takes: { prefix: string }; gives: Keys };
-    'managed-keys/{type}': { takes: { type: string }; gives: Keys; on: 'vault-1.21.0+ent' };
-    'mfa/method': { takes: None; gives: Keys; on: 'vault-1.21.0+ent' };
-    'namespaces': { takes: None; gives: SysNamespacesData; on: 'openbao-2.7.2' | 'openbao-2.6.2' | 'vault-1.21.0+ent' };
-    'plugins/catalog/{type}': { takes: { type: string }; gives: Keys };
-    'plugins/runtimes/catalog': { takes: None; gives: Keys; on: 'vault-1.21.0' };
-    'policies/acl': { takes: None; gives: Keys };
-    'policies/acl/{+name}': { takes: { name: string }; gives: Keys; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'policies/detailed/acl': { takes: None; gives: Keys<{ allow_slashes_in_identity_templates: boolean; allow_wildcards_in_identity_templates: boolean; cas_required: boolean; expiration?: string; modified?: string; name: string; policy: string; version: number }>; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'policies/detailed/acl/{+name}': { takes: { name: string }; gives: Keys<{ allow_slashes_in_identity_templates: boolean; allow_wildcards_in_identity_templates: boolean; cas_required: boolean; name: string; policy: string; version: number }>; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'policies/egp': { takes: None; gives: Keys; on: 'vault-1.21.0+ent' };
-    'policies/password': { takes: None; gives: Keys };
-    'policies/rgp': { takes: None; gives: Keys; on: 'vault-1.21.0+ent' };
-    'policy': { takes: None; gives: Keys };
-    'policy/{+name}': { takes: { name: string }; gives: Keys; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'quotas/lease-count': { takes: None; gives: Keys; on: 'vault-1.21.0+ent' };
-    'quotas/rate-limit': { takes: None; gives: Keys };
-    'storage/raft/snapshot-auto/config': { takes: None; gives: Keys; on: 'vault-1.21.0+ent' };
-    'version-history': { takes: None; gives: Keys<{ build_date?: string; commit_date?: string; previous_version: unknown; timestamp_installed: string }> };
-    'well-known': { takes: None; gives: Keys; on: 'vault-1.21.0' };
-    'workflows/manage': { takes: None; gives: SysWorkflowsManageData; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'workflows/manage/{+path}': { takes: { path: string }; gives: Keys; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
+    'config/ui/headers': Op<None, Keys>;
+    'external-keys/configs': Op<None, Keys, 'openbao-2.7.2'>;
+    'external-keys/configs/{config}/keys': Op<SysExternalKeysConfigsFields, Keys, 'openbao-2.7.2'>;
+    'external-keys/configs/{config}/keys/{key}/grants': Op<SysExternalKeysConfigsKeysFields, Keys, 'openbao-2.7.2'>;
+    'leases/lookup': Op<None, Keys>;
+    'leases/lookup/{+prefix}': Op<SysLeasesLookupFields, Keys>;
+    'managed-keys/{type}': Op<SysManagedKeysFields2, Keys, 'vault-1.21.0+ent'>;
+    'mfa/method': Op<None, Keys, 'vault-1.21.0+ent'>;
+    'namespaces': Op<None, SysNamespacesData2, 'openbao-2.7.2' | 'openbao-2.6.2' | 'vault-1.21.0+ent'>;
+    'plugins/catalog/{type}': Op<SysManagedKeysFields2, Keys>;
+    'plugins/runtimes/catalog': Op<None, Keys, 'vault-1.21.0'>;
+    'policies/acl': Op<None, Keys>;
+    'policies/acl/{+name}': Op<AdLibraryFields, Keys, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'policies/detailed/acl': Op<None, Keys<{ allow_slashes_in_identity_templates: boolean; allow_wildcards_in_identity_templates: boolean; cas_required: boolean; expiration?: string; modified?: string; name: string; policy: string; version: number }>, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'policies/detailed/acl/{+name}': Op<AdLibraryFields, Keys<{ allow_slashes_in_identity_templates: boolean; allow_wildcards_in_identity_templates: boolean; cas_required: boolean; name: string; policy: string; version: number }>, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'policies/egp': Op<None, Keys, 'vault-1.21.0+ent'>;
+    'policies/password': Op<None, Keys>;
+    'policies/rgp': Op<None, Keys, 'vault-1.21.0+ent'>;
+    'policy': Op<None, Keys>;
+    'policy/{+name}': Op<AdLibraryFields, Keys, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'quotas/lease-count': Op<None, Keys, 'vault-1.21.0+ent'>;
+    'quotas/rate-limit': Op<None, Keys>;
+    'storage/raft/snapshot-auto/config': Op<None, Keys, 'vault-1.21.0+ent'>;
+    'version-history': Op<None, Keys<{ build_date?: string; commit_date?: string; previous_version: unknown; timestamp_installed: string }>>;
+    'well-known': Op<None, Keys, 'vault-1.21.0'>;
+    'workflows/manage': Op<None, SysWorkflowsManageData, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'workflows/manage/{+path}': Op<CubbyholeFields, Keys, 'openbao-2.7.2' | 'openbao-2.6.2'>;
   };
   patch: {
-    'external-keys/configs/{config}': { takes: SysExternalKeysConfigsFields; gives: unknown; on: 'openbao-2.7.2' };
-    'external-keys/configs/{config}/keys/{key}': { takes: SysExternalKeysConfigsKeysFields; gives: unknown; on: 'openbao-2.7.2' };
-    'namespaces/{+path}': { takes: SysNamespacesFields; gives: SysNamespacesData2; on: 'openbao-2.7.2' | 'openbao-2.6.2' | 'vault-1.21.0+ent' };
-    'policies/acl/{+name}': { takes: SysPoliciesAclFields; gives: null; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
+    'external-keys/configs/{config}': Op<SysExternalKeysConfigsFields2, null, 'openbao-2.7.2'>;
+    'external-keys/configs/{config}/keys/{key}': Op<SysExternalKeysConfigsKeysFields2, null, 'openbao-2.7.2'>;
+    'namespaces/{+path}': Op<SysNamespacesFields, SysNamespacesData3, 'openbao-2.7.2' | 'openbao-2.6.2' | 'vault-1.21.0+ent'>;
+    'policies/acl/{+name}': Op<SysPoliciesAclFields, null, 'openbao-2.7.2' | 'openbao-2.6.2'>;
   };
   read: {
-    'activation-flags': { takes: None; gives: { activated: readonly string[] }; on: 'vault-1.21.0' };
-    'audit': { takes: None; gives: Readonly<Record<string, { description: string; local: boolean; options: Texts; path: string; type: string }>> };
-    'auth': { takes: None; gives: Readonly<Record<string, { accessor: string; config: { default_lease_ttl: number; force_no_cache: boolean; max_lease_ttl: number; token_type: string }; deprecation_status?: string; description: string; external_entropy_access: boolean; local: boolean; options: Values | null; plugin_version: string; running_plugin_version: string; running_sha256: string; seal_wrap: boolean; type: string; uuid: string }>> };
-    'auth/{+path}': { takes: { path: string }; gives: { accessor: string; config: { default_lease_ttl: number; force_no_cache: boolean; max_lease_ttl: number; token_type: string }; deprecation_status: string; description: string; external_entropy_access: boolean; local: boolean; options: Values; plugin_version: string; running_plugin_version: string; running_sha256: string; seal_wrap: boolean; type: string; uuid: string } };
-    'auth/{+path}/tune': { takes: { path: string }; gives: SysAuthTuneData };
-    'config/auditing/request-headers': { takes: None; gives: { headers: Readonly<Record<string, { hmac: boolean }>> } };
-    'config/auditing/request-headers/{+header}': { takes: { header: string }; gives: Readonly<Record<string, { hmac: boolean }>> };
-    'config/control-group': { takes: None; gives: unknown; on: 'vault-1.21.0+ent' };
-    'config/cors': { takes: None; gives: { allow_credentials?: boolean; allowed_headers: readonly string[]; allowed_origins: readonly string[]; enabled: boolean } };
-    'config/group-policy-application': { takes: None; gives: unknown; on: 'vault-1.21.0+ent' };
-    'config/state/sanitized': { takes: None; gives: { administrative_namespace_path?: string; allow_audit_log_prefixing: boolean; allow_unauthenticated_workflows?: boolean; api_addr: string; cache_size: number; cluster_addr: string; cluster_cipher_suites: string; cluster_name: string; default_lease_ttl: number; default_max_request_duration: number; detect_deadlocks: string; disable_cache: boolean; disable_clustering: boolean; disable_indexing: boolean; disable_mlock?: boolean; disable_performance_standby: boolean; disable_printable_check: boolean; disable_sealwrap: boolean; disable_sentinel_trace: boolean; disable_ssct_tokens?: boolean; disable_standby_reads?: boolean; enable_post_unseal_trace?: boolean; enable_response_header_hostname: boolean; enable_response_header_raft_node_id: boolean; enable_ui: boolean; experiments?: unknown; imprecise_lease_role_tracking: boolean; introspection_endpoint: boolean; listeners: readonly { config: { address: string; cluster_address?: string; disable_unauthed_generate_root_endpoints?: boolean; disable_unauthed_rekey_endpoints?: boolean; proxy_protocol_authorized_addrs?: string; proxy_protocol_behavior?: string; tls_disable: boolean }; type: string }[]; log_format: string; log_level: string; log_requests_level: string; max_lease_ttl: number; pid_file: string; plugin_directory: string; plugin_file_permissions: number; plugin_file_uid: number; plugin_tmpdir?: string; post_unseal_trace_directory?: string; raw_storage_endpoint: boolean; remove_irrevocable_lease_after?: number; seals: readonly { disabled: boolean; name?: string; priority?: number; type: string }[]; storage: { cluster_addr: string; disable_clustering: boolean; raft?: { autopilot_reconcile_interval?: string; autopilot_update_interval?: string; max_entry_size: string; node_id?: string; path?: string; performance_multiplier?: string }; redirect_addr: string; type: string }; telemetry?: { add_lease_metrics_namespace_labels: boolean; add_mount_point_rollback_metrics?: boolean; circonus_api_app: string; circonus_api_token: string; circonus_api_url: string; circonus_broker_id: string; circonus_broker_select_tag: string; circonus_check_display_name: string; circonus_check_force_metric_activation: string; circonus_check_id: string; circonus_check_instance_id: string; circonus_check_search_tag: string; circonus_check_tags: string; circonus_submission_interval: string; circonus_submission_url: string; disable_hostname: boolean; dogstatsd_addr: string; dogstatsd_tags: unknown; lease_metrics_epsilon: number; maximum_gauge_cardinality: number; metrics_prefix: string; num_lease_metrics_buckets: number; prometheus_retention_time: number; stackdriver_debug_logs: boolean; stackdriver_location: string; stackdriver_namespace: string; stackdriver_project_id: string; statsd_address: string; statsite_address: string; usage_gauge_period: number }; unsafe_allow_api_audit_creation?: boolean; unsafe_cross_namespace_identity?: boolean; unsafe_relative_paths?: boolean } };
-    'config/ui/headers/{header}': { takes: { header: string }; gives: { value: string; values?: readonly string[] } };
-    'experiments': { takes: None; gives: { available: readonly string[]; enabled: readonly unknown[] }; on: 'vault-1.21.0' };
-    'external-keys/configs/{config}': { takes: { config: string }; gives: unknown; on: 'openbao-2.7.2' };
-    'external-keys/configs/{config}/keys/{key}': { takes: { config: string; key: string }; gives: unknown; on: 'openbao-2.7.2' };
-    'generate-root': { takes: None; gives: SysGenerateRootData };
-    'generate-root-token/attempt': { takes: None; gives: { complete: boolean; nonce?: string; otp: string; otp_length: number; pgp_fingerprint?: string; progress: number; required: number; started: boolean }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'generate-root/attempt': { takes: None; gives: SysGenerateRootData };
-    'ha-status': { takes: None; gives: { nodes: readonly { active_node: boolean; api_address: string; clock_skew_ms?: number; cluster_address: string; echo_duration_ms?: number; hostname: string; last_echo: null | string; replication_primary_canary_age_ms?: number; upgrade_version?: string; version: string }[] } };
-    'health': { takes: None; gives: { clock_skew_ms?: number; cluster_id?: string; cluster_name?: string; echo_duration_ms?: number; enterprise?: boolean; ha_connection_healthy?: boolean; initialized: boolean; last_request_forwarding_heartbeat_ms?: number; performance_standby?: boolean; removed_from_cluster?: boolean; replication_dr_mode: string; replication_performance_mode: string; replication_primary_canary_age_ms?: number; sealed: boolean; server_time_utc: number; standby: boolean; version: string } };
-    'host-info': { takes: None; gives: { cpu: readonly { cacheSize: number; coreId: string; cores: number; cpu: number; family: string; flags: readonly string[]; mhz: number; microcode: string; model: string; modelName: string; physicalId: string; stepping: number; vendorId: string }[]; cpu_times: readonly { cpu: string; guest: number; guestNice: number; idle: number; iowait: number; irq: number; nice: number; softirq: number; steal: number; system: number; user: number }[]; disk: readonly { free: number; fstype: string; inodesFree: number; inodesTotal: number; inodesUsed: number; inodesUsedPercent: number; path: string; total: number; used: number; usedPercent: number }[]; host: { bootTime: number; hostid: string; hostname: string; kernelArch: string; kernelVersion: string; os: string; platform: string; platformFamily: string; platformVersion: string; procs: number; uptime: number; virtualizationRole: string; virtualizationSystem: string }; memory: { active: number; available: number; buffers: number; cached: number; commitlimit: number; committedas: number; dirty: number; free: number; highfree: number; hightotal: number; hugepagesfree: number; hugepagesize: number; hugepagestotal: number; inactive: number; laundry: number; lowfree: number; lowtotal: number; mapped: number; pagetables: number; shared: number; slab: number; sreclaimable: number; sunreclaim: number; swapcached: number; swapfree: number; swaptotal: number; total: number; used: number; usedPercent: number; vmallocchunk: number; vmalloctotal: number; vmallocused: number; wired: number; writeback: number; writebacktmp: number }; timestamp: string } };
-    'in-flight-req': { takes: None; gives: Readonly<Record<string, { client_id: string; client_remote_address: string; request_method: string; request_path: string; start_time: string }>> };
-    'init': { takes: None; gives: { initialized: boolean } };
-    'internal/counters/activity': { takes: { current_billing_period?: boolean | undefined; end_time?: string | undefined; limit_namespaces?: number | undefined; start_time?: string | undefined }; gives: { by_namespace: readonly Values[]; end_time: string; months: readonly Values[]; start_time: string; total: { acme_clients: number; clients: number; entity_clients: number; non_entity_clients: number; secret_syncs: number } }; on: 'vault-1.21.0' };
-    'internal/counters/activity/export': { takes: { end_time?: string | undefined; format?: string | undefined; start_time?: string | undefined }; gives: null; on: 'vault-1.21.0' };
-    'internal/counters/activity/monthly': { takes: None; gives: { acme_clients: number; by_namespace: readonly Values[]; clients: number; entity_clients: number; months: readonly Values[]; non_entity_clients: number; secret_syncs: number } | null; on: 'vault-1.21.0' };
-    'internal/counters/config': { takes: SysInternalCountersConfigFields; gives: { billing_start_timestamp: string; enabled: string; minimum_retention_months: number; queries_available: boolean; reporting_enabled: boolean; retention_months: number }; on: 'vault-1.21.0' };
-    'internal/counters/entities': { takes: None; gives: { counters: { entities: { total: number } } } };
-    'internal/counters/requests': { takes: None; gives: unknown };
-    'internal/counters/tokens': { takes: None; gives: { counters: { service_tokens: { total: number } } }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'internal/inspect/request': { takes: None; gives: unknown; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'internal/inspect/router/{tag}': { takes: { tag: string }; gives: unknown };
-    'internal/specs/openapi': { takes: { context?: string | undefined; generic_mount_paths?: boolean | undefined }; gives: Values };
-    'internal/ui/authenticated-messages': { takes: None; gives: { key_info?: Values; keys?: readonly string[] }; on: 'vault-1.21.0' };
-    'internal/ui/feature-flags': { takes: None; gives: { feature_flags: readonly string[] | null }; on: 'vault-1.21.0' };
-    'internal/ui/mounts': { takes: None; gives: { auth: Readonly<Record<string, { accessor: string; config: { default_lease_ttl: number; force_no_cache: boolean; max_lease_ttl: number; token_type: string }; deprecation_status?: string; description: string; external_entropy_access: boolean; local: boolean; options: Values | null; plugin_version: string; running_plugin_version: string; running_sha256: string; seal_wrap: boolean; type: string; uuid: string }>>; secret: Readonly<Record<string, { accessor?: string; config?: { allowed_response_headers?: readonly string[]; audit_non_hmac_request_keys?: readonly string[]; default_lease_ttl: number; force_no_cache: boolean; listing_visibility?: string; max_lease_ttl: number; passthrough_request_headers?: readonly string[] }; deprecation_status?: string; description: string; external_entropy_access?: boolean; local?: boolean; options: Texts | null; plugin_version?: string; running_plugin_version?: string; running_sha256?: string; seal_wrap?: boolean; type: string; uuid?: string }>> } };
-    'internal/ui/mounts/{+path}': { takes: { path: string }; gives: { accessor: string; config: { audit_non_hmac_request_keys?: readonly string[]; default_lease_ttl: number; force_no_cache: boolean; max_lease_ttl: number }; deprecation_status: string; description: string; external_entropy_access: boolean; local: boolean; options: Texts; path: string; plugin_version: string; running_plugin_version: string; running_sha256: string; seal_wrap: boolean; type: string; uuid: string } };
-    'internal/ui/namespaces': { takes: None; gives: { keys?: readonly string[] } };
-    'internal/ui/resultant-acl': { takes: None; gives: { chroot_namespace?: string; exact_paths?: Readonly<Record<string, { capabilities: readonly string[] }>>; glob_paths?: Readonly<Record<string, { capabilities: readonly string[] }>>; root: boolean } };
-    'internal/ui/unauthenticated-messages': { takes: None; gives: { key_info?: Values; keys?: readonly string[] }; on: 'vault-1.21.0' };
-    'key-status': { takes: None; gives: { encryptions: number; install_time: string; term: number } };
-    'leader': { takes: None; gives: { active_time?: string; ha_enabled: boolean; is_self?: boolean; last_wal?: number; leader_address?: string; leader_cluster_address?: string; performance_standby?: boolean; performance_standby_last_remote_wal?: number; raft_applied_index?: number; raft_committed_index?: number } };
-    'leases': { takes: None; gives: { counts?: number; lease_count: number; leases: readonly unknown[] } };
-    'leases/count': { takes: None; gives: { counts: Values; lease_count: number } };
-    'license/status': { takes: None; gives: unknown; on: 'vault-1.21.0+ent' };
-    'locked-users': { takes: None; gives: { by_namespace: readonly { counts: number; mount_accessors: readonly { alias_identifiers: readonly string[]; counts: number; mount_accessor: string }[]; namespace_id: string; namespace_path: string }[]; total: number } };
-    'loggers': { takes: None; gives: Texts };
-    'loggers/{+name}': { takes: { name: string }; gives: { core: string } };
-    'managed-keys/{type}/{name}': { takes: { type: string; name: string }; gives: unknown; on: 'vault-1.21.0+ent' };
-    'metrics': { takes: { format?: string | undefined }; gives: { Counters: readonly { Count: number; Labels: { auth_method?: string; cluster?: string; code?: string; creation_ttl?: string; database?: string; mount_point?: string; namespace?: string; role?: string; seal_wrapper_name?: string; secret_engine?: string; term?: string; token_type?: string; type?: string }; Max: number; Mean: number; Min: number; Name: string; Rate: number; Stddev: number; Sum: number }[]; Gauges: readonly { Labels: { cluster?: string; database?: string; local?: string; node_id?: string; peer_id?: string; queue_id?: string; type?: string }; Name: string; Value: number }[]; Points: readonly unknown[]; Samples: readonly { Count: number; Labels: { cluster?: string; database?: string; namespace?: string; role?: string; seal_wrapper_name?: string }; Max: number; Mean: number; Min: number; Name: string; Rate: number; Stddev: number; Sum: number }[]; Timestamp: string } };
-    'mfa/method/duo/{name}': { takes: { name: string }; gives: unknown; on: 'vault-1.21.0+ent' };
-    'mfa/method/okta/{name}': { takes: { name: string }; gives: unknown; on: 'vault-1.21.0+ent' };
-    'mfa/method/pingid/{name}': { takes: { name: string }; gives: unknown; on: 'vault-1.21.0+ent' };
-    'mfa/method/totp/{name}': { takes: { name: string }; gives: unknown; on: 'vault-1.21.0+ent' };
-    'mfa/method/totp/{name}/generate': { takes: { name: string }; gives: unknown; on: 'vault-1.21.0+ent' };
-    'monitor': { takes: { log_format?: string | undefined; log_level?: string | undefined }; gives: unknown };
-    'mounts': { takes: None; gives: Readonly<Record<string, { accessor: string; config: { audit_non_hmac_request_keys?: readonly string[]; default_lease_ttl: number; force_no_cache: boolean; max_lease_ttl: number; passthrough_request_headers?: readonly string[] }; deprecation_status?: string; description: string; external_entropy_access: boolean; local: boolean; options: Texts | null; plugin_version: string; running_plugin_version: string; running_sha256: string; seal_wrap: boolean; type: string; uuid: string }>> };
-    'mounts/auth/{+path}/tune': { takes: { path: string }; gives: SysAuthTuneData; on: 'vault-1.21.0' };
-    'mounts/{+path}': { takes: { path: string }; gives: { accessor: string; config: { allowed_response_headers?: readonly string[]; audit_non_hmac_request_keys?: readonly string[]; default_lease_ttl: number; force_no_cache: boolean; listing_visibility?: string; max_lease_ttl: number; passthrough_request_headers?: readonly string[] }; deprecation_status: string; description: string; external_entropy_access: boolean; local: boolean; options: Texts; plugin_version: string; running_plugin_version: string; running_sha256: string; seal_wrap: boolean; type: string; uuid: string } };
-    'mounts/{+path}/tune': { takes: { path: string }; gives: { allowed_managed_keys?: readonly string[]; allowed_response_headers?: readonly string[]; audit_non_hmac_request_keys?: readonly string[]; audit_non_hmac_response_keys?: readonly string[]; default_lease_ttl: number; delegated_auth_accessors?: readonly string[]; description: string; external_entropy_access?: boolean; force_no_cache: boolean; identity_token_key?: string; listing_visibility?: string; max_lease_ttl: number; options?: Texts; passthrough_request_headers?: readonly string[]; plugin_version?: string; token_type?: string; trim_request_trailing_slashes?: boolean; user_lockout_counter_reset_duration?: number; user_lockout_disable?: boolean; user_lockout_duration?: number; user_lockout_threshold?: number } };
-    'namespaces/{+path}': { takes: { path: string }; gives: SysNamespacesData2; on: 'openbao-2.7.2' | 'openbao-2.6.2' | 'vault-1.21.0+ent' };
-    'namespaces/{+path}/seal-status': { takes: { path: string }; gives: SysNamespacesSealStatusData; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'plugins/catalog': { takes: None; gives: { auth: readonly string[]; database?: readonly string[]; detailed: readonly { builtin: boolean; deprecation_status: string; name: string; type: string; version: string }[]; secret: readonly string[] } };
-    'plugins/catalog/{+name}': { takes: { name: string }; gives: { args: readonly string[]; builtin: boolean; command: string; declarative: boolean; deprecation_status: string; name: string; oci: boolean; oci_image: string; runtime: string; sha256: string; version: string } | null };
-    'plugins/catalog/{type}/{+name}': { takes: { type: string; name: string }; gives: { args: readonly string[] | null; builtin: boolean; command: string; declarative?: boolean; deprecation_status: string; name: string; oci?: boolean; oci_image?: string; runtime?: string; sha256: string; version: string } };
-    'plugins/pins': { takes: None; gives: { pinned_versions: readonly unknown[] }; on: 'vault-1.21.0' };
-    'plugins/pins/{type}/{name}': { takes: { type: string; name: string }; gives: { name: string; type: string; version: string }; on: 'vault-1.21.0' };
-    'plugins/reload/backend/status': { takes: None; gives: unknown; on: 'vault-1.21.0+ent' };
-    'plugins/runtimes/catalog': { takes: None; gives: { runtimes: readonly Values[] }; on: 'vault-1.21.0' };
-    'plugins/runtimes/catalog/{type}/{name}': { takes: { type: string; name: string }; gives: { cgroup_parent: string; cpu_nanos: number; memory_bytes: number; name: string; oci_runtime: string; rootless: boolean; type: string }; on: 'vault-1.21.0' };
-    'policies/acl/{+name}': { takes: { name: string }; gives: { allow_slashes_in_identity_templates?: boolean; allow_wildcards_in_identity_templates?: boolean; cas_required?: boolean; expiration?: string; modified?: string; name: string; policy: string; rules?: string; version?: number } };
-    'policies/egp/{+name}': { takes: { name: string }; gives: unknown; on: 'vault-1.21.0+ent' };
-    'policies/password/{+name}': { takes: { name: string }; gives: { policy: string } };
-    'policies/password/{+name}/generate': { takes: { name: string }; gives: { password: string } };
-    'policies/rgp/{+name}': { takes: { name: string }; gives: unknown; on: 'vault-1.21.0+ent' };
-    'policy': { takes: None; gives: { keys: readonly string[]; policies: readonly string[] } };
-    'policy/{+name}': { takes: { name: string }; gives: { allow_slashes_in_identity_templates?: boolean; allow_wildcards_in_identity_templates?: boolean; cas_required?: boolean; expiration?: string; modified?: string; name: string; policy?: string; rules: string; version?: number } };
-    'pprof': { takes: None; gives: 'bytes' };
-    'pprof/allocs': { takes: None; gives: 'bytes' };
-    'pprof/block': { takes: None; gives: 'bytes' };
-    'pprof/cmdline': { takes: None; gives: 'bytes' };
-    'pprof/goroutine': { takes: None; gives: 'bytes' };
-    'pprof/heap': { takes: None; gives: 'bytes' };
-    'pprof/mutex': { takes: None; gives: 'bytes' };
-    'pprof/profile': { takes: None; gives: unknown };
-    'pprof/symbol': { takes: None; gives: 'bytes' };
-    'pprof/threadcreate': { takes: None; gives: 'bytes' };
-    'pprof/trace': { takes: None; gives: unknown };
-    'quotas/config': { takes: None; gives: { absolute_rate_limit_exempt_paths?: null | readonly string[]; enable_rate_limit_audit_logging: boolean; enable_rate_limit_response_headers: boolean; rate_limit_exempt_paths: readonly string[] } };
-    'quotas/lease-count/{name}': { takes: { name: string }; gives: unknown; on: 'vault-1.21.0+ent' };
-    'quotas/rate-limit/{name}': { takes: { name: string }; gives: { block_interval: number; group_by?: string; inheritable: boolean; interval: number; name: string; path: string; rate: number; role: string; secondary_rate?: number; type: string } };
-    'rekey/backup': { takes: None; gives: { keys: Readonly<Record<string, readonly string[]>>; keys_base64: Readonly<Record<string, readonly string[]>>; nonce: string } };
-    'rekey/init': { takes: None; gives: { backup: boolean; n: number; nonce: string; nounce?: string; pgp_fingerprints: readonly string[] | null; progress: number; required: number; started: boolean; t: number; verification_nonce?: string; verification_required: boolean } };
-    'rekey/recovery-key-backup': { takes: None; gives: { keys: Values; keys_base64: Values; nonce: string } };
-    'rekey/verify': { takes: None; gives: SysRekeyVerifyData };
-    'remount/status/{+migration_id}': { takes: { migration_id: string }; gives: { migration_id: string; migration_info: { source_mount: string; status: string; target_mount: string } } };
-    'replication/dr/secondary/license/status': { takes: None; gives: unknown; on: 'vault-1.21.0+ent' };
-    'replication/dr/status': { takes: None; gives: unknown; on: 'vault-1.21.0+ent' };
-    'replication/performance/primary/dynamic-filter/{id}': { takes: { id: string }; gives: unknown; on: 'vault-1.21.0+ent' };
-    'replication/performance/primary/paths-filter/{id}': { takes: { id: string }; gives: unknown; on: 'vault-1.21.0+ent' };
-    'replication/performance/secondary/dynamic-filter/{id}': { takes: { id: string }; gives: unknown; on: 'vault-1.21.0+ent' };
-    'replication/performance/status': { takes: None; gives: unknown; on: 'vault-1.21.0+ent' };
-    'replication/status': { takes: None; gives: { mode: string }; on: 'vault-1.21.0' };
-    'rotate/config': { takes: None; gives: { enabled: boolean; interval: number | string; max_operations: number } };
-    'rotate/keyring/config': { takes: None; gives: { enabled: boolean; interval: number | string; max_operations: number }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'rotate/recovery/backup': { takes: None; gives: { keys: readonly string[]; keys_base64: readonly string[]; nonce: string }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'rotate/recovery/init': { takes: None; gives: { backup?: boolean; n: number; pgp_keys?: readonly string[]; require_verification?: boolean; required: number; secret_shares?: number; secret_threshold?: number; started: boolean; t: number }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'rotate/recovery/verify': { takes: None; gives: { n: number; nonce: string; progress: number; started: boolean; t: number }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'rotate/root/backup': { takes: None; gives: { keys: readonly string[]; keys_base64: readonly string[]; nonce: string }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'rotate/root/init': { takes: None; gives: { backup?: boolean; n: number; nonce?: string; pgp_keys?: readonly string[]; progress?: number; require_verification?: boolean; required: number; secret_shares?: number; secret_threshold?: number; started: boolean; t: number; verification_nonce?: string; verification_required?: boolean }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'rotate/root/verify': { takes: None; gives: { n: number; nonce: string; progress: number; started: boolean; t: number }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'seal-status': { takes: None; gives: SysSealStatusData };
-    'sealwrap/rewrap': { takes: None; gives: unknown; on: 'vault-1.21.0' };
-    'storage/raft/autopilot/configuration': { takes: None; gives: { cleanup_dead_servers: boolean; dead_server_last_contact_threshold: string; disable_upgrade_migration?: boolean; last_contact_threshold: string; max_trailing_logs: number; min_quorum: number; server_stabilization_time: string } };
-    'storage/raft/autopilot/state': { takes: None; gives: { failure_tolerance: number; healthy: boolean; leader: string; non_voters?: readonly string[]; servers: Readonly<Record<string, { address: string; healthy: boolean; id: string; last_contact: string; last_index: number; last_term: number; name: string; node_status: string; node_type: string; stable_since: string; status: string; version: string }>>; voters: readonly string[] } };
-    'storage/raft/configuration': { takes: None; gives: SysStorageRaftConfigurationData };
-    'storage/raft/snapshot': { takes: None; gives: 'bytes' };
-    'storage/raft/snapshot-auto/config/{name}': { takes: { name: string }; gives: unknown; on: 'vault-1.21.0+ent' };
-    'storage/raft/snapshot-auto/status/{name}': { takes: { name: string }; gives: unknown; on: 'vault-1.21.0+ent' };
-    'well-known': { takes: None; gives: { keys?: readonly string[] }; on: 'vault-1.21.0' };
-    'well-known/{+label}': { takes: { label: string }; gives: { label: string; mount_path: string; mount_uuid: string; prefix: string }; on: 'vault-1.21.0' };
-    'workflows/manage/{+path}': { takes: { path: string }; gives: SysWorkflowsManageData2; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'wrapping/lookup': { takes: { token?: string | undefined }; gives: { creation_path: string; creation_time: string; creation_ttl: number } };
+    'activation-flags': Op<None, SysActivationFlagsData, 'vault-1.21.0'>;
+    'audit': Op<None, Readonly<Record<string, { description: string; local: boolean; options: Texts; path: string; type: string }>>>;
+    'auth': Op<None, Readonly<Record<string, { accessor: string; config: { default_lease_ttl: number; force_no_cache: boolean; max_lease_ttl: number; token_type: string }; deprecation_status?: string; description: string; external_entropy_access: boolean; local: boolean; options: Values | null; plugin_version: string; running_plugin_version: string; running_sha256: string; seal_wrap: boolean; type: string; uuid: string }>>>;
+    'auth/{+path}': Op<CubbyholeFields, { 'accessor deprecation_status description plugin_version running_plugin_version running_sha256 type uuid': string; config: { default_lease_ttl: number; force_no_cache: boolean; max_lease_ttl: number; token_type: string }; 'external_entropy_access local seal_wrap': boolean; options: Values }>;
+    'auth/{+path}/tune': Op<CubbyholeFields, SysAuthTuneData>;
+    'config/auditing/request-headers': Op<None, { headers: Readonly<Record<string, { hmac: boolean }>> }>;
+    'config/auditing/request-headers/{+header}': Op<SysConfigAuditingRequestHeadersFields, Readonly<Record<string, { hmac: boolean }>>>;
+    'config/control-group': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'config/cors': Op<None, { allow_credentials?: boolean; 'allowed_headers allowed_origins': readonly string[]; enabled: boolean }>;
+    'config/group-policy-application': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'config/state/sanitized': Op<None, { 'administrative_namespace_path plugin_tmpdir post_unseal_trace_directory'?: string; 'allow_audit_log_prefixing disable_cache disable_clustering disable_indexing disable_performance_standby disable_printable_check disable_sealwrap disable_sentinel_trace enable_response_header_hostname enable_response_header_raft_node_id enable_ui imprecise_lease_role_tracking introspection_endpoint raw_storage_endpoint': boolean; 'allow_unauthenticated_workflows disable_mlock disable_ssct_tokens disable_standby_reads enable_post_unseal_trace unsafe_allow_api_audit_creation unsafe_cross_namespace_identity unsafe_relative_paths'?: boolean; 'api_addr cluster_addr cluster_cipher_suites cluster_name detect_deadlocks log_format log_level log_requests_level pid_file plugin_directory': string; 'cache_size default_lease_ttl default_max_request_duration max_lease_ttl plugin_file_permissions plugin_file_uid': number; experiments?: unknown; listeners: readonly { config: { address: string; cluster_address?: string; disable_unauthed_generate_root_endpoints?: boolean; disable_unauthed_rekey_endpoints?: boolean; proxy_protocol_authorized_addrs?: string; proxy_protocol_behavior?: string; tls_disable: boolean }; type: string }[]; remove_irrevocable_lease_after?: number; seals: readonly { disabled: boolean; name?: string; priority?: number; type: string }[]; storage: { cluster_addr: string; disable_clustering: boolean; raft?: { autopilot_reconcile_interval?: string; autopilot_update_interval?: string; max_entry_size: string; node_id?: string; path?: string; performance_multiplier?: string }; redirect_addr: string; type: string }; telemetry?: { add_lease_metrics_namespace_labels: boolean; add_mount_point_rollback_metrics?: boolean; circonus_api_app: string; circonus_api_token: string; circonus_api_url: string; circonus_broker_id: string; circonus_broker_select_tag: string; circonus_check_display_name: string; circonus_check_force_metric_activation: string; circonus_check_id: string; circonus_check_instance_id: string; circonus_check_search_tag: string; circonus_check_tags: string; circonus_submission_interval: string; circonus_submission_url: string; disable_hostname: boolean; dogstatsd_addr: string; dogstatsd_tags: unknown; lease_metrics_epsilon: number; maximum_gauge_cardinality: number; metrics_prefix: string; num_lease_metrics_buckets: number; prometheus_retention_time: number; stackdriver_debug_logs: boolean; stackdriver_location: string; stackdriver_namespace: string; stackdriver_project_id: string; statsd_address: string; statsite_address: string; usage_gauge_period: number } }>;
+    'config/ui/headers/{header}': Op<SysConfigAuditingRequestHeadersFields, { value: string; values?: readonly string[] }>;
+    'experiments': Op<None, { available: readonly string[]; enabled: readonly unknown[] }, 'vault-1.21.0'>;
+    'external-keys/configs/{config}': Op<SysExternalKeysConfigsFields, Values, 'openbao-2.7.2'>;
+    'external-keys/configs/{config}/keys/{key}': Op<SysExternalKeysConfigsKeysFields, Values, 'openbao-2.7.2'>;
+    'generate-root': Op<None, SysGenerateRootData>;
+    'generate-root-token/attempt': Op<None, { 'complete started': boolean; 'nonce pgp_fingerprint'?: string; otp: string; 'otp_length progress required': number }, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'generate-root/attempt': Op<None, SysGenerateRootData>;
+    'ha-status': Op<None, { nodes: readonly { active_node: boolean; api_address: string; clock_skew_ms?: number; cluster_address: string; echo_duration_ms?: number; hostname: string; last_echo: null | string; replication_primary_canary_age_ms?: number; upgrade_version?: string; version: string }[] }>;
+    'health': Op<None, { 'clock_skew_ms echo_duration_ms last_request_forwarding_heartbeat_ms replication_primary_canary_age_ms'?: number; 'cluster_id cluster_name'?: string; 'enterprise ha_connection_healthy performance_standby removed_from_cluster'?: boolean; 'initialized sealed standby': boolean; 'replication_dr_mode replication_performance_mode version': string; server_time_utc: number }>;
+    'host-info': Op<None, { cpu: readonly { cacheSize: number; coreId: string; cores: number; cpu: number; family: string; flags: readonly string[]; mhz: number; microcode: string; model: string; modelName: string; physicalId: string; stepping: number; vendorId: string }[]; cpu_times: readonly { cpu: string; guest: number; guestNice: number; idle: number; iowait: number; irq: number; nice: number; softirq: number; steal: number; system: number; user: number }[]; disk: readonly { free: number; fstype: string; inodesFree: number; inodesTotal: number; inodesUsed: number; inodesUsedPercent: number; path: string; total: number; used: number; usedPercent: number }[]; host: { bootTime: number; hostid: string; hostname: string; kernelArch: string; kernelVersion: string; os: string; platform: string; platformFamily: string; platformVersion: string; procs: number; uptime: number; virtualizationRole: string; virtualizationSystem: string }; memory: { active: number; available: number; buffers: number; cached: number; commitlimit: number; committedas: number; dirty: number; free: number; highfree: number; hightotal: number; hugepagesfree: number; hugepagesize: number; hugepagestotal: number; inactive: number; laundry: number; lowfree: number; lowtotal: number; mapped: number; pagetables: number; shared: number; slab: number; sreclaimable: number; sunreclaim: number; swapcached: number; swapfree: number; swaptotal: number; total: number; used: number; usedPercent: number; vmallocchunk: number; vmalloctotal: number; vmallocused: number; wired: number; writeback: number; writebacktmp: number }; timestamp: string }>;
+    'in-flight-req': Op<None, Readonly<Record<string, { client_id: string; client_remote_address: string; request_method: string; request_path: string; start_time: string }>>>;
+    'init': Op<None, { initialized: boolean }>;
+    'internal/counters/activity': Op<{ current_billing_period?: boolean; 'end_time start_time'?: string; limit_namespaces?: number }, { 'by_namespace months': readonly Values[]; 'end_time start_time': string; total: { acme_clients: number; clients: number; entity_clients: number; non_entity_clients: number; secret_syncs: number } }, 'vault-1.21.0'>;
+    'internal/counters/activity/export': Op<{ 'end_time format start_time'?: string }, null, 'vault-1.21.0'>;
+    'internal/counters/activity/monthly': Op<None, { 'acme_clients clients entity_clients non_entity_clients secret_syncs': number; 'by_namespace months': readonly Values[] } | null, 'vault-1.21.0'>;
+    'internal/counters/config': Op<SysInternalCountersConfigFields, { 'billing_start_timestamp enabled': string; 'minimum_retention_months retention_months': number; 'queries_available reporting_enabled': boolean }, 'vault-1.21.0'>;
+    'internal/counters/entities': Op<None, { counters: { entities: { total: number } } }>;
+    'internal/counters/requests': Op<None, unknown>;
+    'internal/counters/tokens': Op<None, { counters: { service_tokens: { total: number } } }, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'internal/inspect/request': Op<None, { 'cluster_id vault_version': string; 'cluster_id_error entity entity_error groups groups_error plugin_env_error vault_version_error': unknown; data: Values; plugin_env: { vault_version: string }; req: { ClientTokenSource: number; InboundSSCToken: string; auth: unknown; client_id: string; client_token: string; client_token_accessor: string; client_token_remaining_uses: number; connection: { ConnState: unknown; peer_certificates: unknown; proxied_certificates: unknown; remote_addr: string; remote_port: number }; display_name: string; entity_id: string; headers: { Accept: readonly string[] }; id: string; map: unknown; mfa_creds: unknown; mount_accessor: string; mount_point: string; mount_type: string; operation: string; path: string; policy_override: boolean; replication_cluster: string; secret: unknown; unauthenticated: boolean; wrap_info: unknown } }, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'internal/inspect/router/{tag}': Op<{ tag: string }, { root: readonly { accessor: string; mount_namespace: string; mount_path: string; mount_type: string; storage_prefix: string; tainted: boolean; uuid: string }[] }>;
+    'internal/specs/openapi': Op<SysInternalSpecsOpenapiFields, Values>;
+    'internal/ui/authenticated-messages': Op<None, SysInternalUiAuthenticatedMessagesData, 'vault-1.21.0'>;
+    'internal/ui/feature-flags': Op<None, { feature_flags: readonly string[] | null }, 'vault-1.21.0'>;
+    'internal/ui/mounts': Op<None, { auth: Readonly<Record<string, { accessor: string; config: { default_lease_ttl: number; force_no_cache: boolean; max_lease_ttl: number; token_type: string }; deprecation_status?: string; description: string; external_entropy_access: boolean; local: boolean; options: Values | null; plugin_version: string; running_plugin_version: string; running_sha256: string; seal_wrap: boolean; type: string; uuid: string }>>; secret: Readonly<Record<string, { accessor?: string; config?: { allowed_response_headers?: readonly string[]; audit_non_hmac_request_keys?: readonly string[]; default_lease_ttl: number; force_no_cache: boolean; listing_visibility?: string; max_lease_ttl: number; passthrough_request_headers?: readonly string[] }; deprecation_status?: string; description: string; external_entropy_access?: boolean; local?: boolean; options: Texts | null; plugin_version?: string; running_plugin_version?: string; running_sha256?: string; seal_wrap?: boolean; type: string; uuid?: string }>> }>;
+    'internal/ui/mounts/{+path}': Op<CubbyholeFields, { 'accessor deprecation_status description path plugin_version running_plugin_version running_sha256 type uuid': string; config: { audit_non_hmac_request_keys?: readonly string[]; default_lease_ttl: number; force_no_cache: boolean; max_lease_ttl: number }; 'external_entropy_access local seal_wrap': boolean; options: Texts }>;
+    'internal/ui/namespaces': Op<None, SysInternalUiNamespacesData>;
+    'internal/ui/resultant-acl': Op<None, { chroot_namespace?: string; 'exact_paths glob_paths'?: Readonly<Record<string, { capabilities: readonly string[] }>>; root: boolean }>;
+    'internal/ui/unauthenticated-messages': Op<None, SysInternalUiAuthenticatedMessagesData, 'vault-1.21.0'>;
+    'key-status': Op<None, { 'encryptions term': number; install_time: string }>;
+    'leader': Op<None, { 'active_time leader_address leader_cluster_address'?: string; ha_enabled: boolean; 'is_self performance_standby'?: boolean; 'last_wal performance_standby_last_remote_wal raft_applied_index raft_committed_index'?: number }>;
+    'leases': Op<None, { counts?: number; lease_count: number; leases: readonly unknown[] }>;
+    'leases/count': Op<None, { counts: Values; lease_count: number }>;
+    'license/status': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'locked-users': Op<None, { by_namespace: readonly { counts: number; mount_accessors: readonly { alias_identifiers: readonly string[]; counts: number; mount_accessor: string }[]; namespace_id: string; namespace_path: string }[]; total: number }>;
+    'loggers': Op<None, Texts>;
+    'loggers/{+name}': Op<AdLibraryFields, { core: string }>;
+    'managed-keys/{type}/{name}': Op<SysManagedKeysFields, unknown, 'vault-1.21.0+ent'>;
+    'metrics': Op<{ format?: string }, { Counters: readonly { Count: number; Labels: { auth_method?: string; cluster?: string; code?: string; creation_ttl?: string; database?: string; mount_point?: string; namespace?: string; role?: string; seal_wrapper_name?: string; secret_engine?: string; term?: string; token_type?: string; type?: string }; Max: number; Mean: number; Min: number; Name: string; Rate: number; Stddev: number; Sum: number }[]; Gauges: readonly { Labels: { cluster?: string; database?: string; local?: string; node_id?: string; peer_id?: string; queue_id?: string; type?: string }; Name: string; Value: number }[]; Points: readonly unknown[]; Samples: readonly { Count: number; Labels: { cluster?: string; database?: string; namespace?: string; role?: string; seal_wrapper_name?: string }; Max: number; Mean: number; Min: number; Name: string; Rate: number; Stddev: number; Sum: number }[]; Timestamp: string }>;
+    'mfa/method/duo/{name}': Op<AdLibraryFields, unknown, 'vault-1.21.0+ent'>;
+    'mfa/method/okta/{name}': Op<AdLibraryFields, unknown, 'vault-1.21.0+ent'>;
+    'mfa/method/pingid/{name}': Op<AdLibraryFields, unknown, 'vault-1.21.0+ent'>;
+    'mfa/method/totp/{name}': Op<AdLibraryFields, unknown, 'vault-1.21.0+ent'>;
+    'mfa/method/totp/{name}/generate': Op<AdLibraryFields, unknown, 'vault-1.21.0+ent'>;
+    'monitor': Op<{ 'log_format log_level'?: string }, 'bytes'>;
+    'mounts': Op<None, Readonly<Record<string, { accessor: string; config: { allowed_response_headers?: readonly string[]; audit_non_hmac_request_keys?: readonly string[]; default_lease_ttl: number; force_no_cache: boolean; max_lease_ttl: number; passthrough_request_headers?: readonly string[] }; deprecation_status?: string; description: string; external_entropy_access: boolean; local: boolean; options: Texts | null; plugin_version: string; running_plugin_version: string; running_sha256: string; seal_wrap: boolean; type: string; uuid: string }>>>;
+    'mounts/auth/{+path}/tune': Op<CubbyholeFields, SysAuthTuneData, 'vault-1.21.0'>;
+    'mounts/{+path}': Op<CubbyholeFields, { 'accessor deprecation_status description plugin_version running_plugin_version running_sha256 type uuid': string; config: { allowed_response_headers?: readonly string[]; audit_non_hmac_request_keys?: readonly string[]; default_lease_ttl: number; force_no_cache: boolean; listing_visibility?: string; max_lease_ttl: number; passthrough_request_headers?: readonly string[] }; 'external_entropy_access local seal_wrap': boolean; options: Texts }>;
+    'mounts/{+path}/tune': Op<CubbyholeFields, { 'allowed_managed_keys allowed_response_headers audit_non_hmac_request_keys audit_non_hmac_response_keys delegated_auth_accessors passthrough_request_headers'?: readonly string[]; 'default_lease_ttl max_lease_ttl': number; description: string; 'external_entropy_access trim_request_trailing_slashes user_lockout_disable'?: boolean; force_no_cache: boolean; 'identity_token_key listing_visibility plugin_version token_type'?: string; options?: Texts; 'user_lockout_counter_reset_duration user_lockout_duration user_lockout_threshold'?: number }>;
+    'namespaces/{+path}': Op<CubbyholeFields, SysNamespacesData3, 'openbao-2.7.2' | 'openbao-2.6.2' | 'vault-1.21.0+ent'>;
+    'namespaces/{+path}/seal-status': Op<CubbyholeFields, SysNamespacesSealStatusData, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'plugins/catalog': Op<None, { 'auth secret': readonly string[]; database?: readonly string[]; detailed: readonly { builtin: boolean; deprecation_status?: string; name: string; sha256?: string; type: string; version: string }[] }>;
+    'plugins/catalog/{+name}': Op<AdLibraryFields, { args: readonly string[]; 'builtin declarative oci': boolean; 'command deprecation_status name oci_image runtime sha256 version': string } | null>;
+    'plugins/catalog/{type}/{+name}': Op<SysManagedKeysFields, { args: readonly string[] | null; builtin: boolean; 'command deprecation_status name sha256 version': string; 'declarative oci'?: boolean; 'oci_image runtime'?: string }>;
+    'plugins/pins': Op<None, { pinned_versions: readonly unknown[] }, 'vault-1.21.0'>;
+    'plugins/pins/{type}/{name}': Op<SysManagedKeysFields, { 'name type version': string }, 'vault-1.21.0'>;
+    'plugins/reload/backend/status': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'plugins/runtimes/catalog': Op<None, { runtimes: readonly Values[] }, 'vault-1.21.0'>;
+    'plugins/runtimes/catalog/{type}/{name}': Op<SysManagedKeysFields, { 'cgroup_parent name oci_runtime type': string; 'cpu_nanos memory_bytes': number; rootless: boolean }, 'vault-1.21.0'>;
+    'policies/acl/{+name}': Op<AdLibraryFields, { 'allow_slashes_in_identity_templates allow_wildcards_in_identity_templates cas_required'?: boolean; 'expiration modified rules'?: string; 'name policy': string; version?: number }>;
+    'policies/egp/{+name}': Op<AdLibraryFields, unknown, 'vault-1.21.0+ent'>;
+    'policies/password/{+name}': Op<AdLibraryFields, { policy: string }>;
+    'policies/password/{+name}/generate': Op<AdLibraryFields, { password: string }>;
+    'policies/rgp/{+name}': Op<AdLibraryFields, unknown, 'vault-1.21.0+ent'>;
+    'policy': Op<None, { 'keys policies': readonly string[] }>;
+    'policy/{+name}': Op<AdLibraryFields, { 'allow_slashes_in_identity_templates allow_wildcards_in_identity_templates cas_required'?: boolean; 'expiration modified policy'?: string; 'name rules': string; version?: number }>;
+    'pprof': Op<None, 'bytes'>;
+    'pprof/allocs': Op<None, 'bytes'>;
+    'pprof/block': Op<None, 'bytes'>;
+    'pprof/cmdline': Op<None, 'bytes'>;
+    'pprof/goroutine': Op<None, 'bytes'>;
+    'pprof/heap': Op<None, 'bytes'>;
+    'pprof/mutex': Op<None, 'bytes'>;
+    'pprof/profile': Op<None, 'bytes'>;
+    'pprof/symbol': Op<None, 'bytes'>;
+    'pprof/threadcreate': Op<None, 'bytes'>;
+    'pprof/trace': Op<None, 'bytes'>;
+    'quotas/config': Op<None, { absolute_rate_limit_exempt_paths?: null | readonly string[]; 'enable_rate_limit_audit_logging enable_rate_limit_response_headers': boolean; rate_limit_exempt_paths: readonly string[] }>;
+    'quotas/lease-count/{name}': Op<AdLibraryFields, unknown, 'vault-1.21.0+ent'>;
+    'quotas/rate-limit/{name}': Op<AdLibraryFields, { 'block_interval interval rate': number; group_by?: string; inheritable: boolean; 'name path role type': string; secondary_rate?: number }>;
+    'rekey/backup': Op<None, { 'keys keys_base64': Readonly<Record<string, readonly string[]>>; nonce: string }>;
+    'rekey/init': Op<None, { 'backup started verification_required': boolean; 'n progress required t': number; nonce: string; 'nounce verification_nonce'?: string; pgp_fingerprints: readonly string[] | null }>;
+    'rekey/recovery-key-backup': Op<None, { 'keys keys_base64': Values; nonce: string }>;
+    'rekey/verify': Op<None, SysRekeyVerifyData>;
+    'remount/status/{+migration_id}': Op<SysRemountStatusFields, { migration_id: string; migration_info: { source_mount: string; status: string; target_mount: string } }>;
+    'replication/dr/secondary/license/status': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/dr/status': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/performance/primary/dynamic-filter/{id}': Op<{ id: string }, unknown, 'vault-1.21.0+ent'>;
+    'replication/performance/primary/paths-filter/{id}': Op<{ id: string }, unknown, 'vault-1.21.0+ent'>;
+    'replication/performance/secondary/dynamic-filter/{id}': Op<{ id: string }, unknown, 'vault-1.21.0+ent'>;
+    'replication/performance/status': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/status': Op<None, { mode: string }, 'vault-1.21.0'>;
+    'rotate/config': Op<None, SysRotateConfigData>;
+    'rotate/keyring/config': Op<None, SysRotateConfigData, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'rotate/recovery/backup': Op<None, SysRotateRecoveryBackupData, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'rotate/recovery/init': Op<None, { 'backup require_verification'?: boolean; 'n required t': number; pgp_keys?: readonly string[]; 'secret_shares secret_threshold'?: number; started: boolean }, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'rotate/recovery/verify': Op<None, SysRotateRecoveryVerifyData, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'rotate/root/backup': Op<None, SysRotateRecoveryBackupData, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'rotate/root/init': Op<None, { 'backup require_verification verification_required'?: boolean; 'n required t': number; 'nonce verification_nonce'?: string; pgp_keys?: readonly string[]; 'progress secret_shares secret_threshold'?: number; started: boolean }, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'rotate/root/verify': Op<None, SysRotateRecoveryVerifyData, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'seal-status': Op<None, SysSealStatusData>;
+    'sealwrap/rewrap': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'storage/raft/autopilot/configuration': Op<None, { cleanup_dead_servers: boolean; 'dead_server_last_contact_threshold last_contact_threshold server_stabilization_time': string; disable_upgrade_migration?: boolean; 'max_trailing_logs min_quorum': number }>;
+    'storage/raft/autopilot/state': Op<None, { failure_tolerance: number; healthy: boolean; leader: string; non_voters?: readonly string[]; servers: Readonly<Record<string, { address: string; healthy: boolean; id: string; last_contact: string; last_index: number; last_term: number; name: string; node_status: string; node_type: string; stable_since: string; status: string; version: string }>>; voters: readonly string[] }>;
+    'storage/raft/configuration': Op<None, SysStorageRaftConfigurationData>;
+    'storage/raft/snapshot': Op<None, 'bytes'>;
+    'storage/raft/snapshot-auto/config/{name}': Op<AdLibraryFields, unknown, 'vault-1.21.0+ent'>;
+    'storage/raft/snapshot-auto/status/{name}': Op<AdLibraryFields, unknown, 'vault-1.21.0+ent'>;
+    'well-known': Op<None, SysInternalUiNamespacesData, 'vault-1.21.0'>;
+    'well-known/{+label}': Op<{ label: string }, { 'label mount_path mount_uuid prefix': string }, 'vault-1.21.0'>;
+    'workflows/manage/{+path}': Op<CubbyholeFields, SysWorkflowsManageData2, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'wrapping/lookup': Op<GithubLoginFields, SysWrappingLookupData>;
   };
   scan: {
-    'namespaces': { takes: None; gives: SysNamespacesData; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'workflows/manage': { takes: None; gives: SysWorkflowsManageData; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'workflows/manage/{+path}': { takes: { path: string }; gives: Keys; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
+    'namespaces': Op<None, SysNamespacesData2, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'workflows/manage': Op<None, SysWorkflowsManageData, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'workflows/manage/{+path}': Op<CubbyholeFields, Keys, 'openbao-2.7.2' | 'openbao-2.6.2'>;
   };
   write: {
-    'activation-flags/activation-test/activate': { takes: None; gives: { activated: readonly string[] }; on: 'vault-1.21.0' };
-    'activation-flags/force-identity-deduplication/activate': { takes: None; gives: { activated: readonly string[] }; on: 'vault-1.21.0' };
-    'audit-hash/{+path}': { takes: { path: string; input?: string | undefined }; gives: { hash: string } };
-    'audit/{+path}': { takes: { path: string; description?: string | undefined; local?: boolean | undefined; options?: Texts | undefined; type?: string | undefined }; gives: null };
-    'auth/{+path}': { takes: SysAuthFields; gives: null };
-    'auth/{+path}/tune': { takes: SysAuthTuneFields; gives: null };
-    'capabilities': { takes: { path?: readonly string[] | undefined; paths?: readonly string[] | undefined; token?: string | undefined }; gives: Readonly<Record<string, readonly string[]>> };
-    'capabilities-accessor': { takes: { accessor?: string | undefined; path?: readonly string[] | undefined; paths?: readonly string[] | undefined }; gives: Readonly<Record<string, readonly string[]>> };
-    'capabilities-self': { takes: { namespace?: string | undefined; path?: readonly string[] | undefined; paths?: readonly string[] | undefined; token?: string | undefined }; gives: Readonly<Record<string, readonly string[]>> };
-    'config/auditing/request-headers/{+header}': { takes: { header: string; hmac?: boolean | undefined }; gives: null };
-    'config/control-group': { takes: None; gives: unknown; on: 'vault-1.21.0+ent' };
-    'config/cors': { takes: { allow_credentials?: boolean | undefined; allowed_headers?: readonly string[] | undefined; allowed_origins?: readonly string[] | undefined; enable?: boolean | undefined }; gives: null };
-    'config/group-policy-application': { takes: None; gives: unknown; on: 'vault-1.21.0+ent' };
-    'config/reload/{+subsystem}': { takes: { subsystem: string }; gives: null };
-    'config/ui/headers/{header}': { takes: { header: string; multivalue?: boolean | undefined; values?: readonly string[] | undefined }; gives: null };
-    'control-group/authorize': { takes: { accessor?: string | undefined }; gives: { approved: boolean }; on: 'openbao-2.7.2' | 'vault-1.21.0+ent' };
-    'control-group/request': { takes: { accessor?: string | undefined }; gives: { approved: boolean; authorizations: readonly Values[]; request_data: Values | null; request_entity: Values; request_operation: string; request_path: string }; on: 'openbao-2.7.2' | 'vault-1.21.0+ent' };
-    'decode-token': { takes: { encoded_token?: string | undefined; otp?: string | undefined }; gives: { token: string } };
-    'external-keys/configs/{config}': { takes: SysExternalKeysConfigsFields; gives: unknown; on: 'openbao-2.7.2' };
-    'external-keys/configs/{config}/keys/{key}': { takes: SysExternalKeysConfigsKeysFields; gives: unknown; on: 'openbao-2.7.2' };
-    'external-keys/configs/{config}/keys/{key}/grants/{+mount}': { takes: { config: string; key: string; mount: string; [field: string]: unknown }; gives: unknown; on: 'openbao-2.7.2' };
-    'generate-root': { takes: { pgp_key?: string | undefined }; gives: SysGenerateRootData };
-    'generate-root-token/attempt': { takes: { otp?: string | undefined; pgp_key?: string | undefined }; gives: { complete: boolean; nonce: string; otp: string; otp_length: number; pgp_fingerprint: string; progress: number; required: number; started: boolean }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'generate-root-token/update': { takes: { key: string; nonce: string }; gives: { complete: boolean; encoded_token: string; nonce: string; pgp_fingerprint: string; progress: number; required: number; started: boolean }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'generate-root/attempt': { takes: { pgp_key?: string | undefined }; gives: SysGenerateRootData };
-    'generate-root/update': { takes: { key?: string | undefined; nonce?: string | undefined }; gives: SysGenerateRootData };
-    'init': { takes: { pgp_keys?: readonly string[] | undefined; recovery_pgp_keys?: readonly string[] | undefined; recovery_shares?: number | undefined; recovery_threshold?: number | undefined; root_token_pgp_key?: string | undefined; secret_shares?: number | undefined; secret_threshold?: number | undefined; stored_shares?: number | undefined }; gives: { keys: readonly string[]; keys_base64: readonly string[]; recovery_keys?: readonly string[]; recovery_keys_base64?: readonly string[]; root_token: string } };
-    'internal/counters/config': { takes: SysInternalCountersConfigFields; gives: null; on: 'vault-1.21.0' };
-    'internal/specs/openapi': { takes: { context?: string | undefined; generic_mount_paths?: boolean | undefined }; gives: Values };
-    'leases/lookup': { takes: { lease_id?: string | undefined }; gives: { expire_time: string; id: string; issue_time: string; last_renewal: string | null; namespace_path?: string; path?: string; renewable: boolean; revoke_error?: string; ttl: number } };
-    'leases/renew': { takes: { increment?: Duration | undefined; lease_id?: string | undefined; url_lease_id?: string | undefined }; gives: null };
-    'leases/renew/{+url_lease_id}': { takes: SysLeasesRenewFields; gives: null };
-    'leases/revoke': { takes: { lease_id?: string | undefined; sync?: boolean | undefined; url_lease_id?: string | undefined }; gives: null };
-    'leases/revoke-force/{+prefix}': { takes: { prefix: string }; gives: null };
-    'leases/revoke-prefix/{+prefix}': { takes: { prefix: string; sync?: boolean | undefined }; gives: null };
-    'leases/revoke/{+url_lease_id}': { takes: SysLeasesRevokeFields; gives: null };
-    'leases/tidy': { takes: None; gives: null };
-    'locked-users/{+mount_accessor}/unlock/{+alias_identifier}': { takes: { mount_accessor: string; alias_identifier: string }; gives: null };
-    'loggers': { takes: { level?: string | undefined }; gives: null };
-    'loggers/{+name}': { takes: { name: string; level?: string | undefined }; gives: null };
-    'managed-keys/{type}/{name}': { takes: { type: string; name: string }; gives: unknown; on: 'vault-1.21.0+ent' };
-    'managed-keys/{type}/{name}/test/sign': { takes: { type: string; name: string }; gives: unknown; on: 'vault-1.21.0+ent' };
-    'mfa/method/duo/{name}': { takes: { name: string }; gives: unknown; on: 'vault-1.21.0+ent' };
-    'mfa/method/okta/{name}': { takes: { name: string }; gives: unknown; on: 'vault-1.21.0+ent' };
-    'mfa/method/pingid/{name}': { takes: { name: string }; gives: unknown; on: 'vault-1.21.0+ent' };
-    'mfa/method/totp/{name}': { takes: { name: string }; gives: unknown; on: 'vault-1.21.0+ent' };
-    'mfa/method/totp/{name}/admin-destroy': { takes: { name: string }; gives: unknown; on: 'vault-1.21.0+ent' };
-    'mfa/method/totp/{name}/admin-generate': { takes: { name: string }; gives: unknown; on: 'vault-1.21.0+ent' };
-    'mfa/validate': { takes: { mfa_payload: Values; mfa_request_id: string }; gives: unknown };
-    'mounts/auth/{+path}/tune': { takes: SysAuthTuneFields; gives: null; on: 'vault-1.21.0' };
-    'mounts/{+path}': { takes: SysAuthFields; gives: null };
-    'mounts/{+path}/tune': { takes: { path: string; allowed_managed_keys?: readonly string[] | undefined; allowed_response_headers?: readonly string[] | undefined; audit_non_hmac_request_keys?: readonly string[] | undefined; audit_non_hmac_response_keys?: readonly string[] | undefined; default_lease_ttl?: string | undefined; delegated_auth_accessors?: readonly string[] | undefined; description?: string | undefined; identity_token_key?: string | undefined; listing_visibility?: string | undefined; max_lease_ttl?: string | undefined; options?: Texts | undefined; passthrough_request_headers?: readonly string[] | undefined; plugin_version?: string | undefined; token_type?: string | undefined; trim_request_trailing_slashes?: boolean | undefined; user_lockout_config?: Values | undefined }; gives: null };
-    'namespaces/api-lock/lock': { takes: { path?: string | undefined }; gives: { unlock_key: string }; on: 'openbao-2.7.2' | 'openbao-2.6.2' | 'vault-1.21.0+ent' };
-    'namespaces/api-lock/lock/{+path}': { takes: { path: string }; gives: { unlock_key: string }; on: 'openbao-2.7.2' | 'openbao-2.6.2' | 'vault-1.21.0+ent' };
-    'namespaces/api-lock/unlock': { takes: { path?: string | undefined; unlock_key?: string | undefined }; gives: unknown; on: 'openbao-2.7.2' | 'openbao-2.6.2' | 'vault-1.21.0+ent' };
-    'namespaces/api-lock/unlock/{+path}': { takes: { path: string; unlock_key?: string | undefined }; gives: null; on: 'openbao-2.7.2' | 'openbao-2.6.2' | 'vault-1.21.0+ent' };
-    'namespaces/{+path}': { takes: SysNamespacesFields; gives: { custom_metadata: Texts; id: string; key_shares?: readonly string[]; key_threshold?: number; locked: boolean; path: string; tainted: boolean; uuid: string }; on: 'openbao-2.7.2' | 'openbao-2.6.2' | 'vault-1.21.0+ent' };
-    'namespaces/{+path}/seal': { takes: { path: string }; gives: null; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'namespaces/{+path}/unseal': { takes: { path: string; key?: string | undefined; reset?: boolean | undefined }; gives: SysNamespacesSealStatusData; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'plugins/catalog/{+name}': { takes: { name: string; args?: readonly string[] | undefined; command?: string | undefined; download?: boolean | undefined; env?: readonly string[] | undefined; oci?: boolean | undefined; oci_image?: string | undefined; runtime?: string | undefined; sha256?: string | undefined; type?: string | undefined; version?: string | undefined }; gives: unknown };
-    'plugins/catalog/{type}/{+name}': { takes: { type: string; name: string; args?: readonly string[] | undefined; command?: string | undefined; download?: boolean | undefined; env?: readonly string[] | undefined; oci?: boolean | undefined; oci_image?: string | undefined; runtime?: string | undefined; sha256?: string | undefined; version?: string | undefined }; gives: unknown };
-    'plugins/pins/{type}/{name}': { takes: { type: string; name: string; version?: string | undefined }; gives: unknown; on: 'vault-1.21.0' };
-    'plugins/reload/backend': { takes: { mounts?: readonly string[] | undefined; plugin?: string | undefined; scope?: string | undefined }; gives: { reload_id: string } };
-    'plugins/reload/{type}/{name}': { takes: { type: string; name: string; scope?: string | undefined }; gives: { reload_id: string }; on: 'vault-1.21.0' };
-    'plugins/runtimes/catalog/{type}/{name}': { takes: { type: string; name: string; cgroup_parent?: string | undefined; cpu_nanos?: number | undefined; memory_bytes?: number | undefined; oci_runtime?: string | undefined; rootless?: boolean | undefined }; gives: unknown; on: 'vault-1.21.0' };
-    'policies/acl/{+name}': { takes: SysPoliciesAclFields; gives: null };
-    'policies/egp/{+name}': { takes: { name: string }; gives: unknown; on: 'vault-1.21.0+ent' };
-    'policies/password/{+name}': { takes: { name: string; policy?: string | undefined }; gives: null };
-    'policies/rgp/{+name}': { takes: { name: string }; gives: unknown; on: 'vault-1.21.0+ent' };
-    'policy/{+name}': { takes: { name: string; allow_slashes_in_identity_templates?: boolean | undefined; allow_wildcards_in_identity_templates?: boolean | undefined; cas?: number | undefined; cas_required?: boolean | undefined; expiration?: string | undefined; policy?: string | undefined; rules?: string | undefined; ttl?: Duration | undefined }; gives: null };
-    'quotas/config': { takes: { absolute_rate_limit_exempt_paths?: readonly string[] | undefined; enable_rate_limit_audit_logging?: boolean | undefined; enable_rate_limit_response_headers?: boolean | undefined; rate_limit_exempt_paths?: readonly string[] | undefined }; gives: null };
-    'quotas/lease-count/{name}': { takes: { name: string }; gives: unknown; on: 'vault-1.21.0+ent' };
-    'quotas/rate-limit/{name}': { takes: { name: string; block_interval?: Duration | undefined; group_by?: string | undefined; inheritable?: boolean | undefined; interval?: Duration | undefined; path?: string | undefined; rate?: number | undefined; role?: string | undefined; secondary_rate?: number | undefined; type?: string | undefined }; gives: null };
-    'rekey/init': { takes: { backup?: boolean | undefined; pgp_keys?: readonly string[] | undefined; require_verification?: boolean | undefined; secret_shares?: number | undefined; secret_threshold?: number | undefined }; gives: { backup: boolean; n: number; nonce: string; nounce?: string; pgp_fingerprints: null | readonly string[]; progress: number; required: number; started: boolean; t: number; verification_nonce?: string; verification_required: boolean } };
-    'rekey/update': { takes: { key?: string | undefined; nonce?: string | undefined }; gives: { backup: boolean; complete?: boolean; keys?: readonly string[]; keys_base64?: readonly string[]; n?: number; nonce: string; nounce?: string; pgp_fingerprints: readonly string[] | null; progress?: number; required?: number; started?: boolean; t?: number; verification_nonce?: string; verification_required: boolean } };
-    'rekey/verify': { takes: { key?: string | undefined; nonce?: string | undefined }; gives: { complete?: boolean; n?: number; nonce: string; nounce?: string; progress?: number; started?: boolean; t?: number } };
-    'remount': { takes: { from?: string | undefined; to?: string | undefined }; gives: { migration_id: string } };
-    'renew': { takes: { increment?: Duration | undefined; lease_id?: string | undefined }; gives: unknown; on: 'vault-1.21.0' };
-    'renew/{+url_lease_id}': { takes: SysLeasesRenewFields; gives: unknown; on: 'vault-1.21.0' };
-    'replication/dr/primary/demote': { takes: None; gives: unknown; on: 'vault-1.21.0+ent' };
-    'replication/dr/primary/disable': { takes: None; gives: unknown; on: 'vault-1.21.0+ent' };
-    'replication/dr/primary/enable': { takes: None; gives: unknown; on: 'vault-1.21.0' };
-    'replication/dr/primary/revoke-secondary': { takes: None; gives: unknown; on: 'vault-1.21.0+ent' };
-    'replication/dr/primary/secondary-token': { takes: None; gives: unknown; on: 'vault-1.21.0+ent' };
-    'replication/dr/secondary/config/reload/{+subsystem}': { takes: { subsystem: string }; gives: unknown; on: 'vault-1.21.0+ent' };
-    'replication/dr/secondary/disable': { takes: None; gives: unknown; on: 'vault-1.21.0+ent' };
-    'replication/dr/secondary/enable': { takes: None; gives: unknown; on: 'vault-1.21.0' };
-    'replication/dr/secondary/generate-public-key': { takes: None; gives: unknown; on: 'vault-1.21.0+ent' };
-    'replication/dr/secondary/operation-token/delete': { takes: None; gives: unknown; on: 'vault-1.21.0+ent' };
-    'replication/dr/secondary/promote': { takes: None; gives: unknown; on: 'vault-1.21.0' };
-    'replication/dr/secondary/recover': { takes: None; gives: unknown; on: 'vault-1.21.0+ent' };
-    'replication/dr/secondary/reindex': { takes: None; gives: unknown; on: 'vault-1.21.0+ent' };
-    'replication/dr/secondary/update-primary': { takes: None; gives: unknown; on: 'vault-1.21.0+ent' };
-    'replication/performance/primary/demote': { takes: None; gives: unknown; on: 'vault-1.21.0+ent' };
-    'replication/performance/primary/disable': { takes: None; gives: unknown; on: 'vault-1.21.0+ent' };
-    'replication/performance/primary/enable': { takes: None; gives: unknown; on: 'vault-1.21.0' };
-    'replication/performance/primary/paths-filter/{id}': { takes: { id: string }; gives: unknown; on: 'vault-1.21.0+ent' };
-    'replication/performance/primary/revoke-secondary': { takes: None; gives: unknown; on: 'vault-1.21.0+ent' };
-    'replication/performance/primary/secondary-token': { takes: None; gives: unknown; on: 'vault-1.21.0+ent' };
-    'replication/performance/secondary/disable': { takes: None; gives: unknown; on: 'vault-1.21.0+ent' };
-    'replication/performance/secondary/enable': { takes: None; gives: unknown; on: 'vault-1.21.0' };
-    'replication/performance/secondary/generate-public-key': { takes: None; gives: unknown; on: 'vault-1.21.0+ent' };
-    'replication/performance/secondary/promote': { takes: None; gives: unknown; on: 'vault-1.21.0' };
-    'replication/performance/secondary/update-primary': { takes: None; gives: unknown; on: 'vault-1.21.0+ent' };
-    'replication/primary/demote': { takes: None; gives: unknown; on: 'vault-1.21.0+ent' };
-    'replication/primary/disable': { takes: None; gives: unknown; on: 'vault-1.21.0+ent' };
-    'replication/primary/enable': { takes: None; gives: unknown; on: 'vault-1.21.0' };
-    'replication/primary/revoke-secondary': { takes: None; gives: unknown; on: 'vault-1.21.0+ent' };
-    'replication/primary/secondary-token': { takes: None; gives: unknown; on: 'vault-1.21.0+ent' };
-    'replication/recover': { takes: None; gives: unknown; on: 'vault-1.21.0+ent' };
-    'replication/reindex': { takes: None; gives: unknown; on: 'vault-1.21.0+ent' };
-    'replication/secondary/disable': { takes: None; gives: unknown; on: 'vault-1.21.0+ent' };
-    'replication/secondary/enable': { takes: None; gives: unknown; on: 'vault-1.21.0' };
-    'replication/secondary/promote': { takes: None; gives: unknown; on: 'vault-1.21.0' };
-    'replication/secondary/update-primary': { takes: None; gives: unknown; on: 'vault-1.21.0+ent' };
-    'revoke': { takes: { lease_id?: string | undefined; sync?: boolean | undefined }; gives: null; on: 'vault-1.21.0' };
-    'revoke-force/{+prefix}': { takes: { prefix: string }; gives: null; on: 'vault-1.21.0' };
-    'revoke-prefix/{+prefix}': { takes: { prefix: string; sync?: boolean | undefined }; gives: null; on: 'vault-1.21.0' };
-    'revoke/{+url_lease_id}': { takes: SysLeasesRevokeFields; gives: null; on: 'vault-1.21.0' };
-    'rotate': { takes: None; gives: null };
-    'rotate/config': { takes: SysRotateConfigFields; gives: null };
-    'rotate/keyring': { takes: None; gives: null; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'rotate/keyring/config': { takes: SysRotateConfigFields; gives: null; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'rotate/recovery/init': { takes: SysRotateRecoveryInitFields; gives: SysRotateRecoveryInitData; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'rotate/recovery/update': { takes: { key?: string | undefined; nonce?: string | undefined }; gives: SysRotateRecoveryInitData; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'rotate/recovery/verify': { takes: { key?: string | undefined; nonce?: string | undefined }; gives: { complete: boolean; nonce: string }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'rotate/root': { takes: None; gives: null; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'rotate/root/init': { takes: SysRotateRecoveryInitFields; gives: SysRotateRecoveryInitData; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'rotate/root/update': { takes: { key?: string | undefined; nonce?: string | undefined }; gives: { backup?: boolean; complete?: boolean; keys?: readonly string[]; keys_base64?: readonly string[]; n?: number; nonce: string; pgp_fingerprints?: readonly string[] | null; progress?: number; required?: number; started?: boolean; t?: number; verification_nonce: string; verification_required: boolean }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'rotate/root/verify': { takes: { key?: string | undefined; nonce?: string | undefined }; gives: { complete?: boolean; n?: number; nonce: string; progress?: number; started?: boolean; t?: number }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'seal': { takes: None; gives: null };
-    'sealwrap/rewrap': { takes: None; gives: unknown; on: 'vault-1.21.0' };
-    'step-down': { takes: None; gives: null };
-    'storage/raft/autopilot/configuration': { takes: { cleanup_dead_servers?: boolean | undefined; dead_server_last_contact_threshold?: Duration | undefined; disable_upgrade_migration?: boolean | undefined; dr_operation_token?: string | undefined; last_contact_threshold?: Duration | undefined; max_trailing_logs?: number | undefined; min_quorum?: number | undefined; server_stabilization_time?: Duration | undefined }; gives: null };
-    'storage/raft/bootstrap/answer': { takes: { answer?: string | undefined; cluster_addr?: string | undefined; non_voter?: boolean | undefined; sdk_version?: string | undefined; server_id?: string | undefined; upgrade_version?: string | undefined }; gives: unknown };
-    'storage/raft/bootstrap/challenge': { takes: { server_id?: string | undefined }; gives: { challenge: string; seal_config: { backup: boolean; name?: string; nonce: string; pgp_keys: unknown; secret_shares: number; secret_threshold: number; stored_shares?: number; type: string } } };
-    'storage/raft/configuration': { takes: { dr_operation_token?: string | undefined }; gives: SysStorageRaftConfigurationData; on: 'vault-1.21.0' };
-    'storage/raft/demote': { takes: { server_id?: string | undefined }; gives: null; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'storage/raft/promote': { takes: { server_id?: string | undefined }; gives: null; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'storage/raft/remove-peer': { takes: { dr_operation_token?: string | undefined; server_id?: string | undefined }; gives: null };
-    'storage/raft/snapshot': { takes: None; gives: null };
-    'storage/raft/snapshot-auto/config/{name}': { takes: { name: string }; gives: unknown; on: 'vault-1.21.0+ent' };
-    'storage/raft/snapshot-force': { takes: None; gives: null };
-    'tools/hash': { takes: SysToolsHashFields; gives: { sum: string } };
-    'tools/hash/{+urlalgorithm}': { takes: SysToolsHashFields2; gives: { sum: string } };
-    'tools/random': { takes: SysToolsRandomFields; gives: { random_bytes: string } };
-    'tools/random/{+urlbytes}': { takes: SysToolsRandomFields2; gives: { random_bytes: string } };
-    'tools/random/{source}': { takes: SysToolsRandomFields3; gives: { random_bytes: string } };
-    'tools/random/{source}/{+urlbytes}': { takes: SysToolsRandomFields4; gives: { random_bytes: string } };
-    'unseal': { takes: { key?: string | undefined; migrate?: boolean | undefined; reset?: boolean | undefined }; gives: SysSealStatusData };
-    'workflows/execute/{+path}': { takes: { path: string; [field: string]: unknown }; gives: unknown; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'workflows/manage/{+path}': { takes: { path: string; after?: string | undefined; allow_unauthenticated?: boolean | undefined; cas?: number | undefined; cas_required?: boolean | undefined; description?: string | undefined; limit?: number | undefined; workflow: string }; gives: SysWorkflowsManageData2; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'workflows/trace/{+path}': { takes: { path: string; [field: string]: unknown }; gives: Values; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'wrapping/lookup': { takes: { token?: string | undefined }; gives: { creation_path: string; creation_time: string; creation_ttl: number } };
-    'wrapping/rewrap': { takes: { token?: string | undefined }; gives: 'wrapped' };
-    'wrapping/unwrap': { takes: { token?: string | undefined }; gives: unknown };
-    'wrapping/wrap': { takes: { [field: string]: unknown }; gives: 'wrapped' };
+    'activation-flags/activation-test/activate': Op<None, SysActivationFlagsData, 'vault-1.21.0'>;
+    'activation-flags/force-identity-deduplication/activate': Op<None, SysActivationFlagsData, 'vault-1.21.0'>;
+    'audit-hash/{+path}': Op<{ path: string; input?: string }, { hash: string }>;
+    'audit/{+path}': Op<{ path: string; 'description type'?: string; local?: boolean; options?: Texts }, null>;
+    'auth/{+path}': Op<SysAuthFields, null>;
+    'auth/{+path}/tune': Op<SysAuthTuneFields, null>;
+    'capabilities': Op<{ 'path paths'?: readonly string[]; token?: string }, SysCapabilitiesData>;
+    'capabilities-accessor': Op<{ accessor?: string; 'path paths'?: readonly string[] }, SysCapabilitiesData>;
+    'capabilities-self': Op<{ 'namespace token'?: string; 'path paths'?: readonly string[] }, SysCapabilitiesData>;
+    'config/auditing/request-headers/{+header}': Op<{ header: string; hmac?: boolean }, null>;
+    'config/control-group': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'config/cors': Op<{ 'allow_credentials enable'?: boolean; 'allowed_headers allowed_origins'?: readonly string[] }, null>;
+    'config/group-policy-application': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'config/reload/{+subsystem}': Op<SysConfigReloadFields, null>;
+    'config/ui/headers/{header}': Op<{ header: string; multivalue?: boolean; values?: readonly string[] }, null>;
+    'control-group/authorize': Op<TokenLookupAccessorFields, { approved: boolean }, 'openbao-2.7.2' | 'vault-1.21.0+ent'>;
+    'control-group/request': Op<TokenLookupAccessorFields, { approved: boolean; authorizations: readonly Values[]; request_data: Values | null; request_entity: Values; 'request_operation request_path': string }, 'openbao-2.7.2' | 'vault-1.21.0+ent'>;
+    'decode-token': Op<{ 'encoded_token otp'?: string }, { token: string }>;
+    'external-keys/configs/{config}': Op<SysExternalKeysConfigsFields2, null, 'openbao-2.7.2'>;
+    'external-keys/configs/{config}/keys/{key}': Op<SysExternalKeysConfigsKeysFields2, null, 'openbao-2.7.2'>;
+    'external-keys/configs/{config}/keys/{key}/grants/{+mount}': Op<{ 'config key mount': string; [field: string]: unknown }, null, 'openbao-2.7.2'>;
+    'generate-root': Op<SysGenerateRootFields, SysGenerateRootData>;
+    'generate-root-token/attempt': Op<{ 'otp pgp_key'?: string }, { 'complete started': boolean; 'nonce otp pgp_fingerprint': string; 'otp_length progress required': number }, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'generate-root-token/update': Op<{ 'key nonce': string }, { 'complete started': boolean; 'encoded_token nonce pgp_fingerprint': string; 'progress required': number }, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'generate-root/attempt': Op<SysGenerateRootFields, SysGenerateRootData>;
+    'generate-root/update': Op<SysGenerateRootUpdateFields, SysGenerateRootData>;
+    'init': Op<{ 'pgp_keys recovery_pgp_keys'?: readonly string[]; 'recovery_shares recovery_threshold secret_shares secret_threshold stored_shares'?: number; root_token_pgp_key?: string }, { 'keys keys_base64': readonly string[]; 'recovery_keys recovery_keys_base64'?: readonly string[]; root_token: string }>;
+    'internal/counters/config': Op<SysInternalCountersConfigFields, null, 'vault-1.21.0'>;
+    'internal/specs/openapi': Op<SysInternalSpecsOpenapiFields, Values>;
+    'leases/lookup': Op<{ lease_id?: string }, { 'expire_time id issue_time': string; last_renewal: string | null; 'namespace_path path revoke_error'?: string; renewable: boolean; ttl: number }>;
+    'leases/renew': Op<{ increment?: Duration; 'lease_id url_lease_id'?: string }, null>;
+    'leases/renew/{+url_lease_id}': Op<SysLeasesRenewFields, null>;
+    'leases/revoke': Op<{ 'lease_id url_lease_id'?: string; sync?: boolean }, null>;
+    'leases/revoke-force/{+prefix}': Op<SysLeasesLookupFields, null>;
+    'leases/revoke-prefix/{+prefix}': Op<SysLeasesRevokePrefixFields, null>;
+    'leases/revoke/{+url_lease_id}': Op<SysLeasesRevokeFields, null>;
+    'leases/tidy': Op<None, null>;
+    'locked-users/{+mount_accessor}/unlock/{+alias_identifier}': Op<{ 'mount_accessor alias_identifier': string }, null>;
+    'loggers': Op<{ level?: string }, null>;
+    'loggers/{+name}': Op<{ name: string; level?: string }, null>;
+    'managed-keys/{type}/{name}': Op<SysManagedKeysFields, unknown, 'vault-1.21.0+ent'>;
+    'managed-keys/{type}/{name}/test/sign': Op<SysManagedKeysFields, unknown, 'vault-1.21.0+ent'>;
+    'mfa/method/duo/{name}': Op<AdLibraryFields, unknown, 'vault-1.21.0+ent'>;
+    'mfa/method/okta/{name}': Op<AdLibraryFields, unknown, 'vault-1.21.0+ent'>;
+    'mfa/method/pingid/{name}': Op<AdLibraryFields, unknown, 'vault-1.21.0+ent'>;
+    'mfa/method/totp/{name}': Op<AdLibraryFields, unknown, 'vault-1.21.0+ent'>;
+    'mfa/method/totp/{name}/admin-destroy': Op<AdLibraryFields, unknown, 'vault-1.21.0+ent'>;
+    'mfa/method/totp/{name}/admin-generate': Op<AdLibraryFields, unknown, 'vault-1.21.0+ent'>;
+    'mfa/validate': Op<{ mfa_payload: Values; mfa_request_id: string }, 'login'>;
+    'mounts/auth/{+path}/tune': Op<SysAuthTuneFields, null, 'vault-1.21.0'>;
+    'mounts/{+path}': Op<SysAuthFields, null>;
+    'mounts/{+path}/tune': Op<{ path: string; 'allowed_managed_keys allowed_response_headers audit_non_hmac_request_keys audit_non_hmac_response_keys delegated_auth_accessors passthrough_request_headers'?: readonly string[]; 'default_lease_ttl description identity_token_key listing_visibility max_lease_ttl plugin_version token_type'?: string; options?: Texts; trim_request_trailing_slashes?: boolean; user_lockout_config?: Values }, null>;
+    'namespaces/api-lock/lock': Op<{ path?: string }, SysNamespacesApiLockLockData, 'openbao-2.7.2' | 'openbao-2.6.2' | 'vault-1.21.0+ent'>;
+    'namespaces/api-lock/lock/{+path}': Op<CubbyholeFields, SysNamespacesApiLockLockData, 'openbao-2.7.2' | 'openbao-2.6.2' | 'vault-1.21.0+ent'>;
+    'namespaces/api-lock/unlock': Op<{ 'path unlock_key'?: string }, null, 'openbao-2.7.2' | 'openbao-2.6.2' | 'vault-1.21.0+ent'>;
+    'namespaces/api-lock/unlock/{+path}': Op<{ path: string; unlock_key?: string }, null, 'openbao-2.7.2' | 'openbao-2.6.2' | 'vault-1.21.0+ent'>;
+    'namespaces/{+path}': Op<SysNamespacesFields, { custom_metadata: Texts; 'id path uuid': string; key_shares?: readonly string[]; key_threshold?: number; 'locked tainted': boolean }, 'openbao-2.7.2' | 'openbao-2.6.2' | 'vault-1.21.0+ent'>;
+    'namespaces/{+path}/seal': Op<CubbyholeFields, null, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'namespaces/{+path}/unseal': Op<{ path: string; key?: string; reset?: boolean }, SysNamespacesSealStatusData, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'plugins/catalog/{+name}': Op<{ name: string; 'args env'?: readonly string[]; 'command oci_image runtime sha256 type version'?: string; 'download oci'?: boolean }, unknown>;
+    'plugins/catalog/{type}/{+name}': Op<{ 'type name': string; 'args env'?: readonly string[]; 'command oci_image runtime sha256 version'?: string; 'download oci'?: boolean }, null>;
+    'plugins/pins/{type}/{name}': Op<{ 'type name': string; version?: string }, null, 'vault-1.21.0'>;
+    'plugins/reload/backend': Op<{ mounts?: readonly string[]; 'plugin scope'?: string }, SysPluginsReloadBackendData>;
+    'plugins/reload/{type}/{name}': Op<{ 'type name': string; scope?: string }, SysPluginsReloadBackendData, 'vault-1.21.0'>;
+    'plugins/runtimes/catalog/{type}/{name}': Op<{ 'type name': string; 'cgroup_parent oci_runtime'?: string; 'cpu_nanos memory_bytes'?: number; rootless?: boolean }, null, 'vault-1.21.0'>;
+    'policies/acl/{+name}': Op<SysPoliciesAclFields, null>;
+    'policies/egp/{+name}': Op<AdLibraryFields, unknown, 'vault-1.21.0+ent'>;
+    'policies/password/{+name}': Op<{ name: string; policy?: string }, null>;
+    'policies/rgp/{+name}': Op<AdLibraryFields, unknown, 'vault-1.21.0+ent'>;
+    'policy/{+name}': Op<{ name: string; 'allow_slashes_in_identity_templates allow_wildcards_in_identity_templates cas_required'?: boolean; cas?: number; 'expiration policy rules'?: string; ttl?: Duration }, null>;
+    'quotas/config': Op<{ 'absolute_rate_limit_exempt_paths rate_limit_exempt_paths'?: readonly string[]; 'enable_rate_limit_audit_logging enable_rate_limit_response_headers'?: boolean }, null>;
+    'quotas/lease-count/{name}': Op<AdLibraryFields, unknown, 'vault-1.21.0+ent'>;
+    'quotas/rate-limit/{name}': Op<{ name: string; 'block_interval interval'?: Duration; 'group_by path role type'?: string; inheritable?: boolean; 'rate secondary_rate'?: number }, null>;
+    'rekey/init': Op<{ 'backup require_verification'?: boolean; pgp_keys?: readonly string[]; 'secret_shares secret_threshold'?: number }, { 'backup started verification_required': boolean; 'n progress required t': number; nonce: string; 'nounce verification_nonce'?: string; pgp_fingerprints: null | readonly string[] }>;
+    'rekey/update': Op<SysGenerateRootUpdateFields, { 'backup verification_required': boolean; 'complete started'?: boolean; 'keys keys_base64'?: readonly string[]; 'n progress required t'?: number; nonce: string; 'nounce verification_nonce'?: string; pgp_fingerprints: readonly string[] | null }>;
+    'rekey/verify': Op<SysGenerateRootUpdateFields, { 'complete started'?: boolean; 'n progress t'?: number; nonce: string; nounce?: string }>;
+    'remount': Op<{ 'from to'?: string }, SysRemountStatusFields>;
+    'renew': Op<{ increment?: Duration; lease_id?: string }, null, 'vault-1.21.0'>;
+    'renew/{+url_lease_id}': Op<SysLeasesRenewFields, null, 'vault-1.21.0'>;
+    'replication/dr/primary/demote': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/dr/primary/disable': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/dr/primary/enable': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/dr/primary/revoke-secondary': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/dr/primary/secondary-token': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/dr/secondary/config/reload/{+subsystem}': Op<SysConfigReloadFields, unknown, 'vault-1.21.0+ent'>;
+    'replication/dr/secondary/disable': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/dr/secondary/enable': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/dr/secondary/generate-public-key': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/dr/secondary/operation-token/delete': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/dr/secondary/promote': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/dr/secondary/recover': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/dr/secondary/reindex': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/dr/secondary/update-primary': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/performance/primary/demote': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/performance/primary/disable': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/performance/primary/enable': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/performance/primary/paths-filter/{id}': Op<{ id: string }, unknown, 'vault-1.21.0+ent'>;
+    'replication/performance/primary/revoke-secondary': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/performance/primary/secondary-token': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/performance/secondary/disable': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/performance/secondary/enable': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/performance/secondary/generate-public-key': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/performance/secondary/promote': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/performance/secondary/update-primary': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/primary/demote': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/primary/disable': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/primary/enable': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/primary/revoke-secondary': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/primary/secondary-token': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/recover': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/reindex': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/secondary/disable': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/secondary/enable': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/secondary/promote': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'replication/secondary/update-primary': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'revoke': Op<{ lease_id?: string; sync?: boolean }, null, 'vault-1.21.0'>;
+    'revoke-force/{+prefix}': Op<SysLeasesLookupFields, null, 'vault-1.21.0'>;
+    'revoke-prefix/{+prefix}': Op<SysLeasesRevokePrefixFields, null, 'vault-1.21.0'>;
+    'revoke/{+url_lease_id}': Op<SysLeasesRevokeFields, null, 'vault-1.21.0'>;
+    'rotate': Op<None, null>;
+    'rotate/config': Op<SysRotateConfigFields, null>;
+    'rotate/keyring': Op<None, null, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'rotate/keyring/config': Op<SysRotateConfigFields, null, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'rotate/recovery/init': Op<SysRotateRecoveryInitFields, SysRotateRecoveryInitData, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'rotate/recovery/update': Op<SysGenerateRootUpdateFields, SysRotateRecoveryInitData, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'rotate/recovery/verify': Op<SysGenerateRootUpdateFields, { complete: boolean; nonce: string }, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'rotate/root': Op<None, null, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'rotate/root/init': Op<SysRotateRecoveryInitFields, SysRotateRecoveryInitData, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'rotate/root/update': Op<SysGenerateRootUpdateFields, { 'backup complete started'?: boolean; 'keys keys_base64'?: readonly string[]; 'n progress required t'?: number; 'nonce verification_nonce': string; pgp_fingerprints?: readonly string[] | null; verification_required: boolean }, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'rotate/root/verify': Op<SysGenerateRootUpdateFields, { 'complete started'?: boolean; 'n progress t'?: number; nonce: string }, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'seal': Op<None, null>;
+    'sealwrap/rewrap': Op<None, unknown, 'vault-1.21.0+ent'>;
+    'step-down': Op<None, null>;
+    'storage/raft/autopilot/configuration': Op<{ 'cleanup_dead_servers disable_upgrade_migration'?: boolean; 'dead_server_last_contact_threshold last_contact_threshold server_stabilization_time'?: Duration; dr_operation_token?: string; 'max_trailing_logs min_quorum'?: number }, null>;
+    'storage/raft/bootstrap/answer': Op<{ 'answer cluster_addr sdk_version server_id upgrade_version'?: string; non_voter?: boolean }, unknown>;
+    'storage/raft/bootstrap/challenge': Op<SysStorageRaftBootstrapChallengeFields, { challenge: string; seal_config: { backup: boolean; name?: string; nonce: string; pgp_keys: unknown; secret_shares: number; secret_threshold: number; stored_shares?: number; type: string } }>;
+    'storage/raft/configuration': Op<{ dr_operation_token?: string }, SysStorageRaftConfigurationData, 'vault-1.21.0'>;
+    'storage/raft/demote': Op<SysStorageRaftBootstrapChallengeFields, null, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'storage/raft/promote': Op<SysStorageRaftBootstrapChallengeFields, null, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'storage/raft/remove-peer': Op<{ 'dr_operation_token server_id'?: string }, null>;
+    'storage/raft/snapshot': Op<None, null>;
+    'storage/raft/snapshot-auto/config/{name}': Op<AdLibraryFields, unknown, 'vault-1.21.0+ent'>;
+    'storage/raft/snapshot-force': Op<None, null>;
+    'tools/hash': Op<SysToolsHashFields, { sum: string }>;
+    'tools/hash/{+urlalgorithm}': Op<SysToolsHashFields2, { sum: string }>;
+    'tools/random': Op<SysToolsRandomFields, SysToolsRandomData>;
+    'tools/random/{+urlbytes}': Op<SysToolsRandomFields2, SysToolsRandomData>;
+    'tools/random/{source}': Op<SysToolsRandomFields3, SysToolsRandomData>;
+    'tools/random/{source}/{+urlbytes}': Op<SysToolsRandomFields4, SysToolsRandomData>;
+    'unseal': Op<{ key?: string; 'migrate reset'?: boolean }, SysSealStatusData>;
+    'workflows/execute/{+path}': Op<SysWorkflowsExecuteFields, unknown, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'workflows/manage/{+path}': Op<{ 'path workflow': string; 'after description'?: string; 'allow_unauthenticated cas_required'?: boolean; 'cas limit'?: number }, SysWorkflowsManageData2, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'workflows/trace/{+path}': Op<SysWorkflowsExecuteFields, Values, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'wrapping/lookup': Op<GithubLoginFields, SysWrappingLookupData>;
+    'wrapping/rewrap': Op<GithubLoginFields, 'wrapped'>;
+    'wrapping/unwrap': Op<GithubLoginFields, unknown>;
+    'wrapping/wrap': Op<{ [field: string]: unknown }, 'wrapped'>;
+  };
+}
+
+export interface Terraform {
+  delete: {
+    'config': Op<None, null, 'vault-1.21.0'>;
+    'role/{name}': Op<AdLibraryFields, null, 'vault-1.21.0'>;
+  };
+  list: {
+    'role': Op<None, Keys, 'vault-1.21.0'>;
+  };
+  read: {
+    'config': Op<None, { 'address base_path': string }, 'vault-1.21.0'>;
+    'creds/{name}': Op<AdLibraryFields, unknown, 'vault-1.21.0'>;
+    'role/{name}': Op<AdLibraryFields, { 'credential_type name user_id': string; 'max_ttl ttl': number }, 'vault-1.21.0'>;
+  };
+  write: {
+    'config': Op<{ 'address base_path'?: string; token: string }, null, 'vault-1.21.0'>;
+    'creds/{name}': Op<AdLibraryFields, unknown, 'vault-1.21.0'>;
+    'role/{name}': Op<{ name: string; 'credential_type description organization team_id user_id'?: string; 'max_ttl ttl'?: Duration }, null, 'vault-1.21.0'>;
+    'rotate-role/{name}': Op<AdLibraryFields, unknown, 'vault-1.21.0'>;
   };
 }
 
 export interface Totp {
   delete: {
-    'keys/{name}': { takes: { name: string }; gives: null; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
+    'keys/{name}': Op<AdLibraryFields, null>;
   };
   list: {
-    'keys': { takes: None; gives: Keys; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
+    'keys': Op<None, Keys>;
   };
   read: {
-    'code/{name}': { takes: { name: string }; gives: { code: string; expire_time: number; generated: number; period: string }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'keys/{name}': { takes: { name: string }; gives: { account_name: string; algorithm: string; digits: number; issuer: string; period: number }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
+    'code/{name}': Op<AdLibraryFields, { code: string; 'expire_time generated'?: number; period?: string }>;
+    'keys/{name}': Op<AdLibraryFields, { 'account_name algorithm issuer': string; 'digits period': number }>;
   };
   write: {
-    'code/{name}': { takes: { name: string; code?: string | undefined; expire_time?: number | undefined; generated?: number | undefined; period?: string | undefined }; gives: { valid: boolean }; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'keys/{name}': { takes: { name: string; account_name?: string | undefined; algorithm?: string | undefined; digits?: number | undefined; exported?: boolean | undefined; generate?: boolean | undefined; issuer?: string | undefined; key?: string | undefined; key_size?: number | undefined; period?: Duration | undefined; qr_size?: number | undefined; skew?: number | undefined; url?: string | undefined }; gives: { barcode: string; url: string } | null; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
+    'code/{name}': Op<{ name: string; 'code period'?: string; 'expire_time generated'?: number }, TotpCodeData>;
+    'keys/{name}': Op<{ name: string; 'account_name algorithm issuer key url'?: string; 'digits key_size qr_size skew'?: number; 'exported generate'?: boolean; period?: Duration }, { 'barcode url': string } | null>;
   };
 }
 
 export interface Transit {
   delete: {
-    'keys/{name}': { takes: { name: string }; gives: null };
-    'keys/{name}/soft-delete': { takes: { name: string }; gives: null; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
+    'keys/{name}': Op<AdLibraryFields, null>;
+    'keys/{name}/soft-delete': Op<AdLibraryFields, null, 'openbao-2.7.2' | 'openbao-2.6.2'>;
   };
   list: {
-    'keys': { takes: None; gives: Keys };
+    'keys': Op<None, Keys>;
   };
   read: {
-    'backup/{name}': { takes: { name: string }; gives: { backup: string } };
-    'byok-export/{destination}/{source}': { takes: { destination: string; source: string }; gives: { keys: Texts; name: string; type: string } };
-    'byok-export/{destination}/{source}/{+version}': { takes: { destination: string; source: string; version: string }; gives: { keys: Texts; name: string; type: string } };
-    'cache-config': { takes: None; gives: { size: number } };
-    'config/keys': { takes: None; gives: { disable_upsert: boolean } };
-    'export/{type}/{name}': { takes: { type: string; name: string }; gives: { keys: Texts; name: string; type: string } };
-    'export/{type}/{name}/{+version}': { takes: { type: string; name: string; version: string }; gives: { keys: Texts; name: string; type: string } };
-    'keys/{name}': { takes: { name: string }; gives: TransitKeysData };
-    'wrapping_key': { takes: None; gives: { public_key: string } };
+    'backup/{name}': Op<AdLibraryFields, { backup: string }>;
+    'byok-export/{destination}/{source}': Op<{ 'destination source': string }, TransitByokExportData>;
+    'byok-export/{destination}/{source}/{+version}': Op<{ 'destination source version': string }, TransitByokExportData>;
+    'cache-config': Op<None, TransitCacheConfigData>;
+    'config/keys': Op<None, TransitConfigKeysData>;
+    'export/{type}/{name}': Op<SysManagedKeysFields, TransitByokExportData>;
+    'export/{type}/{name}/{+version}': Op<{ 'type name version': string }, TransitByokExportData>;
+    'keys/{name}': Op<AdLibraryFields, TransitKeysData>;
+    'wrapping_key': Op<None, MongodbatlasConfigData>;
   };
   write: {
-    'cache-config': { takes: { size?: number | undefined }; gives: { size: number } };
-    'config/keys': { takes: { disable_upsert?: boolean | undefined }; gives: { disable_upsert: boolean } };
-    'datakey/{plaintext}/{name}': { takes: { plaintext: string; name: string; associated_data?: string | undefined; bits?: number | undefined; context?: string | undefined; key_version?: number | undefined; nonce?: string | undefined; padding_scheme?: string | undefined }; gives: { ciphertext: string; key_version: number; plaintext?: string } };
-    'decrypt/{name}': { takes: { name: string; associated_data?: string | undefined; batch_input?: readonly Values[] | undefined; ciphertext?: string | undefined; context?: string | undefined; nonce?: string | undefined; padding_scheme?: string | undefined; partial_failure_response_code?: number | undefined }; gives: { batch_results?: readonly { error?: string; plaintext: string; reference: string }[]; plaintext?: string } };
-    'derive-key/{name}': { takes: { name: string; base_key_name?: string | undefined; base_key_version?: number | undefined; derived_key_type?: string | undefined; key_derivation_algorithm?: string | undefined; peer_public_key?: string | undefined }; gives: null; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'encrypt/{name}': { takes: { name: string; associated_data?: string | undefined; batch_input?: readonly Values[] | undefined; context?: string | undefined; convergent_encryption?: boolean | undefined; iv?: string | undefined; key_version?: number | undefined; nonce?: string | undefined; padding_scheme?: string | undefined; partial_failure_response_code?: number | undefined; plaintext?: string | undefined; type?: string | undefined }; gives: { batch_results?: readonly { ciphertext?: string; error?: string; key_version?: number; reference: string }[]; ciphertext?: string; key_version?: number } };
-    'hash': { takes: SysToolsHashFields; gives: { sum: string } };
-    'hash/{+urlalgorithm}': { takes: SysToolsHashFields2; gives: { sum: string } };
-    'hmac/{name}': { takes: { name: string; algorithm?: string | undefined; batch_input?: readonly Values[] | undefined; input?: string | undefined; key_version?: number | undefined; urlalgorithm?: string | undefined }; gives: { batch_results?: readonly { hmac: string; reference: string; valid?: boolean }[]; hmac?: string } };
-    'hmac/{name}/{+urlalgorithm}': { takes: { name: string; urlalgorithm: string; algorithm?: string | undefined; batch_input?: readonly Values[] | undefined; input?: string | undefined; key_version?: number | undefined }; gives: { hmac: string } };
-    'keys/{name}': { takes: { name: string; allow_plaintext_backup?: boolean | undefined; auto_rotate_period?: Duration | undefined; context?: string | undefined; convergent_encryption?: boolean | undefined; derived?: boolean | undefined; exportable?: boolean | undefined; external_key_ref?: string | undefined; hybrid_key_type_ec?: string | undefined; hybrid_key_type_pqc?: string | undefined; key_size?: number | undefined; managed_key_id?: string | undefined; managed_key_name?: string | undefined; parameter_set?: string | undefined; type?: string | undefined }; gives: TransitKeysData };
-    'keys/{name}/config': { takes: { name: string; allow_plaintext_backup?: boolean | undefined; auto_rotate_period?: Duration | undefined; deletion_allowed?: boolean | undefined; exportable?: boolean | undefined; min_decryption_version?: number | undefined; min_encryption_version?: number | undefined }; gives: TransitKeysData };
-    'keys/{name}/csr': { takes: { name: string; csr?: string | undefined; version?: number | undefined }; gives: { csr: string; name: string; type: string } };
-    'keys/{name}/import': { takes: { name: string; allow_plaintext_backup?: boolean | undefined; allow_rotation?: boolean | undefined; auto_rotate_period?: Duration | undefined; ciphertext?: string | undefined; context?: string | undefined; derived?: boolean | undefined; exportable?: boolean | undefined; hash_function?: string | undefined; public_key?: string | undefined; type?: string | undefined }; gives: null };
-    'keys/{name}/import_version': { takes: { name: string; ciphertext?: string | undefined; hash_function?: string | undefined; public_key?: string | undefined; version?: number | undefined }; gives: null };
-    'keys/{name}/rotate': { takes: { name: string; external_key_ref?: string | undefined; managed_key_id?: string | undefined; managed_key_name?: string | undefined }; gives: TransitKeysRotateData };
-    'keys/{name}/set-certificate': { takes: { name: string; certificate_chain: string; version?: number | undefined }; gives: unknown };
-    'keys/{name}/soft-delete-restore': { takes: { name: string }; gives: null; on: 'openbao-2.7.2' | 'openbao-2.6.2' };
-    'keys/{name}/trim': { takes: { name: string; min_available_version?: number | undefined }; gives: TransitKeysRotateData };
-    'random': { takes: SysToolsRandomFields; gives: { random_bytes: string } };
-    'random/{+urlbytes}': { takes: SysToolsRandomFields2; gives: { random_bytes: string } };
-    'random/{source}': { takes: SysToolsRandomFields3; gives: { random_bytes: string } };
-    'random/{source}/{+urlbytes}': { takes: SysToolsRandomFields4; gives: { random_bytes: string } };
-    'restore': { takes: { backup?: string | undefined; force?: boolean | undefined; name?: string | undefined }; gives: null };
-    'restore/{+name}': { takes: { name: string; backup?: string | undefined; force?: boolean | undefined }; gives: null };
-    'rewrap/{name}': { takes: { name: string; batch_input?: readonly Values[] | undefined; ciphertext?: string | undefined; context?: string | undefined; decrypt_padding_scheme?: string | undefined; encrypt_padding_scheme?: string | undefined; key_version?: number | undefined; nonce?: string | undefined }; gives: { batch_results?: readonly { ciphertext: string; key_version: number; reference: string }[]; ciphertext?: string; key_version?: number } };
-    'sign/{name}': { takes: { name: string; algorithm?: string | undefined; batch_input?: readonly Values[] | undefined; context?: string | undefined; hash_algorithm?: string | undefined; input?: string | undefined; key_version?: number | undefined; marshaling_algorithm?: string | undefined; prehashed?: boolean | undefined; salt_length?: string | undefined; signature_algorithm?: string | undefined; signature_context?: string | undefined; urlalgorithm?: string | undefined }; gives: { batch_results?: readonly { key_version: number; reference: string; signature: string }[]; key_version?: number; signature?: string } };
-    'sign/{name}/{+urlalgorithm}': { takes: { name: string; urlalgorithm: string; algorithm?: string | undefined; batch_input?: readonly Values[] | undefined; context?: string | undefined; hash_algorithm?: string | undefined; input?: string | undefined; key_version?: number | undefined; marshaling_algorithm?: string | undefined; prehashed?: boolean | undefined; salt_length?: string | undefined; signature_algorithm?: string | undefined; signature_context?: string | undefined }; gives: { key_version: number; signature: string } };
-    'verify/{name}': { takes: { name: string; algorithm?: string | undefined; batch_input?: readonly Values[] | undefined; cmac?: string | undefined; context?: string | undefined; hash_algorithm?: string | undefined; hmac?: string | undefined; input?: string | undefined; mac_length?: number | undefined; marshaling_algorithm?: string | undefined; prehashed?: boolean | undefined; salt_length?: string | undefined; signature?: string | undefined; signature_algorithm?: string | undefined; signature_context?: string | undefined; urlalgorithm?: string | undefined }; gives: { batch_results?: readonly { reference: string; valid: boolean }[]; valid?: boolean } };
-    'verify/{name}/{+urlalgorithm}': { takes: { name: string; urlalgorithm: string; algorithm?: string | undefined; batch_input?: readonly Values[] | undefined; cmac?: string | undefined; context?: string | undefined; hash_algorithm?: string | undefined; hmac?: string | undefined; input?: string | undefined; mac_length?: number | undefined; marshaling_algorithm?: string | undefined; prehashed?: boolean | undefined; salt_length?: string | undefined; signature?: string | undefined; signature_algorithm?: string | undefined; signature_context?: string | undefined }; gives: { valid: boolean } };
+    'cache-config': Op<{ size?: number }, TransitCacheConfigData>;
+    'config/keys': Op<{ disable_upsert?: boolean }, TransitConfigKeysData>;
+    'datakey/{plaintext}/{name}': Op<{ 'plaintext name': string; 'associated_data context nonce padding_scheme'?: string; 'bits key_version'?: number }, { ciphertext: string; key_version: number; plaintext?: string }>;
+    'decrypt/{name}': Op<{ name: string; 'associated_data ciphertext context nonce padding_scheme'?: string; batch_input?: readonly Values[]; partial_failure_response_code?: number }, { batch_results?: readonly { error?: string; plaintext: string; reference: string }[]; plaintext?: string }>;
+    'derive-key/{name}': Op<{ name: string; 'base_key_name derived_key_type key_derivation_algorithm peer_public_key'?: string; base_key_version?: number }, null, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'encrypt/{name}': Op<{ name: string; 'associated_data context iv nonce padding_scheme plaintext type'?: string; batch_input?: readonly Values[]; convergent_encryption?: boolean; 'key_version partial_failure_response_code'?: number }, { batch_results?: readonly { ciphertext?: string; error?: string; key_version?: number; reference: string }[]; ciphertext?: string; key_version?: number }>;
+    'hash': Op<SysToolsHashFields, { sum: string }>;
+    'hash/{+urlalgorithm}': Op<SysToolsHashFields2, { sum: string }>;
+    'hmac/{name}': Op<{ name: string; 'algorithm input urlalgorithm'?: string; batch_input?: readonly Values[]; key_version?: number }, { batch_results?: readonly { hmac: string; reference: string; valid?: boolean }[]; hmac?: string }>;
+    'hmac/{name}/{+urlalgorithm}': Op<{ 'name urlalgorithm': string; 'algorithm input'?: string; batch_input?: readonly Values[]; key_version?: number }, { hmac: string }>;
+    'keys/{name}': Op<{ name: string; 'allow_plaintext_backup convergent_encryption derived exportable'?: boolean; auto_rotate_period?: Duration; 'context external_key_ref hybrid_key_type_ec hybrid_key_type_pqc managed_key_id managed_key_name parameter_set type'?: string; key_size?: number }, TransitKeysData>;
+    'keys/{name}/config': Op<{ name: string; 'allow_plaintext_backup deletion_allowed exportable'?: boolean; auto_rotate_period?: Duration; 'min_decryption_version min_encryption_version'?: number }, TransitKeysData>;
+    'keys/{name}/csr': Op<{ name: string; csr?: string; version?: number }, { 'csr name type': string }>;
+    'keys/{name}/import': Op<{ name: string; 'allow_plaintext_backup allow_rotation derived exportable'?: boolean; auto_rotate_period?: Duration; 'ciphertext context hash_function public_key type'?: string }, null>;
+    'keys/{name}/import_version': Op<{ name: string; 'ciphertext hash_function public_key'?: string; version?: number }, null>;
+    'keys/{name}/rotate': Op<{ name: string; 'external_key_ref managed_key_id managed_key_name'?: string }, TransitKeysRotateData>;
+    'keys/{name}/set-certificate': Op<{ 'name certificate_chain': string; version?: number }, { 'certificate_chain name type': string }>;
+    'keys/{name}/soft-delete-restore': Op<AdLibraryFields, null, 'openbao-2.7.2' | 'openbao-2.6.2'>;
+    'keys/{name}/trim': Op<{ name: string; min_available_version?: number }, TransitKeysRotateData>;
+    'random': Op<SysToolsRandomFields, SysToolsRandomData>;
+    'random/{+urlbytes}': Op<SysToolsRandomFields2, SysToolsRandomData>;
+    'random/{source}': Op<SysToolsRandomFields3, SysToolsRandomData>;
+    'random/{source}/{+urlbytes}': Op<SysToolsRandomFields4, SysToolsRandomData>;
+    'restore': Op<{ 'backup name'?: string; force?: boolean }, null>;
+    'restore/{+name}': Op<{ name: string; backup?: string; force?: boolean }, null>;
+    'rewrap/{name}': Op<{ name: string; batch_input?: readonly Values[]; 'ciphertext context decrypt_padding_scheme encrypt_padding_scheme nonce'?: string; key_version?: number }, { batch_results?: readonly { ciphertext: string; key_version: number; reference: string }[]; ciphertext?: string; key_version?: number }>;
+    'sign/{name}': Op<{ name: string; 'algorithm context hash_algorithm input marshaling_algorithm salt_length signature_algorithm signature_context urlalgorithm'?: string; batch_input?: readonly Values[]; key_version?: number; prehashed?: boolean }, { batch_results?: readonly { key_version: number; reference: string; signature: string }[]; key_version?: number; signature?: string }>;
+    'sign/{name}/{+urlalgorithm}': Op<{ 'name urlalgorithm': string; 'algorithm context hash_algorithm input marshaling_algorithm salt_length signature_algorithm signature_context'?: string; batch_input?: readonly Values[]; key_version?: number; prehashed?: boolean }, { key_version: number; signature: string }>;
+    'verify/{name}': Op<{ name: string; 'algorithm cmac context hash_algorithm hmac input marshaling_algorithm salt_length signature signature_algorithm signature_context urlalgorithm'?: string; batch_input?: readonly Values[]; mac_length?: number; prehashed?: boolean }, { batch_results?: readonly { reference: string; valid: boolean }[]; valid?: boolean }>;
+    'verify/{name}/{+urlalgorithm}': Op<{ 'name urlalgorithm': string; 'algorithm cmac context hash_algorithm hmac input marshaling_algorithm salt_length signature signature_algorithm signature_context'?: string; batch_input?: readonly Values[]; mac_length?: number; prehashed?: boolean }, TotpCodeData>;
   };
 }
 
 /** What `api` takes: each engine by the name of its type. */
 export interface Engines {
+  'ad': Ad;
+  'alicloud': Alicloud;
+  'auth/alicloud': AuthAlicloud;
   'auth/approle': AuthApprole;
+  'auth/aws': AuthAws;
+  'auth/azure': AuthAzure;
   'auth/cert': AuthCert;
+  'auth/cf': AuthCf;
+  'auth/gcp': AuthGcp;
+  'auth/github': AuthGithub;
   'auth/jwt': AuthJwt;
   'auth/kerberos': AuthKerberos;
   'auth/kubernetes': AuthKubernetes;
   'auth/ldap': AuthLdap;
+  'auth/oci': AuthOci;
+  'auth/okta': AuthOkta;
   'auth/radius': AuthRadius;
   'auth/token': AuthToken;
   'auth/userpass': AuthUserpass;
+  'aws': Aws;
+  'azure': Azure;
+  'consul': Consul;
   'cubbyhole': Cubbyhole;
   'database': Database;
+  'gcp': Gcp;
+  'gcpkms': Gcpkms;
   'identity': Identity;
   'kubernetes': Kubernetes;
   'kv1': Kv1;
   'kv2': Kv2;
   'ldap': Ldap;
+  'mongodbatlas': Mongodbatlas;
+  'nomad': Nomad;
   'pki': Pki;
   'rabbitmq': Rabbitmq;
   'ssh': Ssh;
   'sys': Sys;
+  'terraform': Terraform;
   'totp': Totp;
   'transit': Transit;
   'auth/oidc': AuthJwt;
+  'auth/pcf': AuthCf;
   'openldap': Ldap;
 }

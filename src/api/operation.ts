@@ -23,22 +23,45 @@ export interface OwnFields {
 export interface Operation {
   readonly takes: object;
   readonly gives: unknown;
-  readonly on?: string;
+  readonly on: string;
 }
+
+/**
+ * A line of the table. Fields of one type share a key there, as in `{ 'ttl max_ttl'?: Duration }`, and are split only
+ * when they are used. That saves the compiler memory.
+ */
+export interface Op<Takes, Gives, On = never> {
+  readonly takes: Split<Takes>;
+  readonly gives: Split<Gives>;
+  readonly on: On;
+}
+
+type Split<Fields> = Fields extends Values
+  ? { [Names in keyof Fields as Words<Names>]: Fields[Names] }
+  : Fields;
+
+type Words<Text, Found = never> = Text extends `${infer Word} ${infer Rest}`
+  ? Words<Rest, Found | Word>
+  : Extract<Found | Text, PropertyKey>;
+
+/** An optional field may be `undefined`, also with `exactOptionalPropertyTypes`. */
+type OrUndefined<Fields> = {
+  [Name in keyof Fields]: None extends Pick<Fields, Name> ? Fields[Name] | undefined : Fields[Name];
+};
 
 /** Options of an operation that not every server has. `Servers` names those that do; there is nothing to pass. */
 export interface OnlyOn<Servers> extends CallOptions {
   readonly servers?: Servers;
 }
 
-type Options<Called> = Called extends { readonly on: infer Servers } ? OnlyOn<Servers> : CallOptions;
+type Options<Called extends Operation> = [Called['on']] extends [never] ? CallOptions : OnlyOn<Called['on']>;
 
 /** What is passed after the path: the fields, unless none is needed, and options. */
 export type OperationArguments<Called extends Operation> = [Called['gives']] extends ['bytes']
-  ? [fields: Called['takes'], options: Options<Called> & { readonly expect: 'stream' }]
+  ? [fields: OrUndefined<Called['takes']>, options: Options<Called> & { readonly expect: 'stream' }]
   : None extends Called['takes']
-    ? [fields?: Called['takes'], options?: Options<Called>]
-    : [fields: Called['takes'], options?: Options<Called>];
+    ? [fields?: OrUndefined<Called['takes']>, options?: Options<Called>]
+    : [fields: OrUndefined<Called['takes']>, options?: Options<Called>];
 
 /** What an operation answers: `data` in an envelope, a login, a wrapping token, or a stream of bytes. */
 export type OperationAnswer<Gives> = [Gives] extends ['login']

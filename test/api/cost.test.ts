@@ -31,12 +31,12 @@ function costOf(code: string): { readonly types: number; readonly files: readonl
   return { types: program.getTypeCount(), files: program.getSourceFiles().map(({ fileName }) => fileName) };
 }
 
-// Measured with the built package: 0.2 s and 7 MB more for these three calls.
+// The compiler's memory grows with the size of the table: about 8 MB for these three calls.
 test('three typed calls cost a compiler little, and a program without them does not read the table', () => {
   const without = costOf(client);
   const typed = costOf(client + typedCalls);
   const table = join(root, 'src/api/engines.ts');
   expect([without, typed].map(({ files }) => files.includes(table))).toEqual([false, true]);
-  expect(typed.types - without.types).toBeLessThan(4000);
-  expect(statSync(table).size).toBeLessThan(350_000);
+  expect(typed.types - without.types).toBeLessThan(2000);
+  expect(statSync(table).size).toBeLessThan(230_000);
 });

@@ -12,7 +12,7 @@ test('the table of types is what `npm run api-types` writes', () => {
 test('the table has every operation that was recorded, once', () => {
   const names = readTable().map(({ name }) => name);
   const recorded = new Set(readServers().flatMap(({ operations }) => Object.keys(operations)));
-  expect(names.length).toBeGreaterThan(900);
+  expect(names.length).toBeGreaterThan(1200);
   expect([...names].sort()).toEqual([...recorded].sort());
 });
 

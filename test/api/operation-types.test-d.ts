@@ -20,6 +20,17 @@ test('an operation takes its own fields and answers its own data', async () => {
   void api(vault, 'transits');
 });
 
+test('only an optional field may be undefined, and a plugin may take fields of its own', async () => {
+  const aws = api(vault, 'aws');
+  const { data } = await aws.write('sts/{name}', { name: 'app', role_arn: undefined });
+  expectTypeOf(data.access_key).toEqualTypeOf<string>();
+  // @ts-expect-error: the name is needed
+  void aws.write('sts/{name}', { name: undefined });
+  void api(vault, 'database').write('config/{name}', { name: 'db', connection_url: 'x' });
+  // @ts-expect-error: the name is still needed
+  void api(vault, 'database').write('config/{name}', { connection_url: 'x' });
+});
+
 test('logins, lists and streams have types of their own', async () => {
   const login = api(vault, 'auth/userpass').write('login/{username}', { username: 'ada', password: 'x' });
   expectTypeOf(login).resolves.toEqualTypeOf<AuthEnvelope>();

@@ -20,7 +20,7 @@ export function readTable(): readonly TableEntry[] {
   for (const line of tables.split('\n')) {
     engine = /^export interface (\w+) \{$/.exec(line)?.[1] ?? engine;
     verb = /^ {2}(\w+): \{$/.exec(line)?.[1] ?? verb;
-    const [, path, on = ''] = /^ {4}'(.*?)': \{.*?(?:; on: ([^;]+))? \};$/.exec(line) ?? [];
+    const [, path, on = ''] = /^ {4}'(.*?)': Op<.*?(?:, ('(?:openbao|vault)-[^;]+))?>;$/.exec(line) ?? [];
     if (path === undefined) continue;
     entries.push({
       name: `${nameOf.get(engine)} ${verb} ${path}`.trimEnd(),

@@ -67,6 +67,10 @@ export async function tourAppRole(recorder: Recorder): Promise<void> {
   await write('role/{role_name}/secret-id/destroy', { role_name, secret_id });
   const { secret_id_accessor: second } = await write('role/{role_name}/secret-id', { role_name });
   await write('role/{role_name}/secret-id-accessor/destroy', { role_name, secret_id_accessor: second });
+  const { secret_id_accessor: third } = await write('role/{role_name}/secret-id', { role_name });
+  await recorder
+    .at('auth/approle')
+    .delete('role/{role_name}/secret-id-accessor/destroy', { role_name, secret_id_accessor: third });
   await write('tidy/secret-id');
 
   const users = recorder.at('auth/userpass');
@@ -117,7 +121,12 @@ export async function tourOtherLogins(recorder: Recorder): Promise<void> {
   await radius.write('users/{name}', { name: 'ada', policies: ['default'] });
   await radius.list('users');
   const kerberos = recorder.at('auth/kerberos');
-  await kerberos.write('config', { keytab: 'dG91cg==', service_account: 'tour' });
+  // Version 2 of the format, with one entry: tour@A and an AES key of zeroes.
+  const keytab = Buffer.from(
+    `05020000002800010001410004746f757200000001000000000100110010${'00'.repeat(16)}`,
+    'hex',
+  );
+  await kerberos.write('config', { keytab: keytab.toString('base64'), service_account: 'tour' });
   await kerberos.write('config/ldap', { url: 'ldap://127.0.0.1:1' });
   await kerberos.write('groups/{name}', { name: 'ops', policies: ['default'] });
   await kerberos.list('groups');

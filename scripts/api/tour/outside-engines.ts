@@ -78,6 +78,7 @@ export async function tourWebServices(recorder: Recorder): Promise<void> {
   await logins.write('config', { kubernetes_host: address, ...reviewer });
   const names = { bound_service_account_names: ['app'], bound_service_account_namespaces: ['default'] };
   await logins.write('role/{name}', { name: 'app', ...names, token_policies: ['default'] });
+  await logins.list('role');
   await logins.write('login', { role: 'app', jwt: serviceAccountToken() });
   for (const verb of ['read', 'delete'] as const)
     await recorder.sweep([verb], name => !/^(?:rabbitmq|kubernetes|auth\/kubernetes)/.test(name));
@@ -93,6 +94,8 @@ export async function tourLdap(recorder: Recorder): Promise<void> {
   await logins.write('users/{name}', { name: 'ada', policies: ['default'] });
   await logins.write('groups/{name}', { name: 'ops', policies: ['default'] });
   await logins.write('login/{username}', { username: 'ada', password: 'tour' });
+  await logins.write('config', { url, ...bind });
+  await logins.write('config/rotate-root');
   for (const path of ['users', 'groups']) await logins.list(path);
 
   const { read, write, list } = recorder.at('ldap');

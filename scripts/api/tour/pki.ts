@@ -1,3 +1,4 @@
+import { der, integer, objectId, sequence } from '../../../src/testing/x509/der.ts';
 import type { Recorder } from '../recorder.ts';
 
 /** A root, an intermediate below it, and certificates of both. */
@@ -57,6 +58,9 @@ export async function tourPki(recorder: Recorder): Promise<void> {
   await write('issuer/{issuer_ref}/sign-verbatim/{role}', { issuer_ref: 'root', role: 'web', csr });
   await read('cert/{serial}', { serial: issued['serial_number'] });
   await list('certs');
+  const hash = der(4, Buffer.alloc(20));
+  const unknown = sequence(sequence(objectId('2b0e03021a')), hash, hash, integer(1));
+  await read('ocsp/{req}', { req: sequence(sequence(sequence(sequence(unknown)))).toString('base64') });
   await write('revoke', { serial_number: issued['serial_number'] });
   await write('revoke-with-key', { certificate: own, private_key });
   for (const path of ['certs/revoked', 'certs/detailed', 'certs/revocation-queue', 'certs/unified-revoked'])

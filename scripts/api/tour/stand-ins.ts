@@ -1,5 +1,6 @@
 import { createServer as createHttpServer, type IncomingMessage } from 'node:http';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import { der, sequence } from '../../../src/testing/x509/der.ts';
 
 /** A service on loopback that says yes to everything, so that engines which need it have something to answer. */
 export interface StandIn extends AsyncDisposable {
@@ -8,7 +9,8 @@ export interface StandIn extends AsyncDisposable {
 
 async function listen(server: Server): Promise<StandIn> {
   await new Promise<void>(resolve => server.listen(0, '127.0.0.1', resolve));
-  const close = (): Promise<void> => new Promise(resolve => server.close(() => resolve()));
+  // Some plugins never close their connections, so this does not wait for them.
+  const close = async (): Promise<void> => void server.close();
   return { port: (server.address() as AddressInfo).port, [Symbol.asyncDispose]: close };
 }
 
@@ -61,12 +63,9 @@ function serveLdap(socket: Socket): void {
     if (answer === undefined) return void socket.end();
     const message = (body: Buffer): Buffer =>
       Buffer.concat([Buffer.from([0x30, id.length + body.length]), id, body]);
-    const name = Buffer.from('cn=ada');
-    const entry = Buffer.concat([
-      Buffer.from([0x64, name.length + 4, 4, name.length]),
-      name,
-      Buffer.from([0x30, 0]),
-    ]);
+    const text = (value: string): Buffer => der(4, Buffer.from(value));
+    const changed = sequence(text('pwdLastSet'), der(0x31, text('132223104000000000')));
+    const entry = der(0x64, text('cn=ada'), sequence(changed));
     if (answer === 0x65) socket.write(message(entry));
     socket.write(message(Buffer.from([answer, 7, 0x0a, 1, 0, 4, 0, 4, 0])));
   });

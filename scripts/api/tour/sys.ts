@@ -77,6 +77,8 @@ export async function tourSys(recorder: Recorder): Promise<void> {
   await read('internal/counters/activity/export', { start_time: 0 });
   await write('internal/specs/openapi', { context: 'x' });
   await read('internal/inspect/router/{tag}', { tag: 'root' });
+  await read('internal/inspect/request');
+  for (const path of ['pprof/profile', 'pprof/trace']) await read(path, { seconds: 1 });
   await write('activation-flags/force-identity-deduplication/activate');
 
   await write('namespaces/{path}', { path: 'team', custom_metadata: { 'a-label': 'x' } });
@@ -87,10 +89,13 @@ export async function tourSys(recorder: Recorder): Promise<void> {
   await write('namespaces/api-lock/unlock/{path}', { path: 'team', unlock_key });
   const inside = recorder.at('sys', { 'X-Vault-Namespace': 'team' });
   const { unlock_key: second } = await inside.write('namespaces/api-lock/lock');
-  await write('namespaces/api-lock/unlock/{path}', { path: 'team', unlock_key: second });
+  await inside.write('namespaces/api-lock/unlock', { unlock_key: second });
   await read('namespaces/{path}/seal-status', { path: 'team' });
   await remove('namespaces/{path}', { path: 'team' });
   await write('workflows/manage/{path}', { path: 'greet', workflow, allow_unauthenticated: false });
+  await write('workflows/manage/{path}', { path: 'team/greet', workflow });
+  await write('policies/acl/{name}', { name: 'team/app', policy });
+  await list('policies/acl/{name}', { name: 'team' });
   await write('workflows/execute/{path}', { path: 'greet' });
   await write('workflows/trace/{path}', { path: 'greet' });
 }
@@ -165,7 +170,8 @@ async function tourKeys(recorder: Recorder): Promise<void> {
 export async function tourSeal(recorder: Recorder, keys: readonly string[]): Promise<void> {
   const { read, write } = recorder.at('sys');
   await read('storage/raft/snapshot');
-  await write('step-down');
+  // The step-down gives the log something to say.
+  await Promise.all([read('monitor'), write('step-down')]);
   // One node elects itself again within seconds.
   await new Promise(resolve => setTimeout(resolve, 15_000));
   await write('seal');

@@ -63,7 +63,19 @@ export async function tourTransit(recorder: Recorder): Promise<void> {
     derived_key_type: 'aes256-gcm96',
   });
   const { csr } = await write('keys/{name}/csr', { name: 'rsa' });
-  const { certificate } = await recorder.at('pki').write('sign-verbatim', { csr, ttl: '1h' });
+  const pki = recorder.at('pki');
+  // The leaf must say that it is no authority.
+  await pki.write('roles/{name}', {
+    name: 'leaf',
+    allow_any_name: true,
+    basic_constraints_valid_for_non_ca: true,
+  });
+  const { certificate } = await pki.write('sign/{role}', {
+    role: 'leaf',
+    common_name: 'a.example',
+    csr,
+    ttl: '1h',
+  });
   await write('keys/{name}/set-certificate', { name: 'rsa', certificate_chain: certificate });
   await write('keys/{name}/rotate', { name: 'aes' });
   await write('keys/{name}/config', {
