@@ -68,6 +68,15 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
   ],
   'engines/radius': ['wire', 'endpoint', 'server', 'engines', 'engines/directory'],
   'engines/ssh': ['wire', 'endpoint', 'engines', 'engines/pki'],
+  'engines/cloud': [
+    'wire',
+    'storage',
+    'endpoint',
+    'engines',
+    'engines/jwt',
+    'engines/directory',
+    'engines/pki',
+  ],
   front: [
     'wire',
     'controls',
@@ -92,6 +101,7 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
     'sys/keys',
     'sys',
     'front/help',
+    'engines/cloud',
     'engines/cert',
     'engines/database',
     'engines/github',
