@@ -16,7 +16,7 @@ export interface Keys<Info = unknown> {
 
 /** For paths whose fields are the caller's own: a field named like the path parameter would be lost. */
 export interface OwnFields {
-  readonly 'Use writePath(vault, path, fields): the fields of this operation are your own': never;
+  readonly 'Use vault.write(path, fields): the fields of this operation are your own': never;
 }
 
 /** One operation: its fields, what stands in `data` of its answer, and the servers that have it when not all do. */
