@@ -1,9 +1,6 @@
 import { InvalidInputError } from '../core/errors.ts';
 import { ShamirError } from './shamir-error.ts';
 
-// For each x coordinate the share that has it, counted from 1. Public, as the coordinates are.
-const seen: Uint8Array = /* @__PURE__ */ new Uint8Array(256);
-
 /** True for a Uint8Array, Buffer included, also from another realm. */
 export function isBytes(value: unknown): value is Uint8Array {
   return value instanceof Uint8Array || Object.prototype.toString.call(value) === '[object Uint8Array]';
@@ -46,9 +43,8 @@ export function checkShares(shares: readonly Uint8Array[], least: number): Uint8
 }
 
 /** The x coordinates of the shares, refused when one is 0 or comes twice. */
-export function distinctCoordinates(rows: readonly Uint8Array[]): Uint8Array {
-  const xs = new Uint8Array(rows.length);
-  seen.fill(0);
+export function distinctCoordinates(rows: readonly Uint8Array[]): number[] {
+  const xs: number[] = [];
   for (let index = 0; index < rows.length; index++) {
     const row = rows[index]!;
     const x = row[row.length - 1]!;
@@ -59,8 +55,7 @@ export function distinctCoordinates(rows: readonly Uint8Array[]): Uint8Array {
         [index],
       );
     }
-    const first = seen[x]! - 1;
-    seen[x] = index + 1;
+    const first = xs.indexOf(x);
     if (first >= 0) {
       throw new ShamirError(
         'SHARES_INVALID',
@@ -68,7 +63,7 @@ export function distinctCoordinates(rows: readonly Uint8Array[]): Uint8Array {
         [first, index],
       );
     }
-    xs[index] = x;
+    xs.push(x);
   }
   return xs;
 }

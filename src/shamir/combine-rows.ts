@@ -2,6 +2,10 @@ import { double } from './gf256.ts';
 
 const LANES = 0x01010101;
 const LONGEST_ROW = 1024;
+/** For more sums than this, tables are faster than multiplying. */
+const MANY_SUMS = 32;
+/** `words` holds two tables of 16 words, then from here the row in work, the last row and the sums. */
+const ROW = 32;
 const SHORT = 64;
 
 // Secret bytes pass through here, four to a word, and are overwritten before combineRows returns.
@@ -17,46 +21,60 @@ const bytes: Uint8Array = /* @__PURE__ */ new Uint8Array(words.buffer);
  */
 export function combineRows(
   rows: readonly Uint8Array[],
-  weights: Uint8Array,
+  weights: readonly number[],
   outputs: readonly Uint8Array[],
   length: number,
 ): void {
   const count = rows.length;
-  const stride = Math.min(LONGEST_ROW, Math.floor(words.length / (count + 1)), wordsFor(length));
-  const last = (count - 1) * stride;
-  const sum = count * stride;
-  try {
-    for (let from = 0; from < length; from += stride * 4) {
-      const size = Math.min(stride * 4, length - from);
-      const filled = wordsFor(size);
-      for (let i = 0; i < count; i++) load(rows[i]!, from, size, i * stride);
-      for (let at = 0; at < last; at += stride) addProduct(last, at, filled, 1);
-      for (let j = 0; j < outputs.length; j++) {
-        const row = j * count;
-        startSum(sum, last, filled, totalOf(weights, row, count));
-        for (let i = 0; i < count - 1; i++) addProduct(i * stride, sum, filled, weights[row + i]!);
-        store(outputs[j]!, from, size, sum);
+  const sums = outputs.length;
+  const stride = Math.min(LONGEST_ROW, Math.floor((words.length - ROW) / (sums + 2)), wordsFor(length));
+  const last = ROW + stride;
+  const sum = last + stride;
+  for (let from = 0; from < length; from += stride * 4) {
+    const size = Math.min(stride * 4, length - from);
+    const filled = wordsFor(size);
+    try {
+      load(rows[count - 1]!, from, size, last);
+      for (let j = 0; j < sums; j++) {
+        let total = 0;
+        for (let i = 0; i < count; i++) total ^= weights[j * count + i]!;
+        if (total === 1 && size > SHORT) words.copyWithin(sum + j * stride, last, sum);
+        else addProduct(last, sum + j * stride, filled, total);
+      }
+      for (let i = 0; i < count - 1; i++) {
+        load(rows[i]!, from, size, ROW);
+        addProduct(last, ROW, filled, 1);
+        if (sums > MANY_SUMS) addByTables(weights, i, count, stride);
+        else
+          for (let j = 0; j < sums; j++) addProduct(ROW, sum + j * stride, filled, weights[j * count + i]!);
+      }
+      for (let j = 0; j < sums; j++) store(outputs[j]!, from, size, sum + j * stride);
+    } finally {
+      clear(ROW, sum + sums * stride);
+    }
+  }
+}
+
+/**
+ * Adds the row to every sum, times that sum's weight in `column`. Each word's multiples are computed once, for all values
+ * of both hex digits of a weight. Only weights choose among them.
+ */
+function addByTables(weights: readonly number[], column: number, count: number, stride: number): void {
+  for (let at = ROW; at < ROW + stride; at++) {
+    let word = words[at]!;
+    for (let table = 0; table < ROW; table += 16) {
+      for (let bit = 1; bit < 16; bit <<= 1) {
+        for (let i = table; i < table + bit; i++) words[i + bit] = words[i]! ^ word;
+        // Doubles four bytes at once.
+        word = ((word << 1) & ~LANES) ^ Math.imul((word >>> 7) & LANES, 0x1b);
       }
     }
-  } finally {
-    words.fill(0, 0, sum + stride);
+    for (let i = column, target = at + 2 * stride; i < weights.length; i += count, target += stride) {
+      const weight = weights[i]!;
+      words[target] = words[target]! ^ words[weight & 15]! ^ words[16 | (weight >>> 4)]!;
+    }
   }
-}
-
-function totalOf(weights: Uint8Array, from: number, count: number): number {
-  let total = 0;
-  for (let i = 0; i < count; i++) total ^= weights[from + i]!;
-  return total;
-}
-
-/** Puts `weight` times the row at word `source` at word `target`. */
-function startSum(target: number, source: number, count: number, weight: number): void {
-  if (weight === 1) {
-    words.copyWithin(target, source, source + count);
-    return;
-  }
-  words.fill(0, target, target + count);
-  addProduct(source, target, count, weight);
+  clear(0, ROW);
 }
 
 /** Adds `weight` times the row at word `source` to the row at word `target`; `count` words. */
@@ -88,6 +106,12 @@ function addProduct(source: number, target: number, count: number, weight: numbe
       Math.imul((word >>> 6) & LANES, w6) ^
       Math.imul((word >>> 7) & LANES, w7);
   }
+}
+
+/** Few words are cleared faster by hand than by a call of `fill`. */
+function clear(from: number, to: number): void {
+  if (to - from > SHORT) words.fill(0, from, to);
+  else for (let at = from; at < to; at++) words[at] = 0;
 }
 
 /** Words that hold so many bytes. */

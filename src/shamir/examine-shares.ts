@@ -49,7 +49,7 @@ function judge(rows: readonly Uint8Array[], { alone, rivals, facts }: Sorted, th
   if (surplus < 0) return undecided('too-few');
 
   const compared = alone.map(index => rows[index]!);
-  const xs = Uint8Array.from(compared, coordinateOf);
+  const xs = compared.map(coordinateOf);
   const wrong = surplus === 0 ? [] : findWrong(compared, xs, threshold);
   if (wrong === undefined) return undecided('too-many-wrong');
   const agreeing = alone.filter((_, at) => !wrong.includes(at));
@@ -67,7 +67,11 @@ function judge(rows: readonly Uint8Array[], { alone, rivals, facts }: Sorted, th
 }
 
 /** Positions of the rows to leave out so that the others agree; undefined when there is no single answer. */
-function findWrong(rows: readonly Uint8Array[], xs: Uint8Array, threshold: number): number[] | undefined {
+function findWrong(
+  rows: readonly Uint8Array[],
+  xs: readonly number[],
+  threshold: number,
+): number[] | undefined {
   const checks = syndromes(rows, xs, threshold);
   try {
     return allZero(checks) ? [] : locateErrors(checks, xs);

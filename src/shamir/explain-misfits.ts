@@ -20,7 +20,7 @@ export function explainMisfits(
   if (doubtful.length === 0) return { fitting, misfits };
   const known = basis.map(index => rows[index]!);
   const length = known[0]!.length - 1;
-  const xs = Uint8Array.from(known, row => row[length]!);
+  const xs = known.map(row => row[length]!);
   const difference = new Uint8Array(length);
   let probes: Uint8Array[] | undefined;
   try {
@@ -47,14 +47,12 @@ export function explainMisfits(
 /** Puts the row minus what belongs at `x` into `difference`. */
 function subtract(
   known: readonly Uint8Array[],
-  xs: Uint8Array,
+  xs: readonly number[],
   row: Uint8Array,
   x: number,
   difference: Uint8Array,
 ): void {
-  const weights = new Uint8Array(known.length + 1);
-  weights.set(lagrangeWeights(xs, [x]));
-  weights[known.length] = 1;
+  const weights = [...lagrangeWeights(xs, [x]), 1];
   combineRows([...known, row], weights, [difference], difference.length);
 }
 
@@ -65,12 +63,12 @@ function differing(difference: Uint8Array): number[] {
 }
 
 /** The first bytes of the share at every x coordinate from 1 to 255; none when shares are shorter than that. */
-function predictEverywhere(known: readonly Uint8Array[], xs: Uint8Array): Uint8Array[] {
+function predictEverywhere(known: readonly Uint8Array[], xs: readonly number[]): Uint8Array[] {
   const probes: Uint8Array[] = [];
   if (known[0]!.length <= PROBE) return probes;
-  const targets = new Uint8Array(255);
+  const targets: number[] = [];
   for (let x = 1; x < 256; x++) {
-    targets[x - 1] = x;
+    targets.push(x);
     probes.push(new Uint8Array(PROBE));
   }
   combineRows(known, lagrangeWeights(xs, targets), probes, PROBE);
@@ -81,7 +79,7 @@ function predictEverywhere(known: readonly Uint8Array[], xs: Uint8Array): Uint8A
 function fitsElsewhere(
   probes: readonly Uint8Array[],
   known: readonly Uint8Array[],
-  xs: Uint8Array,
+  xs: readonly number[],
   row: Uint8Array,
   difference: Uint8Array,
 ): boolean {

@@ -4,12 +4,11 @@ import { lagrangeWeights } from './public-weights.ts';
 /** Puts what the first `count` rows say belongs at x coordinate `target` into `output`; at 0 that is the secret. */
 export function interpolate(
   rows: readonly Uint8Array[],
-  xs: Uint8Array,
+  xs: readonly number[],
   count: number,
   target: number,
   output: Uint8Array,
 ): void {
-  const all = count === rows.length;
-  const weights = lagrangeWeights(all ? xs : xs.subarray(0, count), [target]);
-  combineRows(all ? rows : rows.slice(0, count), weights, [output], rows[0]!.length - 1);
+  const weights = lagrangeWeights(xs.slice(0, count), [target]);
+  combineRows(rows.slice(0, count), weights, [output], rows[0]!.length - 1);
 }

@@ -22,7 +22,7 @@ const NOTHING_EARLIER: Earlier = { taps: new Uint8Array(0), length: 0, step: 0, 
  * over several sequences (Feng and Tzeng 1991; Schmidt, Sidorenko and Bossert 2009). Its branches depend on the
  * errors, never on the secret.
  */
-export function locateErrors(syndromes: readonly Uint8Array[], xs: Uint8Array): number[] | undefined {
+export function locateErrors(syndromes: readonly Uint8Array[], xs: readonly number[]): number[] | undefined {
   const buffers: Uint8Array[] = [];
   try {
     const recurrence = shortestRecurrence(syndromes, buffers);

@@ -6,7 +6,11 @@ import { ShamirError } from './shamir-error.ts';
  * The `rows.length - threshold` syndromes of the shares: rows that are all zero when the shares fit one secret,
  * and else are made of the errors only. The secret cancels out, so whoever looks at them learns nothing of it.
  */
-export function syndromes(rows: readonly Uint8Array[], xs: Uint8Array, threshold: number): Uint8Array[] {
+export function syndromes(
+  rows: readonly Uint8Array[],
+  xs: readonly number[],
+  threshold: number,
+): Uint8Array[] {
   const length = rows[0]!.length - 1;
   const count = rows.length - threshold;
   const checks = Array.from({ length: count }, () => new Uint8Array(length));
@@ -29,7 +33,11 @@ export function startsWith(other: Uint8Array, bytes: Uint8Array): boolean {
 }
 
 /** Refuses shares beyond the threshold that do not fit the secret of the others. */
-export function requireConsistent(rows: readonly Uint8Array[], xs: Uint8Array, threshold: number): void {
+export function requireConsistent(
+  rows: readonly Uint8Array[],
+  xs: readonly number[],
+  threshold: number,
+): void {
   if (rows.length === threshold) return;
   const checks = syndromes(rows, xs, threshold);
   const consistent = allZero(checks);

@@ -17,7 +17,7 @@ function makeTables(): readonly [Uint8Array, Uint8Array] {
 }
 
 /** Puts log of the product of (x_i - x_j) over all j but i into `denominators[i]`. */
-function computeDenominators(nodes: Uint8Array): void {
+function computeDenominators(nodes: readonly number[]): void {
   const count = nodes.length;
   denominators[0] = 0;
   for (let i = 1; i < count; i++) {
@@ -38,9 +38,9 @@ function computeDenominators(nodes: Uint8Array): void {
  * target is the sum of weight times value at the node, for every polynomial of degree below `nodes.length`.
  * Nodes are distinct.
  */
-export function lagrangeWeights(nodes: Uint8Array, targets: ArrayLike<number>): Uint8Array {
+export function lagrangeWeights(nodes: readonly number[], targets: readonly number[]): number[] {
   const count = nodes.length;
-  const weights = new Uint8Array(targets.length * count);
+  const weights = new Array<number>(targets.length * count); // made faster than a typed array
   computeDenominators(nodes);
   for (let row = 0; row < targets.length; row++) {
     const target = targets[row]!;
@@ -52,12 +52,9 @@ export function lagrangeWeights(nodes: Uint8Array, targets: ArrayLike<number>): 
       if (difference === 0) same = i;
       total += LOG[difference]!;
     }
-    if (same >= 0) {
-      weights[at + same] = 1;
-      continue;
-    }
     for (let i = 0; i < count; i++) {
-      weights[at + i] = EXP[(total - LOG[target ^ nodes[i]!]! - denominators[i]!) % 255]!;
+      weights[at + i] =
+        same < 0 ? EXP[(total - LOG[target ^ nodes[i]!]! - denominators[i]!) % 255]! : Number(i === same);
     }
   }
   return weights;
@@ -67,8 +64,8 @@ export function lagrangeWeights(nodes: Uint8Array, targets: ArrayLike<number>): 
  * Parity checks: `count` rows of one weight for each node. All weighted sums are zero exactly when the values
  * lie on a polynomial of degree below `nodes.length - count`; else they depend on the errors only.
  */
-export function parityWeights(nodes: Uint8Array, count: number): Uint8Array {
-  const weights = new Uint8Array(count * nodes.length);
+export function parityWeights(nodes: readonly number[], count: number): number[] {
+  const weights = new Array<number>(count * nodes.length);
   computeDenominators(nodes);
   for (let i = 0; i < nodes.length; i++) {
     const step = LOG[nodes[i]!]!;

@@ -17,6 +17,6 @@ export function recover(shares: readonly Uint8Array[], scheme: { readonly thresh
   if (verdict.status === 'undecided') return verdict;
   const known = verdict.good.slice(0, threshold).map(index => rows[index]!);
   const secret = new Uint8Array(known[0]!.length - 1);
-  interpolate(known, Uint8Array.from(known, coordinateOf), threshold, 0, secret);
+  interpolate(known, known.map(coordinateOf), threshold, 0, secret);
   return { ...verdict, secret };
 }

@@ -59,7 +59,7 @@ export function split(secret: Uint8Array, scheme: Scheme, options: SplitOptions 
     draw(random, entropy);
     const xs = randomCoordinates(shares, byteSource(entropy, drawn, random));
     const known = [secret];
-    const nodes = new Uint8Array(threshold);
+    const nodes = [0];
     const targets: number[] = [];
     for (let index = 0; index < shares; index++) {
       const share = new Uint8Array(length + 1);
@@ -69,7 +69,8 @@ export function split(secret: Uint8Array, scheme: Scheme, options: SplitOptions 
       if (known.length === threshold) targets.push(x);
       else {
         copyBytes(entropy, index * length, share, length);
-        nodes[known.push(share) - 1] = x;
+        known.push(share);
+        nodes.push(x);
       }
     }
     combineRows(known, lagrangeWeights(nodes, targets), made.slice(threshold - 1), length);
@@ -115,7 +116,7 @@ function poolSize(shares: number): number {
 
 function draw(random: Random, bytes: Uint8Array): void {
   const answer: unknown = random(bytes);
-  if (answer instanceof Promise) {
+  if ((answer as Partial<Promise<void>> | undefined)?.then) {
     throw new InvalidInputError('options.random', 'must fill the bytes before it returns, not in a promise');
   }
 }

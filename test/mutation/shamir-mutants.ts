@@ -37,7 +37,7 @@ export const mutants: readonly Mutant[] = [
     'let j = 0; j < i; j++',
     'let j = 1; j < i; j++',
   ),
-  mutant('public-weights', 'a target that is a node gets no weight', 'weights[at + same] = 1;', ''),
+  mutant('public-weights', 'a target that is a node gets no weight', 'Number(i === same)', '0'),
   mutant('public-weights', 'parity rows all alike', 'power += step;', ''),
 
   mutant(
@@ -47,14 +47,32 @@ export const mutants: readonly Mutant[] = [
     '(word >>> 6) & LANES, w7',
   ),
   mutant('combine-rows', 'a doubling is left out', 'const w7 = double(w6);', 'const w7 = w6;'),
-  mutant('combine-rows', 'every output uses the first weights', 'const row = j * count;', 'const row = 0;'),
-  mutant('combine-rows', 'the last row is not part of the others', 'addProduct(last, at, filled, 1);', ''),
-  mutant('combine-rows', 'the words are not overwritten', 'words.fill(0, 0, sum + stride);', ''),
+  mutant(
+    'combine-rows',
+    'every output uses the first weights',
+    'filled, weights[j * count + i]',
+    'filled, weights[i]',
+  ),
+  mutant('combine-rows', 'the last row is not part of the others', 'addProduct(last, ROW, filled, 1);', ''),
+  mutant(
+    'combine-rows',
+    'the words are not overwritten',
+    'clear(ROW, sum + sums * stride);',
+    'clear(sum, sum + sums * stride);',
+  ),
+  mutant('combine-rows', 'the tables are not overwritten', 'clear(0, ROW);', ''),
+  mutant('combine-rows', 'the tables are of another field', 'LANES, 0x1b', 'LANES, 0x1d'),
+  mutant(
+    'combine-rows',
+    'the tables skip words that are 0',
+    'let word = words[at]!;',
+    'let word = words[at]!;\n    if (word === 0) continue;',
+  ),
   mutant(
     'combine-rows',
     'the last words are not overwritten',
-    'words.fill(0, 0, sum + stride);',
-    'words.fill(0, 0, sum);',
+    'clear(ROW, sum + sums * stride);',
+    'clear(ROW, sum);',
   ),
   mutant(
     'combine-rows',
@@ -85,11 +103,11 @@ export const mutants: readonly Mutant[] = [
   mutant(
     'random-coordinates',
     'share k never gets x = k',
-    'picks[at] = at + pick;',
-    'picks[at] = at + (range > 1 ? 1 + (pick % (range - 1)) : 0);',
+    'const other = at + pick;',
+    'const other = at + (range > 1 ? 1 + (pick % (range - 1)) : 0);',
   ),
-  mutant('random-coordinates', 'coordinates come twice', 'order[other] = order[at]!;', ''),
-  mutant('random-coordinates', 'coordinates start at 0', '(_, at) => at + 1', '(_, at) => at'),
+  mutant('random-coordinates', 'coordinates come twice', 'moved[other] = moved[at] ?? at + 1;', ''),
+  mutant('random-coordinates', 'coordinates start at 0', '?? other + 1', '?? other'),
 
   mutant(
     'split',
@@ -135,7 +153,12 @@ export const mutants: readonly Mutant[] = [
     'if (threshold === 0)',
   ),
   mutant('split', 'an empty secret is taken', 'if (secret.length === 0)', 'if (secret.length < 0)'),
-  mutant('split', '256 shares are taken', 'scheme?.shares, 1, 255', 'scheme?.shares, 1, 256'),
+  mutant(
+    'split',
+    '256 shares are taken',
+    'scheme?.shares, { min: 1, max: 255',
+    'scheme?.shares, { min: 1, max: 256',
+  ),
   mutant(
     'split',
     'the only share is the secret of the caller',
@@ -147,7 +170,7 @@ export const mutants: readonly Mutant[] = [
   mutant(
     'split',
     'a source that answers later is taken',
-    'if (answer instanceof Promise)',
+    'if ((answer as Partial<Promise<void>> | undefined)?.then)',
     'if (answer === null)',
   ),
   mutant(
@@ -278,7 +301,7 @@ export const mutants: readonly Mutant[] = [
   ),
   mutant('explain-misfits', 'the difference is not overwritten', 'difference.fill(0);', ''),
   mutant('reissue', 'surplus shares are not checked', 'requireConsistent(rows, xs, threshold);', ''),
-  mutant('reissue', 'the secret can be asked for as a share', 'scheme.x, 1, 255', 'scheme.x, 0, 255'),
+  mutant('reissue', 'the secret can be asked for as a share', 'scheme.x, { min: 1', 'scheme.x, { min: 0'),
 
   mutant(
     'share-text',

@@ -33,6 +33,7 @@ const shapes = [
   { shares: 5, threshold: 3, length: 32 },
   { shares: 9, threshold: 4, length: 101 },
   { shares: 20, threshold: 7, length: 1 },
+  { shares: 40, threshold: 3, length: 6 }, // enough sums for the tables
   { shares: 4, threshold: 2, length: 5_003 },
 ];
 type Shape = (typeof shapes)[number];
@@ -189,7 +190,7 @@ describe('the sequence of all indices', { timeout: 240_000 }, () => {
 
   const code = instrument(roomCode());
 
-  it.each(shapes.slice(0, 3))(
+  it.each(shapes.slice(0, -1))(
     'is the same for zero, full and random secrets ($shares/$threshold, $length bytes)',
     shape => {
       const all = materials(shape.length, (shape.threshold - 1) * shape.length);

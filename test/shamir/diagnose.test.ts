@@ -379,9 +379,9 @@ describe('the verdict against trying every set of shares', { timeout: 240_000 },
         );
       }
       const xs = Uint8Array.from(shares, share => share.at(-1)!);
-      const checks = syndromes(shares, xs, threshold);
+      const checks = syndromes(shares, [...xs], threshold);
       const expected = locateByElimination(checks, xs);
-      expect(locateErrors(checks, xs)).toEqual(expected);
+      expect(locateErrors(checks, [...xs])).toEqual(expected);
       if (expected !== undefined) decided++;
     }
     expect(decided).toBeGreaterThan(100);

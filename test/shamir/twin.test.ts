@@ -87,7 +87,7 @@ describe(`in ${numRuns} runs (seed ${parameters.seed})`, { timeout: 240_000 + nu
       fc.property(
         fc.integer({ min: 1, max: 140 }),
         fc.integer({ min: 1, max: 9 }),
-        fc.integer({ min: 1, max: 4 }),
+        fc.constantFrom(1, 2, 3, 4, 32, 33),
         seed,
         (length, count, sums, start) => {
           const dice = new Dice(start);
@@ -95,7 +95,7 @@ describe(`in ${numRuns} runs (seed ${parameters.seed})`, { timeout: 240_000 + nu
           const weights = dice.bytes(sums * count).map(weight => (weight < 40 ? weight % 2 : weight));
           const outputs = Array.from({ length: sums }, () => dice.bytes(length + 1));
           const untouched = outputs.map(output => output[length]);
-          combineRows(rows, weights, outputs, length);
+          combineRows(rows, [...weights], outputs, length);
           for (const [j, output] of outputs.entries()) {
             const expected = Uint8Array.from({ length }, (_, at) =>
               rows.reduce((sum, row, i) => sum ^ times(row[at]!, weights[j * count + i]!), 0),
@@ -115,10 +115,21 @@ describe('the kernel', () => {
     const row = Uint8Array.from({ length: 256 }, (_, at) => at);
     const weights = Uint8Array.from({ length: 256 }, (_, at) => at);
     const outputs = Array.from(weights, () => new Uint8Array(256));
-    combineRows([row], weights, outputs, 256);
+    combineRows([row], [...weights], outputs, 256);
     expect(outputs.every((output, weight) => output.every((byte, at) => byte === times(at, weight)))).toBe(
       true,
     );
+  });
+
+  it('does so by tables too, on rows that are cut into pieces', () => {
+    const row = Uint8Array.from({ length: 1_031 }, (_, at) => at);
+    const outputs = Array.from({ length: 256 }, () => new Uint8Array(row.length));
+    const weights = outputs.flatMap((_, weight) => [weight, 1]);
+    combineRows([row, new Uint8Array(row.length).fill(7)], weights, outputs, row.length);
+    const wrong = outputs.findIndex((output, weight) =>
+      output.some((byte, at) => byte !== (times(row[at]!, weight) ^ 7)),
+    );
+    expect(wrong).toBe(-1);
   });
 
   it('cuts long rows into pieces without losing a byte, for one row and for 255', () => {
@@ -133,7 +144,7 @@ describe('the kernel', () => {
       const rows = Array.from({ length: count }, () => dice.bytes(length));
       const weights = dice.bytes(count);
       const output = new Uint8Array(length);
-      combineRows(rows, weights, [output], length);
+      combineRows(rows, [...weights], [output], length);
       const wrong = output.findIndex(
         (byte, at) => byte !== rows.reduce((sum, row, i) => sum ^ times(row[at]!, weights[i]!), 0),
       );

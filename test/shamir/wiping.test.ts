@@ -5,24 +5,7 @@ import { instrument, loadRoom, roomCode } from './observed-room.ts';
 type Bytes = Uint8Array | Int32Array | Uint16Array;
 
 // Functions of x coordinates or of argument positions, which are public: these need not be overwritten.
-const publicPlaces = new Set([
-  'makeTables/exp',
-  'makeTables/log',
-  '/denominators',
-  '/seen',
-  '/ascending',
-  '/order',
-  'lagrangeWeights/weights',
-  'parityWeights/weights',
-  'distinctCoordinates/xs',
-  'randomCoordinates/picks',
-  'split/nodes',
-  'subtract/weights',
-  'predictEverywhere/targets',
-  'explainMisfits/xs',
-  'judge/xs',
-  'recover/',
-]);
+const publicPlaces = new Set(['makeTables/exp', 'makeTables/log', '/denominators']);
 
 let made: { array: Bytes; where: string }[] = [];
 const room = loadRoom(instrument(roomCode()), 'wiping-room.js', {
@@ -70,6 +53,10 @@ describe('what the library made and does not hand over is overwritten', () => {
       expect(leftOver(result)).toEqual([]);
       made = [...kernel];
     }
+  });
+
+  it('after split into so many shares that it uses tables', () => {
+    expect(leftOver(room.split(secret, { shares: 60, threshold: 4 }))).toEqual([]);
   });
 
   it('after split, when the source of randomness throws after it filled some bytes', () => {
