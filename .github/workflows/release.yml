@@ -48,24 +48,11 @@ jobs:
         with: { name: package }
       - run: npm ci --ignore-scripts
       - run: npm run test:install -- --tarball ./*.tgz
+      - run: npm run starters -- --tarball ./*.tgz
 
   more-servers:
     needs: pack
-    runs-on: ubuntu-24.04
-    strategy:
-      fail-fast: false
-      matrix:
-        server: [vault-2.0.1]
-    env:
-      VAULT_LIFECYCLE_SERVERS: ${{ matrix.server }}
-    steps:
-      - uses: actions/checkout@v5
-        with: { persist-credentials: false }
-      - uses: actions/setup-node@v5
-        with: { node-version: 24 }
-      - uses: mamba-org/setup-micromamba@v2
-      - run: npm ci
-      - run: npm run test:live -- --project "contract:$VAULT_LIFECYCLE_SERVERS"
+    uses: ./.github/workflows/servers.yml
 
   # Publishes the tarball that was tested. npm trusts this workflow, so there is no token; no dependency runs here.
   publish:

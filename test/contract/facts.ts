@@ -78,7 +78,8 @@ const facts: Table = {
     'vault-1.21': /^hvb\.[A-Za-z0-9_-]{80,}$/,
   },
   loginWithExpiredSecretId: {
-    why: 'before OpenBao 2.7 an expired secret_id works until the server tidies up, once a minute',
+    why: 'before OpenBao 2.7.1 an expired secret_id works until the server tidies up, once a minute',
+    except: { 'openbao-2.7.0': 'allowed' },
     'openbao-2.7': 'refused',
     'openbao-2.6': 'allowed',
     'vault-1.21': 'allowed',

@@ -314,6 +314,10 @@ describe('the members', () => {
   });
 
   it('keep at least one voter', async () => {
+    // Until autopilot has seen its own promotion of node3, it may repeat it and so undo a removal.
+    await subject.eventually('autopilot knows that node3 votes', async () =>
+      (await root.raft.autopilot.state())?.voters.includes('node3'),
+    );
     await root.raft.removePeer('node3');
     await root.raft.removePeer('node2');
     await subject.eventually('node1 is alone', async () => Object.keys(await members()).length === 1);

@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -27,8 +27,8 @@ describe('the manual', () => {
         .map(([name]) => name?.toLowerCase().replace(' ', '-'));
     const further = knownFlavorIds.filter(id => !flavorIds.includes(id));
     expect(listed('every change')).toEqual(flavorIds);
-    expect(listed('every release')).toEqual(further);
-    expect(textOf('.github/workflows/release.yml')).toContain(`server: [${further.join(', ')}]`);
+    expect(listed('every week and release')).toEqual(further);
+    expect(textOf('.github/workflows/servers.yml').match(/(?<=- )(?:openbao|vault)-.*/g)).toEqual(further);
   });
 
   it('lists the cases of the matrix and the versions of their tools', () => {
@@ -50,11 +50,23 @@ describe('the manual', () => {
     const oldest = rowsOf('Tested runtimes')[0]?.[1]?.split('.0,')[0];
     expect(JSON.parse(textOf('package.json')).engines.node).toBe(`>=${oldest}`);
   });
+});
 
-  it('never gives npx the name of the command, which is not our package', () => {
-    const guides = readdirSync(join(root, 'docs')).filter(name => name.endsWith('.md'));
-    const pages = ['README.md', 'CHANGELOG.md', ...guides.map(name => `docs/${name}`)];
-    expect(pages.filter(page => /\b(?:npx|bunx|dlx)\s+vault-fake/.test(textOf(page)))).toEqual([]);
+describe('the name of the command, which is not our package,', () => {
+  const fetches =
+    /\b(?:p?npx|bunx|dlx|(?:npm|bun) (?:x|exec|i|install)|add)\s+(?:-\S+\s+)*vault-fake\b|npm:vault-fake\b/;
+
+  it.each(['npx', 'npx -y', 'npm exec --', 'pnpm dlx', 'bun x', 'npm i -g'])(
+    'is noticed after %s',
+    runner => {
+      expect(`${runner} vault-fake server`).toMatch(fetches);
+    },
+  );
+
+  it('goes to no package manager in any page, example, workflow or message', async () => {
+    const files = (await shell("git grep -l vault-fake -- ':!test'", root)).trim().split('\n');
+    expect(files).toEqual(expect.arrayContaining(['docs/install.md', 'src/testing/launcher/launch.ts']));
+    expect(files.filter(file => fetches.test(textOf(file)))).toEqual([]);
   });
 });
 

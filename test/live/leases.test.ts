@@ -69,7 +69,7 @@ async function connect(server: SessionServer, port: number): Promise<void> {
 
 describeOnServers('leases of a database', flavor => {
   // The Vault that the tests build has no database plugins.
-  it.skipIf(flavor.product === 'vault')(
+  it.skipIf(flavor.source === 'go')(
     'are renewed, replaced before their maximum and with their token, and credentials always work',
     {
       timeout: 90_000,
