@@ -37,7 +37,8 @@ function waysToClasses(project: ProjectReflection): Map<Reflection, string> {
       const type = (call ?? member.getSignature ?? member).type;
       const result = type?.type === 'reference' ? type.reflection : undefined;
       if (!result?.kindOf(ReflectionKind.ClassOrInterface) || ways.has(result)) continue;
-      ways.set(result, `${way && `${way}.`}${member.name}${call ? '()' : ''}`);
+      const needed = call?.parameters?.[0]?.name === 'vault' ? 'vault' : '';
+      ways.set(result, `${way && `${way}.`}${member.name}${call ? `(${needed})` : ''}`);
     }
   }
   return new Map([...ways].filter(([, way]) => way !== ''));
