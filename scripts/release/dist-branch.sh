@@ -15,8 +15,7 @@ export GIT_DIR GIT_INDEX_FILE=$work/index GIT_WORK_TREE=$work/package
 cd "$GIT_WORK_TREE"
 
 # With a `build` or `prepare` script, package managers would install the development dependencies and run it.
-# With `files`, they would filter again what is already filtered.
-npm pkg delete scripts devDependencies overrides files
+npm pkg delete scripts devDependencies overrides
 
 git add --all --force
 tree=$(git write-tree)
