@@ -135,10 +135,9 @@ async function lookForLeader(
   }
 }
 
-/** No node has answered, and not all of them are down. */
+/** Nobody leads, unless it is a node that was too slow. */
 function mayBeSlowLink(views: readonly LeaderView[]): boolean {
-  const up = views.filter(({ problem }) => problem !== 'NETWORK');
-  return up.length > 0 && up.every(({ problem }) => problem === 'TIMEOUT');
+  return !views.some(leads) && views.some(({ problem }) => problem === 'TIMEOUT');
 }
 
 /** A node that hangs must not use up the time of the whole look: the other answers would be lost. */

@@ -88,8 +88,12 @@ export class ApplyWatch {
     const active = views.find(view => view.leader?.is_self === true);
     const data = active && (await this.#dataOf(active.address));
     if (active !== undefined && data !== undefined && this.#restored?.leader !== active.address) {
-      const index = BigInt(active.leader?.raft_committed_index ?? 0);
-      this.#restored = data === 'new' ? { leader: active.address, index } : undefined;
+      // Asked again: its first answer may be from before it applied the snapshot.
+      const [after] = data === 'new' ? await askForLeader(this.#vault.withNode(active.address), limits) : [];
+      this.#restored = after?.leader && {
+        leader: active.address,
+        index: BigInt(after.leader.raft_committed_index ?? 0),
+      };
     }
     const target = this.#restored?.index;
     const sealed = seals.flatMap(({ address, answer }) => (answer?.sealed === true ? [address] : []));
@@ -114,8 +118,8 @@ export class ApplyWatch {
     const { leader, mark: path, linkMs, signal } = this.#restore;
     if (path === undefined) {
       // Only the silence of the one that took it tells: it begins with the answer to the upload and ends with the new data.
-      if (active !== leader) return 'unknown';
-      return this.#muteSeen ? 'new' : 'old';
+      // A short silence can go unnoticed.
+      return active === leader && this.#muteSeen ? 'new' : 'unknown';
     }
     const call = { params: { path }, timeoutMs: muteMs + linkMs, repeat: 'never', signal } as const;
     try {

@@ -1,5 +1,5 @@
 import type { VaultClient } from '../../client.ts';
-import { defaultNodeTimeoutMs, patientNodeTimeoutMs } from '../../cluster/ask-nodes.ts';
+import { patientNodeTimeoutMs } from '../../cluster/ask-nodes.ts';
 import { expectOneCluster } from '../../cluster/expect-one-cluster.ts';
 import { leaderFor } from '../../cluster/find-leader.ts';
 import { systemClock } from '../../core/clock.ts';
@@ -74,11 +74,7 @@ export async function restoreSnapshot(
     Math.round(3 * Math.max(...statuses.map(({ tookMs }) => tookMs))),
     patientNodeTimeoutMs,
   );
-  const leader = await leaderFor(vault, where, {
-    timeoutMs: 10_000,
-    nodeTimeoutMs: defaultNodeTimeoutMs + linkMs,
-    signal,
-  });
+  const leader = await leaderFor(vault, where, { timeoutMs: 10_000 + 3 * linkMs, signal });
   const address = leader.nodes[0] as string;
   const there = statuses
     .filter(node => node.address === address || node.status?.sealed === false)
@@ -92,7 +88,13 @@ export async function restoreSnapshot(
     throw error;
   });
 
-  const watch = new ApplyWatch(vault, { leader: address, mark, linkMs, roundTripMs, signal });
+  const watch = new ApplyWatch(vault, {
+    leader: address,
+    mark,
+    linkMs: Math.min(linkMs, timeoutMs / 4), // a node that hangs must not use up the whole wait
+    roundTripMs,
+    signal,
+  });
   const totalBytes = good.archiveBytes;
   const { outcome, view } = await untilApplied(watch, {
     vault,

@@ -5,7 +5,7 @@ import type { ApplyView, ApplyWatch } from './apply-watch.ts';
 
 /**
  * What became of a snapshot that the leader took. `applied`: the node that leads now has it. `sealed`: all nodes are
- * sealed. `lost`: another node leads, with the data from before. `unknown`: another node leads, and no mark tells.
+ * sealed. `lost`: another node leads, with the data from before. `unknown`: there is no mark, and nothing else tells.
  */
 export type ApplyOutcome = 'applied' | 'sealed' | 'lost' | 'unknown';
 
@@ -61,6 +61,7 @@ export async function untilApplied(
     if (!isVaultError(error, 'NOT_CONVERGED')) throw error;
     // Some node is slow to follow. The cluster has it all the same.
     if (last?.leader?.data === 'new') return { outcome: 'applied', view: last };
+    if (last?.leader?.data === 'unknown') return { outcome: 'unknown', view: last };
     throw new VaultError(
       'RESTORE_NOT_APPLIED',
       `${error.message}. The server took the snapshot; look at these nodes`,
@@ -81,6 +82,7 @@ function outcomeOf(
     return all(...applied, ...sealed, ...silent) ? { outcome: 'applied', final: false } : undefined;
   if (leader === undefined && sealed.length > 0 && all(...sealed, ...down))
     return { outcome: 'sealed', final: false };
+  if (leader?.data === 'unknown') return { outcome: 'unknown', final: false };
   if (leader === undefined || leader.address === uploadedTo) return undefined;
-  return { outcome: leader.data === 'old' ? 'lost' : 'unknown', final: false };
+  return { outcome: 'lost', final: false };
 }
