@@ -71,8 +71,13 @@ const wholeRooms: Plugin = {
 const smaller: NonNullable<Options['plugins']>[number] = {
   name: 'smaller',
   async renderChunk(code) {
-    if (!code.includes('\n// src/testing/')) return { code: code.replaceAll(/^ +\/\*\*\s.*?\*\/\n/gms, '') };
-    return await transform(code, { minify: true, keepNames: true, lineLimit: 120, target });
+    const minify = (text: string) =>
+      transform(text, { minify: true, keepNames: true, lineLimit: 120, target });
+    const minified = await minify(code);
+    if (code.includes('\n// src/testing/')) return minified;
+    const bare = code.replaceAll(/^ +\/\*\*\s.*?\*\/\n/gms, '');
+    if ((await minify(bare)).code !== minified.code) throw new Error('a string was taken for a doc comment');
+    return { code: bare };
   },
 };
 

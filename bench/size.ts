@@ -32,7 +32,7 @@ const programs: readonly Program[] = [
     code: `import { VaultClient } from ENTRY;
       export const read = options => new VaultClient(options).kv('secret').get('app');`,
     condition: 'node',
-    boundBytes: 31_000,
+    boundBytes: 30_213,
   },
   {
     program: 'an AppRole session',
@@ -40,7 +40,7 @@ const programs: readonly Program[] = [
     code: `import { appRole, openSession, VaultClient } from ENTRY;
       export const open = options => openSession(new VaultClient(options), appRole(options));`,
     condition: 'node',
-    boundBytes: 40_800,
+    boundBytes: 40_000,
   },
   {
     program: 'split and combine a key',
