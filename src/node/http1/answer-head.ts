@@ -5,24 +5,32 @@ const valid =
   /^HTTP\/1\.([01]) ([1-9]\d\d) [\t\x20-\x7e\x80-\xff]*\r\n(?:[!#$%&'*+.^`|~\w-]+:[\t\x20-\x7e\x80-\xff]*\r\n)*$/;
 /** The headers that say where the answer ends, and what becomes of its connection. */
 const ending = /\n(connection|content-length|keep-alive|transfer-encoding):[\t ]*([^\r]*)/gi;
+/** Most answers of the servers have only one of those, a length at the end. Such a head is read in one pass. */
+const usual =
+  /^.{15}\r\n(?:(?!connection|content-length|keep-alive|transfer-encoding)[\w-]+:[\t\x20-\x7e]*\r\n)*content-length: (\d{1,15})\r\n$/i;
 
 /**
  * The status line and the headers of an answer. What a general client puts up with is refused: folded lines, two lengths, a
  * length beside chunks. Only HTTP/1.0, which has nothing else, may end a body with the connection.
  */
 export class AnswerHead {
-  readonly status: number;
+  readonly status: number = 200;
   /** Bytes of the body; `undefined` when it comes in chunks, and infinite when it ends with the connection. */
   readonly length: number | undefined;
   /** How long the server keeps the connection when nothing uses it; 0 when it closes it after this answer. */
-  readonly keptMs: number;
+  readonly keptMs: number = Number.POSITIVE_INFINITY;
   readonly #text: string;
 
   /** @param text - all lines with their ends. */
   constructor(text: string, method: string) {
+    this.#text = text;
+    const known = method !== 'HEAD' && text.startsWith('HTTP/1.1 200 OK') && usual.exec(text);
+    if (known) {
+      this.length = Number(known[1]);
+      return;
+    }
     const start = valid.exec(text);
     if (start === null) throw new InvalidAnswer('has a status line or a header that is not valid');
-    this.#text = text;
     this.status = Number(start[2]);
     const isOld = start[1] === '0';
     const found = new Map<string, string>();
