@@ -9,7 +9,7 @@ export interface Clock {
 }
 
 /** `setTimeout` takes a longer delay for 1 ms. */
-export const longestTimerMs: number = 2 ** 31 - 1;
+export const longestTimerMs = 0x7fff_ffff;
 
 /** Real time. A delay past 24.8 days, which `setTimeout` turns into 1 ms, is waited for in pieces. */
 export const systemClock: Clock = {

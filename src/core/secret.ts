@@ -19,6 +19,8 @@ export class Secret {
 
   constructor(value: string) {
     this.#value = value;
+    // Not in a static block, which would keep this class in bundles that do not use it.
+    Object.defineProperty(this, Symbol.for('nodejs.util.inspect.custom'), { value: this.toString });
   }
 
   /** Returns the string itself. */
@@ -34,10 +36,6 @@ export class Secret {
   /** Returns `[secret]`, so that logs in JSON do not show it either. */
   toJSON(): string {
     return shown;
-  }
-
-  static {
-    Object.defineProperty(Secret.prototype, Symbol.for('nodejs.util.inspect.custom'), { value: () => shown });
   }
 }
 

@@ -10,7 +10,7 @@ interface Earlier extends Recurrence {
   readonly inverse: number;
 }
 
-const NOTHING_EARLIER: Earlier = { taps: new Uint8Array(0), length: 0, step: 0, inverse: 0 };
+const NOTHING_EARLIER: Earlier = { taps: /* @__PURE__ */ new Uint8Array(0), length: 0, step: 0, inverse: 0 };
 
 /**
  * Finds the rows whose errors explain the syndromes, when fewer rows than syndromes do and only one such set of
