@@ -1,6 +1,7 @@
 import { InvalidInputError } from './errors.ts';
 
 const shown = '[secret]';
+const inspect = Symbol.for('nodejs.util.inspect.custom');
 
 /**
  * A string that never appears in logs: it prints as `[secret]` in templates, JSON, `console.log` and `util.inspect`. Only
@@ -20,7 +21,7 @@ export class Secret {
   constructor(value: string) {
     this.#value = value;
     // Not in a static block, which would keep this class in bundles that do not use it.
-    Object.defineProperty(this, Symbol.for('nodejs.util.inspect.custom'), { value: this.toString });
+    if (!(inspect in this)) Reflect.defineProperty(Secret.prototype, inspect, { value: () => shown });
   }
 
   /** Returns the string itself. */
