@@ -38,7 +38,7 @@ try {
   symlinkSync(join(root, 'node_modules'), join(copy, 'node_modules'));
   writeFileSync(
     join(copy, 'vitest.config.js'),
-    'export default { test: { bail: 1, maxWorkers: 1, isolate: false, testTimeout: 60_000 } };\n',
+    'export default { test: { bail: 1, pool: "threads", maxWorkers: 1, isolate: false, testTimeout: 60_000 } };\n',
   );
 
   const untouched = runTests(quick) ?? runTests(thorough);
@@ -75,6 +75,7 @@ function runTests(files: readonly string[]): string | undefined {
     env: { ...process.env, VAULT_LIFECYCLE_TRIALS: '200' },
     maxBuffer: 1 << 28,
     timeout: 180_000,
+    killSignal: 'SIGKILL', // with its threads, which a mutant may have sent into an endless loop
   });
   if (status === 0) return undefined;
   if (status === null) return 'time is up';
