@@ -65,8 +65,8 @@ await naming();
 report(
   'size of ./shamir, minified and gzipped',
   `${gzipped} B (minified ${minified} B)`,
-  '<= 6 KiB',
-  gzipped <= 6 * 1024,
+  '<= 6 kB',
+  gzipped <= 6000,
 );
 
 async function race(cell: Cell): Promise<void> {
