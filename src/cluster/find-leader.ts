@@ -24,7 +24,7 @@ export interface FindLeaderOptions {
   readonly discover?: (() => readonly string[] | Promise<readonly string[]>) | undefined;
   /**
    * How long one node may take to answer; less when the look has less time than that. Default: 1500 at first, and up to
-   * 10 000 while nodes time out.
+   * 10 000 while nodes time out. Without `timeoutMs`, nodes get 8000 more if one timed out and none leads.
    */
   readonly nodeTimeoutMs?: number | undefined;
 }

@@ -8,7 +8,7 @@ export interface Clock {
   schedule(delayMs: number, callback: () => void): () => void;
 }
 
-/** `setTimeout` takes a longer delay for 1 ms. */
+/** `setTimeout` takes a longer delay for 1 ms. A literal, because bundlers keep an unused `2 ** 31 - 1`. */
 export const longestTimerMs = 0x7fff_ffff;
 
 /** Real time. A delay past 24.8 days, which `setTimeout` turns into 1 ms, is waited for in pieces. */
