@@ -25,9 +25,9 @@ const entries: Readonly<Record<string, readonly string[]>> = {
   'src/testing/index.ts': fake,
   'src/testing/msw/index.ts': core,
   'src/testing/launcher/vault-fake.ts': core,
-  // What `#transport` of package.json chooses from; src/package.json says the same for the sources.
-  'src/node/default-transport.ts': core,
-  'src/http/default-transport.ts': core,
+  // What `#platform` of package.json chooses from; src/package.json says the same for the sources.
+  'src/node/platform.ts': core,
+  'src/http/platform.ts': core,
 };
 
 /** What the fake loads with `import()` when a test needs it: most engines, PGP keys, ports. */
@@ -88,7 +88,7 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
   entry: Object.keys(entries),
   format: 'esm',
   platform: 'neutral',
-  external: ['#transport', /^node:/],
+  external: ['#platform', /^node:/],
   esbuildPlugins: [wholeRooms],
   plugins: [smaller],
   target,

@@ -24,11 +24,15 @@ const config: ViteUserConfigFnObject = ({ mode }) => {
       projects:
         mode === 'long'
           ? servers.map(longProject)
-          : [
-              ...(live ? [] : [unitProject(), ...fakeTargets.flatMap(contractProjects)]),
-              ...servers.flatMap(contractProjects),
-              ...(live ? [harnessProject(), ...servers.map(liveProject)] : []),
-            ],
+          : mode === 'neighbours'
+            ? [neighboursProject()]
+            : mode === 'seeded'
+              ? [seededProject()]
+              : [
+                  ...(live ? [] : [unitProject(), ...fakeTargets.flatMap(contractProjects)]),
+                  ...servers.flatMap(contractProjects),
+                  ...(live ? [harnessProject(), ...servers.map(liveProject)] : []),
+                ],
       reporters: ['default', './test/servers/vitest/not-run-reporter.ts', './test/summary-reporter.ts'],
     },
   };
@@ -41,7 +45,7 @@ function unitProject(): TestProjectInlineConfiguration {
     test: {
       name: 'unit',
       include: ['test/**/*.test.ts'],
-      exclude: ['**/node_modules/**', 'test/live/**', 'test/long/**'],
+      exclude: ['**/node_modules/**', 'test/live/**', 'test/long/**', 'test/neighbours/**'],
       retry,
       maxWorkers: processors,
       // Files of one worker share what they import, which takes a third of the time of this project otherwise.
@@ -143,5 +147,19 @@ function longProject(id: FlavorId): TestProjectInlineConfiguration {
       env: { VAULT_LIFECYCLE_SERVERS: id },
       ...onServers,
     },
+  };
+}
+
+/** The package beside other people's libraries and proxies. Each file chooses its servers. */
+function neighboursProject(): TestProjectInlineConfiguration {
+  return {
+    test: { name: 'neighbours', include: ['test/neighbours/**/*.test.ts'], ...onServers, maxWorkers: 3 },
+  };
+}
+
+/** Many seeded runs on the fake. */
+function seededProject(): TestProjectInlineConfiguration {
+  return {
+    test: { ...unitProject().test, name: 'seeded', include: ['test/**/*.seeded.ts'], testTimeout: 3_600_000 },
   };
 }

@@ -5,7 +5,7 @@ import { build } from 'esbuild';
 /** One program, minified by esbuild and gzipped at level 9. */
 export interface ProgramSize {
   readonly program: string;
-  /** What `#transport` is: fetch everywhere else, node:http on Node. Both hold the fetch transport. */
+  /** What `#platform` is: fetch everywhere else, node:http on Node. Both hold the fetch transport. */
   readonly condition: 'default' | 'node';
   readonly minifiedBytes: number;
   readonly gzippedBytes: number;

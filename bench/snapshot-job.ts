@@ -89,7 +89,7 @@ async function ours() {
     import('../src/lifecycle/index.ts'),
     import('../src/node/index.ts'),
     import('../src/raft/archive/index.ts'),
-    import('../src/node/default-transport.ts'),
+    import('../src/node/platform.ts'),
   ]);
   return { ...client, ...lifecycle, ...node, ...archive, ...transport };
 }

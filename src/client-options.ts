@@ -1,4 +1,4 @@
-import { defaultTransport, observed, publish } from '#transport';
+import { defaultTransport, observed, publish } from '#platform';
 import { checkInteger, checkTimeLimit } from './core/check-number.ts';
 import { type Clock, type Random, systemClock } from './core/clock.ts';
 import { InvalidInputError } from './core/errors.ts';

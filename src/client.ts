@@ -21,9 +21,9 @@ import type {
   Requester,
   RouteOutsideContract,
 } from './routes.ts';
-import { AnyKv } from './secrets/any-kv.ts';
-import { Kv1 } from './secrets/kv1.ts';
-import { Kv2 } from './secrets/kv2.ts';
+import { AnyKv } from './secrets/kv/any-kv.ts';
+import { Kv1 } from './secrets/kv/kv1.ts';
+import { Kv2 } from './secrets/kv/kv2.ts';
 import { Sys } from './sys/sys.ts';
 
 export type { VaultClientOptions } from './client-options.ts';

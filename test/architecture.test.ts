@@ -24,8 +24,8 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
   auth: ['core', 'http'],
   api: ['core', 'http'],
   renewal: ['core', 'http'],
-  session: ['core', 'http', 'renewal', 'auth', '#transport'],
-  secrets: ['core', 'http', 'renewal', '#transport'],
+  session: ['core', 'http', 'renewal', 'auth', '#platform'],
+  secrets: ['core', 'http', 'renewal', '#platform'],
   engines: ['core', 'http', 'renewal', 'sys', 'session', 'secrets'],
   policy: ['core', 'hcl', 'http'],
   cluster: ['core', 'http', 'sys'],
@@ -44,9 +44,9 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
     'policy',
     'seal',
     'cluster',
-    '#transport',
+    '#platform',
   ],
-  'client-options.ts': ['core', 'http', '#transport'],
+  'client-options.ts': ['core', 'http', '#platform'],
   'client.ts': ['client-options.ts', 'api', 'core', 'http', 'sys', 'raft', 'auth', 'secrets'],
   'is-vault-error.ts': ['core'],
   'index.ts': ['client.ts', 'is-vault-error.ts', 'core', 'http', 'sys', 'raft', 'auth', 'session', 'secrets'],
@@ -125,7 +125,7 @@ describe('arrows', () => {
 
   test('lead to files of this package, with their ending, and to no dependency', () => {
     const wrong = imports.filter(({ specifier, to }) =>
-      specifier.startsWith('.') ? !sources.has(to) : !/^node:|^#transport$/.test(specifier),
+      specifier.startsWith('.') ? !sources.has(to) : !/^node:|^#platform$/.test(specifier),
     );
     expect(wrong.map(tell)).toEqual([]);
   });
@@ -133,10 +133,9 @@ describe('arrows', () => {
   test('never run in a circle at run time', () => {
     const next = new Map<string, string[]>(files.map(file => [file, []]));
     for (const { from, to, typeOnly } of imports) if (!typeOnly && sources.has(to)) next.get(from)?.push(to);
-    // #transport stands for both.
+    // #platform stands for both.
     for (const { from, specifier } of imports) {
-      if (specifier === '#transport')
-        next.get(from)?.push('node/default-transport.ts', 'http/default-transport.ts');
+      if (specifier === '#platform') next.get(from)?.push('node/platform.ts', 'http/platform.ts');
     }
     expect(circlesIn(next)).toEqual([]);
   });

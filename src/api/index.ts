@@ -1,4 +1,16 @@
 /** Every operation of every engine, typed. Knows no single operation at run time. */
-export * from './api.ts';
+export { api, type CallPath, type EngineApi, type EngineName } from './api.ts';
 export type { Engines } from './engines.ts';
-export type * from './operation.ts';
+export type {
+  Duration,
+  Keys,
+  None,
+  OnlyOn,
+  Op,
+  Operation,
+  OperationAnswer,
+  OperationArguments,
+  OwnFields,
+  Texts,
+  Values,
+} from './operation.ts';

@@ -1,14 +1,20 @@
 /** What every room needs and none owns: errors, secrets, time, durations, JSON, bytes. Knows no protocol. */
-export * from './bytes.ts';
-export * from './check-number.ts';
-export * from './clock.ts';
-export * from './duration.ts';
-export * from './envelope.ts';
-export * from './errors.ts';
-export * from './event-feed.ts';
-export * from './json.ts';
-export * from './notify.ts';
-export * from './on-abort.ts';
-export * from './poll.ts';
-export * from './secret.ts';
-export * from './wait.ts';
+export { concatBytes, fromBase64, toBase64, toHex } from './bytes.ts';
+export { checkInteger, checkNumber, checkTimeLimit, type NumberRange } from './check-number.ts';
+export { type Clock, clockJumps, dateOf, longestTimerMs, type Random, systemClock } from './clock.ts';
+export { type Duration, durationMs } from './duration.ts';
+export type { AuthEnvelope, AuthInfo, Envelope, KeyList, WrapInfo } from './envelope.ts';
+export {
+  InvalidInputError,
+  isVaultError,
+  VaultError,
+  type VaultErrorCode,
+  type VaultErrorOptions,
+} from './errors.ts';
+export { EventFeed } from './event-feed.ts';
+export { parseJson, stringifyJson } from './json.ts';
+export { notify } from './notify.ts';
+export { abortedError, onAbort } from './on-abort.ts';
+export { type PollOptions, pollUntil } from './poll.ts';
+export { credentialText, reveal, Secret } from './secret.ts';
+export { abortable, runAtMost, sleep, type WaitOptions, waitAtMost, waitFor } from './wait.ts';

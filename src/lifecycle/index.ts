@@ -3,29 +3,124 @@
 export type { ClusterNode } from '../cluster/cluster-node.ts';
 export { type FindLeaderOptions, findLeader } from '../cluster/find-leader.ts';
 export { InitHalfDoneError } from '../cluster/init-half-done-error.ts';
-export * from '../seal/index.ts';
+export {
+  type AskSharesOptions,
+  askShares,
+  type CeremonyEvent,
+  type CeremonyListener,
+  type CeremonyStep,
+  type ClusterKeys,
+  checkClusterKeys,
+  type FindRootTokensOptions,
+  findRootTokens,
+  type GenerateRootApi,
+  type GenerateRootOptions,
+  type GenerateRootPath,
+  generateRootToken,
+  type HeldShare,
+  type HoldReason,
+  type KeepUnsealedEvent,
+  type KeepUnsealedOptions,
+  type KeyAges,
+  type KeyShare,
+  type KeyStore,
+  type KeyStoreProblem,
+  type KeyStoreScheme,
+  type KeyStoresOptions,
+  KeysExistError,
+  KeysNotStoredError,
+  keepUnsealed,
+  keyStores,
+  type MigrateSealOptions,
+  migrateSeal,
+  NotConvergedError,
+  parseClusterKeys,
+  type ReadKeyAgesOptions,
+  type Rehearsal,
+  type RehearseOptions,
+  type RekeyApi,
+  type RekeyOptions,
+  type RekeyPath,
+  type RekeyPlan,
+  type RekeyReport,
+  type RevokeRootTokenOptions,
+  type RootTokenInfo,
+  type RotateApi,
+  type RotateKeyringOptions,
+  readKeyAges,
+  rehearseShares,
+  rekeyCluster,
+  revokeRootToken,
+  rotateKeyring,
+  type SealMigrationPlan,
+  type SealMigrationProgress,
+  type SealMigrationReport,
+  type SealRestart,
+  type ShareQuestion,
+  type ShareSource,
+  SharesRejectedError,
+  type SysKeys,
+  shareCheck,
+  storedShares,
+  sysKeys,
+  type UnsealedNode,
+  type UnsealNodeOptions,
+  type UnsealProgress,
+  unsealNode,
+  vaultKeyStore,
+  withRootToken,
+} from '../seal/index.ts';
 export type { BackupLeasePlan } from './backups/backup-lease.ts';
 export { type BackupManifest, parseManifest } from './backups/backup-manifest.ts';
-export type * from './backups/backup-plan.ts';
+export type {
+  BackupEvent,
+  BackupPlan,
+  BackupSchedule,
+  BackupScheduleOptions,
+} from './backups/backup-plan.ts';
 export { type BackupRetention, chooseBackups, type RetentionChoice } from './backups/backup-retention.ts';
 export { backupSchedule } from './backups/backup-schedule.ts';
 export type { BackupStore } from './backups/backup-store.ts';
 export type { BackupTimes } from './backups/backup-times.ts';
-export * from './backups/list-backups.ts';
-export * from './backups/prune-backups.ts';
-export * from './backups/take-backup.ts';
-export * from './backups/verify-backup.ts';
-export * from './bootstrap/bootstrap-cluster.ts';
+export { type BackupList, listBackups } from './backups/list-backups.ts';
+export { type PruneOptions, pruneBackups } from './backups/prune-backups.ts';
+export { type TakeBackupOptions, takeBackup } from './backups/take-backup.ts';
+export {
+  type FoundBackup,
+  findGoodBackup,
+  type VerifyBackupOptions,
+  verifyBackup,
+} from './backups/verify-backup.ts';
+export {
+  type AppRoleCredentials,
+  type BootstrapEvent,
+  type BootstrapOptions,
+  type BootstrappedNode,
+  type BootstrapReport,
+  type BootstrapStep,
+  bootstrapCluster,
+} from './bootstrap/bootstrap-cluster.ts';
 export type { BootstrapPlan } from './bootstrap/bootstrap-plan.ts';
-export * from './bootstrap/errors.ts';
+export { InitResultLostError, KeysNotHandedOverError } from './bootstrap/errors.ts';
 export { initCluster, type KeySink } from './bootstrap/init-cluster.ts';
-export * from './config/index.ts';
-export * from './credentials/rotate-secret-id.ts';
+export {
+  type ConfiguredNode,
+  renderSealConfig,
+  renderServerConfig,
+  type SealConfig,
+  type SealConfigOptions,
+  type ServerConfig,
+} from './config/index.ts';
+export {
+  type RotatedSecretId,
+  type RotateSecretIdOptions,
+  rotateSecretId,
+} from './credentials/rotate-secret-id.ts';
 export { addNode } from './members/add-node.ts';
-export * from './members/change-member.ts';
-export * from './members/explain-autopilot.ts';
+export { demoteNode, promoteNode, removeNode } from './members/change-member.ts';
+export { explainAutopilot } from './members/explain-autopilot.ts';
 export { type JoinOptions, type JoinPlan, joinNode } from './members/join-node.ts';
-export type * from './members/membership-options.ts';
+export type { MembershipOptions, MembershipResult } from './members/membership-options.ts';
 export { type Peer, writePeersJson } from './members/peers-json.ts';
 export { planRecovery } from './members/plan-recovery.ts';
 export type { MembershipChange, MembershipPlan, QuorumView } from './members/quorum.ts';
@@ -40,11 +135,23 @@ export { renderRunbook } from './members/render-runbook.ts';
 export { replaceNode } from './members/replace-node.ts';
 export { DrillFailedError } from './snapshots/drill-failed-error.ts';
 export { restoreDrill } from './snapshots/restore-drill.ts';
-export type * from './snapshots/restore-drill-plan.ts';
-export type * from './snapshots/restore-options.ts';
+export type {
+  DrillNode,
+  DrillServers,
+  DrillStep,
+  RestoreDrillOptions,
+  RestoreDrillPlan,
+  RestoreDrillReport,
+} from './snapshots/restore-drill-plan.ts';
+export type { RestoreProgress, RestoreSnapshotOptions } from './snapshots/restore-options.ts';
 export type { RestoredNode, RestoreReport } from './snapshots/restore-report.ts';
 export { restoreSnapshot } from './snapshots/restore-snapshot.ts';
-export * from './snapshots/save-snapshot.ts';
+export {
+  type SavedSnapshot,
+  type SaveProgress,
+  type SaveSnapshotOptions,
+  saveSnapshot,
+} from './snapshots/save-snapshot.ts';
 export {
   type SnapshotFacts,
   type SnapshotSink,
@@ -52,5 +159,50 @@ export {
   streamSink,
 } from './snapshots/snapshot-sink.ts';
 export type { SnapshotSource } from './snapshots/snapshot-source.ts';
-export * from './survey/index.ts';
-export * from './watch/index.ts';
+export {
+  type AuditLimits,
+  type AuditOptions,
+  auditCluster,
+  type ClusterSettings,
+  type ClusterSurvey,
+  type Finding,
+  type FindingSeverity,
+  type IgnoredFinding,
+  type LeaderSurvey,
+  type NodeCertificate,
+  type NodeSettings,
+  type RecoveryOptions,
+  type Seen,
+  type SeenList,
+  type SurveyedAppRole,
+  type SurveyedAuditDevice,
+  type SurveyedConfig,
+  type SurveyedHost,
+  type SurveyedListener,
+  type SurveyedMfa,
+  type SurveyedMount,
+  type SurveyedNode,
+  type SurveyedToken,
+  type SurveyedTokenRole,
+  type SurveyOptions,
+  surveyCluster,
+  surveyPolicy,
+  type Unseen,
+} from './survey/index.ts';
+export {
+  type ClusterEvent,
+  type ClusterView,
+  formatNdjson,
+  formatPrometheus,
+  type NodeView,
+  type OpenProblem,
+  type PrometheusOptions,
+  type WatchClusterOptions,
+  type WatchEvent,
+  type WatchEventHead,
+  type WatchEventOptions,
+  type WatchLimits,
+  type WatchProblem,
+  type WatchStatus,
+  watchCluster,
+} from './watch/index.ts';

@@ -1,12 +1,58 @@
 /** What needs Node: connections, the environment, files. The only room that imports `node:*`. */
-export * from './backup-folder.ts';
-export * from './certificates/index.ts';
-export * from './credential-file.ts';
-export * from './fallback-file.ts';
-export * from './from-env.ts';
-export * from './keys/index.ts';
-export * from './logins/index.ts';
-export * from './node-transport.ts';
-export * from './nodes-from-srv.ts';
-export * from './snapshot-file.ts';
-export * from './spool.ts';
+
+export {
+  type CertificateFiles,
+  type CertificateFilesOptions,
+  certificateFiles,
+  httpsAgent,
+  httpsServer,
+  serveCertificate,
+  type WithCertificate,
+} from './certificates/index.ts';
+export { fromEnv } from './environment/from-env.ts';
+export { backupFolder } from './files/backup-folder.ts';
+export {
+  type CredentialFileOptions,
+  jwtFile,
+  passwordFile,
+  roleIdFile,
+  secretIdFile,
+  serviceAccountToken,
+  tokenFile,
+} from './files/credential-file.ts';
+export { fallbackFile } from './files/fallback-file.ts';
+export { fileSink, fileSource } from './files/snapshot-file.ts';
+export { type Spooled, type SpoolOptions, spool } from './files/spool.ts';
+export {
+  type AgeHolder,
+  type Holder,
+  type HolderFiles,
+  type HolderFilesOptions,
+  type HolderList,
+  holderFiles,
+  type KeyFile,
+  keyFile,
+  type PgpHolder,
+  type PromptSharesOptions,
+  promptShares,
+  readHolderList,
+  shareFiles,
+} from './keys/index.ts';
+export {
+  type AwsCredentials,
+  type AwsMethodOptions,
+  type AzureMethodOptions,
+  type AzureWorkload,
+  appRoleFromEnv,
+  aws,
+  azure,
+  type ClientCertificateFilesOptions,
+  clientCertificateFiles,
+  envCredential,
+  type GcpMethodOptions,
+  gcp,
+  type OidcMethodOptions,
+  oidc,
+} from './logins/index.ts';
+export { nodesFromSrv, type SrvRecord } from './nodes-from-srv.ts';
+export { type NodeTransportOptions, nodeTransport } from './transport/node-transport.ts';

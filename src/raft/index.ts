@@ -1,4 +1,13 @@
 /** Integrated storage: one method of `vault.raft` for each request. Procedures of several steps are in `lifecycle`. */
-export * from './autopilot.ts';
-export * from './raft.ts';
-export type * from './routes.ts';
+export { AutopilotApi } from './autopilot.ts';
+export { Raft } from './raft.ts';
+export type {
+  AutopilotConfiguration,
+  AutopilotServer,
+  AutopilotState,
+  AutopilotUpdate,
+  RaftConfiguration,
+  RaftJoinRequest,
+  RaftRoutes,
+  RaftServer,
+} from './routes.ts';

@@ -1,13 +1,16 @@
 /** Procedures with keys: many requests, one goal. Knows nothing of how a cluster is formed. */
-export type * from '../sys/generate-root.ts';
-export type * from '../sys/rekey.ts';
-export type * from '../sys/rotate.ts';
-export * from '../sys/sys-keys.ts';
-export type * from './ceremony-event.ts';
-export * from './errors.ts';
-export * from './find-root-tokens.ts';
-export { generateRootToken } from './generate-root-token.ts';
-export * from './keep-unsealed.ts';
+export type { GenerateRootApi, GenerateRootPath } from '../sys/generate-root.ts';
+export type { RekeyApi, RekeyPath } from '../sys/rekey.ts';
+export type { RotateApi } from '../sys/rotate.ts';
+export { type SysKeys, sysKeys } from '../sys/sys-keys.ts';
+export type { CeremonyEvent, CeremonyListener, CeremonyStep } from './ceremony-event.ts';
+export { NotConvergedError, SharesRejectedError } from './errors.ts';
+export {
+  type HoldReason,
+  type KeepUnsealedEvent,
+  type KeepUnsealedOptions,
+  keepUnsealed,
+} from './keep-unsealed.ts';
 export { migrateSeal } from './migration/migrate-seal.ts';
 export type {
   MigrateSealOptions,
@@ -16,13 +19,36 @@ export type {
   SealMigrationReport,
   SealRestart,
 } from './migration/migration-plan.ts';
-export * from './read-key-ages.ts';
-export * from './rehearse-shares.ts';
-export * from './rekey-cluster.ts';
-export * from './revoke-root-token.ts';
-export type { GenerateRootOptions } from './root-attempt.ts';
-export * from './rotate-keyring.ts';
-export type * from './share-source.ts';
-export * from './stores/index.ts';
-export * from './unseal-node.ts';
-export { withRootToken } from './with-root-token.ts';
+export { type KeyAges, type ReadKeyAgesOptions, readKeyAges } from './read-key-ages.ts';
+export { type RekeyOptions, type RekeyPlan, type RekeyReport, rekeyCluster } from './rekey/rekey-cluster.ts';
+export {
+  type FindRootTokensOptions,
+  findRootTokens,
+  type RootTokenInfo,
+} from './root-token/find-root-tokens.ts';
+export { generateRootToken } from './root-token/generate-root-token.ts';
+export { type RevokeRootTokenOptions, revokeRootToken } from './root-token/revoke-root-token.ts';
+export type { GenerateRootOptions } from './root-token/root-attempt.ts';
+export { withRootToken } from './root-token/with-root-token.ts';
+export { type RotateKeyringOptions, rotateKeyring } from './rotate-keyring.ts';
+export { type Rehearsal, type RehearseOptions, rehearseShares } from './shares/rehearse-shares.ts';
+export type { HeldShare, KeyShare, ShareSource } from './shares/share-source.ts';
+export {
+  type AskSharesOptions,
+  askShares,
+  type ClusterKeys,
+  checkClusterKeys,
+  type KeyStore,
+  type KeyStoreProblem,
+  type KeyStoreScheme,
+  type KeyStoresOptions,
+  KeysExistError,
+  KeysNotStoredError,
+  keyStores,
+  parseClusterKeys,
+  type ShareQuestion,
+  shareCheck,
+  storedShares,
+  vaultKeyStore,
+} from './stores/index.ts';
+export { type UnsealedNode, type UnsealNodeOptions, type UnsealProgress, unsealNode } from './unseal-node.ts';

@@ -5,7 +5,7 @@ import { InvalidInputError, isVaultError } from '../core/errors.ts';
 import { isError } from '../core/is-error.ts';
 import { notify } from '../core/notify.ts';
 import { sleep } from '../core/wait.ts';
-import type { ShareSource } from './share-source.ts';
+import type { ShareSource } from './shares/share-source.ts';
 import { unsealNode } from './unseal-node.ts';
 
 /** What happened to a node. Holds no secret. */

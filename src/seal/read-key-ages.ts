@@ -1,7 +1,11 @@
 import type { VaultClient } from '../client.ts';
 import { onActiveNode } from '../cluster/active-node.ts';
-import { type FindRootTokensOptions, findRootTokens, type RootTokenInfo } from './find-root-tokens.ts';
-import { readShareDate } from './share-date.ts';
+import {
+  type FindRootTokensOptions,
+  findRootTokens,
+  type RootTokenInfo,
+} from './root-token/find-root-tokens.ts';
+import { readShareDate } from './shares/share-date.ts';
 
 export interface ReadKeyAgesOptions extends FindRootTokensOptions {
   /** The policy that {@link RekeyPlan.datePolicy} names. Without it, the age of the shares is not known. */

@@ -1,5 +1,5 @@
 import type { VaultError } from '../core/errors.ts';
-import type { NoWorkingShares } from './find-working-shares.ts';
+import type { NoWorkingShares } from './shares/find-working-shares.ts';
 
 /** Explains why a server refused a set of shares, and what would show more. */
 export function explainRejection(

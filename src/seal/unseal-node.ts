@@ -7,10 +7,10 @@ import { pollUntil } from '../core/poll.ts';
 import { formatShare } from '../shamir/share-text.ts';
 import type { SealStatus } from '../sys/routes.ts';
 import { SharesRejectedError } from './errors.ts';
-import { findWorkingShares, type Tried } from './find-working-shares.ts';
 import { explainRejection } from './rejection.ts';
-import { ShareIntake, type TakenShare } from './share-intake.ts';
-import type { ShareSource } from './share-source.ts';
+import { findWorkingShares, type Tried } from './shares/find-working-shares.ts';
+import { ShareIntake, type TakenShare } from './shares/share-intake.ts';
+import type { ShareSource } from './shares/share-source.ts';
 
 export interface UnsealProgress {
   readonly node: string;

@@ -1,21 +1,51 @@
 /** Secrets: the KV engines, a cache for them, and leases. */
 
-export type { AnyKv, AnyKvSecret } from './any-kv.ts';
-export type { CacheKeeping } from './cache-entry.ts';
-export type { CacheClient, CacheEvent, CacheHolder, SecretCacheOptions } from './cache-options.ts';
-export { CachedKv1, CachedKv2 } from './cached-kv.ts';
-export type { CachedReadOptions, CachedSecret } from './cached-secret.ts';
-export * from './folders/folder-report.ts';
-export * from './folders/read-folder.ts';
-export * from './folders/transfer-folder.ts';
-export * from './kv1.ts';
-export * from './kv2.ts';
+export type { CacheKeeping } from './cache/cache-entry.ts';
+export type { CacheClient, CacheEvent, CacheHolder, SecretCacheOptions } from './cache/cache-options.ts';
+export { CachedKv1, CachedKv2 } from './cache/cached-kv.ts';
+export type { CachedReadOptions, CachedSecret } from './cache/cached-secret.ts';
+export { SecretCache, secretCache } from './cache/secret-cache.ts';
+export { FolderIncompleteError, type FolderReport, type LeftSecret } from './folders/folder-report.ts';
+export {
+  type FolderProgress,
+  type FolderSecret,
+  listFolder,
+  type ReadFolderOptions,
+  readFolder,
+} from './folders/read-folder.ts';
+export {
+  type CopyFolderOptions,
+  copyFolder,
+  type FolderPlace,
+  type MoveFolderOptions,
+  moveFolder,
+} from './folders/transfer-folder.ts';
+export type { AnyKv, AnyKvSecret } from './kv/any-kv.ts';
+export { Kv1 } from './kv/kv1.ts';
+export { Kv2, type Kv2ReadOptions, type Kv2WriteOptions } from './kv/kv2.ts';
+export { type Kv2MetadataPatch, patchMetadata } from './kv/patch-metadata.ts';
+export { readSubkeys, type SecretSubkeys, type Subkeys, type SubkeysOptions } from './kv/read-subkeys.ts';
+export type { WalkOptions } from './kv/walk-folders.ts';
 export type { LeaderReader } from './leader-reader.ts';
-export type { Lease, LeaseClient, LeaseEvent, LeaseHolder, LeaseIssue } from './lease.ts';
-export { LeaseSet, type LeaseSetOptions } from './lease-set.ts';
-export * from './patch-metadata.ts';
-export * from './read-subkeys.ts';
-export type * from './routes.ts';
-export { SecretCache, secretCache } from './secret-cache.ts';
-export type { WalkOptions } from './walk-folders.ts';
-export * from './watch/watch-secret.ts';
+export type { Lease, LeaseClient, LeaseEvent, LeaseHolder, LeaseIssue } from './leases/lease.ts';
+export { LeaseSet, type LeaseSetOptions } from './leases/lease-set.ts';
+export type {
+  Kv2Author,
+  Kv2Config,
+  Kv2ConfigRequest,
+  Kv2Metadata,
+  Kv2MetadataRequest,
+  Kv2Secret,
+  Kv2VersionInfo,
+  KvSecret,
+  ListOptions,
+  SecretData,
+  SecretInput,
+  SecretRoutes,
+} from './routes.ts';
+export {
+  type SecretWatch,
+  type WatchSecretClient,
+  type WatchSecretOptions,
+  watchSecret,
+} from './watch/watch-secret.ts';

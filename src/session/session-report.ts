@@ -1,4 +1,4 @@
-import { publish } from '#transport';
+import { publish } from '#platform';
 import { type Clock, dateOf } from '../core/clock.ts';
 import { VaultError } from '../core/errors.ts';
 import { EventFeed } from '../core/event-feed.ts';

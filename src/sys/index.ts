@@ -1,12 +1,51 @@
 /** The server: one method of `vault.sys` for each request. Procedures of several steps are in `seal` and `lifecycle`. */
-export * from './audit.ts';
-export * from './auth-methods.ts';
-export * from './capabilities.ts';
+export { AuditDevicesApi } from './audit.ts';
+export { AuthMethodsApi } from './auth-methods.ts';
+export { CapabilitiesApi } from './capabilities.ts';
 export type { Health, HealthState } from './health.ts';
-export type * from './key-routes.ts';
-export * from './leases.ts';
-export * from './mounts.ts';
-export * from './policies.ts';
-export type * from './routes.ts';
-export * from './sys.ts';
-export * from './wrapping.ts';
+export type {
+  GenerateRootRequest,
+  GenerateRootStatus,
+  KeyPartRequest,
+  KeyRoutes,
+  KeyringConfig,
+  RekeyBackup,
+  RekeyRequest,
+  RekeyResult,
+  RekeyStatus,
+  RekeyUpdate,
+  RekeyVerifyStatus,
+  RekeyVerifyUpdate,
+} from './key-routes.ts';
+export { LeasesApi, type RenewedLease } from './leases.ts';
+export { MountsApi } from './mounts.ts';
+export { PoliciesApi } from './policies.ts';
+export type {
+  AuditDevice,
+  AuditDevices,
+  AuditRequest,
+  Capabilities,
+  HaNode,
+  HealthBody,
+  HealthQuery,
+  InitRequest,
+  InitResult,
+  KeyStatus,
+  Leader,
+  LeaseInfo,
+  MountInfo,
+  MountRequest,
+  MountSettings,
+  MountTable,
+  MountTune,
+  Policy,
+  PolicyRequest,
+  SealStatus,
+  SysRoutes,
+  UnsealRequest,
+  UserLockoutConfig,
+  UserLockoutSettings,
+  WrapLookup,
+} from './routes.ts';
+export { Sys } from './sys.ts';
+export { WrappingApi } from './wrapping.ts';

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import { keepUnsealed } from '../../src/seal/keep-unsealed.ts';
-import type { KeyShare } from '../../src/seal/share-source.ts';
+import type { KeyShare } from '../../src/seal/shares/share-source.ts';
 import type { UnsealProgress } from '../../src/seal/unseal-node.ts';
 import { unsealNode } from '../../src/seal/unseal-node.ts';
 import { formatShare } from '../../src/shamir/share-text.ts';

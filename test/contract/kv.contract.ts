@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import type { Kv1 } from '../../src/secrets/kv1.ts';
-import type { Kv2 } from '../../src/secrets/kv2.ts';
+import type { Kv1 } from '../../src/secrets/kv/kv1.ts';
+import type { Kv2 } from '../../src/secrets/kv/kv2.ts';
 import { failure, refusal } from './refusal.ts';
 import { type ReadySubject, sharedNode, unique } from './shared.ts';
 import { target } from './target.ts';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
-import { rehearseShares } from '../../src/seal/rehearse-shares.ts';
+import { rehearseShares } from '../../src/seal/shares/rehearse-shares.ts';
 import { unsealNode } from '../../src/seal/unseal-node.ts';
 import { formatShare } from '../../src/shamir/share-text.ts';
 import { split } from '../../src/shamir/split.ts';

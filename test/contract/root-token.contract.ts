@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import type { Transport } from '../../src/http/transport.ts';
-import { findRootTokens } from '../../src/seal/find-root-tokens.ts';
-import { generateRootToken } from '../../src/seal/generate-root-token.ts';
-import { revokeRootToken } from '../../src/seal/revoke-root-token.ts';
-import { withRootToken } from '../../src/seal/with-root-token.ts';
+import { findRootTokens } from '../../src/seal/root-token/find-root-tokens.ts';
+import { generateRootToken } from '../../src/seal/root-token/generate-root-token.ts';
+import { revokeRootToken } from '../../src/seal/root-token/revoke-root-token.ts';
+import { withRootToken } from '../../src/seal/root-token/with-root-token.ts';
 import { sysKeys } from '../../src/sys/sys-keys.ts';
 import { answerOf } from '../answer-of.ts';
 import { wrongShare } from '../wrong-share.ts';

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { systemClock } from '../../src/core/clock.ts';
-import { nodeTransport } from '../../src/node/node-transport.ts';
+import { nodeTransport } from '../../src/node/transport/node-transport.ts';
 import type { FlavorId } from '../servers/index.ts';
 import { type Balancer, plainRequest, startBalancer, startCluster, waitUntil } from '../servers/index.ts';
 import { connector } from './connect.ts';

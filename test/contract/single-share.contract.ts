@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
-import { generateRootToken } from '../../src/seal/generate-root-token.ts';
-import { rehearseShares } from '../../src/seal/rehearse-shares.ts';
-import { rekeyCluster } from '../../src/seal/rekey-cluster.ts';
+import { rekeyCluster } from '../../src/seal/rekey/rekey-cluster.ts';
+import { generateRootToken } from '../../src/seal/root-token/generate-root-token.ts';
+import { rehearseShares } from '../../src/seal/shares/rehearse-shares.ts';
 import { memoryStore } from '../seal/memory-store.ts';
 import { failure } from './refusal.ts';
 import { type ReadySubject, startReady } from './shared.ts';

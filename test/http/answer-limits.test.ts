@@ -3,7 +3,7 @@ import { describe, expect, test, vi } from 'vitest';
 import { fetchTransport } from '../../src/http/fetch-transport.ts';
 import type { Transport, TransportRequest } from '../../src/http/transport.ts';
 import { VaultClient } from '../../src/index.ts';
-import { nodeTransport } from '../../src/node/node-transport.ts';
+import { nodeTransport } from '../../src/node/transport/node-transport.ts';
 import { failureOf } from '../failure.ts';
 import { heldBack, loopback, patiently, stopTime } from '../node/loopback.ts';
 

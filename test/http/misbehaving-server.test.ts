@@ -5,7 +5,7 @@ import { VaultClient } from '../../src/client.ts';
 import { isVaultError, type VaultError } from '../../src/core/errors.ts';
 import { fetchTransport } from '../../src/http/fetch-transport.ts';
 import type { Transport } from '../../src/http/transport.ts';
-import { nodeTransport } from '../../src/node/node-transport.ts';
+import { nodeTransport } from '../../src/node/transport/node-transport.ts';
 import { bodyOf, loopback, rawLoopback } from '../node/loopback.ts';
 
 /* The whole client against servers that are not Vault, or are Vault no more: over a real socket, by both transports. */

@@ -1,7 +1,7 @@
 import { getEventListeners } from 'node:events';
 import { expect, test } from 'vitest';
 import { fetchTransport, VaultClient } from '../../src/index.ts';
-import { nodeTransport } from '../../src/node/node-transport.ts';
+import { nodeTransport } from '../../src/node/transport/node-transport.ts';
 import { heldBack } from '../node/loopback.ts';
 import { ways } from '../node/ways.ts';
 

@@ -35,7 +35,7 @@ describeOnServers('init', flavor => {
     const cut = new VaultClient({
       address: cluster.first.address,
       transport: async request => {
-        const { nodeTransport } = await import('../../src/node/node-transport.ts');
+        const { nodeTransport } = await import('../../src/node/transport/node-transport.ts');
         const gone = first && request.path === '/v1/sys/init';
         first &&= !gone;
         return await nodeTransport()(gone ? { ...request, timeoutMs: 300 } : request);

@@ -6,7 +6,7 @@ import { VaultClient } from '../../src/client.ts';
 import { bootstrapCluster } from '../../src/lifecycle/bootstrap/bootstrap-cluster.ts';
 import { restoreDrill } from '../../src/lifecycle/snapshots/restore-drill.ts';
 import { saveSnapshot } from '../../src/lifecycle/snapshots/save-snapshot.ts';
-import { fileSink, fileSource } from '../../src/node/snapshot-file.ts';
+import { fileSink, fileSource } from '../../src/node/files/snapshot-file.ts';
 import type { InitResult } from '../../src/sys/routes.ts';
 import { failureOf } from '../failure.ts';
 import { type ServerCluster, startCluster } from '../servers/index.ts';

@@ -6,7 +6,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { VaultClient } from '../../src/client.ts';
 import { saveSnapshot } from '../../src/lifecycle/snapshots/save-snapshot.ts';
 import type { SnapshotSink } from '../../src/lifecycle/snapshots/snapshot-sink.ts';
-import { fileSink } from '../../src/node/snapshot-file.ts';
+import { fileSink } from '../../src/node/files/snapshot-file.ts';
 import { verifySnapshot } from '../../src/raft/archive/index.ts';
 import { combine } from '../../src/shamir/index.ts';
 import { initAndUnseal, type ServerCluster, startCluster, unsealWith } from '../servers/index.ts';

@@ -10,7 +10,7 @@ import {
   type Finding,
   surveyCluster,
 } from '../../src/lifecycle/survey/index.ts';
-import { backupFolder } from '../../src/node/backup-folder.ts';
+import { backupFolder } from '../../src/node/files/backup-folder.ts';
 import { finding, worsened } from '../lifecycle/survey/findings.ts';
 import {
   clientOf,

@@ -11,7 +11,7 @@ import {
   type Finding,
   surveyCluster,
 } from '../../src/lifecycle/survey/index.ts';
-import { backupFolder } from '../../src/node/backup-folder.ts';
+import { backupFolder } from '../../src/node/files/backup-folder.ts';
 import { finding, worsened } from '../lifecycle/survey/findings.ts';
 import { inDays, type SurveyedServers, startSurveyed } from '../lifecycle/survey/surveyed-servers.ts';
 import { flavors, type ServerNode, unsealWith } from '../servers/index.ts';

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'vitest';
 import { isVaultError } from '../../src/core/errors.ts';
-import type { Kv2 } from '../../src/secrets/kv2.ts';
+import type { Kv2 } from '../../src/secrets/kv/kv2.ts';
 import { waitUntil } from '../servers/index.ts';
 
 export interface Writer extends AsyncDisposable {

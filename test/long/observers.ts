@@ -6,7 +6,7 @@ import { takeBackup } from '../../src/lifecycle/backups/take-backup.ts';
 import { verifyBackup } from '../../src/lifecycle/backups/verify-backup.ts';
 import { auditCluster, type ClusterSurvey, surveyCluster } from '../../src/lifecycle/survey/index.ts';
 import { type WatchEvent, type WatchStatus, watchCluster } from '../../src/lifecycle/watch/index.ts';
-import { backupFolder } from '../../src/node/backup-folder.ts';
+import { backupFolder } from '../../src/node/files/backup-folder.ts';
 import { plainRequest, waitUntil } from '../servers/index.ts';
 import { showLogsIfThisTestFails } from '../servers/vitest/index.ts';
 import type { FaultyCluster, FaultyNode } from './faulty-cluster.ts';

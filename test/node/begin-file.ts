@@ -1,4 +1,4 @@
-import { fileSink } from '../../src/node/snapshot-file.ts';
+import { fileSink } from '../../src/node/files/snapshot-file.ts';
 
 /** A program that begins to write a file and stands still, as a long download does, until it is killed. */
 const [, , path = ''] = process.argv;

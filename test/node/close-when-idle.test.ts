@@ -1,5 +1,8 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { nodeTransport as makeTransport, type NodeTransportOptions } from '../../src/node/node-transport.ts';
+import {
+  nodeTransport as makeTransport,
+  type NodeTransportOptions,
+} from '../../src/node/transport/node-transport.ts';
 import { createCertificateAuthority } from '../servers/certificate-authority.ts';
 import { loopback, patiently } from './loopback.ts';
 import { ways } from './ways.ts';

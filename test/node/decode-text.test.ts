@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { decodeText } from '../../src/node/decode-text.ts';
+import { decodeText } from '../../src/node/files/decode-text.ts';
 
 const text = '{"name": "Grüße 🔑"}\r\n';
 const wide = Buffer.from(text, 'utf16le');

@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { fallbackFile } from '../../src/node/fallback-file.ts';
+import { fallbackFile } from '../../src/node/files/fallback-file.ts';
 import { type CachedKv2, type CacheEvent, secretCache } from '../../src/secrets/index.ts';
 import { failure } from '../failure.ts';
 import { ScriptedServer } from '../session/scripted-server.ts';

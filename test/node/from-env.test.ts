@@ -6,7 +6,7 @@ import { inspect } from 'node:util';
 import { afterAll, describe, expect, test, vi } from 'vitest';
 import { reveal, Secret } from '../../src/core/secret.ts';
 import { VaultClient } from '../../src/index.ts';
-import { fromEnv } from '../../src/node/from-env.ts';
+import { fromEnv } from '../../src/node/environment/from-env.ts';
 import { failure } from '../failure.ts';
 import { createCertificateAuthority } from '../servers/certificate-authority.ts';
 import { loopback } from './loopback.ts';

@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { VaultClient } from '../../src/index.ts';
-import { nodeTransport } from '../../src/node/node-transport.ts';
+import { nodeTransport } from '../../src/node/transport/node-transport.ts';
 import { failure } from '../failure.ts';
 import { createCertificateAuthority } from '../servers/certificate-authority.ts';
 import { loopback, rawLoopback } from './loopback.ts';

@@ -8,7 +8,10 @@ import { Readable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { provablyUnsent, type TransportRequest } from '../../src/http/transport.ts';
-import { nodeTransport as makeTransport, type NodeTransportOptions } from '../../src/node/node-transport.ts';
+import {
+  nodeTransport as makeTransport,
+  type NodeTransportOptions,
+} from '../../src/node/transport/node-transport.ts';
 import { failureOf } from '../failure.ts';
 import { testTimeOfPieces } from '../http/time-of-pieces.ts';
 import { bodyOf, heldBack, loopback, patiently, rawLoopback, stopTime, whileTimePasses } from './loopback.ts';

@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { backupFolder } from '../../src/node/backup-folder.ts';
-import { partialPath } from '../../src/node/partial-file.ts';
-import { fileSink } from '../../src/node/snapshot-file.ts';
+import { backupFolder } from '../../src/node/files/backup-folder.ts';
+import { partialPath } from '../../src/node/files/partial-file.ts';
+import { fileSink } from '../../src/node/files/snapshot-file.ts';
 
 let folder: string;
 let path: string;

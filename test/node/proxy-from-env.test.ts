@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { proxyFromEnv } from '../../src/node/proxy-from-env.ts';
+import { proxyFromEnv } from '../../src/node/environment/proxy-from-env.ts';
 
 const proxies = { HTTPS_PROXY: 'http://secure:1', HTTP_PROXY: 'http://plain:2' };
 const proxyOf = (address: string, environment: object): string | undefined =>

@@ -3,8 +3,11 @@ import { createServer, request } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { VaultClient } from '../../src/index.ts';
-import { fromEnv } from '../../src/node/from-env.ts';
-import { nodeTransport as makeTransport, type NodeTransportOptions } from '../../src/node/node-transport.ts';
+import { fromEnv } from '../../src/node/environment/from-env.ts';
+import {
+  nodeTransport as makeTransport,
+  type NodeTransportOptions,
+} from '../../src/node/transport/node-transport.ts';
 import { failure } from '../failure.ts';
 import { createCertificateAuthority } from '../servers/certificate-authority.ts';
 import { loopback } from './loopback.ts';

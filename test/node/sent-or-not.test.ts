@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { VaultClient } from '../../src/index.ts';
-import { nodeTransport } from '../../src/node/node-transport.ts';
+import { nodeTransport } from '../../src/node/transport/node-transport.ts';
 import { failure } from '../failure.ts';
 import { createCertificateAuthority } from '../servers/certificate-authority.ts';
 import { loopback } from './loopback.ts';

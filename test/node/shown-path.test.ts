@@ -2,9 +2,9 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { shownPath } from '../../src/node/shown-path.ts';
-import { fileSink, fileSource } from '../../src/node/snapshot-file.ts';
-import { spool } from '../../src/node/spool.ts';
+import { shownPath } from '../../src/node/files/shown-path.ts';
+import { fileSink, fileSource } from '../../src/node/files/snapshot-file.ts';
+import { spool } from '../../src/node/files/spool.ts';
 import { failure } from '../failure.ts';
 import { shown } from './shown.ts';
 

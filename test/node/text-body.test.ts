@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import { PassThrough } from 'node:stream';
 import { expect, test } from 'vitest';
 import { Watch } from '../../src/http/watch.ts';
-import { readTextBody } from '../../src/node/text-body.ts';
+import { readTextBody } from '../../src/node/transport/text-body.ts';
 
 test('an answer without an end is broken off before it is longer than a text can be', async () => {
   const incoming = Object.assign(new PassThrough(), { headers: {} }) as unknown as IncomingMessage;

@@ -5,7 +5,10 @@ import { describe, expect, test, vi } from 'vitest';
 import { Secret } from '../../src/core/secret.ts';
 import { provablyUnsent, type TlsOptions } from '../../src/http/transport.ts';
 import { VaultClient } from '../../src/index.ts';
-import { nodeTransport as makeTransport, type NodeTransportOptions } from '../../src/node/node-transport.ts';
+import {
+  nodeTransport as makeTransport,
+  type NodeTransportOptions,
+} from '../../src/node/transport/node-transport.ts';
 import { failure } from '../failure.ts';
 import { createCertificateAuthority } from '../servers/certificate-authority.ts';
 import { loopback, rawLoopback } from './loopback.ts';

@@ -1,4 +1,4 @@
-import type { NodeTransportOptions } from '../../src/node/node-transport.ts';
+import type { NodeTransportOptions } from '../../src/node/transport/node-transport.ts';
 
 /** Both ways of the Node transport. Whatever one of them does is tested on the other too. */
 export const ways: readonly (readonly [string, NodeTransportOptions])[] = [

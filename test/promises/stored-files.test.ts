@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { VaultClient } from '../../src/client.ts';
 import { backupSchedule, findGoodBackup, listBackups, verifyBackup } from '../../src/lifecycle/index.ts';
 import { writePeersJson } from '../../src/lifecycle/members/peers-json.ts';
-import { backupFolder } from '../../src/node/backup-folder.ts';
+import { backupFolder } from '../../src/node/files/backup-folder.ts';
 import { combine, formatShare, parseShare } from '../../src/shamir/index.ts';
 import { createFakeCluster, createFakeVault, type Flavor } from '../../src/testing/index.ts';
 import { MemoryStore } from '../lifecycle/memory-store.ts';

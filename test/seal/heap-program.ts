@@ -4,7 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import { writeHeapSnapshot } from 'node:v8';
 import { VaultClient } from '../../src/client.ts';
 import { shareFiles } from '../../src/node/keys/share-files.ts';
-import { rehearseShares } from '../../src/seal/rehearse-shares.ts';
+import { rehearseShares } from '../../src/seal/shares/rehearse-shares.ts';
 import { unsealNode } from '../../src/seal/unseal-node.ts';
 
 const [address = '', token, folder = ''] = process.argv.slice(2);

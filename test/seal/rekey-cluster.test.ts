@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
-import { rehearseShares } from '../../src/seal/rehearse-shares.ts';
-import { rekeyCluster } from '../../src/seal/rekey-cluster.ts';
+import { rekeyCluster } from '../../src/seal/rekey/rekey-cluster.ts';
+import { rehearseShares } from '../../src/seal/shares/rehearse-shares.ts';
 import type { KeyStore } from '../../src/seal/stores/key-store.ts';
 import { keyStores } from '../../src/seal/stores/key-stores.ts';
 import { checkStoreScheme } from '../../src/seal/stores/store-scheme.ts';

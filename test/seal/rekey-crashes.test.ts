@@ -2,7 +2,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { VaultClient } from '../../src/client.ts';
 import { isVaultError } from '../../src/core/errors.ts';
 import type { Transport } from '../../src/http/transport.ts';
-import { rekeyCluster } from '../../src/seal/rekey-cluster.ts';
+import { rekeyCluster } from '../../src/seal/rekey/rekey-cluster.ts';
 import { unsealNode } from '../../src/seal/unseal-node.ts';
 import { parseShare } from '../../src/shamir/share-text.ts';
 import { seededRandom } from '../../src/testing/controls/seeded-random.ts';

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { VaultClient } from '../../src/client.ts';
 import { bootstrapCluster } from '../../src/lifecycle/bootstrap/bootstrap-cluster.ts';
-import { withReusableShares } from '../../src/seal/reusable-shares.ts';
-import type { KeyShare, ShareSource } from '../../src/seal/share-source.ts';
+import { withReusableShares } from '../../src/seal/shares/reusable-shares.ts';
+import type { KeyShare, ShareSource } from '../../src/seal/shares/share-source.ts';
 import { createFakeCluster } from '../../src/testing/index.ts';
 
 /** Counts how often someone is asked for a share, and whether they are told that it is over. */

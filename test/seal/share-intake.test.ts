@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { ShareIntake } from '../../src/seal/share-intake.ts';
-import type { KeyShare } from '../../src/seal/share-source.ts';
+import { ShareIntake } from '../../src/seal/shares/share-intake.ts';
+import type { KeyShare } from '../../src/seal/shares/share-source.ts';
 import { formatShare } from '../../src/shamir/share-text.ts';
 import { split } from '../../src/shamir/split.ts';
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { VaultClient } from '../../src/client.ts';
 import type { Transport } from '../../src/http/transport.ts';
-import { revokeSurely } from '../../src/seal/with-root-token.ts';
+import { revokeSurely } from '../../src/seal/root-token/with-root-token.ts';
 import { answerOf } from '../answer-of.ts';
 import { failure } from '../failure.ts';
 import { openCluster } from './open-cluster.ts';

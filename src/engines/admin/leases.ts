@@ -1,6 +1,6 @@
 import { checkInteger } from '../../core/check-number.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
-import { asFolder, type WalkOptions, walkFolders } from '../../secrets/walk-folders.ts';
+import { asFolder, type WalkOptions, walkFolders } from '../../secrets/kv/walk-folders.ts';
 import { LeasesApi } from '../../sys/leases.ts';
 import { Room } from '../room.ts';
 

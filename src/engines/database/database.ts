@@ -3,7 +3,7 @@ import type { Envelope } from '../../core/envelope.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import type { ListOptions } from '../../http/list-keys.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
-import type { LeaseIssue } from '../../secrets/lease.ts';
+import type { LeaseIssue } from '../../secrets/leases/lease.ts';
 import { Room } from '../room.ts';
 import type {
   DatabaseConnection,

@@ -3,7 +3,7 @@ import { leaderAmong } from '../../cluster/find-leader.ts';
 import { checkNumber } from '../../core/check-number.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { sleep } from '../../core/wait.ts';
-import type { Kv2 } from '../../secrets/kv2.ts';
+import type { Kv2 } from '../../secrets/kv/kv2.ts';
 import type { SecretData } from '../../secrets/routes.ts';
 
 /** Where runners agree on who takes the next backup: a secret in a KV engine of version 2. */

@@ -3,7 +3,7 @@ import { expectOneCluster } from '../../cluster/expect-one-cluster.ts';
 import { eitherSignal } from '../../core/either-signal.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { EventFeed } from '../../core/event-feed.ts';
-import { isError } from '../../core/is-error.ts';
+import { messageOf } from '../../core/is-error.ts';
 import { onAbort } from '../../core/on-abort.ts';
 import { sleep } from '../../core/wait.ts';
 import { BackupLease, type HeldLease } from './backup-lease.ts';
@@ -96,7 +96,7 @@ export class RunningSchedule implements BackupSchedule {
           this.#plan.everyMs ?? longestRetryMs,
         );
         const code = isVaultError(error) ? error.code : 'UNKNOWN';
-        const message = isError(error) ? error.message : 'unknown failure';
+        const message = messageOf(error);
         this.events.publish({ type: 'failed', code, message, retryInMs, ageMs: this.ageMs() });
         await this.#sleep(retryInMs);
       }
@@ -189,7 +189,7 @@ export class RunningSchedule implements BackupSchedule {
       });
       if (names.length > 0) this.events.publish({ type: 'removed', names });
     } catch (error) {
-      const message = `old backups could not be removed: ${isError(error) ? error.message : 'unknown failure'}`;
+      const message = `old backups could not be removed: ${messageOf(error)}`;
       const code = isVaultError(error) ? error.code : 'UNKNOWN';
       this.events.publish({ type: 'failed', code, message, retryInMs: 0, ageMs: this.ageMs() });
     }

@@ -1,6 +1,6 @@
-import { nativeSums } from '#transport';
+import { nativeSums } from '#platform';
 import { isVaultError, VaultError } from '../../core/errors.ts';
-import { isError } from '../../core/is-error.ts';
+import { messageOf } from '../../core/is-error.ts';
 import type { SnapshotVerdict } from '../../raft/archive/verdict.ts';
 import { verifySnapshot } from '../../raft/archive/verify-snapshot.ts';
 import { type BackupManifest, datedAhead } from './backup-manifest.ts';
@@ -67,6 +67,6 @@ async function problemOf(
     return verdict.ok ? undefined : verdict.problems[0].message;
   } catch (error) {
     if (isVaultError(error, 'ABORTED') || isVaultError(error, 'INVALID_INPUT')) throw error;
-    return `it cannot be read: ${isError(error) ? error.message : 'unknown failure'}`;
+    return `it cannot be read: ${messageOf(error)}`;
   }
 }

@@ -2,7 +2,7 @@ import type { AppRoleRequest } from '../../auth/routes.ts';
 import type { VaultClient } from '../../client.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import type { AutopilotUpdate } from '../../raft/routes.ts';
-import type { ShareSource } from '../../seal/share-source.ts';
+import type { ShareSource } from '../../seal/shares/share-source.ts';
 import type { KeyStore } from '../../seal/stores/key-store.ts';
 import type { AuditRequest, InitRequest, InitResult, MountRequest } from '../../sys/routes.ts';
 import { checkTrust, type JoinPlan } from '../members/join-node.ts';

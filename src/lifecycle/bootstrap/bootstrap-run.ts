@@ -2,7 +2,7 @@ import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { notify } from '../../core/notify.ts';
 import type { PollOptions } from '../../core/poll.ts';
 import type { Secret } from '../../core/secret.ts';
-import type { ShareSource } from '../../seal/share-source.ts';
+import type { ShareSource } from '../../seal/shares/share-source.ts';
 import type { UnsealNodeOptions, UnsealProgress } from '../../seal/unseal-node.ts';
 import type { BootstrapPlan } from './bootstrap-plan.ts';
 

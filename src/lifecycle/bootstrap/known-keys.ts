@@ -1,6 +1,6 @@
 import { Secret } from '../../core/secret.ts';
-import { ReusableShares } from '../../seal/reusable-shares.ts';
-import type { KeyShare, ShareSource } from '../../seal/share-source.ts';
+import { ReusableShares } from '../../seal/shares/reusable-shares.ts';
+import type { KeyShare, ShareSource } from '../../seal/shares/share-source.ts';
 import type { ClusterKeys } from '../../seal/stores/key-store.ts';
 import type { InitResult } from '../../sys/routes.ts';
 import type { BootstrapPlan } from './bootstrap-plan.ts';

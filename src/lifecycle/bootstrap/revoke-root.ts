@@ -5,7 +5,7 @@ import { isVaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
 import type { Secret } from '../../core/secret.ts';
 import { NotConvergedError } from '../../seal/errors.ts';
-import { revokeRootToken } from '../../seal/revoke-root-token.ts';
+import { revokeRootToken } from '../../seal/root-token/revoke-root-token.ts';
 import type { BootstrapPlan } from './bootstrap-plan.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import { whatAdminLacks, whyNoSecondLogin } from './prove-admin.ts';

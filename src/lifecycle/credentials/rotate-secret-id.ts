@@ -3,7 +3,7 @@ import type { SecretIdRequest } from '../../auth/routes.ts';
 import type { VaultClient } from '../../client.ts';
 import { leaderAmong } from '../../cluster/find-leader.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
-import { isError } from '../../core/is-error.ts';
+import { messageOf } from '../../core/is-error.ts';
 import { Secret } from '../../core/secret.ts';
 import type { CallOptions } from '../../routes.ts';
 import { proveSecretId, untilKnown } from './prove-secret-id.ts';
@@ -130,7 +130,7 @@ async function undo(
     await api.destroySecretId(role, secretId);
     return error;
   } catch (failure) {
-    const reason = isError(error) ? error.message : 'a step failed';
+    const reason = messageOf(error);
     const why = isVaultError(failure) ? ` (${failure.message})` : '';
     return new VaultError(
       isVaultError(error) ? error.code : 'NOT_CONVERGED',

@@ -5,8 +5,8 @@ import { InitHalfDoneError } from '../../cluster/init-half-done-error.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
 import type { RaftJoinRequest, RaftServer } from '../../raft/routes.ts';
-import { withReusableShares } from '../../seal/reusable-shares.ts';
-import type { ShareSource } from '../../seal/share-source.ts';
+import { withReusableShares } from '../../seal/shares/reusable-shares.ts';
+import type { ShareSource } from '../../seal/shares/share-source.ts';
 import { type UnsealProgress, unsealNode } from '../../seal/unseal-node.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 

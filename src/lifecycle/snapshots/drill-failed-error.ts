@@ -1,5 +1,5 @@
 import { VaultError } from '../../core/errors.ts';
-import { isError } from '../../core/is-error.ts';
+import { messageOf } from '../../core/is-error.ts';
 import type { DrillStep } from './restore-drill-plan.ts';
 
 /** A drill that failed: the step is what cannot be relied on. The servers are stopped. */
@@ -8,7 +8,7 @@ export class DrillFailedError extends VaultError {
   readonly step: DrillStep;
 
   constructor(step: DrillStep, cause: unknown) {
-    const reason = isError(cause) ? cause.message : 'unknown failure';
+    const reason = messageOf(cause);
     super('RESTORE_NOT_APPLIED', `restoreDrill: "${step}" failed: ${reason}`, { cause });
     this.step = step;
   }

@@ -1,4 +1,4 @@
-import { nativeSums } from '#transport';
+import { nativeSums } from '#platform';
 import type { VaultClient } from '../../client.ts';
 import { patientNodeTimeoutMs } from '../../cluster/ask-nodes.ts';
 import { expectOneCluster } from '../../cluster/expect-one-cluster.ts';

@@ -1,4 +1,4 @@
-import { nativeSums } from '#transport';
+import { nativeSums } from '#platform';
 import { InvalidInputError } from '../../core/errors.ts';
 import { type GoodSnapshot, SnapshotInvalidError } from '../../raft/archive/verdict.ts';
 import { verifySnapshot } from '../../raft/archive/verify-snapshot.ts';

@@ -1,4 +1,4 @@
-import { nativeSums } from '#transport';
+import { nativeSums } from '#platform';
 import type { VaultClient } from '../../client.ts';
 import { toHex } from '../../core/bytes.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';

@@ -1,6 +1,6 @@
 import type { Clock } from '../../core/clock.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
-import { isError } from '../../core/is-error.ts';
+import { messageOf } from '../../core/is-error.ts';
 import { abortedError } from '../../core/on-abort.ts';
 import { waitAtMost } from '../../core/wait.ts';
 
@@ -43,7 +43,7 @@ export function didNotFinish(seconds: number): string {
 }
 
 function sinkFailed(cause: unknown): VaultError {
-  const reason = isError(cause) ? cause.message : 'it gave no reason';
+  const reason = messageOf(cause);
   return new VaultError('SNAPSHOT_NOT_TAKEN', `${where}: the sink failed and nothing was stored: ${reason}`, {
     cause,
   });

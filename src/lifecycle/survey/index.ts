@@ -1,12 +1,12 @@
 /** One look at a cluster, and the verdict on it; it only reads, and must not know how anything is changed. */
 
 export { auditCluster } from './audit-cluster.ts';
-export type * from './finding.ts';
+export type { AuditLimits, AuditOptions, Finding, FindingSeverity, IgnoredFinding } from './finding.ts';
 export type { NodeCertificate } from './node-certificate.ts';
 export type { NodeSettings, SurveyedHost } from './node-settings.ts';
 export type { RecoveryOptions } from './recovery-situation.ts';
 export type { Seen, SeenList, Unseen } from './seen.ts';
-export type * from './survey.ts';
+export type { ClusterSurvey, LeaderSurvey, SurveyedAuditDevice, SurveyedNode } from './survey.ts';
 export { type SurveyOptions, surveyCluster } from './survey-cluster.ts';
 export { surveyPolicy } from './survey-policy.ts';
 export type { ClusterSettings, SurveyedMount } from './survey-settings.ts';

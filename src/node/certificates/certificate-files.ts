@@ -2,7 +2,7 @@ import { join, resolve } from 'node:path';
 import { checkNumber } from '../../core/check-number.ts';
 import { systemClock } from '../../core/clock.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import { isError } from '../../core/is-error.ts';
+import { messageOf } from '../../core/is-error.ts';
 import { notify } from '../../core/notify.ts';
 import type { CertificateVersion, RenewingCertificate } from '../../engines/pki/certificate-types.ts';
 import { checkCertificate } from './follow-certificate.ts';
@@ -99,5 +99,5 @@ export async function certificateFiles(
 }
 
 function warn(error: unknown): void {
-  process.emitWarning(`certificateFiles: ${isError(error) ? error.message : 'reload failed'}`);
+  process.emitWarning(`certificateFiles: ${messageOf(error)}`);
 }

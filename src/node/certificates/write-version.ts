@@ -3,8 +3,8 @@ import { chmod, mkdir, mkdtemp, open, readdir, readlink, rename, rm, symlink } f
 import { basename, join } from 'node:path';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import type { CertificateVersion } from '../../engines/pki/certificate-types.ts';
-import { diskError, findTaken, syncFile, syncFolder } from '../disk-file.ts';
-import { shownPath } from '../shown-path.ts';
+import { diskError, findTaken, syncFile, syncFolder } from '../files/disk-file.ts';
+import { shownPath } from '../files/shown-path.ts';
 
 const prefix = '.certificate-';
 const versionName = /^\.certificate-[A-Za-z0-9]{6}$/;

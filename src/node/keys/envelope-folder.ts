@@ -3,7 +3,7 @@ import { mkdir, open, readdir, readFile, rename, rm, rmdir } from 'node:fs/promi
 import { dirname, join, resolve } from 'node:path';
 import { InvalidInputError } from '../../core/errors.ts';
 import { KeysExistError } from '../../lifecycle/index.ts';
-import { syncFile, syncFolder, unlessMissing } from '../disk-file.ts';
+import { syncFile, syncFolder, unlessMissing } from '../files/disk-file.ts';
 import { isPartialOf } from './partial-name.ts';
 
 /** The texts to write, by the names of their files. */

@@ -1,7 +1,7 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { shareCheck } from '../../lifecycle/index.ts';
-import { decodeText } from '../decode-text.ts';
-import { readSmallFile } from '../read-small-file.ts';
+import { decodeText } from '../files/decode-text.ts';
+import { readSmallFile } from '../files/read-small-file.ts';
 
 /** The file that `holderFiles` writes beside the envelopes. */
 export const listName = 'holders.json';

@@ -1,8 +1,8 @@
 /** Where keys and key shares rest on a disk or come from a person. */
 
-export * from './holder-files.ts';
+export { type HolderFiles, type HolderFilesOptions, holderFiles } from './holder-files.ts';
 export { type HolderList, readHolderList } from './holder-list.ts';
 export type { AgeHolder, Holder, PgpHolder } from './holders.ts';
-export * from './key-file.ts';
-export * from './prompt-shares.ts';
-export * from './share-files.ts';
+export { type KeyFile, keyFile } from './key-file.ts';
+export { type PromptSharesOptions, promptShares } from './prompt-shares.ts';
+export { shareFiles } from './share-files.ts';

@@ -8,9 +8,9 @@ import {
   KeysExistError,
   parseClusterKeys,
 } from '../../lifecycle/index.ts';
-import { decodeText } from '../decode-text.ts';
-import { findTaken } from '../disk-file.ts';
-import { readSmallFile } from '../read-small-file.ts';
+import { decodeText } from '../files/decode-text.ts';
+import { findTaken } from '../files/disk-file.ts';
+import { readSmallFile } from '../files/read-small-file.ts';
 import { nameLeftOver, publishKeys, reservePartial } from './partial-key-file.ts';
 
 /** 255 shares as PGP messages, each of them twice. */

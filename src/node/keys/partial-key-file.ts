@@ -2,7 +2,7 @@ import { constants } from 'node:fs';
 import { type FileHandle, open, readdir, readFile, unlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { InvalidInputError } from '../../core/errors.ts';
-import { findTaken, giveName, syncFile, syncFolder, unlessMissing } from '../disk-file.ts';
+import { findTaken, giveName, syncFile, syncFolder, unlessMissing } from '../files/disk-file.ts';
 import { isPartialOf } from './partial-name.ts';
 
 /** Room for the keys, held until they come. */

@@ -2,8 +2,8 @@ import { basename } from 'node:path';
 import { InvalidInputError } from '../../core/errors.ts';
 import { Secret } from '../../core/secret.ts';
 import type { HeldShare } from '../../lifecycle/index.ts';
-import { decodeText } from '../decode-text.ts';
-import { readSmallFile } from '../read-small-file.ts';
+import { decodeText } from '../files/decode-text.ts';
+import { readSmallFile } from '../files/read-small-file.ts';
 
 /** A share as text has 67 bytes; this leaves room for spaces and UTF-16. */
 const largestBytes = 4096;

@@ -2,9 +2,9 @@ import { CredentialsError } from '../../auth/credentials-error.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { abortedError } from '../../core/on-abort.ts';
 import { transportErrorCode } from '../../http/transport.ts';
-import type { Environment } from '../environment.ts';
-import { nodeTransport } from '../node-transport.ts';
-import { proxyFromEnv } from '../proxy-from-env.ts';
+import type { Environment } from '../environment/environment.ts';
+import { proxyFromEnv } from '../environment/proxy-from-env.ts';
+import { nodeTransport } from '../transport/node-transport.ts';
 
 export interface ProviderRequest {
   readonly url: string;

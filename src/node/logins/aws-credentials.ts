@@ -1,8 +1,8 @@
 import { CredentialsError } from '../../auth/credentials-error.ts';
 import { reveal, type Secret } from '../../core/secret.ts';
 import type { CredentialContext } from '../../session/methods/credential-source.ts';
-import { jwtFile, tokenFile } from '../credential-file.ts';
-import type { Environment } from '../environment.ts';
+import type { Environment } from '../environment/environment.ts';
+import { jwtFile, tokenFile } from '../files/credential-file.ts';
 import { askProvider, textsOf } from './ask-provider.ts';
 
 /** Keys under the names that the AWS SDK has for them. */

@@ -3,7 +3,7 @@ import { credentialText, Secret } from '../../core/secret.ts';
 import type { AuthMethod } from '../../session/methods/auth-method.ts';
 import { type MountOption, mountOf, optionalText } from '../../session/methods/login-options.ts';
 import { sendLogin } from '../../session/methods/send-login.ts';
-import type { Environment } from '../environment.ts';
+import type { Environment } from '../environment/environment.ts';
 import { providerAddress } from './ask-provider.ts';
 import { type AwsCredentials, type AwsPlaces, findAwsCredentials } from './aws-credentials.ts';
 import { signAwsRequest } from './sign-aws-request.ts';

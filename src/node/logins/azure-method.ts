@@ -4,9 +4,9 @@ import type { AuthMethod, LoginContext } from '../../session/methods/auth-method
 import { type Credential, readyCredential } from '../../session/methods/credential-source.ts';
 import { type MountOption, mountOf, requiredText } from '../../session/methods/login-options.ts';
 import { sendLogin } from '../../session/methods/send-login.ts';
-import type { Environment } from '../environment.ts';
-import { pemBlocks } from '../pem.ts';
-import { watchedCredential } from '../watched-credential.ts';
+import type { Environment } from '../environment/environment.ts';
+import { watchedCredential } from '../files/watched-credential.ts';
+import { pemBlocks } from '../transport/pem.ts';
 import { askProvider, providerAddress, textsOf } from './ask-provider.ts';
 import { rsaKey, signJwt } from './sign-jwt.ts';
 

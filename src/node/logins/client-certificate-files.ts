@@ -1,10 +1,10 @@
 import { statSync } from 'node:fs';
 import type { Transport } from '../../http/transport.ts';
 import { requiredText } from '../../session/methods/login-options.ts';
-import { decodeText } from '../decode-text.ts';
-import { type NodeTransportOptions, nodeTransport } from '../node-transport.ts';
-import { readSmallFileSync } from '../read-small-file.ts';
-import { tlsSettings } from '../tls-settings.ts';
+import { decodeText } from '../files/decode-text.ts';
+import { readSmallFileSync } from '../files/read-small-file.ts';
+import { type NodeTransportOptions, nodeTransport } from '../transport/node-transport.ts';
+import { tlsSettings } from '../transport/tls-settings.ts';
 
 export interface ClientCertificateFilesOptions extends NodeTransportOptions {
   readonly certFile: string;

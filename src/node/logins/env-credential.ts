@@ -1,7 +1,7 @@
 import { CredentialsError } from '../../auth/credentials-error.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import type { CredentialSource } from '../../session/methods/credential-source.ts';
-import type { Environment } from '../environment.ts';
+import type { Environment } from '../environment/environment.ts';
 
 /**
  * Reads a JWT, a token or a password from an environment variable, anew for every login. Line breaks at its end are

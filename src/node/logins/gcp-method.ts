@@ -7,8 +7,8 @@ import {
   requiredText,
 } from '../../session/methods/login-options.ts';
 import { sendLogin } from '../../session/methods/send-login.ts';
-import type { Environment } from '../environment.ts';
-import { watchedCredential } from '../watched-credential.ts';
+import type { Environment } from '../environment/environment.ts';
+import { watchedCredential } from '../files/watched-credential.ts';
 import { askProvider, providerAddress, textsOf } from './ask-provider.ts';
 import { rsaKey, signJwt } from './sign-jwt.ts';
 

@@ -1,7 +1,7 @@
 import { type ClusterNode, checkNodes } from '../../cluster/cluster-node.ts';
 import { brokenOff } from '../../cluster/interrupted.ts';
 import { checkTimeLimit } from '../../core/check-number.ts';
-import { withReusableShares } from '../reusable-shares.ts';
+import { withReusableShares } from '../shares/reusable-shares.ts';
 import {
   checkMigrationPlan,
   type MigrateSealOptions,

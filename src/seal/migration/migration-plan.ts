@@ -1,6 +1,6 @@
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import type { ShareSource } from '../share-source.ts';
+import type { ShareSource } from '../shares/share-source.ts';
 
 /** How a node is to be configured for its next start. */
 export interface SealRestart {

@@ -6,7 +6,7 @@ import { abortedError } from '../../core/on-abort.ts';
 import { pollUntil } from '../../core/poll.ts';
 import { waitFor } from '../../core/wait.ts';
 import { SharesRejectedError } from '../errors.ts';
-import { rehearseShares } from '../rehearse-shares.ts';
+import { rehearseShares } from '../shares/rehearse-shares.ts';
 import { unsealNode } from '../unseal-node.ts';
 import { checkMembers, checkSeals } from './check-migration.ts';
 import {

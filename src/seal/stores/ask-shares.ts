@@ -1,7 +1,7 @@
 import { Secret } from '../../core/secret.ts';
 import { formatShare, parseShare } from '../../shamir/share-text.ts';
-import { ShareIntake } from '../share-intake.ts';
-import type { HeldShare, KeyShare } from '../share-source.ts';
+import { ShareIntake } from '../shares/share-intake.ts';
+import type { HeldShare, KeyShare } from '../shares/share-source.ts';
 import { shareCheck } from './share-check.ts';
 
 /** What to ask one person, and how far the others are. Holds no secret. */

@@ -1,7 +1,7 @@
 /** Places that keep the keys of a cluster. Knows no file system; `node/keys` does. */
-export * from './ask-shares.ts';
+export { type AskSharesOptions, askShares, type ShareQuestion } from './ask-shares.ts';
 export { type ClusterKeys, type KeyStore, type KeyStoreScheme, KeysExistError } from './key-store.ts';
-export * from './key-stores.ts';
+export { type KeyStoreProblem, type KeyStoresOptions, KeysNotStoredError, keyStores } from './key-stores.ts';
 export { checkClusterKeys, parseClusterKeys } from './parse-cluster-keys.ts';
 export { shareCheck } from './share-check.ts';
 export { storedShares } from './stored-shares.ts';

@@ -1,6 +1,6 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { Secret } from '../../core/secret.ts';
-import type { HeldShare } from '../share-source.ts';
+import type { HeldShare } from '../shares/share-source.ts';
 import type { KeyStore } from './key-store.ts';
 
 /**

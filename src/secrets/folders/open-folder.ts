@@ -1,11 +1,11 @@
 import type { Envelope } from '../../core/envelope.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
-import type { AnyKvSecret } from '../any-kv.ts';
-import { Kv1 } from '../kv1.ts';
-import { Kv2 } from '../kv2.ts';
+import type { AnyKvSecret } from '../kv/any-kv.ts';
+import { Kv1 } from '../kv/kv1.ts';
+import { Kv2 } from '../kv/kv2.ts';
+import { asFolder, type WalkOptions, walkFolders } from '../kv/walk-folders.ts';
 import { unlessMissing } from '../unless-missing.ts';
-import { asFolder, type WalkOptions, walkFolders } from '../walk-folders.ts';
 
 /** A folder in a mount that is known to be a KV engine. */
 export interface Folder {

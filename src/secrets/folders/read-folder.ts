@@ -1,9 +1,9 @@
 import { notify } from '../../core/notify.ts';
 import type { Requester } from '../../routes.ts';
-import type { AnyKvSecret } from '../any-kv.ts';
+import type { AnyKvSecret } from '../kv/any-kv.ts';
+import { concurrencyOf, isAboutPath, type WalkOptions } from '../kv/walk-folders.ts';
 import { mapInOrder } from '../map-in-order.ts';
 import type { SecretData } from '../routes.ts';
-import { concurrencyOf, isAboutPath, type WalkOptions } from '../walk-folders.ts';
 import { openFolder, pathsIn, readLive } from './open-folder.ts';
 
 /** `total` grows while the folders are listed. After that, `done` counts up to it. */

@@ -1,8 +1,8 @@
 import { InvalidInputError, isVaultError, type VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
+import { asFolder, concurrencyOf, isAboutPath } from '../kv/walk-folders.ts';
 import type { LeaderReader } from '../leader-reader.ts';
 import { mapInOrder } from '../map-in-order.ts';
-import { asFolder, concurrencyOf, isAboutPath } from '../walk-folders.ts';
 import { FolderIncompleteError, type FolderReport, type LeftSecret } from './folder-report.ts';
 import { openFolder, pathsIn, readLive } from './open-folder.ts';
 import type { ReadFolderOptions } from './read-folder.ts';

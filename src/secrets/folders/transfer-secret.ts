@@ -1,8 +1,8 @@
 import { isVaultError } from '../../core/errors.ts';
 import type { CallOptions } from '../../routes.ts';
-import type { AnyKvSecret } from '../any-kv.ts';
-import { isSame } from '../find-lost-write.ts';
-import { Kv2 } from '../kv2.ts';
+import type { AnyKvSecret } from '../kv/any-kv.ts';
+import { isSame } from '../kv/find-lost-write.ts';
+import { Kv2 } from '../kv/kv2.ts';
 import type { Kv2Metadata, SecretData } from '../routes.ts';
 import { unlessMissing } from '../unless-missing.ts';
 import { type Folder, readLive } from './open-folder.ts';

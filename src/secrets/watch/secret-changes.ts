@@ -1,9 +1,9 @@
 import { isVaultError } from '../../core/errors.ts';
 import { stringifyJson } from '../../core/json.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
-import { AnyKv, type AnyKvSecret } from '../any-kv.ts';
-import { kvVersion } from '../kv-version.ts';
-import { Kv2 } from '../kv2.ts';
+import { AnyKv, type AnyKvSecret } from '../kv/any-kv.ts';
+import { kvVersion } from '../kv/kv-version.ts';
+import { Kv2 } from '../kv/kv2.ts';
 import type { Kv2VersionInfo } from '../routes.ts';
 import { unlessMissing } from '../unless-missing.ts';
 

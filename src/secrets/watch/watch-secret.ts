@@ -5,10 +5,10 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { sleep } from '../../core/wait.ts';
 import type { CallOptions } from '../../routes.ts';
-import type { AnyKvSecret } from '../any-kv.ts';
+import type { AnyKvSecret } from '../kv/any-kv.ts';
+import { asFolder } from '../kv/walk-folders.ts';
 import type { LeaderReader } from '../leader-reader.ts';
 import type { SecretData } from '../routes.ts';
-import { asFolder } from '../walk-folders.ts';
 import { SecretChanges } from './secret-changes.ts';
 
 /** The client that a watch needs. `VaultClient` satisfies it. */

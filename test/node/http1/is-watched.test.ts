@@ -4,8 +4,8 @@ import { HttpResponse, http as msw } from 'msw';
 import { setupServer } from 'msw/node';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
-import { isWatched } from '../../../src/node/http1/is-watched.ts';
-import { nodeTransport } from '../../../src/node/node-transport.ts';
+import { isWatched } from '../../../src/node/transport/http1/is-watched.ts';
+import { nodeTransport } from '../../../src/node/transport/node-transport.ts';
 import { loopback } from '../loopback.ts';
 
 const answerOk = (_request: IncomingMessage, response: ServerResponse): void =>

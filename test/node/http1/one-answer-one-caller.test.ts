@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net';
 import { expect, test } from 'vitest';
 import type { TransportRequest, TransportResponse } from '../../../src/http/transport.ts';
-import { Exchange } from '../../../src/node/http1/exchange.ts';
-import { Pool } from '../../../src/node/http1/pool.ts';
+import { Exchange } from '../../../src/node/transport/http1/exchange.ts';
+import { Pool } from '../../../src/node/transport/http1/pool.ts';
 import { ScriptedSocket } from './scripted-socket.ts';
 
 /* One answer can never reach another request's caller, whatever happens at whatever byte. */

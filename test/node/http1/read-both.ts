@@ -1,7 +1,7 @@
 import { Agent, request } from 'node:http';
 import type { Socket } from 'node:net';
-import { Exchange } from '../../../src/node/http1/exchange.ts';
-import { Pool } from '../../../src/node/http1/pool.ts';
+import { Exchange } from '../../../src/node/transport/http1/exchange.ts';
+import { Pool } from '../../../src/node/transport/http1/pool.ts';
 import { ScriptedSocket } from './scripted-socket.ts';
 
 /** What an HTTP client makes of an answer. */

@@ -1,0 +1,24 @@
+import { InvalidInputError } from './errors.ts';
+
+/** The first argument of every function that sends requests: a client, or a session that has one. */
+export type ClientOrSession<Client> = Client | { readonly vault: Client };
+
+/**
+ * Returns the client itself, or the client of a session.
+ *
+ * @param where - The name of the argument, for the message.
+ * @throws {@link InvalidInputError} for anything else.
+ */
+export function clientOf<Client extends object>(source: ClientOrSession<Client>, where = 'vault'): Client {
+  if (sendsRequests(source)) return source as Client;
+  const { vault, then } = Object(source) as { readonly vault?: unknown; readonly then?: unknown };
+  if (sendsRequests(vault)) return vault as Client;
+  const hint = typeof then === 'function' ? ', but is a promise; await it first' : '';
+  throw new InvalidInputError(where, `must be a VaultClient or a session${hint}`);
+}
+
+/** Goes by shape: programs pass stand-ins of their own, and clients of a second copy of the package. */
+function sendsRequests(value: unknown): boolean {
+  const { send, request } = Object(value) as { readonly send?: unknown; readonly request?: unknown };
+  return typeof send === 'function' || typeof request === 'function';
+}

@@ -1,0 +1,28 @@
+import { InvalidInputError } from '../../core/errors.ts';
+
+/** Environment variables by name; `process.env` is one. */
+export type Environment = Readonly<Record<string, string | undefined>>;
+
+/** A variable that is set, with its full name for errors. */
+export interface Setting {
+  readonly variable: string;
+  readonly value: string;
+}
+
+/**
+ * Reads `BAO_NAME`, or else `VAULT_NAME`, as OpenBao's tools do: a `BAO_` variable that is set to nothing switches its
+ * `VAULT_` one off.
+ */
+export function readSetting(environment: Environment, name: string): Setting | undefined {
+  const variable = environment[`BAO_${name}`] === undefined ? `VAULT_${name}` : `BAO_${name}`;
+  const value = environment[variable];
+  return value === undefined || value === '' ? undefined : { variable, value };
+}
+
+/** Reads a switch as strictly as the tools do. */
+export function readBoolean(environment: Environment, name: string): boolean {
+  const setting = readSetting(environment, name);
+  if (setting === undefined || /^(?:0|f|false)$/i.test(setting.value)) return false;
+  if (/^(?:1|t|true)$/i.test(setting.value)) return true;
+  throw new InvalidInputError(setting.variable, 'must be true or false');
+}

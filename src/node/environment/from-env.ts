@@ -1,0 +1,138 @@
+import type { VaultClientOptions } from '../../client.ts';
+import { checkInteger } from '../../core/check-number.ts';
+import { durationMs } from '../../core/duration.ts';
+import { InvalidInputError } from '../../core/errors.ts';
+import { parseJson } from '../../core/json.ts';
+import { Secret } from '../../core/secret.ts';
+import { parseAddress } from '../../http/build-url.ts';
+import { checkHeaders, checkNamespace, checkToken } from '../../http/headers.ts';
+import type { Transport } from '../../http/transport.ts';
+import { decodeText } from '../files/decode-text.ts';
+import { readSmallFileSync } from '../files/read-small-file.ts';
+import { nodeTransport } from '../transport/node-transport.ts';
+import { parseProxy } from '../transport/proxy.ts';
+import { type Environment, readBoolean, readSetting, type Setting } from './environment.ts';
+import { proxyFromEnv } from './proxy-from-env.ts';
+import { tlsFromEnv } from './tls-from-env.ts';
+
+/**
+ * Reads the settings that the command line tools of Vault and OpenBao read from the environment, for
+ * `new VaultClient(fromEnv())`. `BAO_*` wins over `VAULT_*`, also when it is set to nothing.
+ *
+ * Read: `ADDR`, `AGENT_ADDR`, `TOKEN`, `TOKEN_PATH`, `NAMESPACE`, `CACERT`, `CACERT_BYTES`, `CAPATH`, `CLIENT_CERT`,
+ * `CLIENT_KEY` and their `*_BYTES`, `TLS_SERVER_NAME`, `SKIP_VERIFY`, `CLIENT_TIMEOUT`, `MAX_RETRIES`, `HEADERS`,
+ * `PROXY_ADDR`, `HTTP_PROXY`; and `HTTPS_PROXY`, `HTTP_PROXY`, `NO_PROXY` without a prefix. `docs/connections.md` has
+ * the details.
+ *
+ * @throws {@link InvalidInputError} that names the variable, also when one is set that only the tools can obey. Without
+ *   an address there is no client.
+ */
+export function fromEnv(environment: Environment = process.env): VaultClientOptions {
+  refuseOthers(environment);
+  const address = readSetting(environment, 'AGENT_ADDR') ?? readSetting(environment, 'ADDR');
+  if (address === undefined) {
+    throw new InvalidInputError('BAO_ADDR or VAULT_ADDR', 'must be set to the address of the server');
+  }
+  const origin = parseAddress(address.value, address.variable);
+  const token = readSetting(environment, 'TOKEN') ?? tokenInFile(readSetting(environment, 'TOKEN_PATH'));
+  const namespace = readSetting(environment, 'NAMESPACE');
+  const timeoutMs = timeoutOf(readSetting(environment, 'CLIENT_TIMEOUT'));
+  const retries = readSetting(environment, 'MAX_RETRIES');
+  return {
+    address: origin,
+    ...(token !== undefined && { token: new Secret(checkToken(token.value, token.variable)) }),
+    ...(namespace !== undefined && { namespace: checkNamespace(namespace.value, namespace.variable) }),
+    ...(timeoutMs !== undefined && { timeoutMs }),
+    ...(retries !== undefined && { retry: { attempts: count(retries) + 1 } }),
+    ...connectionFrom(environment, origin),
+  };
+}
+
+/** TLS settings alone stay an option of the client; a proxy and headers need a transport of their own. */
+function connectionFrom(
+  environment: Environment,
+  origin: string,
+): Pick<VaultClientOptions, 'tls' | 'transport'> {
+  const tls = tlsFromEnv(environment);
+  const headers = headersOf(readSetting(environment, 'HEADERS'));
+  const proxyOf = proxyFromEnv(environment);
+  const proxy = origin.startsWith('unix:') ? undefined : proxyOf(origin);
+  if (proxy !== undefined) parseProxy(proxy.value, proxy.variable);
+  if (proxy === undefined && headers === undefined) return tls === undefined ? {} : { tls };
+  const transport = nodeTransport({ tls, proxy: address => proxyOf(address)?.value });
+  return { transport: headers === undefined ? transport : withHeaders(transport, headers) };
+}
+
+function withHeaders(transport: Transport, headers: Readonly<Record<string, string>>): Transport {
+  return request => transport({ ...request, headers: { ...headers, ...request.headers } });
+}
+
+function headersOf(setting: Setting | undefined): Readonly<Record<string, string>> | undefined {
+  if (setting === undefined) return undefined;
+  let headers: unknown;
+  try {
+    headers = parseJson(setting.value);
+  } catch {
+    // told below: a SyntaxError would quote the value
+  }
+  if (typeof headers !== 'object' || headers === null || Array.isArray(headers)) {
+    throw new InvalidInputError(setting.variable, 'must be a JSON object with a string for each header');
+  }
+  try {
+    checkHeaders(headers as Record<string, string>);
+  } catch (error) {
+    throw new InvalidInputError(setting.variable, (error as Error).message);
+  }
+  return headers as Record<string, string>;
+}
+
+/** The tools go on without a token when nobody has logged in yet; so does a program that logs in itself. */
+function tokenInFile(setting: Setting | undefined): Setting | undefined {
+  if (setting === undefined) return undefined;
+  const { variable, value: path } = setting;
+  try {
+    const value = decodeText(readSmallFileSync(path, variable, 65_536), variable).trim();
+    return value === '' ? undefined : { variable, value };
+  } catch (error) {
+    if (((error as Error).cause as { code?: string } | undefined)?.code === 'ENOENT') return undefined;
+    throw error;
+  }
+}
+
+function timeoutOf(setting: Setting | undefined): number | undefined {
+  if (setting === undefined) return undefined;
+  const ms = durationMs(setting.value, setting.variable);
+  if (ms < 0) throw new InvalidInputError(setting.variable, 'must not be negative');
+  return ms === 0 ? undefined : ms; // to the tools, 0 is their default
+}
+
+function count(setting: Setting): number {
+  const value = /^\d+$/.test(setting.value) ? Number(setting.value) : Number.NaN;
+  return checkInteger(setting.variable, value, { min: 0, max: 999 });
+}
+
+/** What the tools obey and a client cannot, with what to do in its place. */
+const others: Readonly<Record<string, string>> = {
+  WRAP_TTL: 'would wrap every answer; pass "wrapTtl" with the call that needs it',
+  MFA: 'is not for every request; pass the header "X-Vault-MFA" with the call that needs it',
+  RATE_LIMIT: 'is not supported; limit the requests in your program',
+};
+
+/** The same, for switches. */
+const otherSwitches: Readonly<Record<string, string>> = {
+  SRV_LOOKUP: 'cannot be obeyed here; pass the addresses that "nodesFromSrv" returns as "nodes"',
+  DISABLE_REDIRECTS: 'cannot be obeyed; redirects only lead to the addresses that you pass to the client',
+};
+
+function refuseOthers(environment: Environment): void {
+  const refuse = (name: string, problem: string): never => {
+    const { variable } = readSetting(environment, name) as Setting;
+    const remedy = `To ignore it here, set BAO_${name} to nothing`;
+    throw new InvalidInputError(variable, `${problem}. ${remedy}`);
+  };
+  for (const [name, problem] of Object.entries(others))
+    if (readSetting(environment, name)) refuse(name, problem);
+  for (const [name, problem] of Object.entries(otherSwitches)) {
+    if (readBoolean(environment, name)) refuse(name, problem);
+  }
+}

@@ -1,0 +1,97 @@
+import { readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { InvalidInputError } from '../../core/errors.ts';
+import { Secret } from '../../core/secret.ts';
+import type { TlsOptions } from '../../http/transport.ts';
+import { decodeText } from '../files/decode-text.ts';
+import { readSmallFileSync, unreadable } from '../files/read-small-file.ts';
+import { pemBlocks } from '../transport/pem.ts';
+import { tlsSettings } from '../transport/tls-settings.ts';
+import { type Environment, readBoolean, readSetting } from './environment.ts';
+
+/** Larger than any bundle of certificates. */
+const largestBytes = 1 << 24;
+
+/** What a variable brings: a PEM text, or several. */
+interface Source<Text = string> {
+  readonly variable: string;
+  readonly text: Text;
+}
+
+/**
+ * Reads the TLS settings, and refuses those that no connection could be made with, by the names of their variables. A
+ * file goes before `*_BYTES`, and those before a folder.
+ */
+export function tlsFromEnv(environment: Environment): TlsOptions | undefined {
+  const file = (name: string): Source | undefined => {
+    const setting = readSetting(environment, name);
+    return setting && { variable: setting.variable, text: readPem(setting.value, setting.variable) };
+  };
+  const bytes = (name: string): Source | undefined => {
+    const setting = readSetting(environment, name);
+    return setting && { variable: setting.variable, text: setting.value };
+  };
+  const folder = readSetting(environment, 'CAPATH');
+  const ca: Source<string | readonly string[]> | undefined =
+    file('CACERT') ??
+    bytes('CACERT_BYTES') ??
+    (folder && { variable: folder.variable, text: certificatesBelow(folder.value, folder.variable) });
+  const inMemory = !readSetting(environment, 'CLIENT_CERT') && !readSetting(environment, 'CLIENT_KEY');
+  const [cert, key] = inMemory
+    ? [bytes('CLIENT_CERT_BYTES'), bytes('CLIENT_KEY_BYTES')]
+    : [file('CLIENT_CERT'), file('CLIENT_KEY')];
+  const servername = readSetting(environment, 'TLS_SERVER_NAME')?.value;
+  const insecure = readBoolean(environment, 'SKIP_VERIFY');
+  if ([ca, cert, key, servername].every(part => part === undefined) && !insecure) return undefined;
+  const tls = {
+    ...(ca !== undefined && { ca: ca.text }),
+    ...(cert !== undefined && { cert: cert.text }),
+    ...(key !== undefined && { key: new Secret(key.text) }),
+    ...(servername !== undefined && { servername }),
+    ...(insecure && { insecureSkipVerify: true }),
+  };
+  const suffix = inMemory ? '_BYTES' : '';
+  tlsSettings(tls, {
+    ca: ca?.variable ?? '',
+    cert: cert?.variable ?? `BAO_CLIENT_CERT${suffix} or VAULT_CLIENT_CERT${suffix}`,
+    key: key?.variable ?? `BAO_CLIENT_KEY${suffix} or VAULT_CLIENT_KEY${suffix}`,
+  });
+  return tls;
+}
+
+/** The PEM text of a file; a certificate may also be in DER, as Windows exports it. */
+function readPem(path: string, variable: string): string {
+  const bytes = readSmallFileSync(path, variable, largestBytes);
+  if (bytes[0] !== 0x30 || (bytes[1] as number) < 0x80) {
+    const text = decodeText(bytes, variable);
+    if (text.includes('-----BEGIN ')) return text;
+    throw new InvalidInputError(variable, 'names a file that has no PEM text ("-----BEGIN ...")');
+  }
+  try {
+    return new (process.getBuiltinModule('node:crypto').X509Certificate)(bytes).toString();
+  } catch {
+    throw new InvalidInputError(
+      variable,
+      'names a binary file (.pfx, .p12 or a key in DER); convert it to PEM',
+    );
+  }
+}
+
+/** All certificates in the files below a folder; what else is there does not matter. */
+function certificatesBelow(folder: string, variable: string): readonly string[] {
+  const found = new Set<string>();
+  try {
+    for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
+      const path = join(folder, name);
+      // Kubernetes mounts files as links, beside links to folders.
+      const stats = statSync(path);
+      if (!stats.isFile() || stats.size > largestBytes) continue;
+      const text = readSmallFileSync(path, variable, largestBytes).toString('latin1');
+      for (const { label, text: pem } of pemBlocks(text)) if (label.endsWith('CERTIFICATE')) found.add(pem);
+    }
+  } catch (error) {
+    throw unreadable(variable, error);
+  }
+  if (found.size > 0) return [...found];
+  throw new InvalidInputError(variable, 'names a folder without a PEM certificate');
+}

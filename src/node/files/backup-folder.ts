@@ -1,0 +1,60 @@
+import { createReadStream } from 'node:fs';
+import { mkdir, readdir, stat, unlink } from 'node:fs/promises';
+import { join } from 'node:path';
+import { InvalidInputError } from '../../core/errors.ts';
+import type { BackupStore } from '../../lifecycle/backups/backup-store.ts';
+import { syncFolder, unlessMissing } from './disk-file.ts';
+import { removeLeftovers } from './partial-file.ts';
+import { shownPath, withoutPath } from './shown-path.ts';
+import { fileSink } from './snapshot-file.ts';
+
+/**
+ * Keeps backups in a folder, which is made if it is not there. A file has its name only when every byte of it is on
+ * the disk; only its owner can read it. Files with other names are left alone.
+ */
+export function backupFolder(folder: string): BackupStore {
+  const pathOf = (name: string): string => {
+    if (!/^[A-Za-z0-9][A-Za-z0-9.-]*$/.test(name))
+      throw new InvalidInputError('name', `"${name}" is no name of a backup`);
+    return join(folder, name);
+  };
+  return {
+    async list() {
+      const entries = await readdir(folder, { withFileTypes: true }).catch(unlessMissing);
+      return (entries ?? [])
+        .filter(entry => entry.isFile() && !entry.name.startsWith('.'))
+        .map(entry => entry.name);
+    },
+    put(name) {
+      const sink = fileSink(pathOf(name));
+      return {
+        async open() {
+          await mkdir(folder, { recursive: true, mode: 0o700 }).catch((cause: { code?: string }) => {
+            const problem = `${shownPath(folder)} cannot be made: ${cause.code}`;
+            throw new InvalidInputError('folder', problem, { cause: withoutPath(cause) });
+          });
+          await removeLeftovers(folder);
+          return await sink.open();
+        },
+      };
+    },
+    async *read(name) {
+      yield* createReadStream(pathOf(name), { highWaterMark: 1 << 16 });
+    },
+    async delete(name) {
+      await unlink(pathOf(name)).catch(unlessMissing);
+      await syncFolder(folder).catch(unlessMissing);
+    },
+    async sweep(olderThanMs) {
+      const removed: string[] = [];
+      for (const name of (await readdir(folder).catch(unlessMissing)) ?? []) {
+        if (!/^\..+\.partial$/.test(name)) continue;
+        const found = await stat(join(folder, name)).catch(unlessMissing);
+        if (found === undefined || Date.now() - found.mtimeMs < olderThanMs) continue;
+        await unlink(join(folder, name)).catch(unlessMissing);
+        removed.push(name);
+      }
+      return removed;
+    },
+  };
+}

@@ -1,0 +1,59 @@
+import { closeSync, createReadStream, fstatSync, openSync, readSync } from 'node:fs';
+import { InvalidInputError } from '../../core/errors.ts';
+import { withoutPath } from './shown-path.ts';
+
+/**
+ * Reads a file whole, or nothing of it when it is larger than `largestBytes`: also a device or a pipe that does not end.
+ *
+ * @param where - what an error names: the path as {@link shownPath} gives it, or a setting.
+ * @throws {@link InvalidInputError}; its `cause` has Node's `code` (`ENOENT`, ...).
+ */
+export async function readSmallFile(path: string, where: string, largestBytes: number): Promise<Buffer> {
+  const pieces: Buffer[] = [];
+  try {
+    // One byte more than allowed tells that there are more.
+    for await (const piece of createReadStream(path, { end: largestBytes })) pieces.push(piece as Buffer);
+  } catch (error) {
+    throw unreadable(where, error);
+  }
+  return checkSize(Buffer.concat(pieces), where, largestBytes);
+}
+
+/** The same for what cannot wait. */
+export function readSmallFileSync(path: string, where: string, largestBytes: number): Buffer {
+  const bytes = Buffer.allocUnsafe(largestBytes + 1);
+  let length = 0;
+  try {
+    const file = openSync(path, 'r');
+    try {
+      if (fstatSync(file).size > largestBytes) length = bytes.length; // not worth a look
+      for (let read = -1; read !== 0 && length < bytes.length; length += read) {
+        read = readSync(file, bytes, length, bytes.length - length, null);
+      }
+    } finally {
+      closeSync(file);
+    }
+  } catch (error) {
+    throw unreadable(where, error);
+  }
+  return checkSize(bytes.subarray(0, length), where, largestBytes);
+}
+
+function checkSize(bytes: Buffer, where: string, largestBytes: number): Buffer {
+  if (bytes.length <= largestBytes) return bytes;
+  const limit = largestBytes >= 1 << 20 ? `${largestBytes >> 20} MB` : `${largestBytes >> 10} kB`;
+  throw new InvalidInputError(where, `is larger than ${limit}; is this the right file?`);
+}
+
+const reasons: Readonly<Record<string, string>> = {
+  ENOENT: 'there is no such file',
+  EACCES: 'permission denied',
+  EISDIR: 'is a directory, not a file',
+};
+
+/** The error for a file that cannot be read. */
+export function unreadable(where: string, error: unknown): InvalidInputError {
+  const cause = withoutPath(error);
+  const { message: code } = cause;
+  return new InvalidInputError(where, reasons[code] ?? `cannot be read: ${code}`, { cause });
+}

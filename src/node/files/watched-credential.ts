@@ -1,0 +1,66 @@
+import { type Stats, unwatchFile, watchFile } from 'node:fs';
+import { unlink } from 'node:fs/promises';
+import { CredentialsError } from '../../auth/credentials-error.ts';
+import { InvalidInputError } from '../../core/errors.ts';
+import { Secret } from '../../core/secret.ts';
+import type { CredentialSource } from '../../session/methods/credential-source.ts';
+import { readSettledFile } from './settled-file.ts';
+import { shownPath } from './shown-path.ts';
+
+export interface CredentialFileOptions {
+  /** How often to look whether the file has changed. Default 1000. */
+  readonly pollMs?: number | undefined;
+  /** Deletes the file once a login with it has worked; its content is kept in memory. Default false. */
+  readonly removeAfterLogin?: boolean | undefined;
+}
+
+const largestBytes = 65_536;
+
+/** Returns a source that reads a file for every login. `what` names its content in errors. */
+export function watchedCredential(
+  what: string,
+  path: string,
+  options: CredentialFileOptions = {},
+): CredentialSource {
+  const { pollMs = 1000, removeAfterLogin = false } = options;
+  if (typeof path !== 'string' || path === '') {
+    throw new InvalidInputError('path', `must name the file with the ${what}`);
+  }
+  let kept: Secret | undefined;
+  return {
+    async read() {
+      const text = await readSettled(what, path, kept !== undefined);
+      if (text === undefined) return kept as Secret;
+      kept = removeAfterLogin ? new Secret(text) : undefined;
+      return text;
+    },
+    watch(changed) {
+      const onLook = (now: Stats, before: Stats): void => {
+        const same = now.mtimeMs === before.mtimeMs && now.ino === before.ino && now.size === before.size;
+        if (!same && now.mtimeMs > 0) changed();
+      };
+      watchFile(path, { persistent: false, interval: pollMs }, onLook);
+      return () => unwatchFile(path, onLook);
+    },
+    async accepted() {
+      // Gone already is as good; not allowed must not end a session that works.
+      if (removeAfterLogin) await unlink(path).catch(() => {});
+    },
+  };
+}
+
+/** The file's text; `undefined` when it is gone and may be. */
+async function readSettled(what: string, path: string, mayBeGone: boolean): Promise<string | undefined> {
+  let text: string;
+  try {
+    const content = await readSettledFile(path, largestBytes);
+    text = what === 'password' ? content.replace(/[\r\n]+$/, '') : content.trim();
+  } catch (error) {
+    const { code } = ((error as Error).cause ?? {}) as { code?: unknown };
+    if (code === 'ENOENT' && mayBeGone) return undefined;
+    if (code !== 'ENOENT' && code !== 'EACCES') throw error;
+    throw new CredentialsError(`${what}: ${(error as Error).message}`);
+  }
+  if (text === '') throw new CredentialsError(`${what}: ${shownPath(path)}: the file is empty`);
+  return text;
+}

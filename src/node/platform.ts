@@ -1,0 +1,47 @@
+import type { Channel } from 'node:diagnostics_channel';
+import type { TlsOptions, Transport } from '../http/transport.ts';
+import { socketTransport } from './transport/socket-transport.ts';
+
+let plain: Transport | undefined;
+
+/** The transport on Node. Clients without settings of their own share its connections. */
+export function defaultTransport(tls?: TlsOptions): Transport | undefined {
+  if (tls !== undefined) return socketTransport({ tls });
+  plain ??= socketTransport({});
+  return plain;
+}
+
+const channels = new Map<string, Channel>();
+
+function named(name: string): Channel {
+  let found = channels.get(name);
+  if (found === undefined) {
+    found = process.getBuiltinModule('node:diagnostics_channel').channel(`@org/vault-lifecycle:${name}`);
+    channels.set(name, found);
+  }
+  return found;
+}
+
+/** Whether anyone listens to a diagnostics channel. */
+export function observed(name: string): boolean {
+  return named(name).hasSubscribers;
+}
+
+/** Tells a diagnostics channel, if anyone listens; the message is made only then. */
+export function publish(name: string, message: () => object): void {
+  const listeners = named(name);
+  if (listeners.hasSubscribers) listeners.publish(message());
+}
+
+/** Node's own sums, several times faster than those in plain TypeScript. `crc32` is there from Node 20.15 on. */
+export const nativeSums: {
+  readonly hasher: () => { update(bytes: Uint8Array): unknown; digest(): Uint8Array };
+  readonly crc32: ((bytes: Uint8Array, previous?: number) => number) | undefined;
+} = {
+  hasher: () => process.getBuiltinModule('node:crypto').createHash('sha256'),
+  get crc32() {
+    const zlib: { readonly crc32?: (bytes: Uint8Array, previous?: number) => number } =
+      process.getBuiltinModule('node:zlib');
+    return zlib.crc32;
+  },
+};

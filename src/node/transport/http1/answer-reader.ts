@@ -1,0 +1,132 @@
+import { TransportTooLarge } from '../../../http/transport.ts';
+import { CutOff, InvalidAnswer } from './answer-errors.ts';
+import { AnswerHead } from './answer-head.ts';
+
+/** As many bytes as Node's own parser takes, all heads of one answer together. */
+const longestHead = 16 * 1024;
+const beginning = 'HTTP/1.';
+const headEnd = Buffer.from('\r\n\r\n');
+/** Between chunks stand a line end and the size of the next one; after the last, a size of 0 and an empty line. */
+const betweenChunks = /^\r\n(?:0{1,8}\r\n\r\n|(?!0+\r)([\da-f]{1,8})\r\n)/i;
+const longestBetween = 14;
+/** What may still become that. */
+const partBetween = /^(?:\r?|\r\n[\da-f]{0,8}\r?|\r\n0{1,8}\r\n\r?)$/i;
+
+/** Reads one answer out of the pieces that a connection gives, wherever they are cut. Copies what it keeps of them. */
+export class AnswerReader {
+  readonly #method: string;
+  readonly #mostBytes: number;
+  #head: AnswerHead | undefined;
+  #headBytes = 0;
+  /** Bytes that are not a whole line yet. */
+  #rest: Buffer | undefined;
+  readonly #pieces: Buffer[] = [];
+  #bodyBytes = 0;
+  /** Bytes until the body, or its present chunk, is whole. */
+  #left = 0;
+
+  constructor(method: string, mostBytes: number) {
+    this.#method = method;
+    this.#mostBytes = mostBytes;
+  }
+
+  /** The head, once `read` has returned true. */
+  get head(): AnswerHead {
+    return this.#head as AnswerHead;
+  }
+
+  /**
+   * Takes the next bytes, or `null` when the connection has ended. True when the answer is whole; throws when it is cut off,
+   * not valid, or followed by something.
+   */
+  read(piece: Buffer | null): boolean {
+    if (piece === null) {
+      if (this.#left === Number.POSITIVE_INFINITY) return true;
+      throw new CutOff();
+    }
+    const bytes = this.#rest === undefined ? piece : Buffer.concat([this.#rest, piece]);
+    this.#rest = undefined;
+    const at = this.#head === undefined ? this.#readHead(bytes) : 0;
+    if (this.#head === undefined) return false;
+    const end = this.#head.length === undefined ? this.#readChunks(bytes, at) : this.#take(bytes, at);
+    if (end === undefined) return false;
+    if (end < bytes.length) throw new InvalidAnswer('is followed by bytes that nobody asked for');
+    return true;
+  }
+
+  /** The body. Call it before the last piece is used again. */
+  text(): string {
+    const pieces = this.#pieces;
+    return (pieces.length === 1 ? (pieces[0] as Buffer) : Buffer.concat(pieces)).toString();
+  }
+
+  /** Reads heads until one is final; returns where its body begins. */
+  #readHead(bytes: Buffer): number {
+    for (let at = 0; ; ) {
+      const end = bytes.indexOf(headEnd, at);
+      const head = (end < 0 ? bytes.length : end + headEnd.length) - at;
+      if (this.#headBytes + head > longestHead) throw new InvalidAnswer('has a head of more than 16 KB');
+      if (end < 0) {
+        checkPart(bytes.toString('latin1', at));
+        this.#rest = Buffer.from(bytes.subarray(at));
+        return at;
+      }
+      this.#headBytes += head;
+      const read = new AnswerHead(bytes.toString('latin1', at, end + 2), this.#method);
+      at = end + headEnd.length;
+      if (read.status < 200) {
+        if (read.status === 101 || read.keptMs === 0) throw new InvalidAnswer('changes or ends the protocol');
+        continue; // the answer proper is still to come
+      }
+      this.#head = read;
+      this.#expect(read.length ?? 0);
+      return read.length === undefined ? end + 2 : at; // the empty line also begins the first chunk
+    }
+  }
+
+  #expect(bytes: number): void {
+    this.#left = bytes;
+    this.#checkSize(bytes === Number.POSITIVE_INFINITY ? 0 : bytes);
+  }
+
+  #checkSize(more: number): void {
+    if (this.#bodyBytes + more > this.#mostBytes) throw new TransportTooLarge(this.#mostBytes);
+  }
+
+  /** Takes what is there of the body or chunk; returns where it ends, if it does. */
+  #take(bytes: Buffer, at: number): number | undefined {
+    const end = Math.min(at + this.#left, bytes.length);
+    this.#left -= end - at;
+    const piece = bytes.subarray(at, end);
+    const isLast = this.#left === 0 && this.head.length !== undefined;
+    if (end > at) this.#pieces.push(isLast ? piece : Buffer.from(piece));
+    this.#bodyBytes += end - at;
+    this.#checkSize(0);
+    return this.#left === 0 ? end : undefined;
+  }
+
+  #readChunks(bytes: Buffer, begin: number): number | undefined {
+    for (let at = begin; ; ) {
+      const end = this.#take(bytes, at);
+      if (end === undefined) return undefined;
+      const between = bytes.toString('latin1', end, end + longestBetween);
+      const found = betweenChunks.exec(between);
+      if (found === null) {
+        if (!partBetween.test(between)) throw new InvalidAnswer('has a chunk that is not valid');
+        this.#rest = Buffer.from(bytes.subarray(end));
+        return undefined;
+      }
+      at = end + found[0].length;
+      if (found[1] === undefined) return at;
+      this.#expect(Number.parseInt(found[1], 16));
+    }
+  }
+}
+
+/** Refuses at once what can become no head, where its end would be waited for in vain. */
+function checkPart(text: string): void {
+  if (!beginning.startsWith(text.slice(0, beginning.length))) {
+    throw new InvalidAnswer('has a status line or a header that is not valid');
+  }
+  if (/\r[^\n]|[^\r]\n/.test(text)) throw new InvalidAnswer('has a line that does not end with CR LF');
+}

@@ -1,0 +1,27 @@
+import type { TransportRequest } from '../../../http/transport.ts';
+import type { NodeAddress } from '../node-address.ts';
+
+/** Headers that say where a request ends, or what becomes of its connection, are not a caller's. */
+const ownName =
+  /^(?!(?:connection|content-length|expect|host|keep-alive|te|trailer|transfer-encoding|upgrade)$)[!#$%&'*+.^`|~\w-]+$/i;
+const value = /^[\t\x20-\x7e]*$/;
+const method = /^[A-Z]+$/;
+const path = /^[\x21-\x7e]+$/;
+
+/**
+ * The bytes of a request whose body is a text, or missing. `undefined` for one that is out of the ordinary: bytes in
+ * the body, other characters in the head, headers that would contradict it.
+ */
+export function writeRequest(request: TransportRequest, address: NodeAddress): string | undefined {
+  const { headers, body } = request;
+  if (typeof body === 'object' || !method.test(request.method) || !path.test(request.path)) return undefined;
+  let head = `${request.method} ${address.prefix}${request.path} HTTP/1.1\r\nHost: ${address.authority}\r\n`;
+  for (const name in headers) {
+    const text = headers[name] as string;
+    if (!ownName.test(name) || !value.test(text)) return undefined;
+    head += `${name}: ${text}\r\n`;
+  }
+  if (body !== undefined) head += `Content-Length: ${Buffer.byteLength(body)}\r\n`;
+  else if (!/^(?:GET|HEAD|DELETE)$/.test(request.method)) head += 'Content-Length: 0\r\n';
+  return `${head}Connection: keep-alive\r\n\r\n${body ?? ''}`;
+}

@@ -1,0 +1,39 @@
+import type { IncomingMessage } from 'node:http';
+import { type TransportRequest, TransportTooLarge } from '../../http/transport.ts';
+import type { Watch } from '../../http/watch.ts';
+
+/** Node makes no longer string, and throws where nobody would catch it. */
+export const longestText: number = 2 ** 29 - 24;
+
+/** Reads the body of an answer of `node:http` as a string. */
+export function readTextBody(
+  incoming: IncomingMessage,
+  watch: Watch,
+  { method, maxTextBytes = longestText }: Pick<TransportRequest, 'method' | 'maxTextBytes'>,
+): Promise<string> {
+  return new Promise((resolve, reject) => {
+    const most = Math.min(maxTextBytes, longestText);
+    const pieces: Buffer[] = [];
+    let bytes = 0;
+    const fail = (error: unknown): void => {
+      watch.stop();
+      reject(watch.reason ?? error);
+    };
+    incoming.on('data', (piece: Buffer) => {
+      pieces.push(piece);
+      bytes += piece.length;
+      if (bytes > most) watch.end(new TransportTooLarge(most));
+      else watch.again();
+    });
+    incoming.on('end', () => {
+      watch.stop();
+      resolve(Buffer.concat(pieces).toString());
+    });
+    incoming.on('error', fail);
+    // A length that is too large is refused before the body is read. HEAD gets a length, but no body.
+    if (Number(incoming.headers['content-length']) > most && method !== 'HEAD') {
+      watch.end(new TransportTooLarge(most));
+    }
+    if (incoming.errored) fail(incoming.errored);
+  });
+}

@@ -1,0 +1,76 @@
+import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
+import { diagnose } from '../../shamir/diagnose.ts';
+import type { RekeyResult } from '../../sys/key-routes.ts';
+import type { TakenShare } from '../shares/share-intake.ts';
+import { hideKeys } from '../stores/hide-keys.ts';
+import type { ClusterKeys } from '../stores/key-store.ts';
+import type { RekeyPlan } from './rekey-plan.ts';
+
+const still = 'the old shares are still valid';
+
+/** Gives the new shares to everyone who keeps them. */
+export async function handOver(plan: RekeyPlan, made: RekeyResult, byKms: boolean): Promise<void> {
+  const { keys, keys_base64 } = made;
+  const handed: ClusterKeys = byKms
+    ? { recovery_keys: keys, recovery_keys_base64: keys_base64 }
+    : { keys, keys_base64 };
+  try {
+    await plan.keyStore?.save(handed);
+    await plan.onKeys?.(handed);
+  } catch (error) {
+    throw notStored(error, handed, `the rekey was cancelled and ${still}`);
+  }
+}
+
+/** A run that was cut off may have reached fewer stores than the plan demands. */
+export async function saveAgain({ keyStore }: RekeyPlan): Promise<void> {
+  const stored = await keyStore?.load();
+  if (stored === undefined) return;
+  try {
+    await keyStore?.save(stored);
+  } catch (error) {
+    throw notStored(error, stored, `${still}. Repair the store and run this again`);
+  }
+}
+
+function notStored(error: unknown, keys: ClusterKeys, end: string): VaultError {
+  const cause = isVaultError(error) ? error : new Error(hideKeys(error, keys));
+  const message = `rekeyCluster: the new shares could not be stored; ${end}`;
+  return new VaultError('KEYS_NOT_HANDED_OVER', message, { cause });
+}
+
+/** What the store has now. It must be what the server returned. */
+export async function readBack(plan: RekeyPlan, made: RekeyResult): Promise<readonly string[]> {
+  const stored = sharesOf(await plan.keyStore?.load());
+  // Where only the holders can open the store, nobody here can look.
+  if (stored.length === 0) return made.keys;
+  if (made.keys.every(key => stored.includes(key))) return stored;
+  throw new VaultError(
+    'KEYS_NOT_HANDED_OVER',
+    `rekeyCluster: ${plan.keyStore?.name} returned other shares than it was given; ${still}`,
+  );
+}
+
+/**
+ * Every holder shows their new share while the old ones are still valid.
+ *
+ * @param end - what to say of the shares that are valid.
+ */
+export function checkAllCame(taken: readonly TakenShare[], plan: RekeyPlan, end: string = still): void {
+  const { secret_shares: shares, secret_threshold: threshold } = plan;
+  if (taken.length < shares)
+    throw new InvalidInputError('newShares', `${taken.length} of ${shares} were read back; ${end}`);
+  if (threshold < 2 || shares === threshold) return;
+  const bytes = taken.map(share => share.bytes);
+  const { status, bad } = diagnose(bytes, { threshold });
+  if (status === 'consistent') return;
+  const names = bad.map(({ index }) => taken[index]?.name).join(', ');
+  const which = names === '' ? '' : `; check ${names}`;
+  throw new InvalidInputError('newShares', `do not fit each other${which}; ${end}`);
+}
+
+/** The unseal keys, or the recovery keys where a KMS unseals. */
+export function sharesOf(keys: ClusterKeys | undefined): readonly string[] {
+  const shamir = keys?.keys ?? [];
+  return shamir.length > 0 ? shamir : (keys?.recovery_keys ?? []);
+}

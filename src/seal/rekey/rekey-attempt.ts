@@ -1,0 +1,235 @@
+import type { VaultClient } from '../../client.ts';
+import { activeNode, type CeremonyCall, onActiveNode } from '../../cluster/active-node.ts';
+import { isVaultError, VaultError } from '../../core/errors.ts';
+import { messageOf } from '../../core/is-error.ts';
+import { notify } from '../../core/notify.ts';
+import { formatShare } from '../../shamir/share-text.ts';
+import type { RekeyRequest, RekeyResult, RekeyStatus } from '../../sys/key-routes.ts';
+import type { RekeyApi } from '../../sys/rekey.ts';
+import type { CeremonyListener } from '../ceremony-event.ts';
+import { isJudgement } from '../rejection.ts';
+import type { TakenShare } from '../shares/share-intake.ts';
+import { rekeyRoutes } from './rekey-routes.ts';
+
+export interface RekeyCall extends CeremonyCall {
+  readonly onEvent?: CeremonyListener | undefined;
+  /** Cancels a rekey that someone left open. */
+  readonly takeOver?: boolean | undefined;
+}
+
+/** A new scheme; it is always verified before it becomes valid. */
+export type Scheme = Omit<RekeyRequest, 'require_verification' | 'backup'>;
+
+const mostLeaders = 10;
+
+/**
+ * One rekey that outlives changes of the leader: while no new share exists, it starts again on the new one with the
+ * shares that were supplied already. Never valid before its verification, so that it can be given up at any time.
+ */
+export class RekeyAttempt {
+  readonly #vault: VaultClient;
+  readonly #scheme: Scheme;
+  readonly #call: RekeyCall;
+  /** Of everything started here, so that what an old leader kept is known again. */
+  readonly #nonces = new Set<string>();
+  #open: OpenRekey | undefined;
+  #leaders = 0;
+  #startIsUnclear = false;
+  /** What the server said when it refused the last set. */
+  refusal: unknown;
+  /** The answer to the last share of an accepted set. */
+  result: RekeyResult | undefined;
+
+  constructor(vault: VaultClient, scheme: Scheme, call: RekeyCall) {
+    this.#vault = vault;
+    this.#scheme = scheme;
+    this.#call = call;
+  }
+
+  /** Starts the rekey, and returns how many of the current shares it needs. */
+  async start(): Promise<number> {
+    this.#open ??= await this.#begin();
+    return this.#open.required;
+  }
+
+  /** Sends a set of current shares. When it is accepted, `result` has the new ones. */
+  async submit(shares: readonly TakenShare[]): Promise<'accepted' | 'refused'> {
+    for (;;) {
+      await this.start();
+      const { api, nonce } = this.#open as OpenRekey;
+      let sent = 0;
+      try {
+        for (const { bytes } of shares) {
+          sent++;
+          const update = await api.update({ key: formatShare(bytes, 'hex'), nonce });
+          if (update.complete !== true) continue;
+          this.result = update;
+          return 'accepted';
+        }
+        throw new VaultError(
+          'NOT_CONVERGED',
+          `${this.#call.where}: the server took ${sent} shares and wants more; another rekey has changed the threshold meanwhile. Run it again`,
+          { retryable: true },
+        );
+      } catch (error) {
+        if (!isVaultError(error) || error.code === 'NOT_CONVERGED') throw error;
+        if (sent === shares.length && (await this.#isRefusal(error))) {
+          this.refusal = error;
+          return 'refused';
+        }
+        await this.#restart(error);
+      }
+    }
+  }
+
+  /** The open rekey, for its verification. */
+  get api(): RekeyApi {
+    return (this.#open as OpenRekey).api;
+  }
+
+  /**
+   * Cancels the rekey wherever it is open. Without the signal of the caller: nothing is left open when they give up.
+   *
+   * @throws {@link VaultError} `NOT_CONVERGED` when the active node still has it open.
+   */
+  async cancel(): Promise<void> {
+    if (this.#nonces.size === 0 && !this.#startIsUnclear) return;
+    const { where } = this.#call;
+    for (let round = 0; round < 5; round++) {
+      // A node that led before may have kept it, and would have it open again when it leads the next time.
+      await Promise.all(this.#vault.nodes.map(address => this.#cancelAt(this.#vault.withNode(address))));
+      // Without an active node there is no open rekey.
+      const leader = await activeNode(this.#vault, { where, timeoutMs: 10_000 }).catch(() => undefined);
+      if (leader === undefined || (await this.#cancelAt(leader))) return;
+    }
+    throw new VaultError(
+      'NOT_CONVERGED',
+      `${where}: the server still has the rekey open that was begun here. It changes no share. Cancel it with "bao operator rotate-keys -cancel" or "vault operator rekey -cancel"`,
+    );
+  }
+
+  /**
+   * Does the same where its failure must not hide what was found out. What stays open changes nothing, and the next rekey
+   * reports it.
+   */
+  async tryToCancel(): Promise<void> {
+    try {
+      await this.cancel();
+    } catch (error) {
+      const detail = messageOf(error);
+      notify(this.#call.onEvent, { type: 'step', step: 'not-cancelled', detail });
+    }
+  }
+
+  /** True when the node said that nothing of this attempt is open on it. */
+  async #cancelAt(node: VaultClient): Promise<boolean> {
+    const call = { timeoutMs: 3000 };
+    const isOpen = (status: RekeyStatus): boolean => status.started && this.#isOwn(status);
+    try {
+      const { api } = await rekeyRoutes(node, this.#call.where, call);
+      const status = await api.status(call);
+      if (!isOpen(status)) return true;
+      await api.cancel(status.nonce, call);
+      return !isOpen(await api.status(call));
+    } catch {
+      return false;
+    }
+  }
+
+  async #begin(): Promise<OpenRekey> {
+    const { where, signal, takeOver = false } = this.#call;
+    const call = { signal };
+    return await onActiveNode(this.#vault, this.#call, async leader => {
+      const { api } = await rekeyRoutes(leader, where, call);
+      const before = await api.status(call);
+      if (before.started) {
+        if (!takeOver && !this.#isOwn(before)) throw inProgress(where, before);
+        await api.cancel(before.nonce, call);
+      }
+      const started = await this.#startAt(api);
+      const { nonce = '', required } = started;
+      this.#nonces.add(nonce);
+      if (started.verification_required === true) return { api, nonce, required };
+      await api.cancel(nonce, call);
+      throw new VaultError(
+        'UNSUPPORTED_BY_SERVER',
+        `${where}: this server would make new shares valid before anybody has stored them. Nothing was changed`,
+      );
+    });
+  }
+
+  async #startAt(api: RekeyApi): Promise<RekeyStatus> {
+    const { secret_shares, secret_threshold, pgp_keys } = this.#scheme;
+    this.#startIsUnclear = true;
+    try {
+      const started = await api.start({
+        secret_shares,
+        secret_threshold,
+        pgp_keys,
+        require_verification: true,
+      });
+      this.#startIsUnclear = false;
+      return started;
+    } catch (error) {
+      // Refused: what is open there is someone else's.
+      if (isVaultError(error, 'INVALID_REQUEST')) this.#startIsUnclear = false;
+      throw error;
+    }
+  }
+
+  /** Also one whose start got no answer: it has this scheme and no share yet. */
+  #isOwn({ nonce = '', n, t, progress = 0, verification_nonce }: RekeyStatus): boolean {
+    if (this.#nonces.has(nonce)) return true;
+    const { secret_shares, secret_threshold } = this.#scheme;
+    const hasNoShare = progress === 0 && !verification_nonce;
+    return this.#startIsUnclear && hasNoShare && n === secret_shares && t === secret_threshold;
+  }
+
+  /**
+   * A refused set leaves the attempt open with no share in it. So does an accepted one whose answer was lost in a proxy,
+   * but that waits for its verification. Everything else is a leader that went away.
+   */
+  async #isRefusal(error: VaultError): Promise<boolean> {
+    if (!isJudgement(error)) return false;
+    const { api, nonce } = this.#open as OpenRekey;
+    try {
+      const { started, progress = 0, verification_nonce, ...status } = await api.status();
+      return started && status.nonce === nonce && progress === 0 && !verification_nonce;
+    } catch {
+      return false;
+    }
+  }
+
+  async #restart(cause: VaultError): Promise<void> {
+    const { where, onEvent } = this.#call;
+    this.#open = undefined;
+    if (++this.#leaders >= mostLeaders) {
+      throw new VaultError(
+        'NOT_CONVERGED',
+        `${where}: interrupted ${mostLeaders} times, the last time by ${cause.message}; the current shares stay valid`,
+        { retryable: true, cause },
+      );
+    }
+    notify(onEvent, {
+      type: 'step',
+      step: 'leader-changed',
+      detail: 'starting again with the shares at hand',
+    });
+  }
+}
+
+interface OpenRekey {
+  readonly api: RekeyApi;
+  readonly nonce: string;
+  readonly required: number;
+}
+
+function inProgress(where: string, { progress = 0, required, verification_nonce }: RekeyStatus): VaultError {
+  const state = verification_nonce
+    ? 'its new shares wait for their verification'
+    : `it has ${progress} of ${required} shares`;
+  return new VaultError(
+    'INVALID_REQUEST',
+    `${where}: another rekey is in progress (${state}); it has changed no share. If nobody is working on it, set "takeOver" to cancel it`,
+  );
+}

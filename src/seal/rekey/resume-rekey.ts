@@ -1,0 +1,149 @@
+import type { VaultClient } from '../../client.ts';
+import { onActiveNode } from '../../cluster/active-node.ts';
+import { InvalidInputError, VaultError } from '../../core/errors.ts';
+import { reveal } from '../../core/secret.ts';
+import { parseShare } from '../../shamir/share-text.ts';
+import { currentScheme } from '../current-scheme.ts';
+import { belongsTo, findWorkingShares, thresholdOf } from '../shares/find-working-shares.ts';
+import type { ShareIntake, TakenShare } from '../shares/share-intake.ts';
+import type { KeyShare, ShareSource } from '../shares/share-source.ts';
+import { openIntake, takeShares } from '../shares/take-shares.ts';
+import { checkAllCame, saveAgain } from './new-shares.ts';
+import { RekeyAttempt, type RekeyCall } from './rekey-attempt.ts';
+import type { RekeyPlan } from './rekey-plan.ts';
+import { newSharesAreValid, type RekeyReport } from './rekey-report.ts';
+import { rekeyRoutes } from './rekey-routes.ts';
+import { stopIfAborted, type Verification, verifyNewShares } from './verify-new-shares.ts';
+
+/** Goes on after a run that ended when the new shares were stored, with those shares. */
+export async function resumeRekey(
+  vault: VaultClient,
+  plan: RekeyPlan,
+  newShares: ShareSource,
+  call: RekeyCall,
+): Promise<RekeyReport> {
+  const place = plan.keyStore?.name ?? '';
+  const fresh = openIntake(newShares, plan.secret_threshold, call);
+  try {
+    const outcome = await finishRekey(vault, plan, fresh, call);
+    if (outcome === 'valid') {
+      const detail = `finished the rekey that an earlier run began; its shares are in ${place}`;
+      return newSharesAreValid(call, detail);
+    }
+    await takeShares(fresh, plan.secret_threshold, call.onEvent);
+    // The new shares may just have become valid: it is too late to abort.
+    const signal = outcome === 'unknown' ? undefined : call.signal;
+    const verdict = await judge(vault, plan, fresh, { ...call, signal });
+    await fresh.closeSource();
+    // What holders supply says nothing about the store: they may have opened the wrong envelopes.
+    if (verdict === 'of another key' && newShares !== plan.newShares) return brokenOff(place);
+    if (typeof verdict === 'string') return await judgeByOldShares(vault, plan, call);
+    await refuseCurrentShares(plan, verdict);
+    return newSharesAreValid(call, `an earlier run had finished the rekey; its shares are in ${place}`);
+  } finally {
+    await fresh.close();
+  }
+}
+
+/** Verifies the new shares of a rekey that still waits for it. All of them must come, as in a run that is not cut off. */
+async function finishRekey(
+  vault: VaultClient,
+  plan: RekeyPlan,
+  fresh: ShareIntake,
+  call: RekeyCall,
+): Promise<Verification | 'none waits'> {
+  const { secret_shares: shares, secret_threshold: threshold } = plan;
+  const { api, status } = await onActiveNode(vault, call, async leader => {
+    const routes = await rekeyRoutes(leader, call.where, call);
+    return { ...routes, status: await routes.api.status({ signal: call.signal }) };
+  });
+  if (!status.verification_nonce || status.n !== shares || status.t !== threshold) return 'none waits';
+  await takeShares(fresh, shares, call.onEvent);
+  checkAllCame(fresh.taken, plan, 'nothing was changed, and the rekey still waits for all of them');
+  await saveAgain(plan);
+  stopIfAborted(call);
+  return await verifyNewShares(api, fresh.taken.slice(0, threshold));
+}
+
+/**
+ * Finds out whether shares open the cluster. Returns as many as are needed for that. `unclear` when one of them may just
+ * be mistyped: nobody must take them for void then.
+ */
+async function judge(
+  vault: VaultClient,
+  { secret_shares, secret_threshold }: RekeyPlan,
+  intake: ShareIntake,
+  call: RekeyCall,
+): Promise<readonly TakenShare[] | 'of another key' | 'unclear'> {
+  const attempt = new RekeyAttempt(vault, { secret_shares, secret_threshold }, call);
+  try {
+    // The plan may have been changed since the shares were made.
+    const threshold = await attempt.start();
+    const madeWith = thresholdOf(intake.taken);
+    if (madeWith !== undefined && madeWith !== threshold) return 'of another key';
+    const found = await findWorkingShares(intake, threshold, set => attempt.submit(set));
+    if (found.good !== undefined) return found.good.slice(0, threshold);
+    return found.ofAnotherKey || found.ofThreshold !== undefined ? 'of another key' : 'unclear';
+  } finally {
+    await attempt.tryToCancel();
+  }
+}
+
+/** Tries the current shares when the store cannot be read. If they fail, that proves nothing about any others. */
+export async function judgeByOldShares(
+  vault: VaultClient,
+  plan: RekeyPlan,
+  call: RekeyCall,
+): Promise<RekeyReport> {
+  const place = plan.keyStore?.name ?? '';
+  const { secret_threshold: threshold, secret_shares } = await currentScheme(vault, call);
+  const old = openIntake(plan.shares, threshold, call);
+  const attempt = new RekeyAttempt(vault, { secret_shares, secret_threshold: threshold }, call);
+  try {
+    await takeShares(old, threshold, call.onEvent);
+    if (old.taken.length >= threshold) {
+      const found = await findWorkingShares(old, threshold, set => attempt.submit(set));
+      if (found.good !== undefined) return notEmpty(place);
+    }
+    throw new VaultError(
+      'NOT_CONVERGED',
+      `${call.where}: ${place} is not empty, and "shares" were not proven to open the cluster. Keep both. If an earlier run stored new shares there, let all their holders open them, and give them as "newShares". Otherwise check "shares", and use an empty place`,
+    );
+  } finally {
+    await old.close();
+    await attempt.tryToCancel();
+  }
+}
+
+function notEmpty(place: string): RekeyReport {
+  return {
+    valid: 'old',
+    detail: `the current shares still open the cluster. ${place} is not empty and may hold those very shares: keep it, and start again with an empty place`,
+  };
+}
+
+function brokenOff(place: string): RekeyReport {
+  return {
+    valid: 'old',
+    detail: `the shares in ${place} do not open the cluster: they are of a rekey that was interrupted, of an older one, or of another cluster. Keep them, and start again with an empty place`,
+  };
+}
+
+/** A place with the current shares is the wrong one: they would be taken for the new ones, and proven valid. */
+async function refuseCurrentShares(plan: RekeyPlan, set: readonly TakenShare[]): Promise<void> {
+  const share = await firstOf(plan.shares);
+  if (share === undefined) return;
+  const bytes = parseShare(reveal(typeof share === 'object' && 'holder' in share ? share.share : share));
+  const isCurrent = belongsTo(set, { name: '', bytes });
+  bytes.fill(0);
+  if (!isCurrent) return;
+  throw new InvalidInputError(
+    'keyStore',
+    `${plan.keyStore?.name} has the current shares; give an empty place for the new ones, and keep this one until they are valid`,
+  );
+}
+
+async function firstOf(source: ShareSource): Promise<KeyShare | undefined> {
+  for await (const share of source) return share;
+  return undefined;
+}

@@ -1,0 +1,73 @@
+import type { VaultClient } from '../../client.ts';
+import { isVaultError, VaultError } from '../../core/errors.ts';
+import { formatShare } from '../../shamir/share-text.ts';
+import type { RekeyApi } from '../../sys/rekey.ts';
+import type { TakenShare } from '../shares/share-intake.ts';
+import { RekeyAttempt, type RekeyCall } from './rekey-attempt.ts';
+
+export type Verification = 'valid' | 'refused' | 'unknown';
+
+/** Call this just before {@link verifyNewShares}: it is the last moment at which a rekey can be given up. */
+export function stopIfAborted({ signal, where }: RekeyCall): void {
+  if (signal?.aborted !== true) return;
+  const message = `${where}: aborted by the caller; the old shares are still valid`;
+  throw new VaultError('ABORTED', message, { cause: signal.reason });
+}
+
+/**
+ * Sends the new shares that put a rekey in force: `threshold` of them. `unknown` when an answer was lost or the leader
+ * changed: they may be valid or not, and {@link opensCluster} tells.
+ */
+export async function verifyNewShares(api: RekeyApi, shares: readonly TakenShare[]): Promise<Verification> {
+  for (let round = 1; round <= 3; round++) {
+    let sent = 0;
+    try {
+      let { started, nonce, progress } = await api.verifyStatus();
+      if (!started) return 'unknown';
+      // Shares of an earlier round; OpenBao would count one of them twice.
+      if (progress > 0) ({ started, nonce, progress } = await api.restartVerification());
+      for (const { bytes } of shares) {
+        sent++;
+        // Never aborted: the last of these requests decides which shares are valid.
+        const update = await api.verify({ key: formatShare(bytes, 'hex'), nonce });
+        if (update.complete === true) return 'valid';
+      }
+      return 'refused';
+    } catch (error) {
+      if (!isVaultError(error)) throw error;
+      const judged = error.code === 'INVALID_REQUEST' && sent === shares.length;
+      if (judged && (await isPending(api))) return 'refused';
+    }
+  }
+  return 'unknown';
+}
+
+/** A refused set leaves the verification open; a rekey that is gone leaves none. */
+async function isPending(api: RekeyApi): Promise<boolean> {
+  try {
+    return (await api.verifyStatus()).started;
+  } catch {
+    return false;
+  }
+}
+
+/**
+ * Tells whether these shares open the cluster now, without changing anything.
+ *
+ * @param shares - exactly as many as their threshold.
+ */
+export async function opensCluster(
+  vault: VaultClient,
+  shares: readonly TakenShare[],
+  call: RekeyCall,
+): Promise<boolean> {
+  const scheme = { secret_shares: Math.max(shares.length, 1), secret_threshold: shares.length };
+  const attempt = new RekeyAttempt(vault, scheme, call);
+  try {
+    // Another threshold is another set of shares.
+    if ((await attempt.start()) !== shares.length) return false;
+    return (await attempt.submit(shares)) === 'accepted';
+  } finally {
+    await attempt.tryToCancel();
+  }
+}

@@ -1,0 +1,85 @@
+import type { VaultClient } from '../../client.ts';
+import { askNodes } from '../../cluster/ask-nodes.ts';
+import { notify } from '../../core/notify.ts';
+import { pollUntil } from '../../core/poll.ts';
+import type { Secret } from '../../core/secret.ts';
+import { SharesRejectedError } from '../errors.ts';
+import { explainRejection } from '../rejection.ts';
+import { findWorkingShares } from '../shares/find-working-shares.ts';
+import type { ShareIntake } from '../shares/share-intake.ts';
+import type { ShareSource } from '../shares/share-source.ts';
+import { openIntake, takeShares } from '../shares/take-shares.ts';
+import { type GenerateRootOptions, RootAttempt } from './root-attempt.ts';
+
+const where = 'generateRootToken';
+
+/**
+ * Makes a new root token from key shares, for when nobody can log in any more or a job needs one. Revoke it when the job is
+ * done; `withRootToken` does that by itself.
+ *
+ * All shares are taken first and sent at once: nothing is open on the server while people type, and a change of the leader
+ * costs no holder a second turn. With a KMS seal it takes the recovery keys.
+ *
+ * Wire: `sys/generate-root-token/*` on OpenBao 2.6 and later, `sys/generate-root/*` elsewhere. Token: on OpenBao
+ * create, read, update and delete on `sys/generate-root-token/*`, or none where its listener allows that; on Vault none
+ * before 2.0. Retried: as a new attempt, if the leader changes.
+ *
+ * @throws {@link SharesRejectedError} when no set of the shares works.
+ * @throws {@link VaultError} `UNSUPPORTED_BY_SERVER` when the server refuses this without a token: it names the option.
+ *
+ * @example
+ * ```ts
+ * import { VaultClient } from '@org/vault-lifecycle';
+ * import { generateRootToken } from '@org/vault-lifecycle/lifecycle';
+ * import { promptShares } from '@org/vault-lifecycle/node';
+ *
+ * const vault = new VaultClient({
+ *   address: 'https://vault-1.example:8200',
+ *   nodes: ['https://vault-2.example:8200', 'https://vault-3.example:8200'],
+ *   token: process.env.VAULT_TOKEN,
+ * });
+ * const token = await generateRootToken(vault, promptShares({ threshold: 3 }));
+ * await vault.withToken(token).auth.token.lookupSelf();
+ * ```
+ */
+export async function generateRootToken(
+  vault: VaultClient,
+  shares: ShareSource,
+  options: GenerateRootOptions = {},
+): Promise<Secret> {
+  const { signal, onEvent } = options;
+  const attempt = new RootAttempt(vault, options);
+  const threshold = await attempt.threshold();
+  let intake: ShareIntake | undefined;
+  try {
+    intake = openIntake(shares, threshold, { ...options, where });
+    await takeShares(intake, threshold, onEvent);
+    if (intake.taken.length < threshold) throw intake.tooFew();
+    const found = await findWorkingShares(intake, threshold, chosen => attempt.submit(chosen));
+    if (found.good === undefined) {
+      const why = explainRejection(intake.taken.length, threshold, found);
+      throw new SharesRejectedError(
+        vault.nodes[0] as string,
+        `${where}: the server refused the key that the shares make: ${why}`,
+        { cause: attempt.refusal },
+      );
+    }
+  } finally {
+    await attempt.cancel();
+    await intake?.close();
+  }
+  const token = attempt.token as Secret;
+  await untilKnown(vault.withToken(token), signal);
+  notify(onEvent, { type: 'step', step: 'root-token-made', detail: 'revoke it when the job is done' });
+  return token;
+}
+
+/** A standby of OpenBao hears of a new token a moment later. */
+async function untilKnown(root: VaultClient, signal: AbortSignal | undefined): Promise<void> {
+  await pollUntil(
+    signal => askNodes(root, (node, call) => node.auth.token.lookupSelf(call), { signal }),
+    // A node that is away or sealed is not waited for.
+    answers => answers.every(({ error }) => error?.code !== 'PERMISSION_DENIED'),
+    { clock: root.clock, where, timeoutMs: 5000, intervalMs: 100, signal, missing: () => '' },
+  ).catch(() => {});
+}

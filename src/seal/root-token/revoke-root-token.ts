@@ -1,0 +1,80 @@
+import type { VaultClient } from '../../client.ts';
+import { InvalidInputError, isVaultError } from '../../core/errors.ts';
+import { revokeSurely } from './with-root-token.ts';
+
+export interface RevokeRootTokenOptions {
+  /** A client of someone who can administer the cluster afterwards: a session, or a token of their own. */
+  readonly successor: VaultClient;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/**
+ * Revokes a root token after its successor has proven that they can administer the cluster without it. Otherwise only the
+ * holders of the key shares could get in again, and on OpenBao perhaps only after a restart.
+ *
+ * The successor must be able to change one of their own policies, with which they can do everything else, and their token
+ * must be a service token of this cluster, with no limit on its uses and no parent that it could end with.
+ *
+ * Wire: `GET /auth/token/lookup-self` and `POST /sys/capabilities-self` as the successor;
+ * `POST /auth/token/lookup-accessor` and `POST /auth/token/revoke-self` as root. Token: root; the successor needs the
+ * policy `default`. Retried: yes.
+ *
+ * @param root - a client with the root token.
+ * @throws {@link InvalidInputError} when the successor cannot prove it. The root token is still valid then.
+ */
+export async function revokeRootToken(root: VaultClient, options: RevokeRootTokenOptions): Promise<void> {
+  const { successor, signal } = options;
+  const own = await root.auth.token.lookupSelf({ signal });
+  if (!own.policies.includes('root'))
+    throw new InvalidInputError('root', 'has no root token; nothing was revoked');
+  const problem = await whyNoAdministrator(successor, root, own.accessor, signal);
+  if (problem !== undefined)
+    throw new InvalidInputError('successor', `${problem}; the root token is still valid`);
+  await revokeSurely(root, 'revokeRootToken');
+}
+
+async function whyNoAdministrator(
+  successor: VaultClient,
+  root: VaultClient,
+  rootAccessor: string,
+  signal: AbortSignal | undefined,
+): Promise<string | undefined> {
+  try {
+    const info = await successor.auth.token.lookupSelf({ signal });
+    if (info.accessor === rootAccessor) return 'has the root token itself';
+    if (!info.orphan) {
+      return 'has a token that is the child of another one and may end with it; log in, or create it with "orphan"';
+    }
+    if (info.num_uses !== 0) return 'has a token with a limited number of uses; use one without "num_uses"';
+    if (!info.accessor)
+      return 'has a batch token, which cannot be traced to this cluster; use a service token';
+    if (!(await knowsToken(root, info.accessor, signal)))
+      return 'has a token that this cluster does not know: it is of another cluster, or has just ended';
+    const policies = [...info.policies, ...(info.identity_policies ?? [])];
+    if (policies.includes('root')) return undefined;
+    const paths = policies.filter(name => name !== 'default').map(name => `sys/policies/acl/${name}`);
+    if (paths.length === 0) return 'has no policy but "default"';
+    const can = await successor.sys.capabilities.self(paths, { signal });
+    const mayChange = paths.some(path => can[path]?.includes('update'));
+    return mayChange ? undefined : `may change none of its own policies (update on ${paths.join(', ')})`;
+  } catch (error) {
+    if (isVaultError(error, 'PERMISSION_DENIED'))
+      return 'cannot look its own token up: it is dead, or lacks the policy "default"';
+    throw error;
+  }
+}
+
+async function knowsToken(
+  root: VaultClient,
+  accessor: string,
+  signal: AbortSignal | undefined,
+): Promise<boolean> {
+  try {
+    await root.withReads('leader').auth.token.lookupAccessor(accessor, { signal });
+    return true;
+  } catch (error) {
+    const refusals = ['PERMISSION_DENIED', 'INVALID_REQUEST', 'NOT_FOUND'] as const;
+    if (refusals.some(code => isVaultError(error, code))) return false;
+    throw error;
+  }
+}

@@ -1,0 +1,196 @@
+import type { VaultClient } from '../../client.ts';
+import { activeNode, onActiveNode } from '../../cluster/active-node.ts';
+import { isVaultError, VaultError } from '../../core/errors.ts';
+import { notify } from '../../core/notify.ts';
+import type { Secret } from '../../core/secret.ts';
+import { formatShare } from '../../shamir/share-text.ts';
+import type { GenerateRootApi } from '../../sys/generate-root.ts';
+import type { GenerateRootStatus } from '../../sys/key-routes.ts';
+import { sysKeys } from '../../sys/sys-keys.ts';
+import type { CeremonyListener } from '../ceremony-event.ts';
+import { offeredRoutes } from '../offered-routes.ts';
+import { isJudgement } from '../rejection.ts';
+import type { TakenShare } from '../shares/share-intake.ts';
+import { decode, oneTimePassword } from './one-time-password.ts';
+
+const where = 'generateRootToken';
+
+export interface GenerateRootOptions {
+  readonly signal?: AbortSignal | undefined;
+  readonly onEvent?: CeremonyListener | undefined;
+  /** How long to wait for an active node. Default 60 000. */
+  readonly timeoutMs?: number | undefined;
+  /** Cancels a root token generation that someone left open. Without it, an open one is an error. */
+  readonly takeOver?: boolean | undefined;
+}
+
+interface OpenGeneration {
+  readonly api: GenerateRootApi;
+  /** The address where it was begun. */
+  readonly node: string | undefined;
+  readonly nonce: string;
+  readonly otp: string;
+}
+
+/**
+ * Nonces of generations that this process began and could not cancel. A leader that steps down keeps its generation out of
+ * reach, and has it open again when it next leads.
+ */
+const abandoned = new Set<string>();
+
+/** One generation; it starts again when the leader changes before the last share was sent. */
+export class RootAttempt {
+  readonly #vault: VaultClient;
+  readonly #options: GenerateRootOptions;
+  #open: OpenGeneration | undefined;
+  /** Where a start got no answer, so that it may be open. */
+  #unclear: GenerateRootApi | undefined;
+  refusal: unknown;
+  token: Secret | undefined;
+
+  constructor(vault: VaultClient, options: GenerateRootOptions) {
+    this.#vault = vault;
+    this.#options = options;
+  }
+
+  /** Tells how many shares are needed, and starts nothing. */
+  async threshold(): Promise<number> {
+    const { signal, timeoutMs } = this.#options;
+    const { required } = await onActiveNode(this.#vault, { where, signal, timeoutMs }, async leader => {
+      const api = await this.#routes(leader);
+      const status = await api.status({ signal });
+      this.#refuseOthers(status);
+      return status;
+    });
+    if (required > 0) return required;
+    throw new VaultError(
+      'INVALID_REQUEST',
+      `${where}: this cluster has no recovery keys; create them first with "operator rotate-keys -target=recovery"`,
+    );
+  }
+
+  async #start(): Promise<OpenGeneration> {
+    const { signal, timeoutMs } = this.#options;
+    return await onActiveNode(this.#vault, { where, signal, timeoutMs }, async leader => {
+      const api = await this.#routes(leader);
+      const before = await api.status({ signal });
+      if (before.started) {
+        this.#refuseOthers(before);
+        await api.cancel({ signal });
+      }
+      const otp = oneTimePassword(before.otp_length ?? 0);
+      this.#unclear = api;
+      try {
+        const { nonce = '' } = await api.start({ otp });
+        this.#unclear = undefined;
+        return { api, node: leader.nodes[0], nonce, otp };
+      } catch (error) {
+        // Refused: what is open there is someone else's.
+        if (isVaultError(error, 'INVALID_REQUEST')) this.#unclear = undefined;
+        throw error;
+      }
+    });
+  }
+
+  async #routes(node: VaultClient): Promise<GenerateRootApi> {
+    const keys = sysKeys(node);
+    const families = {
+      withToken: keys.generateRootToken,
+      withoutToken: keys.generateRoot,
+      policyPath: 'sys/generate-root-token/*',
+      vaultPolicyPath: 'sys/generate-root/*',
+      openbaoOption: 'disable_unauthed_generate_root_endpoints',
+      vaultOption: 'enable_unauthenticated_access = ["generate-root"]',
+    };
+    return (await offeredRoutes(where, families, { signal: this.#options.signal })).api;
+  }
+
+  /** One that was abandoned, or whose start got no answer, is not someone else's. */
+  #refuseOthers({ started, nonce = '', progress, required }: GenerateRootStatus): void {
+    const isOwn = abandoned.has(nonce) || (this.#unclear !== undefined && progress === 0);
+    if (started && !isOwn && this.#options.takeOver !== true) throw inProgress(progress, required);
+  }
+
+  async submit(shares: readonly TakenShare[]): Promise<'accepted' | 'refused'> {
+    for (let leaders = 1; ; leaders++) {
+      this.#open ??= await this.#start();
+      const { api, node, nonce, otp } = this.#open;
+      let sent = 0;
+      try {
+        for (const { bytes } of shares) {
+          sent++;
+          const status = await api.update({ key: formatShare(bytes, 'hex'), nonce });
+          if (!status.complete) continue;
+          this.#open = undefined;
+          this.token = decode(status.encoded_token ?? '', otp);
+          return 'accepted';
+        }
+        throw new VaultError('NOT_CONVERGED', `${where}: the server took ${sent} shares and wants more`, {
+          retryable: true,
+        });
+      } catch (error) {
+        if (!isVaultError(error) || error.code === 'NOT_CONVERGED' || error.code === 'PROTOCOL') throw error;
+        const isLast = sent === shares.length;
+        const status = await api.status().catch(() => undefined);
+        if (isLast && isJudgement(error) && status?.nonce === nonce && status.progress === 0) {
+          this.refusal = error;
+          return 'refused';
+        }
+        await this.cancel();
+        if (isLast && !isUnsent(error) && !(await this.#hasMoved(error, node))) throw lost(error);
+        if (leaders >= 10) throw error;
+        notify(this.#options.onEvent, {
+          type: 'step',
+          step: 'leader-changed',
+          detail: 'starting again with the shares at hand',
+        });
+      }
+    }
+  }
+
+  /** True when a new leader says that it knows of no generation, or only of another: then the last share made no token. */
+  async #hasMoved(error: VaultError, node: string | undefined): Promise<boolean> {
+    if (!isJudgement(error) || !/no root generation in progress|incorrect nonce/.test(error.message))
+      return false;
+    const { signal, timeoutMs } = this.#options;
+    return (await activeNode(this.#vault, { where, signal, timeoutMs })).nodes[0] !== node;
+  }
+
+  /** Cancels the generation, also after the caller has aborted. */
+  async cancel(): Promise<void> {
+    const open = this.#open;
+    const api = open?.api ?? this.#unclear;
+    this.#open = undefined;
+    this.#unclear = undefined;
+    if (api === undefined) return;
+    if (open?.nonce) abandoned.add(open.nonce);
+    try {
+      const { started, nonce, progress } = await api.status();
+      if (started && (open === undefined ? progress === 0 : nonce === open.nonce)) {
+        await api.cancel();
+        abandoned.delete(nonce ?? '');
+      }
+    } catch {
+      // The node is away. If it comes back with the generation, the next one cancels it.
+    }
+  }
+}
+
+export function isUnsent(error: VaultError & { readonly unsent?: boolean }): boolean {
+  return error.unsent === true;
+}
+
+export function lost(cause: VaultError): VaultError {
+  return new VaultError(
+    'NOT_CONVERGED',
+    `${where}: the answer to the last share was lost (${cause.code}). There may be a root token now that nobody has: run this again, then find it with findRootTokens and revoke it`,
+    { retryable: true, cause },
+  );
+}
+
+export function inProgress(progress: number, required: number): VaultError {
+  return new VaultError(
+    'INVALID_REQUEST',
+    `${where}: another generation of a root token is in progress, with ${progress} of ${required} shares. If nobody is working on it, set "takeOver" to cancel it`,
+  );
+}

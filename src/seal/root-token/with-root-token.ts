@@ -1,0 +1,78 @@
+import type { VaultClient } from '../../client.ts';
+import { isVaultError, VaultError } from '../../core/errors.ts';
+import { notify } from '../../core/notify.ts';
+import { sleep } from '../../core/wait.ts';
+import type { ShareSource } from '../shares/share-source.ts';
+import { generateRootToken } from './generate-root-token.ts';
+import type { GenerateRootOptions } from './root-attempt.ts';
+
+/**
+ * Makes a root token from key shares, runs `work` with it, and revokes it, whether `work` succeeds, throws or is aborted.
+ * Everything that was made as a child of the token, such as other tokens and leases, ends with it.
+ *
+ * Wire and token: as {@link generateRootToken}; then `POST /auth/token/revoke-self`.
+ *
+ * @throws what `work` throws. `NOT_CONVERGED` with the accessor of the token when it could not be revoked.
+ *
+ * @example
+ * ```ts
+ * import { VaultClient } from '@org/vault-lifecycle';
+ * import { withRootToken } from '@org/vault-lifecycle/lifecycle';
+ * import { promptShares } from '@org/vault-lifecycle/node';
+ *
+ * const vault = new VaultClient({
+ *   address: 'https://vault-1.example:8200',
+ *   nodes: ['https://vault-2.example:8200', 'https://vault-3.example:8200'],
+ *   token: process.env.VAULT_TOKEN,
+ * });
+ * await withRootToken(vault, promptShares({ threshold: 3 }), async root => {
+ *   await root.sys.policies.write('admin', 'path "*" { capabilities = ["read", "list"] }');
+ * });
+ * ```
+ */
+export async function withRootToken<Result>(
+  vault: VaultClient,
+  shares: ShareSource,
+  work: (root: VaultClient) => Promise<Result>,
+  options: GenerateRootOptions = {},
+): Promise<Result> {
+  const root = vault.withToken(await generateRootToken(vault, shares, options));
+  let result: Result;
+  try {
+    result = await work(root);
+  } catch (error) {
+    await revokeSurely(root, 'withRootToken', error);
+    throw error;
+  }
+  await revokeSurely(root, 'withRootToken');
+  notify(options.onEvent, { type: 'step', step: 'root-token-revoked', detail: 'the job is done' });
+  return result;
+}
+
+/** Tries for a minute, past an election or a restart, and without the signal of the caller. */
+export async function revokeSurely(root: VaultClient, where: string, earlier?: unknown): Promise<void> {
+  // A standby that has not heard of the token yet refuses it just like a revoked one.
+  const { clock, auth } = root.withReads('leader');
+  const endsMs = clock.monotonicMs() + 60_000;
+  let accessor = '';
+  for (;;) {
+    try {
+      accessor ||= (await auth.token.lookupSelf({ timeoutMs: 5000 })).accessor;
+      await auth.token.revokeSelf({ timeoutMs: 5000 });
+      return;
+    } catch (error) {
+      // Nobody knows it any more: an earlier try went through, or the work revoked it.
+      if (isVaultError(error, 'PERMISSION_DENIED')) return;
+      if (clock.monotonicMs() < endsMs) {
+        await sleep(clock, 500);
+        continue;
+      }
+      const which = accessor === '' ? '' : ` (accessor ${accessor})`;
+      throw new VaultError(
+        'NOT_CONVERGED',
+        `${where}: the root token${which} could not be revoked and is still valid; find it with findRootTokens and revoke it`,
+        { cause: earlier ?? error },
+      );
+    }
+  }
+}

@@ -1,0 +1,91 @@
+import type { VaultClient } from '../../client.ts';
+import type { CeremonyListener } from '../ceremony-event.ts';
+import { currentScheme } from '../current-scheme.ts';
+import { SharesRejectedError } from '../errors.ts';
+import { explainRejection } from '../rejection.ts';
+import { RekeyAttempt } from '../rekey/rekey-attempt.ts';
+import { findWorkingShares } from './find-working-shares.ts';
+import type { ShareSource } from './share-source.ts';
+import { openIntake, takeShares } from './take-shares.ts';
+
+export interface RehearseOptions {
+  readonly signal?: AbortSignal | undefined;
+  readonly onEvent?: CeremonyListener | undefined;
+  /** How long to wait for an active node. Default 60 000. */
+  readonly timeoutMs?: number | undefined;
+  /** Cancels a rekey that someone left open. Without it, an open one is an error. */
+  readonly takeOver?: boolean | undefined;
+}
+
+/** Holders by name, or positions such as `shares[0]`. */
+export interface Rehearsal {
+  /** Their shares open the cluster. */
+  readonly proven: readonly string[];
+  /** Their shares do not count: mistyped, cut short, a copy of another one, of another cluster, or older than the last rekey. */
+  readonly wrong: readonly string[];
+}
+
+/**
+ * Proves on the running cluster that each of these key shares works. Nothing is changed and nothing stays open.
+ *
+ * The server checks a set of shares as large as the threshold, by a rekey that is cancelled before it has any effect.
+ * Those shares then prove or refute all others, without the server. With a KMS seal the recovery keys are rehearsed.
+ *
+ * Wire: `sys/rotate/root/*` on OpenBao, `sys/rekey/*` on Vault. Token: on OpenBao create, read, update and delete on
+ * `sys/rotate/root/*`; on Vault none before 2.0. Retried: as a new attempt, if the leader changes.
+ *
+ * @param shares - all that there are: at least the threshold. A source is asked until it ends.
+ * @throws {@link InvalidInputError} before anything is sent: too few shares; in an array also a share that cannot be
+ * one, or the same one twice.
+ * @throws {@link SharesRejectedError} when no set of them works, so that nothing is known of any single one.
+ *
+ * @example
+ * ```ts
+ * import { VaultClient } from '@org/vault-lifecycle';
+ * import { rehearseShares } from '@org/vault-lifecycle/lifecycle';
+ * import { promptShares } from '@org/vault-lifecycle/node';
+ *
+ * const vault = new VaultClient({
+ *   address: 'https://vault-1.example:8200',
+ *   nodes: ['https://vault-2.example:8200', 'https://vault-3.example:8200'],
+ *   token: process.env.VAULT_TOKEN,
+ * });
+ * const rehearsal = await rehearseShares(vault, promptShares({ threshold: 3 }));
+ * console.log(rehearsal);
+ * ```
+ */
+export async function rehearseShares(
+  vault: VaultClient,
+  shares: ShareSource,
+  options: RehearseOptions = {},
+): Promise<Rehearsal> {
+  const call = { ...options, where: 'rehearseShares' };
+  const seal = await currentScheme(vault, call);
+  const intake = openIntake(shares, seal.secret_threshold, call);
+  const attempt = new RekeyAttempt(vault, seal, call);
+  try {
+    await takeShares(intake, seal.secret_shares, options.onEvent);
+    if (intake.taken.length < seal.secret_threshold) throw intake.tooFew();
+    const found = await findWorkingShares(intake, seal.secret_threshold, chosen => attempt.submit(chosen));
+    if (found.good !== undefined)
+      return { proven: found.good.map(nameOf), wrong: [...found.wrong.map(nameOf), ...intake.refused] };
+    if (found.ofAnotherKey) return { proven: [], wrong: [...intake.taken.map(nameOf), ...intake.refused] };
+    const why = explainRejection(intake.taken.length, seal.secret_threshold, found);
+    const node = vault.nodes[0] as string;
+    throw new SharesRejectedError(
+      node,
+      `rehearseShares: the server refused the key that the shares make: ${why}`,
+      {
+        cause: attempt.refusal,
+      },
+    );
+  } finally {
+    try {
+      await attempt.cancel();
+    } finally {
+      await intake.close();
+    }
+  }
+}
+
+const nameOf = ({ name }: { readonly name: string }): string => name;

@@ -1,0 +1,38 @@
+import { notify } from '../../core/notify.ts';
+import type { CeremonyListener } from '../ceremony-event.ts';
+import { ShareIntake } from './share-intake.ts';
+import type { ShareSource } from './share-source.ts';
+
+/** An intake that reports to the listener of a ceremony what cannot be used. */
+export function openIntake(
+  source: ShareSource,
+  threshold: number,
+  call: {
+    readonly where: string;
+    readonly signal?: AbortSignal | undefined;
+    readonly onEvent?: CeremonyListener | undefined;
+  },
+): ShareIntake {
+  const { where, signal, onEvent } = call;
+  const intake: ShareIntake = new ShareIntake(source, {
+    threshold,
+    where,
+    signal,
+    onUnusable: problem =>
+      notify(onEvent, { type: 'unusable', problem, taken: intake.taken.length, needed: threshold }),
+  });
+  return intake;
+}
+
+/** Asks for shares until there are `needed` or the source ends, and reports each one. */
+export async function takeShares(
+  intake: ShareIntake,
+  needed: number,
+  onEvent: CeremonyListener | undefined,
+): Promise<void> {
+  while (intake.taken.length < needed) {
+    const share = await intake.next();
+    if (share === undefined) return;
+    notify(onEvent, { type: 'share', holder: share.name, taken: intake.taken.length, needed });
+  }
+}

@@ -1,0 +1,50 @@
+import type { Clock } from '../../core/clock.ts';
+import type { VaultErrorCode } from '../../core/errors.ts';
+import type { PendingApproval } from '../../http/approval-pending.ts';
+import type { Requester } from '../../routes.ts';
+import type { CacheKeeping } from './cache-entry.ts';
+
+/** The client that a cache needs. `VaultClient` satisfies it. */
+export interface CacheClient extends Requester {
+  readonly clock: Clock;
+  /** Returns the same client for another namespace. */
+  withNamespace(namespace: string): Requester;
+}
+
+/** The session that a cache needs. What the cache holds belongs to the identity that read it. */
+export interface CacheHolder {
+  readonly vault: CacheClient;
+  readonly identity: string;
+  readonly signal: AbortSignal;
+}
+
+export interface SecretCacheOptions {
+  /** How long reads return a secret from the cache without asking the server. Default 60 000. */
+  readonly ttlMs?: number | undefined;
+  /**
+   * The greatest age of a secret that is ever returned. Between `ttlMs` and this age a secret is stale: only reads with
+   * `stale: true` get it. Default: `ttlMs`, so nothing is ever stale.
+   */
+  readonly maxAgeMs?: number | undefined;
+  /** How many secrets are kept. Those not used for longest are removed first. Default 1000. */
+  readonly maxEntries?: number | undefined;
+  /**
+   * `objects` (default) keeps the parsed secrets, frozen and shared by all readers. `bytes` keeps only bytes, which are
+   * overwritten with zeros when they are removed, and parses them again for each read. Strings cannot be overwritten.
+   */
+  readonly keep?: CacheKeeping | undefined;
+  readonly onEvent?: ((event: CacheEvent) => void) | undefined;
+}
+
+/** What a cache does besides returning what it keeps. Has the path of a secret, never its content. */
+export interface CacheEvent {
+  readonly type: 'read' | 'stale' | 'fallback' | 'fallback-failed' | 'refresh-failed' | 'evicted';
+  readonly at: Date;
+  readonly mount: string;
+  readonly path: string;
+  readonly ageMs: number;
+  /** Why the server could not be asked. */
+  readonly code: VaultErrorCode | undefined;
+  /** Set if a control group has to approve a read. The next reads throw the error itself. */
+  readonly approval: PendingApproval | undefined;
+}

@@ -1,0 +1,156 @@
+import type { CallOptions, Requester } from '../../routes.ts';
+import { Kv1 } from '../kv/kv1.ts';
+import { Kv2, type Kv2WriteOptions } from '../kv/kv2.ts';
+import type { Kv2VersionInfo, SecretData, SecretInput } from '../routes.ts';
+import type { CachedReadOptions, CachedSecret, CacheStore } from './cached-secret.ts';
+
+/** A KV engine of version 2 that is read through a cache: `secretCache(…).kv(mount)`. Writes go to the server at once. */
+export class CachedKv2 {
+  readonly #cache: CacheStore;
+  readonly #kv: Kv2;
+  readonly #mount: string;
+  readonly #prefix: string;
+
+  constructor(cache: CacheStore, vault: Requester, mount: string, namespace: string = ownNamespace) {
+    this.#cache = cache;
+    this.#kv = new Kv2(vault, mount);
+    this.#mount = mount;
+    this.#prefix = `${namespace}\0kv2\0${mount}\0`;
+  }
+
+  /**
+   * Returns the data of a secret from the cache or the server, in its newest version or the given one. A deleted version
+   * is an error, as for `Kv2.get`.
+   *
+   * @throws {@link NotFoundError} if there is no such secret or version, or it is deleted or destroyed.
+   */
+  async get<Data extends object = SecretData>(
+    path: string,
+    options?: CachedReadOptions<Data> & { readonly version?: number | undefined },
+  ): Promise<CachedSecret<Data> & { readonly data: Data }> {
+    const secret = await this.read(path, options);
+    if (secret.data !== null) return { ...secret, data: secret.data };
+    // Deleted: this request throws the error that says when, or returns the secret if it was restored meanwhile.
+    const { signal, timeoutMs, version } = options ?? {};
+    return { ...(await this.#kv.get<Data>(path, { signal, timeoutMs, version })), from: 'server', ageMs: 0 };
+  }
+
+  /**
+   * Returns a secret from the cache or the server, also if its version is deleted: `data` is `null` then. Use {@link get}
+   * if you need the data.
+   */
+  read<Data extends object = SecretData>(
+    path: string,
+    options?: CachedReadOptions<Data> & { readonly version?: number | undefined },
+  ): Promise<CachedSecret<Data>> {
+    const version = options?.version;
+    return this.#cache.give<Data>({
+      secret: this.#prefix + trim(path),
+      mount: this.#mount,
+      path,
+      version,
+      options,
+      load: call => this.#kv.read(path, { ...call, version }),
+    });
+  }
+
+  /** Writes a new version to the server, as `Kv2.write` does. The next read sees it. */
+  async write(path: string, data: SecretInput, options?: Kv2WriteOptions): Promise<Kv2VersionInfo> {
+    return await this.#writing(path, () => this.#kv.write(path, data, options));
+  }
+
+  /** Changes some fields of the newest version on the server, as `Kv2.patch` does. The next read sees it. */
+  async patch(path: string, data: SecretInput, options?: Kv2WriteOptions): Promise<Kv2VersionInfo> {
+    return await this.#writing(path, () => this.#kv.patch(path, data, options));
+  }
+
+  /** Deletes the newest version, or the given ones, as `Kv2.delete` does, and removes the secret from the cache. */
+  async delete(
+    path: string,
+    options?: CallOptions & { readonly versions?: readonly number[] | undefined },
+  ): Promise<void> {
+    await this.#changing(path, () => this.#kv.delete(path, options));
+  }
+
+  /** Removes a secret from the cache in all versions. The next read asks the server. */
+  forget(path: string): void {
+    this.#cache.forget(this.#prefix + trim(path));
+  }
+
+  async #writing(path: string, change: () => Promise<Kv2VersionInfo>): Promise<Kv2VersionInfo> {
+    const version = await this.#changing(path, change);
+    this.#cache.wrote?.(this.#prefix + trim(path), version);
+    return version;
+  }
+
+  async #changing<Result>(path: string, change: () => Promise<Result>): Promise<Result> {
+    this.forget(path);
+    try {
+      return await change();
+    } finally {
+      this.forget(path); // also after a failure: the server may have carried it out
+    }
+  }
+}
+
+/** A KV engine of version 1 that is read through a cache: `secretCache(…).kv1(mount)`. Writes go to the server at once. */
+export class CachedKv1 {
+  readonly #cache: CacheStore;
+  readonly #kv: Kv1;
+  readonly #mount: string;
+  readonly #prefix: string;
+
+  constructor(cache: CacheStore, vault: Requester, mount: string, namespace: string = ownNamespace) {
+    this.#cache = cache;
+    this.#kv = new Kv1(vault, mount);
+    this.#mount = mount;
+    this.#prefix = `${namespace}\0kv1\0${mount}\0`;
+  }
+
+  /** Returns a secret from the cache or the server. */
+  read<Data extends object = SecretData>(
+    path: string,
+    options?: CachedReadOptions<Data>,
+  ): Promise<CachedSecret<Data>> {
+    return this.#cache.give<Data>({
+      secret: this.#prefix + trim(path),
+      mount: this.#mount,
+      path,
+      version: undefined,
+      options,
+      load: async call => ({ data: await this.#kv.read(path, call), metadata: undefined }),
+    });
+  }
+
+  /** Writes a secret to the server and replaces what was there. The next read sees it. */
+  async write(path: string, data: SecretInput, options?: CallOptions): Promise<void> {
+    await this.#changing(path, () => this.#kv.write(path, data, options));
+  }
+
+  /** Deletes a secret on the server and removes it from the cache. */
+  async delete(path: string, options?: CallOptions): Promise<void> {
+    await this.#changing(path, () => this.#kv.delete(path, options));
+  }
+
+  /** Removes a secret from the cache. The next read asks the server. */
+  forget(path: string): void {
+    this.#cache.forget(this.#prefix + trim(path));
+  }
+
+  async #changing(path: string, change: () => Promise<void>): Promise<void> {
+    this.forget(path);
+    try {
+      await change();
+    } finally {
+      this.forget(path);
+    }
+  }
+}
+
+/** Stands for the client's own namespace in keys. `''` is the root namespace, and no namespace can be called `.`. */
+const ownNamespace = '.';
+
+/** Removes a slash at either end, which means nothing to the server either. */
+export function trim(path: string): string {
+  return typeof path === 'string' ? path.replace(/^\/|\/$/g, '') : path;
+}

@@ -1,0 +1,49 @@
+import type { CallOptions } from '../../routes.ts';
+import type { Kv2VersionInfo, SecretData } from '../routes.ts';
+
+export interface CachedReadOptions<Data> extends CallOptions {
+  /**
+   * Returns a stale secret at once instead of waiting, and reads it again in the background. While the server is away,
+   * the secret is returned until it is `maxAgeMs` old.
+   */
+  readonly stale?: boolean | undefined;
+  /**
+   * What to return if the server is away and the cache has nothing younger than `maxAgeMs`: a value, a function, or a
+   * file (`fallbackFile` of `./node`). It is not used if the server denies the read or has no such secret. If the
+   * fallback fails too, the cache emits an event, and the read throws the server's error.
+   */
+  readonly fallback?: Data | (() => Data | Promise<Data>) | undefined;
+}
+
+export interface CachedSecret<Data = SecretData> {
+  /** `null` for a deleted or destroyed version, which is never kept. */
+  readonly data: Data | null;
+  /** `undefined` for KV 1 and for a fallback. */
+  readonly metadata: Kv2VersionInfo | undefined;
+  readonly from: 'server' | 'cache' | 'stale' | 'fallback';
+  /** The greatest possible age. 0 from the server, and for a fallback, whose age is not known. */
+  readonly ageMs: number;
+}
+
+/** What `CachedKv2` and `CachedKv1` need of their cache. */
+export interface CacheStore {
+  /** Returns a secret, from the cache or from the server. */
+  give<Data>(request: CachedRequest<Data>): Promise<CachedSecret<Data>>;
+  /** Removes a secret in all versions. */
+  forget(secret: string): void;
+  /** Reports a version that was written. Older ones that a standby still returns are not kept. */
+  wrote?(secret: string, version: Kv2VersionInfo): void;
+}
+
+export interface CachedRequest<Data> {
+  /** Namespace, engine, mount and path in one string. */
+  readonly secret: string;
+  readonly mount: string;
+  readonly path: string;
+  readonly version: number | undefined;
+  readonly options: CachedReadOptions<Data> | undefined;
+  load(options: CallOptions): Promise<{
+    readonly data: unknown;
+    readonly metadata: Kv2VersionInfo | undefined;
+  }>;
+}

@@ -1,0 +1,92 @@
+import type { Clock } from '../../core/clock.ts';
+import type { CacheEntry } from './cache-entry.ts';
+
+interface Limits {
+  readonly maxAgeMs: number;
+  readonly maxEntries: number;
+  /** Called for a secret that had to free some space for another. */
+  readonly onEvict: (entry: CacheEntry) => void;
+}
+
+/** The secrets that a cache keeps. Removes those that are too old, and those not used for longest if there are too many. */
+export class KeptSecrets {
+  readonly #clock: Clock;
+  readonly #limits: Limits;
+  readonly #entries = new Map<string, CacheEntry>();
+  #cancelSweep: (() => void) | undefined;
+
+  constructor(clock: Clock, limits: Limits) {
+    this.#clock = clock;
+    this.#limits = limits;
+  }
+
+  get size(): number {
+    return this.#entries.size;
+  }
+
+  get(key: string): CacheEntry | undefined {
+    return this.#entries.get(key);
+  }
+
+  set(key: string, entry: CacheEntry): void {
+    this.delete(key);
+    // Before it is added: it is not used yet, and would be the one to go.
+    while (this.#entries.size >= this.#limits.maxEntries) this.#evictOne();
+    this.#entries.set(key, entry);
+    this.#planSweep(this.lifeMs(entry));
+  }
+
+  delete(key: string): void {
+    this.#entries.get(key)?.wipe();
+    this.#entries.delete(key);
+  }
+
+  /** Deletes all entries whose keys start with `prefix`. */
+  deleteAll(prefix: string): void {
+    for (const key of this.#entries.keys()) if (key.startsWith(prefix)) this.delete(key);
+  }
+
+  clear(): void {
+    this.deleteAll('');
+    this.#cancelSweep?.();
+    this.#cancelSweep = undefined;
+  }
+
+  /** How old an entry may become. What waits for approval is kept until its wrapping token expires. */
+  lifeMs({ pending }: CacheEntry): number {
+    return pending === undefined ? this.#limits.maxAgeMs : pending.ttlSeconds * 1000;
+  }
+
+  /** Removes the oldest entry that was not used since it was last looked at here. */
+  #evictOne(): void {
+    for (const [key, entry] of this.#entries) {
+      if (entry.used) {
+        entry.used = false;
+        this.#entries.delete(key);
+        this.#entries.set(key, entry);
+        continue;
+      }
+      this.#limits.onEvict(entry);
+      this.delete(key);
+      return;
+    }
+  }
+
+  #sweep(): void {
+    this.#cancelSweep = undefined;
+    let nextMs = Number.POSITIVE_INFINITY;
+    for (const [key, entry] of this.#entries) {
+      const leftMs = this.lifeMs(entry) - entry.ageMs(this.#clock);
+      if (leftMs < 0) this.delete(key);
+      else nextMs = Math.min(nextMs, leftMs);
+    }
+    this.#planSweep(nextMs);
+  }
+
+  #planSweep(leftMs: number): void {
+    if (leftMs === Number.POSITIVE_INFINITY) return;
+    // A secret that is added later may expire before one that waits for approval.
+    const soonMs = Math.min(leftMs, Math.max(this.#limits.maxAgeMs, 1000));
+    this.#cancelSweep ??= this.#clock.schedule(soonMs + 1, () => this.#sweep());
+  }
+}

@@ -1,0 +1,38 @@
+import type { Clock } from '../../core/clock.ts';
+import type { Kv2VersionInfo } from '../routes.ts';
+
+/** Longer than a standby lags behind. After a snapshot is restored, older versions are accepted again this much later. */
+const rememberMs = 60_000;
+
+/** The newest version of each secret that was written or read in the last minute. */
+export class NewestVersions {
+  readonly #clock: Clock;
+  readonly #most: number;
+  readonly #seen = new Map<string, { readonly info: Kv2VersionInfo; readonly atMs: number }>();
+
+  constructor(clock: Clock, most: number) {
+    this.#clock = clock;
+    this.#most = most;
+  }
+
+  /** Records a version. Returns false if a newer one is known: the answer came from a standby that lags behind. */
+  note(secret: string, info: Kv2VersionInfo): boolean {
+    const atMs = this.#clock.monotonicMs();
+    const known = this.#seen.get(secret);
+    if (known !== undefined && atMs - known.atMs < rememberMs && isOlder(info, known.info)) return false;
+    this.#seen.delete(secret);
+    this.#seen.set(secret, { info, atMs });
+    const [first] = this.#seen.keys();
+    if (this.#seen.size > this.#most && first !== undefined) this.#seen.delete(first);
+    return true;
+  }
+
+  clear(): void {
+    this.#seen.clear();
+  }
+}
+
+/** Versions start at 1 again after a secret was deleted with all its metadata, so this compares the times as well. */
+function isOlder(one: Kv2VersionInfo, other: Kv2VersionInfo): boolean {
+  return one.version < other.version && !(Date.parse(one.created_time) > Date.parse(other.created_time));
+}

@@ -1,0 +1,276 @@
+import { publish } from '#platform';
+import { checkNumber } from '../../core/check-number.ts';
+import type { Clock } from '../../core/clock.ts';
+import { isVaultError, type VaultErrorCode } from '../../core/errors.ts';
+import { EventFeed } from '../../core/event-feed.ts';
+import { onAbort } from '../../core/on-abort.ts';
+import { waitFor } from '../../core/wait.ts';
+import { type ApprovalPendingError, approvalOf, type PendingApproval } from '../../http/approval-pending.ts';
+import type { Requester } from '../../routes.ts';
+import type { SecretData } from '../routes.ts';
+import { CacheEntry, type CacheKeeping } from './cache-entry.ts';
+import type { CacheClient, CacheEvent, CacheHolder, SecretCacheOptions } from './cache-options.ts';
+import { CachedKv1, CachedKv2, trim } from './cached-kv.ts';
+import type { CachedRequest, CachedSecret, CacheStore } from './cached-secret.ts';
+import { KeptSecrets } from './kept-secrets.ts';
+import { NewestVersions } from './newest-versions.ts';
+
+/**
+ * Returns a cache for secrets of the KV engine. Reads come from memory for `ttlMs`, and many reads of one secret at a
+ * time cost one request.
+ *
+ * - A denied or deleted secret is removed from the cache at once.
+ * - A write through the cache is seen by the next read.
+ * - A read that people have to approve is requested once. All reads throw its {@link ApprovalPendingError} until the
+ *   wrapping token in it expires, or `forget` is called.
+ * - Secrets are kept apart by identity, namespace, path and version. The cache of a session is cleared when the session
+ *   closes.
+ *
+ * @example
+ * ```ts
+ * import { appRole, openSession, VaultClient } from '@org/vault-lifecycle';
+ * import { secretCache } from '@org/vault-lifecycle/secrets';
+ *
+ * const vault = new VaultClient({ address: 'https://vault.example:8200' });
+ * const session = await openSession(vault, appRole({ roleId: 'my-role-id', secretId: 'my-secret-id' }));
+ * const secrets = secretCache(session, { ttlMs: 60_000, maxAgeMs: 600_000 }).kv('secret');
+ * // Up to 10 minutes old if the server is away.
+ * const { data, from } = await secrets.read('app/db', { stale: true });
+ * console.log(from, Object.keys(data ?? {}));
+ * ```
+ */
+export function secretCache(
+  source: CacheClient | CacheHolder,
+  options: SecretCacheOptions = {},
+): SecretCache {
+  return new SecretCache(source, options);
+}
+
+/** A cache for secrets of the KV engine. See {@link secretCache}. */
+export class SecretCache {
+  readonly #source: CacheClient | CacheHolder;
+  readonly #vault: CacheClient;
+  readonly #clock: Clock;
+  readonly #ttlMs: number;
+  readonly #keep: CacheKeeping;
+  readonly #kept: KeptSecrets;
+  readonly #flights = new Map<string, Flight>();
+  readonly #feed = new EventFeed<CacheEvent>();
+  readonly #newest: NewestVersions;
+  readonly #store: CacheStore = {
+    give: request => this.#read(request),
+    forget: secret => this.#forget(secret),
+    wrote: (secret, info) => void this.#newest.note(secret, info),
+  };
+
+  constructor(source: CacheClient | CacheHolder, options: SecretCacheOptions = {}) {
+    const { ttlMs = 60_000, maxAgeMs = ttlMs, maxEntries = 1000, keep = 'objects', onEvent } = options;
+    this.#source = source;
+    this.#vault = 'vault' in source ? source.vault : source;
+    this.#clock = this.#vault.clock;
+    this.#ttlMs = checkNumber('ttlMs', ttlMs, { min: 0, max: Number.POSITIVE_INFINITY });
+    this.#keep = keep;
+    this.#kept = new KeptSecrets(this.#clock, {
+      maxAgeMs: checkNumber('maxAgeMs', maxAgeMs, { min: ttlMs, max: Number.POSITIVE_INFINITY }),
+      maxEntries: checkNumber('maxEntries', maxEntries, { min: 1, max: Number.POSITIVE_INFINITY }),
+      onEvict: entry => this.#emit('evicted', entry.names, entry.ageMs(this.#clock)),
+    });
+    this.#newest = new NewestVersions(this.#clock, maxEntries);
+    if (onEvent !== undefined) this.#feed.listen(onEvent);
+    if ('signal' in source) onAbort(source.signal, () => this.clear());
+  }
+
+  /** The number of secrets in the cache, and of reads that wait for approval. */
+  get size(): number {
+    return this.#kept.size;
+  }
+
+  /** The events of this cache, for a `for await` loop. See {@link CacheEvent}. */
+  get events(): AsyncIterable<CacheEvent> {
+    return this.#feed;
+  }
+
+  /** Returns the cached KV engine of version 2 at `mount`, in the client's namespace or in another one. */
+  kv(mount: string, options: { readonly namespace?: string | undefined } = {}): CachedKv2 {
+    return new CachedKv2(this.#store, this.#at(options.namespace), trim(mount), options.namespace);
+  }
+
+  /** Returns the cached KV engine of version 1 at `mount`, in the client's namespace or in another one. */
+  kv1(mount: string, options: { readonly namespace?: string | undefined } = {}): CachedKv1 {
+    return new CachedKv1(this.#store, this.#at(options.namespace), trim(mount), options.namespace);
+  }
+
+  /** Removes all secrets, and overwrites their bytes. Reads that are running keep nothing. */
+  clear(): void {
+    this.#kept.clear();
+    this.#newest.clear();
+    for (const flight of this.#flights.values()) flight.keeps = false;
+    this.#flights.clear();
+  }
+
+  #read<Data>(request: CachedRequest<Data>): Promise<CachedSecret<Data>> {
+    const key = `${request.secret}\0${request.version ?? ''}\0${this.#identity}`;
+    const entry = this.#kept.get(key);
+    if (entry === undefined) return this.#fetch(key, request);
+    const ageMs = entry.ageMs(this.#clock);
+    if (ageMs > this.#kept.lifeMs(entry)) {
+      this.#kept.delete(key);
+      return this.#fetch(key, request);
+    }
+    entry.used = true;
+    if (entry.pending !== undefined) return Promise.reject(entry.pending);
+    if (ageMs <= this.#ttlMs) return Promise.resolve(entry.read<Data>('cache', ageMs));
+    if (request.options?.stale !== true) return this.#fetch(key, request);
+    this.#refresh(key, request);
+    this.#emit('stale', request, ageMs);
+    return Promise.resolve(entry.read<Data>('stale', ageMs));
+  }
+
+  #forget(secret: string): void {
+    const prefix = `${secret}\0`;
+    this.#kept.deleteAll(prefix);
+    for (const [key, flight] of this.#flights) {
+      if (!key.startsWith(prefix)) continue;
+      flight.keeps = false;
+      this.#flights.delete(key);
+    }
+  }
+
+  get #identity(): string {
+    return 'identity' in this.#source ? this.#source.identity : '';
+  }
+
+  #at(namespace: string | undefined): Requester {
+    return namespace === undefined ? this.#vault : this.#vault.withNamespace(namespace);
+  }
+
+  async #fetch<Data>(key: string, request: CachedRequest<Data>): Promise<CachedSecret<Data>> {
+    try {
+      return (await this.#share(key, request)) as CachedSecret<Data>;
+    } catch (error) {
+      const { fallback } = request.options ?? {};
+      if (!isAway(error)) throw error;
+      this.#emit('refresh-failed', request, 0, error.code);
+      if (fallback === undefined) throw error;
+      const data = await this.#fallBack(fallback, request);
+      if (data === undefined) throw error;
+      this.#emit('fallback', request, 0, error.code);
+      return { data, metadata: undefined, from: 'fallback', ageMs: 0 };
+    }
+  }
+
+  /** Returns `undefined` if the fallback failed too. */
+  async #fallBack<Data>(
+    fallback: Data | (() => Data | Promise<Data>),
+    request: CachedRequest<Data>,
+  ): Promise<Data | undefined> {
+    if (typeof fallback !== 'function') return fallback;
+    try {
+      const reading = (async () => await (fallback as () => Data | Promise<Data>)())();
+      const data = await waitFor(reading, { signal: request.options?.signal, where: 'secretCache' });
+      if (data !== undefined && data !== null) return data;
+      this.#emit('fallback-failed', request, 0);
+    } catch (failure) {
+      if (request.options?.signal?.aborted) throw failure;
+      this.#emit('fallback-failed', request, 0, isVaultError(failure) ? failure.code : undefined);
+    }
+    return undefined;
+  }
+
+  /** Reads a stale secret again, while its reader has the old one already. */
+  #refresh<Data>(key: string, request: CachedRequest<Data>): void {
+    if (this.#flights.has(key)) return;
+    this.#share(key, request).catch((error: unknown) => {
+      const code = isVaultError(error) ? error.code : undefined;
+      this.#emit('refresh-failed', request, 0, code, approvalOf(error));
+    });
+  }
+
+  /** Sends one request for all who ask meanwhile. A reader who aborts leaves it running for the others. */
+  #share<Data>(key: string, request: CachedRequest<Data>): Promise<CachedSecret> {
+    const { signal, timeoutMs } = request.options ?? {};
+    let flight = this.#flights.get(key);
+    if (flight === undefined) {
+      flight = { keeps: true, done: undefined as never };
+      flight.done = this.#load(key, request, flight, timeoutMs);
+      this.#flights.set(key, flight);
+    }
+    return waitFor(flight.done, { signal, where: 'secretCache' });
+  }
+
+  async #load<Data>(
+    key: string,
+    request: CachedRequest<Data>,
+    flight: Flight,
+    timeoutMs: number | undefined,
+  ): Promise<CachedSecret> {
+    const entry = new CacheEntry(this.#clock, this.#keep, request);
+    const identity = this.#identity;
+    try {
+      const { data, metadata } = await request.load({ timeoutMs });
+      // The session logged in as someone else meanwhile: the answer may belong to either.
+      if (this.#identity !== identity) flight.keeps = false;
+      // A standby that lags may answer with an older version than the one in the cache.
+      const isNewest = request.version === undefined && metadata !== undefined;
+      if (isNewest && !this.#newest.note(request.secret, metadata)) flight.keeps = false;
+      if (data === null) {
+        if (flight.keeps) this.#kept.delete(key);
+      } else {
+        entry.fill(data as SecretData, metadata);
+        if (flight.keeps) this.#kept.set(key, entry);
+      }
+      this.#emit('read', request, 0);
+      if (data === null) return { data, metadata, from: 'server', ageMs: 0 };
+      return entry.read('server', 0);
+    } catch (error) {
+      if (this.#identity !== identity) flight.keeps = false;
+      // Denied or not found: what is in the cache may not be read any more.
+      if (flight.keeps && !isAway(error)) this.#kept.delete(key);
+      if (flight.keeps && isVaultError(error, 'APPROVAL_PENDING')) {
+        entry.pending = error as unknown as ApprovalPendingError;
+        this.#kept.set(key, entry);
+      }
+      throw error;
+    } finally {
+      if (this.#flights.get(key) === flight) this.#flights.delete(key);
+    }
+  }
+
+  #emit(
+    type: CacheEvent['type'],
+    { mount, path }: { readonly mount: string; readonly path: string },
+    ageMs: number,
+    code?: VaultErrorCode,
+    approval?: PendingApproval,
+  ): void {
+    const event: CacheEvent = { type, at: new Date(this.#clock.nowMs()), mount, path, ageMs, code, approval };
+    publish('cache', () => event);
+    this.#feed.publish(event);
+  }
+}
+
+/** One request that is running, for all who wait for it. */
+interface Flight {
+  /** False if a write has made the answer out of date before it arrived. */
+  keeps: boolean;
+  done: Promise<CachedSecret>;
+}
+
+const away: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
+  'NETWORK',
+  'TIMEOUT',
+  'SEALED',
+  'NAMESPACE_SEALED',
+  'NO_ACTIVE_NODE',
+  'SERVER_ERROR',
+  'RATE_LIMITED',
+  'STALE_INDEX',
+  'PROTOCOL',
+  'SESSION_EXPIRED',
+  'LOGIN_FAILED', // perhaps a lockout, which others may have caused
+]);
+
+/** Whether the server could not answer. "Denied" and "not found" are answers. */
+function isAway(error: unknown): error is { readonly code: VaultErrorCode } {
+  return isVaultError(error) && away.has(error.code);
+}

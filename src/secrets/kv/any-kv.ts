@@ -1,0 +1,67 @@
+import { isVaultError } from '../../core/errors.ts';
+import type { CallOptions, Requester } from '../../routes.ts';
+import type { KvSecret, SecretData, SecretInput } from '../routes.ts';
+import { kvVersion } from './kv-version.ts';
+import { Kv1 } from './kv1.ts';
+import { Kv2 } from './kv2.ts';
+
+/** A secret of a KV engine. Only version 2 has `metadata`. */
+export interface AnyKvSecret<Data = SecretData> {
+  readonly data: Data;
+  readonly metadata?: KvSecret['metadata'];
+}
+
+/**
+ * `vault.secrets(mount)`: what both versions of the KV engine can do. Routes, capabilities and retries are those of
+ * {@link Kv1} or {@link Kv2}.
+ */
+export class AnyKv {
+  readonly #requester: Requester;
+  readonly #mount: string;
+
+  constructor(requester: Requester, mount: string) {
+    this.#requester = requester;
+    this.#mount = mount;
+  }
+
+  /** Returns the newest data of a secret. Throws `NOT_FOUND` if there is no such secret, or if it is deleted. */
+  get<Data extends object = SecretData>(path: string, options?: CallOptions): Promise<AnyKvSecret<Data>> {
+    return this.#use(options, async kv =>
+      kv instanceof Kv2 ? await kv.get<Data>(path, options) : { data: await kv.read<Data>(path, options) },
+    );
+  }
+
+  /** Writes a secret. All its old data is replaced; version 2 keeps that as an older version. */
+  async write(path: string, data: SecretInput, options?: CallOptions): Promise<void> {
+    await this.#use<unknown>(options, kv => kv.write(path, data, options));
+  }
+
+  /** Deletes a secret, as `vault kv delete` does: permanently in version 1, and only its newest version in version 2. */
+  delete(path: string, options?: CallOptions): Promise<void> {
+    return this.#use(options, kv => kv.delete(path, options));
+  }
+
+  /** Returns the names of secrets and folders; folders end in a slash. */
+  list(path?: string, options?: CallOptions): Promise<readonly string[]> {
+    return this.#use(options, kv => kv.list(path, options));
+  }
+
+  async #use<Result>(
+    options: CallOptions | undefined,
+    call: (kv: Kv1 | Kv2) => Promise<Result>,
+  ): Promise<Result> {
+    const [requester, mount] = [this.#requester, this.#mount];
+    if ((await kvVersion(requester, mount, options)) === 1) {
+      try {
+        return await call(new Kv1(requester, mount));
+      } catch (error) {
+        // After an upgrade the old paths are gone, or the policy no longer allows them.
+        const refused =
+          isVaultError(error, 'UNSUPPORTED_BY_SERVER') || isVaultError(error, 'PERMISSION_DENIED');
+        if (!refused || (await kvVersion(requester, mount, options, 2)) !== 2) throw error;
+      }
+    }
+    // Also if the token may not know the version: the server's refusal then says why.
+    return await call(new Kv2(requester, mount));
+  }
+}

@@ -1,0 +1,99 @@
+import { checkStorable } from '../../core/check-storable.ts';
+import { InvalidInputError, isVaultError } from '../../core/errors.ts';
+import type { Call } from '../../http/call.ts';
+import { type ResponseError, UnsupportedByServerError } from '../../http/error-from-response.ts';
+import { listKeys } from '../../http/list-keys.ts';
+import type { CallOptions, Requester } from '../../routes.ts';
+import type { SecretData, SecretInput } from '../routes.ts';
+import { requireVersion } from './kv-version.ts';
+
+/** `vault.kv1(mount)`: a KV version 1 engine. It keeps only the newest data of a secret. */
+export class Kv1 {
+  readonly #requester: Requester;
+  readonly #mount: string;
+
+  constructor(requester: Requester, mount: string) {
+    this.#requester = requester;
+    this.#mount = mount;
+  }
+
+  /**
+   * Returns the data of a secret.
+   *
+   * Wire: `GET /{kv1}/{path}`. Token: read. Retried: yes.
+   *
+   * @throws {@link NotFoundError} if there is no such secret.
+   */
+  async read<Data extends object = SecretData>(path: string, options?: CallOptions): Promise<Data> {
+    const call = { ...this.#at(path, options), needs: ['data'] };
+    return (await told(this.#requester.request('GET /{+kv1}/{+path}', call))).data as Data;
+  }
+
+  /**
+   * Writes a secret. All its old data is replaced. Wire: `POST /{kv1}/{path}`. Token: create or update. Retried: yes.
+   */
+  async write(path: string, data: SecretInput, options?: CallOptions): Promise<void> {
+    if (typeof data !== 'object' || data === null || Array.isArray(data)) {
+      throw new InvalidInputError('data', 'must be an object of names and values');
+    }
+    checkStorable('data', data, false);
+    const call = { ...this.#at(path, options), body: data, repeat: 'safe' } as const;
+    await this.#check('POST /{+kv1}/{+path}', path, call);
+    await told(this.#requester.request('POST /{+kv1}/{+path}', call));
+  }
+
+  /**
+   * Deletes a secret permanently. Does nothing if there is none. Wire: `DELETE /{kv1}/{path}`. Token: delete.
+   * Retried: yes.
+   */
+  async delete(path: string, options?: CallOptions): Promise<void> {
+    const call = { ...this.#at(path, options), repeat: 'safe' } as const;
+    await this.#check('DELETE /{+kv1}/{+path}', path, call);
+    await told(this.#requester.request('DELETE /{+kv1}/{+path}', call));
+  }
+
+  /**
+   * Returns the names of secrets and folders; folders end in a slash. Wire: `LIST /{kv1}/{path}`. Token: list.
+   * Retried: yes.
+   */
+  async list(path = '', options?: CallOptions): Promise<readonly string[]> {
+    const call = this.#at(path, options);
+    if (path === '' || path === '/')
+      return await told(listKeys(this.#requester.request('LIST /{+kv1}', call)));
+    await this.#check('LIST /{+kv1}/{+path}', path, call);
+    return await told(listKeys(this.#requester.request('LIST /{+kv1}/{+path}', call)));
+  }
+
+  /**
+   * Engines of version 2 refuse most of these requests. This asks for the version before the others, each time,
+   * because the mount may have been upgraded.
+   */
+  async #check(route: string, path: string, call: CallOptions & Pick<Call, 'params'>): Promise<void> {
+    if (partsOfVersion2.test(path)) await requireVersion(this.#requester, this.#mount, 1, { ...call, route });
+  }
+
+  #at(
+    path: string,
+    options: CallOptions | undefined,
+  ): CallOptions & { params: { kv1: string; path: string } } {
+    return { ...options, params: { kv1: this.#mount, path } };
+  }
+}
+
+const partsOfVersion2 = /^\/?(config|data|metadata|detailed-metadata|subkeys|delete|undelete|destroy)(\/|$)/;
+
+/** An engine of version 2 explains its 404 in a warning. */
+async function told<Value>(answer: Promise<Value>): Promise<Value> {
+  try {
+    return await answer;
+  } catch (error) {
+    if (!isVaultError(error, 'NOT_FOUND')) throw error;
+    const refusal = error as unknown as ResponseError;
+    if (!refusal.warnings.some(text => text.includes('versioned K/V'))) throw error;
+    throw new UnsupportedByServerError(
+      'UNSUPPORTED_BY_SERVER',
+      refusal,
+      'the engine is of version 2; use vault.kv',
+    );
+  }
+}

@@ -1,0 +1,325 @@
+import { checkInteger } from '../../core/check-number.ts';
+import type { Envelope } from '../../core/envelope.ts';
+import { InvalidInputError, isVaultError } from '../../core/errors.ts';
+import type { Call } from '../../http/call.ts';
+import {
+  errorFromResponse,
+  NotFoundError,
+  type ResponseErrorFields,
+} from '../../http/error-from-response.ts';
+import { type ListOptions, listPages, type PageQuery } from '../../http/list-keys.ts';
+import type { CallArguments, CallOf, CallOptions, KnownRoute, ReplyOf, Requester } from '../../routes.ts';
+import type {
+  Kv2Config,
+  Kv2ConfigRequest,
+  Kv2Metadata,
+  Kv2MetadataRequest,
+  Kv2Secret,
+  Kv2VersionInfo,
+  KvSecret,
+  SecretData,
+  SecretInput,
+} from '../routes.ts';
+import { requireVersion, wrongVersion } from './kv-version.ts';
+import { writeCall } from './kv2-write.ts';
+
+/**
+ * Pass the version that you read as `cas` to write only if nobody else did since. 0 writes only if there is no such
+ * secret.
+ */
+export interface Kv2WriteOptions extends CallOptions {
+  readonly cas?: number | undefined;
+}
+
+/** The version to read. Default: the newest. */
+export interface Kv2ReadOptions extends CallOptions {
+  readonly version?: number | undefined;
+}
+
+/** `vault.kv(mount)`: a KV version 2 engine, which keeps older versions of a secret. */
+export class Kv2 {
+  readonly #requester: Requester;
+  readonly #mount: string;
+
+  constructor(requester: Requester, mount: string) {
+    this.#requester = requester;
+    this.#mount = mount;
+  }
+
+  /**
+   * Returns the data of a secret: the newest version, or the one that you ask for.
+   *
+   * Wire: `GET /{kv2}/data/{path}`. Token: read. Retried: yes.
+   *
+   * @example
+   * ```ts
+   * import { VaultClient } from '@org/vault-lifecycle';
+   *
+   * const vault = new VaultClient({ address: 'https://vault.example:8200', token: process.env.VAULT_TOKEN });
+   * const { data } = await vault.kv('secret').get<{ password: string }>('app/db');
+   * console.log(data.password.length);
+   * ```
+   *
+   * @throws {@link NotFoundError} if there is no such secret or version, or if it is deleted. Then {@link read}
+   * returns its metadata and {@link undelete} restores its data.
+   * @throws {@link VaultError} `UNSUPPORTED_BY_SERVER` if the engine has version 1, like every method here.
+   */
+  async get<Data extends object = SecretData>(
+    path: string,
+    options?: Kv2ReadOptions,
+  ): Promise<KvSecret<Data>> {
+    const { secret, node } = await this.#load<Data>(path, options);
+    if (secret.data !== null) return secret as KvSecret<Data>;
+    const { version, destroyed, deletion_time } = secret.metadata;
+    const reason = destroyed ? 'is destroyed' : `was deleted at ${deletion_time}; undelete restores it`;
+    throw new NotFoundError('NOT_FOUND', answered(node), `version ${version} ${reason}`);
+  }
+
+  /**
+   * Returns a secret even if it is deleted: then `data` is `null`, and `metadata` says when that happened. Use {@link
+   * get} if you only need the data.
+   *
+   * Wire: `GET /{kv2}/data/{path}`. Token: read. Retried: yes.
+   *
+   * @throws {@link NotFoundError} if there never was such a secret or version.
+   */
+  async read<Data extends object = SecretData>(
+    path: string,
+    options?: Kv2ReadOptions,
+  ): Promise<Kv2Secret<Data>> {
+    return (await this.#load<Data>(path, options)).secret;
+  }
+
+  /**
+   * Writes a new version of a secret. All its old data is replaced.
+   *
+   * Before the first write to a mount, the client asks the server for the version of the engine.
+   *
+   * Wire: `POST /{kv2}/data/{path}`. Token: create or update. Retried: yes. If an answer is lost, this reads the
+   * secret to find out whether it was written. Without the permission to read, the write then fails.
+   *
+   * @throws {@link InvalidInputError} if JSON would change the data. `where` is the path of the field.
+   * @throws {@link InvalidRequestError} `CHECK_AND_SET_FAILED` if `cas` is not the newest version.
+   */
+  async write(path: string, data: SecretInput, options?: Kv2WriteOptions): Promise<Kv2VersionInfo> {
+    return await this.#write('POST /{+kv2}/data/{+path}', path, data, options);
+  }
+
+  /**
+   * Changes some fields of a secret and writes the result as a new version. `null` removes a field.
+   *
+   * Wire: `PATCH /{kv2}/data/{path}`. Token: patch. Retried: like {@link write}.
+   */
+  async patch(path: string, data: SecretInput, options?: Kv2WriteOptions): Promise<Kv2VersionInfo> {
+    return await this.#write('PATCH /{+kv2}/data/{+path}', path, data, options);
+  }
+
+  /**
+   * Deletes the newest version, or those in `versions`. {@link undelete} restores them.
+   *
+   * Wire: `DELETE /{kv2}/data/{path}`, or `POST /{kv2}/delete/{path}` with `versions`. Token: delete, or update with
+   * `versions`. Retried: with `versions` yes, otherwise only if nothing was sent.
+   */
+  async delete(
+    path: string,
+    options?: CallOptions & { readonly versions?: readonly number[] | undefined },
+  ): Promise<void> {
+    const { versions, ...rest } = options ?? {};
+    if (versions === undefined) {
+      await this.#request('DELETE /{+kv2}/data/{+path}', this.#at(path, rest));
+      return;
+    }
+    const call = {
+      ...this.#at(path, rest),
+      body: { versions: versionNumbers(versions) },
+      repeat: 'safe',
+    } as const;
+    await this.#request('POST /{+kv2}/delete/{+path}', call);
+  }
+
+  /** Restores deleted versions. Wire: `POST /{kv2}/undelete/{path}`. Token: update. Retried: yes. */
+  async undelete(path: string, versions: readonly number[], options?: CallOptions): Promise<void> {
+    const call = {
+      ...this.#at(path, options),
+      body: { versions: versionNumbers(versions) },
+      repeat: 'safe',
+    } as const;
+    await this.#request('POST /{+kv2}/undelete/{+path}', call);
+  }
+
+  /** Deletes versions permanently. Wire: `POST /{kv2}/destroy/{path}`. Token: update. Retried: yes. */
+  async destroy(path: string, versions: readonly number[], options?: CallOptions): Promise<void> {
+    const call = {
+      ...this.#at(path, options),
+      body: { versions: versionNumbers(versions) },
+      repeat: 'safe',
+    } as const;
+    await this.#request('POST /{+kv2}/destroy/{+path}', call);
+  }
+
+  /**
+   * Returns the versions and settings of a secret, without its data. Wire: `GET /{kv2}/metadata/{path}`. Token: read.
+   * Retried: yes.
+   */
+  async readMetadata(path: string, options?: CallOptions): Promise<Kv2Metadata> {
+    const route = 'GET /{+kv2}/metadata/{+path}';
+    const call = this.#at(path, options);
+    const metadata = await this.#read(this.#requester.request(route, call), { ...call, route });
+    if (metadata?.versions === undefined) throw wrongVersion(2);
+    return metadata;
+  }
+
+  /** Changes the settings of a secret. Wire: `POST /{kv2}/metadata/{path}`. Token: create or update. Retried: yes. */
+  async writeMetadata(path: string, metadata: Kv2MetadataRequest, options?: CallOptions): Promise<void> {
+    // After a lost answer, the check would refuse the repetition.
+    const repeat = metadata.metadata_cas === undefined ? 'safe' : 'unsent';
+    const call = { ...this.#at(path, options), body: metadata, repeat } as const;
+    await this.#request('POST /{+kv2}/metadata/{+path}', call);
+  }
+
+  /**
+   * Deletes a secret with all its versions permanently. Wire: `DELETE /{kv2}/metadata/{path}`. Token: delete.
+   * Retried: yes.
+   */
+  async deleteMetadata(path: string, options?: CallOptions): Promise<void> {
+    await this.#request('DELETE /{+kv2}/metadata/{+path}', {
+      ...this.#at(path, options),
+      repeat: 'safe',
+    });
+  }
+
+  /**
+   * Returns the names of secrets and folders; folders end in a slash. Wire: `LIST /{kv2}/metadata/{path}`. Token:
+   * list. Retried: yes.
+   */
+  async list(path = '', options: ListOptions = {}): Promise<readonly string[]> {
+    const { after, limit, ...rest } = options;
+    const call = this.#at(path, rest);
+    const ask = (query: PageQuery) =>
+      path === '' || path === '/'
+        ? this.#request('LIST /{+kv2}/metadata', { ...call, query })
+        : this.#request('LIST /{+kv2}/metadata/{+path}', { ...call, query });
+    return await listPages(this.#requester, ask, { after, limit });
+  }
+
+  /** Returns the settings of the engine. Wire: `GET /{kv2}/config`. Token: read. Retried: yes. */
+  async readConfig(options?: CallOptions): Promise<Kv2Config> {
+    const route = 'GET /{+kv2}/config';
+    const call = { ...options, params: { kv2: this.#mount } };
+    const config = await this.#read(this.#requester.request(route, call), { ...call, route });
+    if (config?.max_versions === undefined) throw wrongVersion(2);
+    return config;
+  }
+
+  /** Changes the settings of the engine. Wire: `POST /{kv2}/config`. Token: update. Retried: yes. */
+  async writeConfig(config: Kv2ConfigRequest, options?: CallOptions): Promise<void> {
+    const call = { ...options, params: { kv2: this.#mount }, body: config, repeat: 'safe' } as const;
+    await this.#request('POST /{+kv2}/config', call);
+  }
+
+  async #load<Data>(
+    path: string,
+    options: Kv2ReadOptions | undefined,
+  ): Promise<{ readonly secret: Kv2Secret<Data>; readonly node: string }> {
+    const version = options?.version;
+    const params = { kv2: this.#mount, path };
+    // One literal: an object that is spread into another is slow to read, which doubled the time of a request.
+    const { status, body, node } = await this.#requester.send({
+      ...options,
+      route: readRoute,
+      params,
+      query: version === undefined ? undefined : { version: versionNumber('version', version) },
+      accept: isNotFound, // a deleted version is a 404 with data
+    });
+    const { data, errors, warnings } = (body ?? {}) as Partial<Envelope<Kv2Secret<Data>>> & {
+      readonly errors?: readonly string[];
+    };
+    if (data?.metadata !== undefined) return { secret: data, node };
+    if (status !== 404) throw wrongVersion(2);
+    const fields = answered(node, errors, warnings);
+    if (fields.errors.length > 0) throw errorFromResponse(fields);
+    await this.#check({ ...options, route: readRoute, params });
+    throw new NotFoundError('NOT_FOUND', fields, 'no such secret or version');
+  }
+
+  #at(
+    path: string,
+    options: CallOptions | undefined,
+  ): CallOptions & { params: { kv2: string; path: string } } {
+    return { ...options, params: { kv2: this.#mount, path } };
+  }
+
+  async #write(
+    route: 'POST /{+kv2}/data/{+path}' | 'PATCH /{+kv2}/data/{+path}',
+    path: string,
+    data: SecretInput,
+    options: Kv2WriteOptions | undefined,
+  ): Promise<Kv2VersionInfo> {
+    const { cas, ...rest } = options ?? {};
+    const kind = route.startsWith('PATCH') ? 'patch' : 'write';
+    const call = {
+      ...this.#at(path, rest),
+      ...writeCall({ data, cas, kind }, () => this.read<object>(path, rest)),
+    };
+    const answer = await this.#request(route, call);
+    // Only if the token was not allowed to know the version.
+    if (answer?.data?.version === undefined)
+      throw wrongVersion(2, '; the data was stored there below "data/"');
+    return answer.data;
+  }
+
+  /** Sends a request that an engine of version 1 would store as a secret, or answer with an empty list. */
+  async #request<Route extends Kv2Route>(route: Route, call: CallOf<Route>): Promise<ReplyOf<Route>> {
+    await this.#check({ ...call, route });
+    return await this.#requester.request(route, ...([call] as unknown as CallArguments<Route>));
+  }
+
+  /** Checks the version of the engine only if nothing was found. */
+  async #read<Data>(answer: Promise<Envelope<Data>>, next: Call): Promise<Data> {
+    try {
+      return (await answer).data;
+    } catch (error) {
+      if (isVaultError(error, 'NOT_FOUND')) await this.#check(next);
+      throw error;
+    }
+  }
+
+  #check(next: Call): Promise<void> {
+    return requireVersion(this.#requester, this.#mount, 2, next);
+  }
+}
+
+const readRoute = 'GET /{+kv2}/data/{+path}';
+
+/** The fields of an error for a 404 that is not one of the server. */
+function answered(
+  node: string,
+  errors: readonly string[] = [],
+  warnings?: readonly string[] | null,
+): ResponseErrorFields {
+  return {
+    route: readRoute,
+    node,
+    status: 404,
+    errors,
+    warnings: warnings ?? [],
+    attempts: 1,
+    requestId: undefined,
+  };
+}
+
+type Kv2Route = Extract<KnownRoute, `${string}{+kv2}${string}`>;
+
+function isNotFound(status: number): boolean {
+  return status === 404;
+}
+
+function versionNumber(where: string, value: unknown): number {
+  return checkInteger(where, value, { min: 0 });
+}
+
+function versionNumbers(values: readonly number[]): readonly number[] {
+  if (!Array.isArray(values) || values.length === 0)
+    throw new InvalidInputError('versions', 'must contain at least one version');
+  return values.map((value, index) => versionNumber(`versions[${index}]`, value));
+}

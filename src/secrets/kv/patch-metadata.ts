@@ -1,0 +1,35 @@
+import { InvalidInputError } from '../../core/errors.ts';
+import type { CallOptions, Requester } from '../../routes.ts';
+import type { Kv2MetadataRequest } from '../routes.ts';
+import { requireVersion } from './kv-version.ts';
+
+export interface Kv2MetadataPatch extends Omit<Kv2MetadataRequest, 'custom_metadata'> {
+  /** `null` removes an entry. Entries that you leave out stay. */
+  readonly custom_metadata?: Readonly<Record<string, string | null>> | undefined;
+}
+
+/**
+ * Changes some settings or `custom_metadata` entries of a secret in a KV version 2 engine, and keeps the others. Throws
+ * `NOT_FOUND` if there is no such secret.
+ *
+ * Wire: `PATCH /{kv2}/metadata/{path}`. Token: patch. Retried: yes; with `metadata_cas`, only if nothing was sent.
+ */
+export async function patchMetadata(
+  vault: Requester,
+  mount: string,
+  path: string,
+  patch: Kv2MetadataPatch,
+  options?: CallOptions,
+): Promise<void> {
+  if (typeof patch !== 'object' || patch === null || Array.isArray(patch))
+    throw new InvalidInputError('patch', 'must be an object of settings');
+  const call = {
+    ...options,
+    route: 'PATCH /{+kv2}/metadata/{+path}',
+    params: { kv2: mount, path },
+    body: patch,
+    repeat: patch.metadata_cas === undefined ? 'safe' : 'unsent',
+  } as const;
+  await requireVersion(vault, mount, 2, call);
+  await vault.send(call);
+}

@@ -1,0 +1,84 @@
+import { checkInteger } from '../../core/check-number.ts';
+import { InvalidInputError, isVaultError, type VaultError } from '../../core/errors.ts';
+import { notify } from '../../core/notify.ts';
+import { buildPath } from '../../http/build-url.ts';
+import { parseRoute } from '../../http/route.ts';
+import type { CallOptions } from '../../routes.ts';
+import { mapInOrder } from '../map-in-order.ts';
+
+export interface WalkOptions extends CallOptions {
+  /** The most requests at a time. Default 8. */
+  readonly concurrency?: number | undefined;
+  /** Is called for a path that is denied or has an unusable name, which is then skipped. Without it, the error is thrown. */
+  readonly onError?: ((error: VaultError, path: string) => void) | undefined;
+  /** Is called after each folder, with the number of folders listed and of entries found in them. */
+  readonly onProgress?:
+    | ((progress: { readonly folders: number; readonly found: number }) => void)
+    | undefined;
+}
+
+/** Checks the path of a folder, and returns it with a slash at the end; `''` for the top. */
+export function asFolder(where: string, path: string): string {
+  if (path === '' || path === '/') return '';
+  try {
+    buildPath(parseRoute('LIST /{+path}'), { path }, undefined);
+  } catch (error) {
+    throw new InvalidInputError(where, (error as Error).message.slice('path: '.length));
+  }
+  return `${path.replace(/^\/|\/$/g, '')}/`;
+}
+
+/** Returns the checked limit for requests at a time. */
+export function concurrencyOf({ concurrency = 8 }: Pick<WalkOptions, 'concurrency'>): number {
+  return checkInteger('concurrency', concurrency, { min: 1 });
+}
+
+/** Returns whether an error is about one path, so that others may still work. An outage is not. */
+export function isAboutPath(error: unknown): error is VaultError {
+  const codes = [
+    'PERMISSION_DENIED',
+    'APPROVAL_PENDING',
+    'INVALID_INPUT',
+    'INVALID_REQUEST',
+    'PAYLOAD_TOO_LARGE',
+  ];
+  return isVaultError(error) && !error.retryable && codes.includes(error.code);
+}
+
+/** Yields the path of every entry below `top`, level by level. An error for `top` itself is always thrown. */
+export async function* walkFolders(
+  top: string,
+  options: WalkOptions,
+  list: (folder: string, call: CallOptions) => Promise<readonly string[]>,
+): AsyncGenerator<string, void, undefined> {
+  const { signal, timeoutMs, onError, onProgress } = options;
+  const limits = { concurrency: concurrencyOf(options), signal };
+  const pathsIn = async (folder: string, signal: AbortSignal): Promise<readonly string[]> => {
+    try {
+      // A folder without a name would be taken for the top.
+      if (folder === '/') throw new InvalidInputError('path', 'has an empty segment ("//")');
+      return (await list(folder, { signal, timeoutMs })).map(name => folder + name);
+    } catch (error) {
+      if (folder === top || onError === undefined || !isAboutPath(error)) throw error;
+      onError(error, folder);
+      return [];
+    }
+  };
+  let [folders, found] = [0, 0];
+  const seen = new Set([top]);
+  for (const next = [top]; next.length > 0; ) {
+    for await (const paths of mapInOrder(next.splice(0), limits, pathsIn)) {
+      for (const path of paths) {
+        if (seen.has(path)) continue;
+        if (path.endsWith('/')) {
+          seen.add(path);
+          next.push(path);
+        } else {
+          found++;
+          yield path;
+        }
+      }
+      notify(onProgress, { folders: ++folders, found });
+    }
+  }
+}

@@ -1,0 +1,41 @@
+import type { Envelope } from '../../core/envelope.ts';
+import { type Grant, lifetimeOf } from '../../renewal/state.ts';
+import type { Requester } from '../../routes.ts';
+
+/**
+ * Returns what an answer grants to a lease.
+ *
+ * @throws VaultError `PROTOCOL` if it has no lifetime.
+ */
+export function leaseGrant(
+  name: string,
+  answer: Pick<Envelope, 'lease_duration' | 'renewable'>,
+  sentMs: number,
+): Grant {
+  return { ...lifetimeOf(name, answer, sentMs), uses: undefined, batch: false, replaceable: true };
+}
+
+/** Renews a lease. Without `incrementMs`, the server decides for how long. */
+export async function renewLease(
+  vault: Requester,
+  lease_id: string,
+  incrementMs: number | undefined,
+  signal: AbortSignal,
+): Promise<Pick<Envelope, 'lease_duration' | 'renewable'>> {
+  const body =
+    incrementMs === undefined ? { lease_id } : { lease_id, increment: Math.round(incrementMs / 1000) };
+  return await vault.request('POST /sys/leases/renew', { body, repeat: 'safe', signal });
+}
+
+export async function revokeLease(
+  vault: Requester,
+  lease_id: string,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  await vault.request('POST /sys/leases/revoke', {
+    body: { lease_id },
+    repeat: 'safe',
+    timeoutMs: 10_000,
+    signal,
+  });
+}

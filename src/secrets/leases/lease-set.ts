@@ -1,0 +1,118 @@
+import { checkInteger, checkNumber } from '../../core/check-number.ts';
+import { type Duration, durationMs } from '../../core/duration.ts';
+import type { Envelope } from '../../core/envelope.ts';
+import { InvalidInputError, VaultError } from '../../core/errors.ts';
+import type { CallOptions } from '../../routes.ts';
+import type { SecretData } from '../routes.ts';
+import type { Lease, LeaseClient, LeaseEvent, LeaseHolder, LeaseIssue } from './lease.ts';
+import { LeaseKeeper } from './lease-keeper.ts';
+import { LiveLease } from './live-lease.ts';
+
+export interface LeaseSetOptions {
+  /** The number of requests at a time, for all leases together. Default 8. */
+  readonly concurrency?: number | undefined;
+  /** The lifetime to ask for at a renewal, for example `1h`. By default the server decides. */
+  readonly increment?: Duration | undefined;
+  /** Called for every event. Its errors are ignored. */
+  readonly onEvent?: ((event: LeaseEvent) => void) | undefined;
+}
+
+/**
+ * Keeps credentials with a lease alive, such as database users. It renews each lease after 60 to 73 percent of its
+ * lifetime. When a lease cannot be renewed any more, it requests new credentials before the old ones expire.
+ *
+ * Leases die with the token they were made with. If you pass a session, all credentials are requested again when the
+ * session changes its token, and the old token stays alive until then. To revoke single leases, the token needs `update` on
+ * `sys/leases/revoke`, which the default policy does not allow.
+ *
+ * @example
+ * ```ts
+ * import { appRole, openSession, VaultClient } from '@org/vault-lifecycle';
+ * import { LeaseSet } from '@org/vault-lifecycle/secrets';
+ *
+ * const vault = new VaultClient({ address: 'https://vault.example:8200' });
+ * const session = await openSession(vault, appRole({ roleId: 'my-role-id', secretId: 'my-secret-id' }));
+ * const leases = new LeaseSet(session);
+ * const database = await leases.issue<{ username: string; password: string }>('database/creds/app');
+ * console.log('connect as', database.data.username);
+ * database.onChange(({ username }) => console.log('connect again, as', username));
+ * ```
+ */
+export class LeaseSet implements AsyncDisposable {
+  readonly #keeper: LeaseKeeper;
+
+  constructor(source: LeaseClient | LeaseHolder, options: LeaseSetOptions = {}) {
+    const { concurrency = 8, increment, onEvent } = options;
+    checkInteger('concurrency', concurrency, { min: 1 });
+    const incrementMs =
+      increment === undefined ? undefined : checkNumber('increment', durationMs(increment, 'increment'));
+    this.#keeper = new LeaseKeeper(source, { concurrency, incrementMs });
+    if (onEvent !== undefined) this.#keeper.feed.listen(onEvent);
+  }
+
+  /** The number of leases that are kept alive. */
+  get size(): number {
+    return this.#keeper.leases.size;
+  }
+
+  /** The events of all leases, for a `for await` loop. */
+  get events(): AsyncIterable<LeaseEvent> {
+    return this.#keeper.feed;
+  }
+
+  /**
+   * Requests credentials and keeps them alive. Pass the path to read, such as `database/creds/app`, or a function that
+   * sends the request.
+   *
+   * Throws the error of the first request, or `PROTOCOL` if its answer has no lease. Later failures are events.
+   */
+  async issue<Data = SecretData>(
+    what: string | { readonly name: string; readonly issue: LeaseIssue<Data> },
+    options: CallOptions = {},
+  ): Promise<Lease<Data>> {
+    if (this.#keeper.closed) throw closedError();
+    const { name, issue } =
+      typeof what === 'string' ? { name: what, issue: this.#reading<Data>(what) } : what;
+    if (typeof issue !== 'function') throw new InvalidInputError('issue', 'must be a path or a function');
+    const lease = new LiveLease<Data>(this.#keeper, name, issue);
+    // A failure of the first request is the caller's to handle.
+    await lease.first(options);
+    if (this.#keeper.closed) {
+      await lease.revoke();
+      throw closedError();
+    }
+    this.#keeper.leases.add(lease as LiveLease<unknown>);
+    lease.begin();
+    // If the token was replaced meanwhile, the lease may have been made with the old one.
+    lease.tokenReplaced(this.#keeper.tokens);
+    return lease;
+  }
+
+  /**
+   * Stops all renewals and revokes all leases, unless `revoke` is false. If no lease could be revoked for 10 s, the others
+   * expire by themselves, with an event `revoke-failed` for each. May be called more than once.
+   */
+  close(options: { readonly revoke?: boolean | undefined } = {}): Promise<void> {
+    return this.#keeper.close(options);
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  #reading<Data>(path: string): LeaseIssue<Data> {
+    return async call => {
+      const reply = await this.#keeper.vault.send({
+        ...call,
+        route: 'GET /{+path}',
+        params: { path },
+        repeat: 'unsent',
+      });
+      return reply.body as Envelope<Data>;
+    };
+  }
+}
+
+function closedError(): VaultError {
+  return new VaultError('SESSION_CLOSED', 'LeaseSet: closed; create another one');
+}

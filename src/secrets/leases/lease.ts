@@ -1,0 +1,69 @@
+import type { Clock, Random } from '../../core/clock.ts';
+import type { Envelope } from '../../core/envelope.ts';
+import type { VaultErrorCode } from '../../core/errors.ts';
+import type { PendingApproval } from '../../http/approval-pending.ts';
+import type { CallOptions, Requester } from '../../routes.ts';
+import type { SecretData } from '../routes.ts';
+
+/** The client that a `LeaseSet` needs. `VaultClient` satisfies it. */
+export interface LeaseClient extends Requester {
+  readonly clock: Clock;
+  readonly random: Random;
+}
+
+/** The session that a `LeaseSet` needs. `Session` satisfies it. Leases die with the token they were made with. */
+export interface LeaseHolder {
+  readonly vault: LeaseClient;
+  readonly signal: AbortSignal;
+  /** Keeps the token in use alive until the returned function is called. */
+  hold(): () => void;
+  /** Calls `listener` for every event of the session. Returns a function that unsubscribes it. */
+  onEvent(listener: (event: { readonly type: string; readonly byMs?: number }) => void): () => void;
+}
+
+/** Requests new credentials and returns the server's answer, which must have a `lease_id`. */
+export type LeaseIssue<Data> = (call: CallOptions) => Promise<Envelope<Data>>;
+
+/** Credentials with a lease that a {@link LeaseSet} keeps alive. */
+export interface Lease<Data = SecretData> {
+  /** The newest credentials. Secret. */
+  readonly data: Data;
+  readonly leaseId: string;
+  /** When they expire unless they are renewed; `undefined` for never. */
+  readonly expiresAt: Date | undefined;
+  /** False if they expired before there were new ones. */
+  readonly usable: boolean;
+  /**
+   * The last error, if the last renewal or the last request for new credentials failed. An `ApprovalPendingError` has the
+   * token to unwrap after the approval. The lease is then not requested again, since each request would need an approval
+   * of its own: call `LeaseSet.issue` instead.
+   */
+  readonly problem: unknown;
+  /**
+   * Calls `listener` with new credentials. If it returns a promise, the old credentials stay valid until that resolves, so
+   * that you can change to the new ones. Returns a function that unsubscribes the listener.
+   */
+  onChange(listener: (data: Data) => void | Promise<void>): () => void;
+  /** Revokes the credentials and stops renewing them. */
+  revoke(): Promise<void>;
+}
+
+/** What happens to a lease, for logs and metrics. Has the path of the credentials, never the credentials. */
+export interface LeaseEvent {
+  readonly type:
+    | 'issued'
+    | 'renewed'
+    | 'renewal-failed'
+    | 'issue-failed'
+    | 'expired'
+    | 'lost'
+    | 'revoked'
+    | 'revoke-failed';
+  readonly at: Date;
+  /** The path, or the name that was passed to `issue`. */
+  readonly name: string;
+  readonly expiresAt: Date | undefined;
+  readonly code: VaultErrorCode | undefined;
+  /** Set if a control group has to approve the request. `Lease.problem` is then the error itself. */
+  readonly approval: PendingApproval | undefined;
+}
