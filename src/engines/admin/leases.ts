@@ -2,7 +2,7 @@ import { checkInteger } from '../../core/check-number.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { asFolder, type WalkOptions, walkFolders } from '../../secrets/kv/walk-folders.ts';
 import { LeasesApi } from '../../sys/leases.ts';
-import { Room } from '../room.ts';
+import { Endpoints } from '../endpoints.ts';
 
 /** A lease that the server has stopped trying to revoke. */
 export interface IrrevocableLease {
@@ -29,11 +29,11 @@ export function leases(vault: Requester): Leases {
 
 /** All leases of a namespace, from {@link leases}. */
 export class Leases extends LeasesApi {
-  readonly #room: Room;
+  readonly #endpoints: Endpoints;
 
   constructor(vault: Requester) {
     super(vault);
-    this.#room = new Room(vault);
+    this.#endpoints = new Endpoints(vault);
   }
 
   /**
@@ -68,7 +68,7 @@ export class Leases extends LeasesApi {
   > {
     if (limit !== undefined) checkInteger('limit', limit, { min: 1 });
     const query = { type: 'irrevocable', include_child_namespaces, limit: limit ?? 'none' };
-    return await this.#room.field('leases', 'GET /sys/leases', { ...options, query });
+    return await this.#endpoints.field('leases', 'GET /sys/leases', { ...options, query });
   }
 
   /**
@@ -81,7 +81,7 @@ export class Leases extends LeasesApi {
     readonly counts: Readonly<Record<string, number>>;
   }> {
     const query = { type: 'irrevocable', include_child_namespaces };
-    return this.#room.data('GET /sys/leases/count', { ...options, query });
+    return this.#endpoints.data('GET /sys/leases/count', { ...options, query });
   }
 
   /**
@@ -91,7 +91,7 @@ export class Leases extends LeasesApi {
    * Wire: `POST /sys/leases/revoke-force/{prefix}`. Token: update and sudo. Retried: yes.
    */
   revokeForce(prefix: string, options?: CallOptions): Promise<void> {
-    return this.#room.set('POST /sys/leases/revoke-force/{+prefix}', { ...options, params: { prefix } });
+    return this.#endpoints.set('POST /sys/leases/revoke-force/{+prefix}', { ...options, params: { prefix } });
   }
 
   /**
@@ -100,12 +100,12 @@ export class Leases extends LeasesApi {
    * Wire: `POST /sys/leases/tidy`. Token: update. Retried: yes.
    */
   tidy(options?: CallOptions): Promise<void> {
-    return this.#room.set('POST /sys/leases/tidy', options);
+    return this.#endpoints.set('POST /sys/leases/tidy', options);
   }
 
   #walk(start: string, options: WalkOptions = {}): AsyncIterable<string> {
     return walkFolders(asFolder('prefix', start), options, (prefix, call) =>
-      this.#room.list(prefix === '' ? 'LIST /sys/leases/lookup' : 'LIST /sys/leases/lookup/{+prefix}', {
+      this.#endpoints.list(prefix === '' ? 'LIST /sys/leases/lookup' : 'LIST /sys/leases/lookup/{+prefix}', {
         ...call,
         params: { prefix },
       }),

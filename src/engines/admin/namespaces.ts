@@ -4,7 +4,7 @@ import { ResponseError, UnsupportedByServerError } from '../../http/error-from-r
 import type { CallOptions } from '../../routes.ts';
 import type { LeaderReader } from '../../secrets/leader-reader.ts';
 import { unlessMissing } from '../../secrets/unless-missing.ts';
-import { Room } from '../room.ts';
+import { Endpoints } from '../endpoints.ts';
 import { type BackgroundWorkOptions, pollOptions } from './background-work.ts';
 
 export interface Namespace {
@@ -36,11 +36,11 @@ export function namespaces(vault: LeaderReader): Namespaces {
 
 /** The children of one namespace, from {@link namespaces}. */
 export class Namespaces {
-  readonly #room: Room;
+  readonly #endpoints: Endpoints;
   readonly #vault: LeaderReader;
 
   constructor(vault: LeaderReader) {
-    this.#room = new Room(vault);
+    this.#endpoints = new Endpoints(vault);
     this.#vault = vault;
   }
 
@@ -54,17 +54,19 @@ export class Namespaces {
     request: { readonly custom_metadata?: Readonly<Record<string, string>> | undefined } = {},
     options?: CallOptions,
   ): Promise<Namespace> {
-    return supported(this.#room.data('POST /sys/namespaces/{name}', { ...at(name, options), body: request }));
+    return supported(
+      this.#endpoints.data('POST /sys/namespaces/{name}', { ...at(name, options), body: request }),
+    );
   }
 
   /** Returns a namespace, or throws `NOT_FOUND`. Wire: `GET /sys/namespaces/{name}`. Token: read. Retried: yes. */
   read(name: string, options?: CallOptions): Promise<Namespace> {
-    return supported(this.#room.data('GET /sys/namespaces/{name}', at(name, options)));
+    return supported(this.#endpoints.data('GET /sys/namespaces/{name}', at(name, options)));
   }
 
   /** Returns the names, each with a slash at the end. Wire: `LIST /sys/namespaces`. Token: list. Retried: yes. */
   list(options?: CallOptions): Promise<readonly string[]> {
-    return supported(this.#room.list('LIST /sys/namespaces', options));
+    return supported(this.#endpoints.list('LIST /sys/namespaces', options));
   }
 
   /** Changes some metadata; `null` removes an entry. Wire: `PATCH /sys/namespaces/{name}`. Token: patch. Retried: yes. */
@@ -74,7 +76,11 @@ export class Namespaces {
     options?: CallOptions,
   ): Promise<Namespace> {
     return supported(
-      this.#room.data('PATCH /sys/namespaces/{name}', { ...at(name, options), body: change, repeat: 'safe' }),
+      this.#endpoints.data('PATCH /sys/namespaces/{name}', {
+        ...at(name, options),
+        body: change,
+        repeat: 'safe',
+      }),
     );
   }
 
@@ -85,7 +91,9 @@ export class Namespaces {
    */
   async delete(name: string, options: BackgroundWorkOptions = {}): Promise<void> {
     const polling = pollOptions(this.#vault.clock, 'namespaces.delete', options);
-    await supported(this.#room.set('DELETE /sys/namespaces/{name}', at(name, { signal: options.signal })));
+    await supported(
+      this.#endpoints.set('DELETE /sys/namespaces/{name}', at(name, { signal: options.signal })),
+    );
     await pollUntil(
       signal => unlessMissing(this.read(name, { signal })),
       found => found === undefined,
@@ -104,7 +112,7 @@ export class Namespaces {
   async lock(name: string, options?: CallOptions): Promise<Secret> {
     const call = { ...at(name, options), repeat: 'never' } as const;
     return new Secret(
-      await supported(this.#room.field('unlock_key', 'POST /sys/namespaces/api-lock/lock/{name}', call)),
+      await supported(this.#endpoints.field('unlock_key', 'POST /sys/namespaces/api-lock/lock/{name}', call)),
     );
   }
 
@@ -116,7 +124,7 @@ export class Namespaces {
   async unlock(name: string, key?: string | Secret, options?: CallOptions): Promise<void> {
     const body = key === undefined ? {} : { unlock_key: new Secret(credentialText('key', key)) };
     await supported(
-      this.#room.send('POST /sys/namespaces/api-lock/unlock/{name}', { ...at(name, options), body }),
+      this.#endpoints.send('POST /sys/namespaces/api-lock/unlock/{name}', { ...at(name, options), body }),
     );
   }
 }

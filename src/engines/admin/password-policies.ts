@@ -2,7 +2,7 @@ import { checkInteger } from '../../core/check-number.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { Secret } from '../../core/secret.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
-import { Room } from '../room.ts';
+import { Endpoints } from '../endpoints.ts';
 
 export interface PasswordRules {
   /** Characters, from 4 to 100. */
@@ -26,37 +26,42 @@ export function passwordPolicies(vault: Requester): PasswordPolicies {
 
 /** Rules for generated passwords, from {@link passwordPolicies}. */
 export class PasswordPolicies {
-  readonly #room: Room;
+  readonly #endpoints: Endpoints;
 
   constructor(vault: Requester) {
-    this.#room = new Room(vault);
+    this.#endpoints = new Endpoints(vault);
   }
 
   /** Creates or replaces a policy, from rules or HCL. Wire: `POST /sys/policies/password/{name}`. Token: update. Retried: yes. */
   async write(name: string, policy: PasswordRules | string, options?: CallOptions): Promise<void> {
     const body = { policy: typeof policy === 'string' ? policy.replace(/^\ufeff/, '') : render(policy) };
-    await this.#room.set('POST /sys/policies/password/{name}', { ...options, params: { name }, body });
+    await this.#endpoints.set('POST /sys/policies/password/{name}', { ...options, params: { name }, body });
   }
 
   /** Returns the HCL of a policy. Wire: `GET /sys/policies/password/{name}`. Token: read. Retried: yes. */
   read(name: string, options?: CallOptions): Promise<string> {
-    return this.#room.field('policy', 'GET /sys/policies/password/{name}', { ...options, params: { name } });
+    return this.#endpoints.field('policy', 'GET /sys/policies/password/{name}', {
+      ...options,
+      params: { name },
+    });
   }
 
   /** Returns the names of all policies. Wire: `LIST /sys/policies/password`. Token: list. Retried: yes. */
   list(options?: CallOptions): Promise<readonly string[]> {
-    return this.#room.list('LIST /sys/policies/password', options);
+    return this.#endpoints.list('LIST /sys/policies/password', options);
   }
 
   /** Removes a policy if it exists. Wire: `DELETE /sys/policies/password/{name}`. Token: delete. Retried: yes. */
   delete(name: string, options?: CallOptions): Promise<void> {
-    return this.#room.set('DELETE /sys/policies/password/{name}', { ...options, params: { name } });
+    return this.#endpoints.set('DELETE /sys/policies/password/{name}', { ...options, params: { name } });
   }
 
   /** Returns a new password, which is not stored. Wire: `GET /sys/policies/password/{name}/generate`. Token: read. Retried: yes. */
   async generate(name: string, options?: CallOptions): Promise<Secret> {
     const call = { ...options, params: { name } };
-    return new Secret(await this.#room.field('password', 'GET /sys/policies/password/{name}/generate', call));
+    return new Secret(
+      await this.#endpoints.field('password', 'GET /sys/policies/password/{name}/generate', call),
+    );
   }
 }
 

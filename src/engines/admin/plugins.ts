@@ -1,7 +1,7 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import type { Secret } from '../../core/secret.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
-import { Room } from '../room.ts';
+import { Endpoints } from '../endpoints.ts';
 
 export interface PluginRef {
   readonly type: 'auth' | 'database' | 'secret';
@@ -38,21 +38,21 @@ export function plugins(vault: Requester): Plugins {
 
 /** The plugin catalog of a server, from {@link plugins}. */
 export class Plugins {
-  readonly #room: Room;
+  readonly #endpoints: Endpoints;
 
   constructor(vault: Requester) {
-    this.#room = new Room(vault);
+    this.#endpoints = new Endpoints(vault);
   }
 
   /** Returns every version of every plugin, built-in ones too. Wire: `GET /sys/plugins/catalog`. Token: read. Retried: yes. */
   list(options?: CallOptions): Promise<readonly PluginSummary[]> {
-    return this.#room.field('detailed', 'GET /sys/plugins/catalog', options);
+    return this.#endpoints.field('detailed', 'GET /sys/plugins/catalog', options);
   }
 
   /** Returns how a plugin is run. Wire: `GET /sys/plugins/catalog/{type}/{name}`. Token: read and sudo. Retried: yes. */
   async read(plugin: PluginRef, options?: CallOptions): Promise<PluginInfo> {
     const call = { ...options, params: paramsOf(plugin), query: { version: plugin.version } };
-    return await this.#room.data('GET /sys/plugins/catalog/{type}/{+name}', call);
+    return await this.#endpoints.data('GET /sys/plugins/catalog/{type}/{+name}', call);
   }
 
   /**
@@ -68,13 +68,13 @@ export class Plugins {
         'sha256',
         'must be 64 hex digits, without the file name that sha256sum prints',
       );
-    await this.#room.set('POST /sys/plugins/catalog/{type}/{+name}', { ...options, params, body });
+    await this.#endpoints.set('POST /sys/plugins/catalog/{type}/{+name}', { ...options, params, body });
   }
 
   /** Removes one version from the catalog. Wire: `DELETE /sys/plugins/catalog/{type}/{name}`. Token: delete and sudo. Retried: yes. */
   async deregister(plugin: PluginRef, options?: CallOptions): Promise<void> {
     const call = { ...options, params: paramsOf(plugin), query: { version: plugin.version } };
-    await this.#room.set('DELETE /sys/plugins/catalog/{type}/{+name}', call);
+    await this.#endpoints.set('DELETE /sys/plugins/catalog/{type}/{+name}', call);
   }
 
   /**
@@ -88,7 +88,7 @@ export class Plugins {
     },
     options?: CallOptions,
   ): Promise<void> {
-    await this.#room.send('POST /sys/plugins/reload/backend', { ...options, body: request });
+    await this.#endpoints.send('POST /sys/plugins/reload/backend', { ...options, body: request });
   }
 }
 

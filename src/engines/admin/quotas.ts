@@ -2,7 +2,7 @@ import { checkNumber } from '../../core/check-number.ts';
 import { type Duration, durationMs } from '../../core/duration.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
-import { Room } from '../room.ts';
+import { Endpoints } from '../endpoints.ts';
 
 export interface RateLimitRequest {
   /** Requests in each interval, for each client address and node. */
@@ -55,10 +55,10 @@ export function quotas(vault: Requester): Quotas {
 
 /** Rate limits and their shared settings, from {@link quotas}. */
 export class Quotas {
-  readonly #room: Room;
+  readonly #endpoints: Endpoints;
 
   constructor(vault: Requester) {
-    this.#room = new Room(vault);
+    this.#endpoints = new Endpoints(vault);
   }
 
   /** Creates a limit, or replaces all its fields. Wire: `POST /sys/quotas/rate-limit/{name}`. Token: update. Retried: yes. */
@@ -70,27 +70,31 @@ export class Quotas {
       if (durationMs(limit[field] ?? 0, field) % 1000 !== 0)
         throw new InvalidInputError(field, 'must be whole seconds');
     }
-    await this.#room.set('POST /sys/quotas/rate-limit/{name}', { ...options, params: { name }, body: limit });
+    await this.#endpoints.set('POST /sys/quotas/rate-limit/{name}', {
+      ...options,
+      params: { name },
+      body: limit,
+    });
   }
 
   /** Returns a limit, or throws `NOT_FOUND`. Wire: `GET /sys/quotas/rate-limit/{name}`. Token: read. Retried: yes. */
   readRateLimit(name: string, options?: CallOptions): Promise<RateLimit> {
-    return this.#room.data('GET /sys/quotas/rate-limit/{name}', { ...options, params: { name } });
+    return this.#endpoints.data('GET /sys/quotas/rate-limit/{name}', { ...options, params: { name } });
   }
 
   /** Returns the names of all limits. Wire: `LIST /sys/quotas/rate-limit`. Token: list. Retried: yes. */
   listRateLimits(options?: CallOptions): Promise<readonly string[]> {
-    return this.#room.list('LIST /sys/quotas/rate-limit', options);
+    return this.#endpoints.list('LIST /sys/quotas/rate-limit', options);
   }
 
   /** Removes a limit if it exists. Wire: `DELETE /sys/quotas/rate-limit/{name}`. Token: delete. Retried: yes. */
   deleteRateLimit(name: string, options?: CallOptions): Promise<void> {
-    return this.#room.set('DELETE /sys/quotas/rate-limit/{name}', { ...options, params: { name } });
+    return this.#endpoints.set('DELETE /sys/quotas/rate-limit/{name}', { ...options, params: { name } });
   }
 
   /** Returns the settings that all limits share. Wire: `GET /sys/quotas/config`. Token: read. Retried: yes. */
   readConfig(options?: CallOptions): Promise<QuotaConfig> {
-    return this.#room.data('GET /sys/quotas/config', options);
+    return this.#endpoints.data('GET /sys/quotas/config', options);
   }
 
   /**
@@ -102,6 +106,6 @@ export class Quotas {
   async configure(change: Partial<QuotaConfig>, options?: CallOptions): Promise<void> {
     const given = Object.entries({ ...change }).filter(([, value]) => value !== undefined);
     const body = { ...(await this.readConfig(options)), ...Object.fromEntries(given) };
-    await this.#room.set('POST /sys/quotas/config', { ...options, body });
+    await this.#endpoints.set('POST /sys/quotas/config', { ...options, body });
   }
 }

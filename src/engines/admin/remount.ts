@@ -1,7 +1,7 @@
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
 import type { LeaderReader } from '../../secrets/leader-reader.ts';
-import { Room } from '../room.ts';
+import { Endpoints } from '../endpoints.ts';
 import { type BackgroundWorkOptions, pollOptions } from './background-work.ts';
 
 export interface RemountOptions extends BackgroundWorkOptions {
@@ -30,11 +30,11 @@ export async function remount(vault: LeaderReader, options: RemountOptions): Pro
       throw new InvalidInputError(name, 'must be a path such as "secret" or "auth/approle"');
   }
   // Only the active node knows the status, and only in its memory.
-  const room = new Room(vault.withReads('leader'));
+  const endpoints = new Endpoints(vault.withReads('leader'));
   const polling = pollOptions(vault.clock, 'remount', options);
-  const id = await room.field('migration_id', 'POST /sys/remount', { body, signal: options.signal });
+  const id = await endpoints.field('migration_id', 'POST /sys/remount', { body, signal: options.signal });
   const status = await pollUntil(
-    signal => readStatus(room, id, signal),
+    signal => readStatus(endpoints, id, signal),
     status => status !== 'in-progress',
     {
       ...polling,
@@ -45,10 +45,10 @@ export async function remount(vault: LeaderReader, options: RemountOptions): Pro
     throw new VaultError('SERVER_ERROR', `remount: the move failed; search the server's log for ${id}`);
 }
 
-async function readStatus(room: Room, id: string, signal: AbortSignal): Promise<string> {
+async function readStatus(endpoints: Endpoints, id: string, signal: AbortSignal): Promise<string> {
   try {
     const call = { params: { id }, signal };
-    return (await room.field<{ status: string }>('migration_info', 'GET /sys/remount/status/{id}', call))
+    return (await endpoints.field<{ status: string }>('migration_info', 'GET /sys/remount/status/{id}', call))
       .status;
   } catch (cause) {
     if (!isVaultError(cause) || cause.code === 'ABORTED') throw cause;

@@ -4,7 +4,7 @@ import { InvalidInputError } from '../../core/errors.ts';
 import type { ListOptions } from '../../http/list-keys.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import type { LeaseIssue } from '../../secrets/leases/lease.ts';
-import { Room } from '../room.ts';
+import { Endpoints } from '../endpoints.ts';
 import type {
   DatabaseConnection,
   DatabaseConnectionInput,
@@ -33,11 +33,11 @@ export function database(vault: Requester, mount = 'database'): Database {
 
 /** A database engine, from {@link database}. */
 export class Database {
-  readonly #room: Room;
+  readonly #endpoints: Endpoints;
   readonly #mount: string;
 
   constructor(vault: Requester, mount: string) {
-    this.#room = new Room(vault, { database: mount });
+    this.#endpoints = new Endpoints(vault, { database: mount });
     this.#mount = mount;
   }
 
@@ -50,7 +50,7 @@ export class Database {
     role: string,
     options?: CallOptions,
   ): Promise<Envelope<Data>> {
-    const { status: _, ...envelope } = await this.#room.send('GET /{+database}/creds/{name}', {
+    const { status: _, ...envelope } = await this.#endpoints.send('GET /{+database}/creds/{name}', {
       ...options,
       params: { name: role },
       repeat: 'unsent',
@@ -75,7 +75,10 @@ export class Database {
    * Wire: `GET /{database}/static-creds/{name}`. Token: read. Retried: yes.
    */
   staticCredentials<Data = DatabaseStaticCredentials>(role: string, options?: CallOptions): Promise<Data> {
-    return this.#room.data('GET /{+database}/static-creds/{name}', { ...options, params: { name: role } });
+    return this.#endpoints.data('GET /{+database}/static-creds/{name}', {
+      ...options,
+      params: { name: role },
+    });
   }
 
   /**
@@ -88,7 +91,7 @@ export class Database {
     connection: DatabaseConnectionInput,
     options?: CallOptions,
   ): Promise<void> {
-    await this.#room.send('POST /{+database}/config/{name}', {
+    await this.#endpoints.send('POST /{+database}/config/{name}', {
       ...options,
       params: { name },
       body: checked('connection', connection),
@@ -102,7 +105,7 @@ export class Database {
    * Wire: `GET /{database}/config/{name}`. Token: read. Retried: yes.
    */
   readConnection(name: string, options?: CallOptions): Promise<DatabaseConnection> {
-    return this.#room.data('GET /{+database}/config/{name}', { ...options, params: { name } });
+    return this.#endpoints.data('GET /{+database}/config/{name}', { ...options, params: { name } });
   }
 
   /**
@@ -111,7 +114,7 @@ export class Database {
    * Wire: `LIST /{database}/config`. Token: list. Retried: yes.
    */
   listConnections(options?: ListOptions): Promise<readonly string[]> {
-    return this.#room.listPages('LIST /{+database}/config', options);
+    return this.#endpoints.listPages('LIST /{+database}/config', options);
   }
 
   /**
@@ -120,7 +123,7 @@ export class Database {
    * Wire: `DELETE /{database}/config/{name}`. Token: delete. Retried: yes.
    */
   async deleteConnection(name: string, options?: CallOptions): Promise<void> {
-    await this.#room.set('DELETE /{+database}/config/{name}', { ...options, params: { name } });
+    await this.#endpoints.set('DELETE /{+database}/config/{name}', { ...options, params: { name } });
   }
 
   /**
@@ -129,7 +132,7 @@ export class Database {
    * Wire: `POST /{database}/reset/{name}`. Token: update. Retried: yes.
    */
   async resetConnection(name: string, options?: CallOptions): Promise<void> {
-    await this.#room.set('POST /{+database}/reset/{name}', { ...options, params: { name } });
+    await this.#endpoints.set('POST /{+database}/reset/{name}', { ...options, params: { name } });
   }
 
   /**
@@ -138,7 +141,7 @@ export class Database {
    * Wire: `POST /{database}/rotate-root/{name}`. Token: update. Retried: only if nothing was sent.
    */
   async rotateRoot(connection: string, options?: CallOptions): Promise<void> {
-    await this.#room.send('POST /{+database}/rotate-root/{name}', {
+    await this.#endpoints.send('POST /{+database}/rotate-root/{name}', {
       ...options,
       params: { name: connection },
       repeat: 'unsent',
@@ -151,7 +154,7 @@ export class Database {
    * Wire: `POST /{database}/roles/{name}`. Token: create, or update if it exists. Retried: yes.
    */
   async writeRole(name: string, role: DatabaseRoleInput, options?: CallOptions): Promise<void> {
-    await this.#room.set('POST /{+database}/roles/{name}', {
+    await this.#endpoints.set('POST /{+database}/roles/{name}', {
       ...options,
       params: { name },
       body: checked('role', role),
@@ -164,7 +167,7 @@ export class Database {
    * Wire: `GET /{database}/roles/{name}`. Token: read. Retried: yes.
    */
   readRole(name: string, options?: CallOptions): Promise<DatabaseRole> {
-    return this.#room.data('GET /{+database}/roles/{name}', { ...options, params: { name } });
+    return this.#endpoints.data('GET /{+database}/roles/{name}', { ...options, params: { name } });
   }
 
   /**
@@ -173,7 +176,7 @@ export class Database {
    * Wire: `LIST /{database}/roles`. Token: list. Retried: yes.
    */
   listRoles(options?: ListOptions): Promise<readonly string[]> {
-    return this.#room.listPages('LIST /{+database}/roles', options);
+    return this.#endpoints.listPages('LIST /{+database}/roles', options);
   }
 
   /**
@@ -182,7 +185,7 @@ export class Database {
    * Wire: `DELETE /{database}/roles/{name}`. Token: delete. Retried: yes.
    */
   async deleteRole(name: string, options?: CallOptions): Promise<void> {
-    await this.#room.set('DELETE /{+database}/roles/{name}', { ...options, params: { name } });
+    await this.#endpoints.set('DELETE /{+database}/roles/{name}', { ...options, params: { name } });
   }
 
   /**
@@ -191,7 +194,7 @@ export class Database {
    * Wire: `POST /{database}/static-roles/{name}`. Token: create, or update if it exists. Retried: only if nothing was sent.
    */
   async writeStaticRole(name: string, role: DatabaseStaticRoleInput, options?: CallOptions): Promise<void> {
-    await this.#room.send('POST /{+database}/static-roles/{name}', {
+    await this.#endpoints.send('POST /{+database}/static-roles/{name}', {
       ...options,
       params: { name },
       body: checked('role', role),
@@ -205,7 +208,7 @@ export class Database {
    * Wire: `GET /{database}/static-roles/{name}`. Token: read. Retried: yes.
    */
   readStaticRole(name: string, options?: CallOptions): Promise<DatabaseStaticRole> {
-    return this.#room.data('GET /{+database}/static-roles/{name}', { ...options, params: { name } });
+    return this.#endpoints.data('GET /{+database}/static-roles/{name}', { ...options, params: { name } });
   }
 
   /**
@@ -214,7 +217,7 @@ export class Database {
    * Wire: `LIST /{database}/static-roles`. Token: list. Retried: yes.
    */
   listStaticRoles(options?: ListOptions): Promise<readonly string[]> {
-    return this.#room.listPages('LIST /{+database}/static-roles', options);
+    return this.#endpoints.listPages('LIST /{+database}/static-roles', options);
   }
 
   /**
@@ -223,7 +226,7 @@ export class Database {
    * Wire: `DELETE /{database}/static-roles/{name}`. Token: delete. Retried: yes.
    */
   async deleteStaticRole(name: string, options?: CallOptions): Promise<void> {
-    await this.#room.set('DELETE /{+database}/static-roles/{name}', { ...options, params: { name } });
+    await this.#endpoints.set('DELETE /{+database}/static-roles/{name}', { ...options, params: { name } });
   }
 
   /**
@@ -232,7 +235,7 @@ export class Database {
    * Wire: `POST /{database}/rotate-role/{name}`. Token: update. Retried: only if nothing was sent.
    */
   async rotateStaticRole(name: string, options?: CallOptions): Promise<void> {
-    await this.#room.send('POST /{+database}/rotate-role/{name}', {
+    await this.#endpoints.send('POST /{+database}/rotate-role/{name}', {
       ...options,
       params: { name },
       repeat: 'unsent',

@@ -1,19 +1,19 @@
 import { credentialText } from '../../core/secret.ts';
 import type { CallOptions } from '../../routes.ts';
-import type { Room } from '../room.ts';
+import type { Endpoints } from '../endpoints.ts';
 import { IdentityRecords } from './identity-records.ts';
 import type { Entity, Group, GroupAliasRequest, IdentityAlias } from './identity-types.ts';
 
 /** `identity(vault).entityAliases` and `.groupAliases`. In the routes, `{kind}` is `entity` or `group`. */
 export class IdentityAliases<Request extends GroupAliasRequest> {
-  readonly #room: Room;
+  readonly #endpoints: Endpoints;
   readonly #path: string;
   readonly #owners: IdentityRecords<Entity | Group, never>;
 
-  constructor(room: Room, kind: 'entity' | 'group') {
-    this.#room = room;
+  constructor(endpoints: Endpoints, kind: 'entity' | 'group') {
+    this.#endpoints = endpoints;
     this.#path = `/identity/${kind}-alias`;
-    this.#owners = new IdentityRecords(room, kind);
+    this.#owners = new IdentityRecords(endpoints, kind);
   }
 
   /**
@@ -30,28 +30,28 @@ export class IdentityAliases<Request extends GroupAliasRequest> {
     const aliases = owner === undefined ? [] : 'aliases' in owner ? owner.aliases : [owner.alias];
     const id = aliases.find(alias => alias.mount_accessor === request.mount_accessor)?.id;
     if (id === undefined)
-      return await this.#room.field('id', `POST ${this.#path}`, { ...options, body: request });
+      return await this.#endpoints.field('id', `POST ${this.#path}`, { ...options, body: request });
     await this.update(id, request, options);
     return id;
   }
 
   /** Changes the name, auth method or owner. Wire: `POST /identity/{kind}-alias/id/{id}`. Token: update. Retried: yes. */
   update(id: string, request: Request, options?: CallOptions): Promise<void> {
-    return this.#room.set(`POST ${this.#path}/id/{id}`, { ...options, params: { id }, body: request });
+    return this.#endpoints.set(`POST ${this.#path}/id/{id}`, { ...options, params: { id }, body: request });
   }
 
   /** Returns an alias, or throws `NOT_FOUND`. Wire: `GET /identity/{kind}-alias/id/{id}`. Token: read. Retried: yes. */
   read(id: string, options?: CallOptions): Promise<IdentityAlias> {
-    return this.#room.data(`GET ${this.#path}/id/{id}`, { ...options, params: { id } });
+    return this.#endpoints.data(`GET ${this.#path}/id/{id}`, { ...options, params: { id } });
   }
 
   /** Returns the ids of all aliases. Wire: `LIST /identity/{kind}-alias/id`. Token: list. Retried: yes. */
   list(options?: CallOptions): Promise<readonly string[]> {
-    return this.#room.list(`LIST ${this.#path}/id`, options);
+    return this.#endpoints.list(`LIST ${this.#path}/id`, options);
   }
 
   /** Removes an alias and keeps its owner. Wire: `DELETE /identity/{kind}-alias/id/{id}`. Token: delete. Retried: yes. */
   delete(id: string, options?: CallOptions): Promise<void> {
-    return this.#room.set(`DELETE ${this.#path}/id/{id}`, { ...options, params: { id } });
+    return this.#endpoints.set(`DELETE ${this.#path}/id/{id}`, { ...options, params: { id } });
   }
 }

@@ -1,14 +1,14 @@
 import type { CallOptions } from '../../routes.ts';
-import type { Room } from '../room.ts';
+import type { Endpoints } from '../endpoints.ts';
 import type { AliasName, IdentityRef } from './identity-types.ts';
 
 /** `identity(vault).entities` and `.groups`. In the routes, `{kind}` is `entity` or `group`. */
 export class IdentityRecords<Stored, Request> {
-  readonly #room: Room;
+  readonly #endpoints: Endpoints;
   readonly #kind: string;
 
-  constructor(room: Room, kind: 'entity' | 'group') {
-    this.#room = room;
+  constructor(endpoints: Endpoints, kind: 'entity' | 'group') {
+    this.#endpoints = endpoints;
     this.#kind = kind;
   }
 
@@ -20,19 +20,19 @@ export class IdentityRecords<Stored, Request> {
    */
   async write(ref: IdentityRef, request?: Request, options?: CallOptions): Promise<Stored> {
     const { path, params } = this.#at(ref);
-    await this.#room.set(`POST ${path}`, { ...options, params, body: request ?? {} });
+    await this.#endpoints.set(`POST ${path}`, { ...options, params, body: request ?? {} });
     return await this.read(ref, options);
   }
 
   /** Returns a record, or throws `NOT_FOUND`. Wire: `GET /identity/{kind}/name/{name}` or `…/id/{id}`. Token: read. Retried: yes. */
   read(ref: IdentityRef, options?: CallOptions): Promise<Stored> {
     const { path, params } = this.#at(ref);
-    return this.#room.data(`GET ${path}`, { ...options, params });
+    return this.#endpoints.data(`GET ${path}`, { ...options, params });
   }
 
   /** Changes the name and keeps the id. Wire: `POST /identity/{kind}/id/{id}`. Token: update. Retried: yes. */
   rename(record: { readonly id: string }, name: string, options?: CallOptions): Promise<void> {
-    return this.#room.set(`POST /identity/${this.#kind}/id/{id}`, {
+    return this.#endpoints.set(`POST /identity/${this.#kind}/id/{id}`, {
       ...options,
       params: { id: record?.id },
       body: { name },
@@ -42,7 +42,7 @@ export class IdentityRecords<Stored, Request> {
   /** Returns the record that has this alias, if any. Wire: `POST /identity/lookup/{kind}`. Token: update. Retried: yes. */
   async lookup(alias: AliasName, options?: CallOptions): Promise<Stored | undefined> {
     const body = { alias_name: alias?.name, alias_mount_accessor: alias?.mount_accessor };
-    const { data } = await this.#room.send<Stored>(`POST /identity/lookup/${this.#kind}`, {
+    const { data } = await this.#endpoints.send<Stored>(`POST /identity/lookup/${this.#kind}`, {
       ...options,
       body,
       repeat: 'safe',
@@ -52,7 +52,7 @@ export class IdentityRecords<Stored, Request> {
 
   /** Returns all names. Wire: `LIST /identity/{kind}/name`. Token: list. Retried: yes. */
   list(options?: CallOptions): Promise<readonly string[]> {
-    return this.#room.list(`LIST /identity/${this.#kind}/name`, options);
+    return this.#endpoints.list(`LIST /identity/${this.#kind}/name`, options);
   }
 
   /**
@@ -62,7 +62,7 @@ export class IdentityRecords<Stored, Request> {
    */
   delete(ref: IdentityRef, options?: CallOptions): Promise<void> {
     const { path, params } = this.#at(ref);
-    return this.#room.set(`DELETE ${path}`, { ...options, params });
+    return this.#endpoints.set(`DELETE ${path}`, { ...options, params });
   }
 
   #at(ref: IdentityRef): { readonly path: string; readonly params: Readonly<Record<string, string>> } {

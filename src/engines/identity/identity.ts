@@ -1,5 +1,5 @@
 import type { CallOptions, Requester } from '../../routes.ts';
-import { Room } from '../room.ts';
+import { Endpoints } from '../endpoints.ts';
 import { IdentityAliases } from './identity-aliases.ts';
 import { IdentityRecords } from './identity-records.ts';
 import type {
@@ -28,18 +28,18 @@ export function identity(vault: Requester): Identity {
 
 /** The entities, groups and aliases of a namespace, from {@link identity}. */
 export class Identity {
-  readonly #room: Room;
+  readonly #endpoints: Endpoints;
   readonly entities: IdentityRecords<Entity, EntityRequest>;
   readonly groups: IdentityRecords<Group, GroupRequest>;
   readonly entityAliases: IdentityAliases<EntityAliasRequest>;
   readonly groupAliases: IdentityAliases<GroupAliasRequest>;
 
   constructor(vault: Requester) {
-    this.#room = new Room(vault);
-    this.entities = new IdentityRecords(this.#room, 'entity');
-    this.groups = new IdentityRecords(this.#room, 'group');
-    this.entityAliases = new IdentityAliases(this.#room, 'entity');
-    this.groupAliases = new IdentityAliases(this.#room, 'group');
+    this.#endpoints = new Endpoints(vault);
+    this.entities = new IdentityRecords(this.#endpoints, 'entity');
+    this.groups = new IdentityRecords(this.#endpoints, 'group');
+    this.entityAliases = new IdentityAliases(this.#endpoints, 'entity');
+    this.groupAliases = new IdentityAliases(this.#endpoints, 'group');
   }
 
   /**
@@ -48,6 +48,6 @@ export class Identity {
    * Wire: `POST /identity/entity/merge`. Token: update. Retried: only if nothing was sent.
    */
   async mergeEntities(request: MergeEntitiesRequest, options?: CallOptions): Promise<void> {
-    await this.#room.send('POST /identity/entity/merge', { ...options, body: request });
+    await this.#endpoints.send('POST /identity/entity/merge', { ...options, body: request });
   }
 }

@@ -1,6 +1,6 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
-import { Room } from '../room.ts';
+import { Endpoints } from '../endpoints.ts';
 import { certificateBody, issueCall, signedFields } from './issue-call.ts';
 import type {
   IssuedCertificate,
@@ -28,10 +28,10 @@ export function pki(vault: Requester, mount = 'pki'): Pki {
 
 /** A PKI engine, from {@link pki}. */
 export class Pki {
-  readonly #room: Room;
+  readonly #endpoints: Endpoints;
 
   constructor(vault: Requester, mount: string) {
-    this.#room = new Room(vault, { pki: mount });
+    this.#endpoints = new Endpoints(vault, { pki: mount });
   }
 
   /**
@@ -41,7 +41,7 @@ export class Pki {
    */
   async issue(role: string, request: PkiIssueRequest, options?: CallOptions): Promise<IssuedCertificate> {
     const { route, ...parts } = issueCall({ role }, request);
-    return await this.#room.data(route, { ...options, ...parts });
+    return await this.#endpoints.data(route, { ...options, ...parts });
   }
 
   /**
@@ -51,7 +51,7 @@ export class Pki {
    */
   async sign(role: string, request: PkiSignRequest, options?: CallOptions): Promise<SignedCertificate> {
     const body = { ...certificateBody(request), csr: onlyBlock('csr', 'CERTIFICATE REQUEST', request.csr) };
-    return await this.#room.data('POST /{+pki}/sign/{role}', {
+    return await this.#endpoints.data('POST /{+pki}/sign/{role}', {
       ...options,
       params: { role },
       body,
@@ -79,7 +79,7 @@ export class Pki {
       'certificate' in which
         ? { certificate: onlyBlock('certificate', 'CERTIFICATE', which.certificate) }
         : { serial_number: withColons(which.serial_number) };
-    const answer = await this.#room.send<{ revocation_time: number }>('POST /{+pki}/revoke', {
+    const answer = await this.#endpoints.send<{ revocation_time: number }>('POST /{+pki}/revoke', {
       ...options,
       body,
       repeat: 'safe',
@@ -99,7 +99,7 @@ export class Pki {
 
   /** Returns the serial numbers of stored certificates. Wire: `LIST /{pki}/certs`. Token: list. Retried: yes. */
   listCertificates(options?: CallOptions): Promise<readonly string[]> {
-    return this.#room.listPages('LIST /{+pki}/certs', options);
+    return this.#endpoints.listPages('LIST /{+pki}/certs', options);
   }
 
   /** Returns the certificate of the default issuer as PEM. Wire: `GET /{pki}/cert/ca`. Token: none. Retried: yes. */
@@ -129,7 +129,7 @@ export class Pki {
     request: PkiRootRequest,
     options?: CallOptions,
   ): Promise<SignedCertificate & { readonly issuer_id: string }> {
-    return await this.#room.data('POST /{+pki}/root/generate/internal', {
+    return await this.#endpoints.data('POST /{+pki}/root/generate/internal', {
       ...options,
       body: certificateBody(request),
       needs: signedFields,
@@ -142,26 +142,26 @@ export class Pki {
    * Wire: `POST /{pki}/roles/{name}`. Token: update. Retried: yes.
    */
   async writeRole(name: string, role: PkiRoleInput, options?: CallOptions): Promise<void> {
-    await this.#room.set('POST /{+pki}/roles/{name}', { ...options, params: { name }, body: role });
+    await this.#endpoints.set('POST /{+pki}/roles/{name}', { ...options, params: { name }, body: role });
   }
 
   /** Returns a role, or throws `NOT_FOUND`. Wire: `GET /{pki}/roles/{name}`. Token: read. Retried: yes. */
   readRole(name: string, options?: CallOptions): Promise<PkiRole> {
-    return this.#room.data('GET /{+pki}/roles/{name}', { ...options, params: { name } });
+    return this.#endpoints.data('GET /{+pki}/roles/{name}', { ...options, params: { name } });
   }
 
   /** Returns the names of the roles. Wire: `LIST /{pki}/roles`. Token: list. Retried: yes. */
   listRoles(options?: CallOptions): Promise<readonly string[]> {
-    return this.#room.listPages('LIST /{+pki}/roles', options);
+    return this.#endpoints.listPages('LIST /{+pki}/roles', options);
   }
 
   /** Deletes a role. Its certificates stay valid. Wire: `DELETE /{pki}/roles/{name}`. Token: delete. Retried: yes. */
   async deleteRole(name: string, options?: CallOptions): Promise<void> {
-    await this.#room.set('DELETE /{+pki}/roles/{name}', { ...options, params: { name } });
+    await this.#endpoints.set('DELETE /{+pki}/roles/{name}', { ...options, params: { name } });
   }
 
   #stored(serial: string, options: CallOptions | undefined): Promise<StoredCertificate> {
-    return this.#room.data('GET /{+pki}/cert/{serial}', {
+    return this.#endpoints.data('GET /{+pki}/cert/{serial}', {
       ...options,
       params: { serial },
       needs: ['data.certificate'],

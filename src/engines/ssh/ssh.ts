@@ -1,7 +1,7 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
+import { Endpoints } from '../endpoints.ts';
 import { checkTtl, joinNames } from '../pki/issue-call.ts';
-import { Room } from '../room.ts';
 import type { SshCaRequest, SshCertificate, SshRole, SshRoleInput, SshSignRequest } from './ssh-types.ts';
 
 /**
@@ -18,10 +18,10 @@ export function ssh(vault: Requester, mount = 'ssh'): Ssh {
 
 /** An SSH engine, from {@link ssh}. */
 export class Ssh {
-  readonly #room: Room;
+  readonly #endpoints: Endpoints;
 
   constructor(vault: Requester, mount: string) {
-    this.#room = new Room(vault, { ssh: mount });
+    this.#endpoints = new Endpoints(vault, { ssh: mount });
   }
 
   /**
@@ -45,7 +45,7 @@ export class Ssh {
       public_key: key,
       valid_principals: joinNames('valid_principals', request.valid_principals),
     };
-    return await this.#room.data('POST /{+ssh}/sign/{role}', {
+    return await this.#endpoints.data('POST /{+ssh}/sign/{role}', {
       ...options,
       params: { role },
       body,
@@ -61,7 +61,7 @@ export class Ssh {
    * Wire: `POST /{ssh}/config/ca`. Token: update. Retried: only if nothing was sent.
    */
   generateCa(request: SshCaRequest = {}, options?: CallOptions): Promise<string> {
-    return this.#room.field('public_key', 'POST /{+ssh}/config/ca', {
+    return this.#endpoints.field('public_key', 'POST /{+ssh}/config/ca', {
       ...options,
       body: { ...request, generate_signing_key: true },
     });
@@ -69,12 +69,12 @@ export class Ssh {
 
   /** Returns the public key for sshd's `TrustedUserCAKeys`. Wire: `GET /{ssh}/config/ca`. Token: read. Retried: yes. */
   readCa(options?: CallOptions): Promise<string> {
-    return this.#room.field('public_key', 'GET /{+ssh}/config/ca', options);
+    return this.#endpoints.field('public_key', 'GET /{+ssh}/config/ca', options);
   }
 
   /** Creates or replaces a role that signs keys. Wire: `POST /{ssh}/roles/{name}`. Token: update. Retried: yes. */
   async writeRole(name: string, role: SshRoleInput, options?: CallOptions): Promise<void> {
-    await this.#room.set('POST /{+ssh}/roles/{name}', {
+    await this.#endpoints.set('POST /{+ssh}/roles/{name}', {
       ...options,
       params: { name },
       body: { key_type: 'ca', ...role },
@@ -83,16 +83,16 @@ export class Ssh {
 
   /** Returns a role, or throws `NOT_FOUND`. Wire: `GET /{ssh}/roles/{name}`. Token: read. Retried: yes. */
   async readRole(name: string, options?: CallOptions): Promise<SshRole> {
-    return await this.#room.data('GET /{+ssh}/roles/{name}', { ...options, params: { name } });
+    return await this.#endpoints.data('GET /{+ssh}/roles/{name}', { ...options, params: { name } });
   }
 
   /** Returns the names of the roles. Wire: `LIST /{ssh}/roles`. Token: list. Retried: yes. */
   listRoles(options?: CallOptions): Promise<readonly string[]> {
-    return this.#room.listPages('LIST /{+ssh}/roles', options);
+    return this.#endpoints.listPages('LIST /{+ssh}/roles', options);
   }
 
   /** Deletes a role. Its certificates stay valid. Wire: `DELETE /{ssh}/roles/{name}`. Token: delete. Retried: yes. */
   async deleteRole(name: string, options?: CallOptions): Promise<void> {
-    await this.#room.set('DELETE /{+ssh}/roles/{name}', { ...options, params: { name } });
+    await this.#endpoints.set('DELETE /{+ssh}/roles/{name}', { ...options, params: { name } });
   }
 }

@@ -5,7 +5,7 @@ import { abortedError } from '../../core/on-abort.ts';
 import type { Call } from '../../http/call.ts';
 import type { CallOptions } from '../../routes.ts';
 import { mapInOrder } from '../../secrets/map-in-order.ts';
-import type { Room } from '../room.ts';
+import type { Endpoints } from '../endpoints.ts';
 import { cutBatches } from './cut-batches.ts';
 import { encodeItem, encodeOptions, type Fields } from './encode-fields.ts';
 import type { Operation } from './operations.ts';
@@ -13,7 +13,7 @@ import type { TransitBatchOptions, TransitItems, TransitResults } from './transi
 
 /** Sends any number of items in batches, and yields their results in order. */
 export async function* runBatches<Item, Value>(
-  room: Room,
+  endpoints: Endpoints,
   operation: Operation<Value>,
   name: string,
   items: TransitItems<Item>,
@@ -39,7 +39,7 @@ export async function* runBatches<Item, Value>(
     const sendable = batch.flatMap(({ fields }) => (fields ? [fields] : []));
     return {
       batch,
-      results: await sendInParts(room, { route, params: { name }, body, signal, timeoutMs }, sendable),
+      results: await sendInParts(endpoints, { route, params: { name }, body, signal, timeoutMs }, sendable),
     };
   });
   let [done, failed] = [0, 0];
@@ -84,19 +84,19 @@ type BatchCall = Call & { readonly body: Fields };
 
 /** Halves a batch until it fits through a server or proxy with lower limits. */
 async function sendInParts(
-  room: Room,
+  endpoints: Endpoints,
   call: BatchCall,
   items: readonly Fields[],
 ): Promise<readonly Fields[]> {
   if (items.length === 0) return [];
   try {
-    return await sendBatch(room, call, items, [400, 500]);
+    return await sendBatch(endpoints, call, items, [400, 500]);
   } catch (error) {
     if (!isVaultError(error, 'PAYLOAD_TOO_LARGE')) throw error;
     if (items.length === 1) return [{ error }];
     const half = items.length >> 1;
-    const first = await sendInParts(room, call, items.slice(0, half));
-    return [...first, ...(await sendInParts(room, call, items.slice(half)))];
+    const first = await sendInParts(endpoints, call, items.slice(0, half));
+    return [...first, ...(await sendInParts(endpoints, call, items.slice(half)))];
   }
 }
 
@@ -105,12 +105,12 @@ async function sendInParts(
  * it is sent again without accepting that status, so that the client retries and reports it like any other.
  */
 async function sendBatch(
-  room: Room,
+  endpoints: Endpoints,
   call: BatchCall,
   items: readonly Fields[],
   accepted: readonly number[],
 ): Promise<readonly Fields[]> {
-  const { status, data } = await room.send<{ batch_results?: readonly Fields[] }>(call.route, {
+  const { status, data } = await endpoints.send<{ batch_results?: readonly Fields[] }>(call.route, {
     ...call,
     body: { ...call.body, batch_input: items },
     repeat: 'safe',
@@ -119,7 +119,7 @@ async function sendBatch(
   if (data?.batch_results?.length === items.length) return data.batch_results;
   if (accepted.includes(status))
     return await sendBatch(
-      room,
+      endpoints,
       call,
       items,
       accepted.filter(other => other !== status),

@@ -2,15 +2,15 @@ import { checkInteger } from '../../core/check-number.ts';
 import { VaultError } from '../../core/errors.ts';
 import { credentialText, Secret } from '../../core/secret.ts';
 import type { CallOptions } from '../../routes.ts';
-import type { Room } from '../room.ts';
+import type { Endpoints } from '../endpoints.ts';
 import type { TransitKey, TransitKeyConfig, TransitKeyRequest } from './key-types.ts';
 
 /** `transit(vault).keys`: creates, rotates and removes the keys of an engine. */
 export class TransitKeys {
-  readonly #room: Room;
+  readonly #endpoints: Endpoints;
 
-  constructor(room: Room) {
-    this.#room = room;
+  constructor(endpoints: Endpoints) {
+    this.#endpoints = endpoints;
   }
 
   /**
@@ -22,7 +22,7 @@ export class TransitKeys {
    */
   async create(name: string, request: TransitKeyRequest = {}, options?: CallOptions): Promise<TransitKey> {
     const route = 'POST /{+transit}/keys/{name}';
-    const key = await this.#room.data<TransitKey>(route, {
+    const key = await this.#endpoints.data<TransitKey>(route, {
       ...options,
       params: { name },
       body: request,
@@ -41,17 +41,17 @@ export class TransitKeys {
 
   /** Returns the settings, versions and public halves of a key. Wire: `GET /{transit}/keys/{name}`. Token: read. Retried: yes. */
   read(name: string, options?: CallOptions): Promise<TransitKey> {
-    return this.#room.data('GET /{+transit}/keys/{name}', { ...options, params: { name } });
+    return this.#endpoints.data('GET /{+transit}/keys/{name}', { ...options, params: { name } });
   }
 
   /** Returns the names of all keys. Wire: `LIST /{transit}/keys`. Token: list. Retried: yes. */
   list(options?: CallOptions): Promise<readonly string[]> {
-    return this.#room.listPages('LIST /{+transit}/keys', options);
+    return this.#endpoints.listPages('LIST /{+transit}/keys', options);
   }
 
   /** Changes the settings that you pass. Wire: `POST /{transit}/keys/{name}/config`. Token: update. Retried: yes. */
   configure(name: string, config: TransitKeyConfig, options?: CallOptions): Promise<void> {
-    return this.#room.set('POST /{+transit}/keys/{name}/config', {
+    return this.#endpoints.set('POST /{+transit}/keys/{name}/config', {
       ...options,
       params: { name },
       body: config,
@@ -64,7 +64,7 @@ export class TransitKeys {
    * Wire: `POST /{transit}/keys/{name}/rotate`. Token: update. Retried: only if nothing was sent.
    */
   rotate(name: string, options?: CallOptions): Promise<TransitKey> {
-    return this.#room.data('POST /{+transit}/keys/{name}/rotate', { ...options, params: { name } });
+    return this.#endpoints.data('POST /{+transit}/keys/{name}/rotate', { ...options, params: { name } });
   }
 
   /**
@@ -76,7 +76,7 @@ export class TransitKeys {
     const body = {
       min_available_version: checkInteger('minAvailableVersion', minAvailableVersion, { min: 1 }),
     };
-    await this.#room.set('POST /{+transit}/keys/{name}/trim', { ...options, params: { name }, body });
+    await this.#endpoints.set('POST /{+transit}/keys/{name}/trim', { ...options, params: { name }, body });
   }
 
   /**
@@ -85,7 +85,7 @@ export class TransitKeys {
    * Wire: `DELETE /{transit}/keys/{name}`. Token: delete. Retried: only if nothing was sent.
    */
   async delete(name: string, options?: CallOptions): Promise<void> {
-    await this.#room.send('DELETE /{+transit}/keys/{name}', { ...options, params: { name } });
+    await this.#endpoints.send('DELETE /{+transit}/keys/{name}', { ...options, params: { name } });
   }
 
   /**
@@ -99,7 +99,7 @@ export class TransitKeys {
     options?: CallOptions,
   ): Promise<Readonly<Record<string, Secret>>> {
     const call = { ...options, params: { name, type } };
-    const keys = await this.#room.field<Record<string, string>>(
+    const keys = await this.#endpoints.field<Record<string, string>>(
       'keys',
       'GET /{+transit}/export/{type}/{name}',
       call,
@@ -114,7 +114,10 @@ export class TransitKeys {
    */
   async backup(name: string, options?: CallOptions): Promise<Secret> {
     return new Secret(
-      await this.#room.field('backup', 'GET /{+transit}/backup/{name}', { ...options, params: { name } }),
+      await this.#endpoints.field('backup', 'GET /{+transit}/backup/{name}', {
+        ...options,
+        params: { name },
+      }),
     );
   }
 
@@ -130,6 +133,6 @@ export class TransitKeys {
   ): Promise<void> {
     const text = credentialText('backup', typeof backup === 'string' ? backup.trim() : backup);
     const body = { backup: new Secret(text), force };
-    await this.#room.send('POST /{+transit}/restore/{name}', { ...options, params: { name }, body });
+    await this.#endpoints.send('POST /{+transit}/restore/{name}', { ...options, params: { name }, body });
   }
 }

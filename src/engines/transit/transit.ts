@@ -1,6 +1,6 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
-import { Room } from '../room.ts';
+import { Endpoints } from '../endpoints.ts';
 import { encodeItem, encodeOptions } from './encode-fields.ts';
 import * as operations from './operations.ts';
 import { runBatches } from './run-batches.ts';
@@ -38,13 +38,13 @@ export function transit(vault: Requester, mount = 'transit'): Transit {
 
 /** A transit engine, from {@link transit}. The first argument of each method is the name of a key. */
 export class Transit {
-  readonly #room: Room;
+  readonly #endpoints: Endpoints;
   /** Creates, rotates and removes keys. */
   readonly keys: TransitKeys;
 
   constructor(vault: Requester, mount: string) {
-    this.#room = new Room(vault, { transit: mount });
-    this.keys = new TransitKeys(this.#room);
+    this.#endpoints = new Endpoints(vault, { transit: mount });
+    this.keys = new TransitKeys(this.#endpoints);
   }
 
   /**
@@ -62,7 +62,7 @@ export class Transit {
     items: TransitItems<Item>,
     options?: EncryptOptions & TransitBatchOptions<Item>,
   ): TransitResults<Item, string> {
-    return runBatches(this.#room, operations.encrypt, name, items, options);
+    return runBatches(this.#endpoints, operations.encrypt, name, items, options);
   }
 
   /**
@@ -90,7 +90,7 @@ export class Transit {
     items: TransitItems<Item>,
     options?: DecryptOptions & TransitBatchOptions<Item>,
   ): TransitResults<Item, Uint8Array> {
-    return runBatches(this.#room, operations.decrypt, name, items, options);
+    return runBatches(this.#endpoints, operations.decrypt, name, items, options);
   }
 
   /**
@@ -109,7 +109,7 @@ export class Transit {
     items: TransitItems<Item>,
     options?: RewrapOptions & TransitBatchOptions<Item>,
   ): TransitResults<Item, string> {
-    return runBatches(this.#room, operations.rewrap, name, items, options);
+    return runBatches(this.#endpoints, operations.rewrap, name, items, options);
   }
 
   /**
@@ -127,7 +127,7 @@ export class Transit {
     items: TransitItems<Item>,
     options?: SignOptions & TransitBatchOptions<Item>,
   ): TransitResults<Item, string> {
-    return runBatches(this.#room, operations.sign, name, items, options);
+    return runBatches(this.#endpoints, operations.sign, name, items, options);
   }
 
   /**
@@ -149,7 +149,7 @@ export class Transit {
     items: TransitItems<Item>,
     options?: VerifySignatureOptions & TransitBatchOptions<Item>,
   ): TransitResults<Item, boolean> {
-    return runBatches(this.#room, operations.verify, name, items, options);
+    return runBatches(this.#endpoints, operations.verify, name, items, options);
   }
 
   /**
@@ -167,7 +167,7 @@ export class Transit {
     items: TransitItems<Item>,
     options?: HmacOptions & TransitBatchOptions<Item>,
   ): TransitResults<Item, string> {
-    return runBatches(this.#room, operations.hmac, name, items, options);
+    return runBatches(this.#endpoints, operations.hmac, name, items, options);
   }
 
   /**
@@ -189,7 +189,7 @@ export class Transit {
     items: TransitItems<Item>,
     options?: VerifyHmacOptions & TransitBatchOptions<Item>,
   ): TransitResults<Item, boolean> {
-    return runBatches(this.#room, operations.verifyHmac, name, items, options);
+    return runBatches(this.#endpoints, operations.verifyHmac, name, items, options);
   }
 
   /**
@@ -223,7 +223,7 @@ export class Transit {
   ): Promise<{ readonly ciphertext: string; readonly plaintext?: string }> {
     const body = encodeOptions(rest, ['bits', 'context', 'key_version']);
     const needs = ['data.ciphertext'];
-    return this.#room.data(route, { signal, timeoutMs, params: { name }, body, needs, repeat: 'safe' });
+    return this.#endpoints.data(route, { signal, timeoutMs, params: { name }, body, needs, repeat: 'safe' });
   }
 
   async #one<Value>(
@@ -239,6 +239,6 @@ export class Transit {
       ...encodeItem(operation, item),
     };
     const call = { signal, timeoutMs, params: { name }, body, repeat: 'safe' } as const;
-    return decode(await this.#room.field(result, route, call));
+    return decode(await this.#endpoints.field(result, route, call));
   }
 }

@@ -7,7 +7,7 @@ import type { Requester } from '../routes.ts';
 type Parts = Omit<Call, 'route'>;
 
 /** Sends the requests of one engine or page of the API, and takes the answers out of their envelopes. */
-export class Room {
+export class Endpoints {
   readonly #vault: Requester;
   readonly #params: Call['params'];
 
