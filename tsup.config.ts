@@ -5,7 +5,12 @@ import { type Plugin, transform } from 'esbuild';
 import { defineConfig, type Options } from 'tsup';
 
 /** With what the client shares with both transports. */
-const core = ['src/core/index.ts', 'src/http/transport.ts', 'src/http/watch.ts', 'src/http/pulled-stream.ts'];
+const core = [
+  'src/core/index.ts',
+  'src/http/transport.ts',
+  'src/http/request-timer.ts',
+  'src/http/pulled-stream.ts',
+];
 const client = [...core, 'src/http/index.ts', 'src/index.ts'];
 const shamir = [...core, 'src/shamir/index.ts'];
 const fake = [...shamir, 'src/testing/faces/fake-cluster.ts'];

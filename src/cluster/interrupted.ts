@@ -4,7 +4,7 @@ import { isVaultError, VaultError } from '../core/errors.ts';
  * An error about one request to a node that went away, or lost its leader, does not say how a procedure stands; this one
  * does. Any other error is returned as it is.
  */
-export function brokenOff(error: unknown, what: string, again: string): unknown {
+export function asInterrupted(error: unknown, what: string, again: string): unknown {
   const lostLeader = isVaultError(error, 'NO_ACTIVE_NODE') && 'status' in error;
   if (!isVaultError(error) || !(lostLeader || error.code === 'NETWORK' || error.code === 'TIMEOUT'))
     return error;

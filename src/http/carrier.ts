@@ -9,6 +9,7 @@ import type { ResponseError } from './error-from-response.ts';
 import { calledOffUnsent, failureFromTransport, RequestFailedError } from './failures.ts';
 import { asksToWrap, checkNamespace } from './headers.ts';
 import { failsNode, leaderOutOfReach, notPassedOn } from './node-failures.ts';
+import { changes, NodeSelector } from './node-selector.ts';
 import { bodyOf, headersOf, type Outgoing, prepare } from './outgoing.ts';
 import { type Answer, readAnswer } from './read-answer.ts';
 import { followRedirect, isRedirect, maxRedirects, RedirectRefusedError } from './redirects.ts';
@@ -16,7 +17,6 @@ import type { RetryOptions } from './retry-policy.ts';
 import { type ParsedRoute, parseRoute } from './route.ts';
 import type { Transport, TransportRequest, TransportResponse } from './transport.ts';
 import { type FailedTry, Tries } from './tries.ts';
-import { changes, WayFinder } from './way-finder.ts';
 
 export type { Call, HttpEvent, RawBody, Reply, TokenAuthority } from './call.ts';
 
@@ -68,16 +68,16 @@ interface Place {
 export class Carrier {
   readonly options: CarrierOptions;
   readonly #allowed: Set<string>;
-  readonly #ways: WayFinder;
+  readonly #selector: NodeSelector;
   #preferred = 0;
   /** True after the first answer: at least one address is right. */
   #reached = false;
 
-  constructor(options: CarrierOptions, ways?: WayFinder) {
+  constructor(options: CarrierOptions, selector?: NodeSelector) {
     this.options = options;
     this.#allowed = new Set(options.origins);
     const ask: AskNode = async (route, origin) => await this.#askNode(route, origin);
-    this.#ways = ways?.withNodes(ask) ?? new WayFinder(ask);
+    this.#selector = selector?.withNodes(ask) ?? new NodeSelector(ask);
   }
 
   /** Returns a carrier for other nodes, with the same settings and connections. */
@@ -90,7 +90,7 @@ export class Carrier {
         return options.onEvent;
       },
     };
-    return new Carrier(changed, this.#ways);
+    return new Carrier(changed, this.#selector);
   }
 
   /** Sends a request. `sender` supplies the token, namespace and nodes if the call has none. */
@@ -156,7 +156,7 @@ export class Carrier {
     const { origins } = outgoing;
     const turn = this.#preferred;
     const first = origins[turn % origins.length] as string;
-    const way = this.#ways.isNeeded(outgoing, reads)
+    const way = this.#selector.isNeeded(outgoing, reads)
       ? await this.#findWay(call, outgoing, { attempt, reads, turn })
       : undefined;
     const headers = headersOf(call, outgoing, token, way?.headers);
@@ -191,7 +191,7 @@ export class Carrier {
         if (response.status < 300 || !isRedirect(response.status)) {
           return this.#conclude(call, { response, text, exchange, outgoing, token }, way, startedMs);
         }
-        if (way?.search !== undefined) this.#ways.activeNodeLeft();
+        if (way?.search !== undefined) this.#selector.activeNodeLeft();
         place = this.#redirected(call, response, place, hops);
       } catch (thrown) {
         const failure = carried ? failureFromTransport(thrown, { ...exchange, signal: call.signal }) : thrown;
@@ -207,9 +207,9 @@ export class Carrier {
           const durationMs = this.#now() - startedMs;
           this.#tell({ type: 'failure', route, node, attempt, durationMs, code: error.code });
         }
-        this.#ways.failed(outgoing, error, place.origin);
+        this.#selector.failed(outgoing, error, place.origin);
         if (failsNode(error)) {
-          if (way?.search !== undefined) this.#ways.activeNodeLeft();
+          if (way?.search !== undefined) this.#selector.activeNodeLeft();
           else this.#moveOn(turn, origins.length);
         }
         throw error;
@@ -225,7 +225,7 @@ export class Carrier {
     const { origins } = outgoing;
     const node = origins[turn % origins.length] as string;
     try {
-      return await this.#ways.find(outgoing, { route, node, attempts: attempt, reads, signal });
+      return await this.#selector.find(outgoing, { route, node, attempts: attempt, reads, signal });
     } catch (error) {
       if (isVaultError(error) && failsNode(error)) this.#moveOn(turn, origins.length);
       throw error;
@@ -244,7 +244,7 @@ export class Carrier {
   #conclude(call: Call, answer: Answer, way: Way | undefined, startedMs: number): Reply {
     const { body, warnings, result } = readAnswer(call, answer, this.options.clock);
     const { status } = answer.response;
-    if (status >= 200 && status < 300) this.#ways.succeeded(answer, way, body);
+    if (status >= 200 && status < 300) this.#selector.succeeded(answer, way, body);
     const { route, node, attempts: attempt } = answer.exchange;
     const durationMs = this.#now() - startedMs;
     this.#tell({ type: 'response', route, node, attempt, durationMs, status, warnings });

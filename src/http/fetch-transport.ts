@@ -1,8 +1,8 @@
 import { InvalidInputError } from '../core/errors.ts';
 import { pulledStream, watchedStream } from './pulled-stream.ts';
 import { RedirectRefusedError } from './redirects.ts';
+import { RequestTimer } from './request-timer.ts';
 import { type Transport, type TransportResponse, TransportTooLarge } from './transport.ts';
-import { Watch } from './watch.ts';
 
 /**
  * Returns a transport that sends requests with a `fetch` function, by default the global one. It does not support
@@ -16,7 +16,7 @@ export function fetchTransport(fetch: typeof globalThis.fetch = globalThis.fetch
     }
     signal?.throwIfAborted();
     const controller = new AbortController();
-    const watch = new Watch({
+    const watch = new RequestTimer({
       timeoutMs: request.timeoutMs,
       totalTimeoutMs: request.totalTimeoutMs,
       signal,
@@ -43,7 +43,11 @@ export function fetchTransport(fetch: typeof globalThis.fetch = globalThis.fetch
   };
 }
 
-function responseOf(response: Response, watch: Watch, most = Number.POSITIVE_INFINITY): TransportResponse {
+function responseOf(
+  response: Response,
+  watch: RequestTimer,
+  most = Number.POSITIVE_INFINITY,
+): TransportResponse {
   if (response.type === 'opaqueredirect') {
     throw new RedirectRefusedError(
       'this platform hides the target of a redirect; connect to the active node',
@@ -80,13 +84,13 @@ function responseOf(response: Response, watch: Watch, most = Number.POSITIVE_INF
   };
 }
 
-function tooLarge(watch: Watch, maxTextBytes: number): never {
+function tooLarge(watch: RequestTimer, maxTextBytes: number): never {
   const reason = new TransportTooLarge(maxTextBytes);
   watch.end(reason);
   throw reason;
 }
 
-function toStream(body: AsyncIterable<Uint8Array>, watch: Watch): ReadableStream<Uint8Array> {
+function toStream(body: AsyncIterable<Uint8Array>, watch: RequestTimer): ReadableStream<Uint8Array> {
   const iterator = body[Symbol.asyncIterator]();
   const close = async (): Promise<unknown> => iterator.return?.();
   return pulledStream(async () => {

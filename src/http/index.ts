@@ -35,6 +35,7 @@ export {
   type PageQuery,
 } from './list-keys.ts';
 export { followRedirect, isRedirect, maxRedirects, RedirectRefusedError } from './redirects.ts';
+export { RequestTimer, type RequestTimerOptions } from './request-timer.ts';
 export {
   isOutOfService,
   mayRepeat,
@@ -65,5 +66,4 @@ export {
   TransportTooLarge,
   transportErrorCode,
 } from './transport.ts';
-export { Watch, type WatchOptions } from './watch.ts';
 export { wrapInfo } from './wrap-info.ts';

@@ -1,4 +1,4 @@
-import type { Watch } from './watch.ts';
+import type { RequestTimer } from './request-timer.ts';
 
 type Next = () => Promise<{ readonly done?: boolean | undefined; readonly value?: Uint8Array | undefined }>;
 
@@ -19,27 +19,27 @@ export function pulledStream(next: Next, cancel: (reason: unknown) => void): Rea
 
 /** Returns the body of an answer as a stream. Timeouts count only while the reader waits for the server. */
 export function watchedStream(
-  watch: Watch,
+  timer: RequestTimer,
   next: Next,
   cancel: (reason: unknown) => void,
 ): ReadableStream<Uint8Array> {
-  watch.unlimited();
-  watch.pause();
+  timer.unlimited();
+  timer.pause();
   return pulledStream(
     async () => {
-      watch.again();
+      timer.again();
       try {
         const piece = await next();
-        if (piece.done) watch.stop();
-        else watch.pause();
+        if (piece.done) timer.stop();
+        else timer.pause();
         return piece;
       } catch (error) {
-        watch.stop();
-        throw watch.reason ?? error;
+        timer.stop();
+        throw timer.reason ?? error;
       }
     },
     reason => {
-      watch.stop();
+      timer.stop();
       return cancel(reason);
     },
   );

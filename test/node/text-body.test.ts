@@ -1,12 +1,12 @@
 import type { IncomingMessage } from 'node:http';
 import { PassThrough } from 'node:stream';
 import { expect, test } from 'vitest';
-import { Watch } from '../../src/http/watch.ts';
+import { RequestTimer } from '../../src/http/request-timer.ts';
 import { readTextBody } from '../../src/node/transport/text-body.ts';
 
 test('an answer without an end is broken off before it is longer than a text can be', async () => {
   const incoming = Object.assign(new PassThrough(), { headers: {} }) as unknown as IncomingMessage;
-  const watch = new Watch({
+  const watch = new RequestTimer({
     timeoutMs: undefined,
     signal: undefined,
     breakOff: reason => incoming.destroy(reason as Error),

@@ -1,5 +1,5 @@
 import { addressOf, type ClusterNode, checkNodes } from '../../cluster/cluster-node.ts';
-import { brokenOff } from '../../cluster/interrupted.ts';
+import { asInterrupted } from '../../cluster/interrupted.ts';
 import { isVaultError } from '../../core/errors.ts';
 import type { RaftConfiguration } from '../../raft/routes.ts';
 import { NotConvergedError } from '../../seal/errors.ts';
@@ -140,7 +140,7 @@ async function build(
   } catch (error) {
     if (isVaultError(error, 'PERMISSION_DENIED') && !(await isAlive(run, vault))) throw deadToken(error);
     const keysNeeded = keyStoreOf(run.plan) === undefined ? ' with "shares" and "token"' : '';
-    throw brokenOff(error, 'bootstrapCluster', `run this again${keysNeeded} when all nodes are up`);
+    throw asInterrupted(error, 'bootstrapCluster', `run this again${keysNeeded} when all nodes are up`);
   }
 }
 

@@ -1,9 +1,9 @@
-import { brokenOff } from '../../cluster/interrupted.ts';
+import { asInterrupted } from '../../cluster/interrupted.ts';
 
 export async function resumable<T>(what: string, work: () => Promise<T>): Promise<T> {
   try {
     return await work();
   } catch (error) {
-    throw brokenOff(error, what, 'run this again when a node leads');
+    throw asInterrupted(error, what, 'run this again when a node leads');
   }
 }

@@ -2,8 +2,8 @@ import type { ClientRequest, Agent as HttpAgent, IncomingMessage, RequestOptions
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { watchedStream } from '../../http/pulled-stream.ts';
+import { RequestTimer } from '../../http/request-timer.ts';
 import { provablyUnsent, type TransportRequest, type TransportResponse } from '../../http/transport.ts';
-import { Watch } from '../../http/watch.ts';
 import { closeWhenIdle } from './close-when-idle.ts';
 import { explainCertificates } from './explain-certificates.ts';
 import type { NodeAddress } from './node-address.ts';
@@ -68,7 +68,7 @@ function send(target: Target, request: TransportRequest): Promise<TransportRespo
     const headers = headersOf(request, target, upload);
     const outgoing = carry({ agent, host, port, socketPath, method, path, headers });
     let incoming: IncomingMessage | undefined;
-    const watch = new Watch({
+    const watch = new RequestTimer({
       timeoutMs: request.timeoutMs,
       totalTimeoutMs: request.totalTimeoutMs,
       signal,
@@ -117,7 +117,11 @@ function isConnected(outgoing: ClientRequest): boolean {
   return socket !== null && !socket.connecting && socket.secureConnecting !== true;
 }
 
-function responseOf(incoming: IncomingMessage, watch: Watch, request: TransportRequest): TransportResponse {
+function responseOf(
+  incoming: IncomingMessage,
+  watch: RequestTimer,
+  request: TransportRequest,
+): TransportResponse {
   return {
     status: incoming.statusCode ?? 0,
     header: name => [incoming.headers[name]].flat()[0],

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
+import type { RequestTimer } from '../../http/request-timer.ts';
 import { type TransportRequest, TransportTooLarge } from '../../http/transport.ts';
-import type { Watch } from '../../http/watch.ts';
 
 /** Node makes no longer string, and throws where nobody would catch it. */
 export const longestText: number = 2 ** 29 - 24;
@@ -8,7 +8,7 @@ export const longestText: number = 2 ** 29 - 24;
 /** Reads the body of an answer of `node:http` as a string. */
 export function readTextBody(
   incoming: IncomingMessage,
-  watch: Watch,
+  watch: RequestTimer,
   { method, maxTextBytes = longestText }: Pick<TransportRequest, 'method' | 'maxTextBytes'>,
 ): Promise<string> {
   return new Promise((resolve, reject) => {

@@ -1,7 +1,7 @@
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { InvalidInputError } from '../../core/errors.ts';
+import type { RequestTimer } from '../../http/request-timer.ts';
 import type { TransportRequest } from '../../http/transport.ts';
-import type { Watch } from '../../http/watch.ts';
 
 /** A server that has nothing to say about `Expect: 100-continue` gets the body after this. */
 const unansweredMs = 1000;
@@ -31,7 +31,7 @@ export class Upload {
   }
 
   /** Sends the body into a request that was made with `Expect: 100-continue`. */
-  into(outgoing: ClientRequest, watch: Watch): void {
+  into(outgoing: ClientRequest, watch: RequestTimer): void {
     const start = (): void => {
       clearTimeout(timer);
       if (this.#started || outgoing.destroyed) return;
@@ -54,7 +54,7 @@ export class Upload {
     });
   }
 
-  async #pump(outgoing: ClientRequest, watch: Watch): Promise<void> {
+  async #pump(outgoing: ClientRequest, watch: RequestTimer): Promise<void> {
     try {
       for await (const piece of this.#body) {
         if (outgoing.destroyed) return;

@@ -1,5 +1,5 @@
 import { type ClusterNode, checkNodes } from '../../cluster/cluster-node.ts';
-import { brokenOff } from '../../cluster/interrupted.ts';
+import { asInterrupted } from '../../cluster/interrupted.ts';
 import { checkTimeLimit } from '../../core/check-number.ts';
 import { withReusableShares } from '../shares/reusable-shares.ts';
 import {
@@ -51,6 +51,6 @@ export async function migrateSeal(
       new MigrationRun(nodes, { ...plan, shares }, { ...options, timeoutMs }).run(),
     );
   } catch (error) {
-    throw brokenOff(error, 'migrateSeal', 'run it again with the same plan');
+    throw asInterrupted(error, 'migrateSeal', 'run it again with the same plan');
   }
 }

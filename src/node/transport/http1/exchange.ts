@@ -1,5 +1,5 @@
+import { RequestTimer } from '../../../http/request-timer.ts';
 import type { TransportRequest, TransportResponse } from '../../../http/transport.ts';
-import { Watch } from '../../../http/watch.ts';
 import { longestText } from '../text-body.ts';
 import type { AnswerHead } from './answer-head.ts';
 import { AnswerReader } from './answer-reader.ts';
@@ -24,7 +24,7 @@ export class Exchange {
   isSent = false;
   readonly #answer: AnswerReader;
   readonly #asker: Asker;
-  readonly #watch: Watch;
+  readonly #watch: RequestTimer;
 
   constructor(bytes: string, request: TransportRequest, asker: Asker) {
     const { method, timeoutMs, totalTimeoutMs, signal, maxTextBytes = longestText } = request;
@@ -32,7 +32,7 @@ export class Exchange {
     this.encoding = request.body === undefined ? 'latin1' : 'utf8';
     this.#asker = asker;
     this.#answer = new AnswerReader(method, Math.min(maxTextBytes, longestText));
-    this.#watch = new Watch({
+    this.#watch = new RequestTimer({
       timeoutMs,
       totalTimeoutMs,
       signal,

@@ -27,7 +27,7 @@ interface GoodAnswer {
  * Finds out which node has the data that a request must see, and whether the cluster has namespaces. Remembers what
  * earlier answers said about that. Most requests do not need it.
  */
-export class WayFinder {
+export class NodeSelector {
   readonly #ask: AskNode;
   readonly #consistency: Consistency;
   readonly #namespaces = new NamespaceCheck();
@@ -37,9 +37,9 @@ export class WayFinder {
     this.#consistency = consistency;
   }
 
-  /** Returns a finder for other nodes that remembers the same writes. */
-  withNodes(ask: AskNode): WayFinder {
-    return new WayFinder(ask, this.#consistency);
+  /** Returns a selector for other nodes that remembers the same writes. */
+  withNodes(ask: AskNode): NodeSelector {
+    return new NodeSelector(ask, this.#consistency);
   }
 
   /** Returns false if any node can answer the request. */

@@ -2,7 +2,7 @@ import { longestTimerMs } from '../core/clock.ts';
 import { onAbort } from '../core/on-abort.ts';
 import { TransportTimeout } from './transport.ts';
 
-export interface WatchOptions {
+export interface RequestTimerOptions {
   /** Longest time without progress, in milliseconds. */
   readonly timeoutMs: number | undefined;
   /** Longest time in total, in milliseconds, until `unlimited` is called. */
@@ -15,17 +15,17 @@ export interface WatchOptions {
 }
 
 /** Ends a request after a timeout, or when its signal is aborted. The time counts from the first `again`. */
-export class Watch {
+export class RequestTimer {
   /** Why the request was ended. */
   reason: unknown;
-  readonly #options: WatchOptions;
+  readonly #options: RequestTimerOptions;
   readonly #leave: (() => void) | undefined;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #lastSignMs = 0;
   #endsMs: number | undefined;
   #stopped = false;
 
-  constructor(options: WatchOptions) {
+  constructor(options: RequestTimerOptions) {
     this.#options = options;
     const { signal } = options;
     if (signal !== undefined) this.#leave = onAbort(signal, () => this.end(signal.reason));
