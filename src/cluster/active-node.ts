@@ -1,8 +1,7 @@
 import type { VaultClient } from '../client.ts';
-import { pollUntil } from '../core/poll.ts';
 import { sleep } from '../core/wait.ts';
-import { askNodes, defaultNodeTimeoutMs, longerNodeTimeoutMs } from './ask-nodes.ts';
-import { isActive, leaderWentAway } from './find-leader.ts';
+import { leaderWentAway } from './find-leader.ts';
+import { searchLeader } from './leader-search.ts';
 
 /** What every procedure with keys takes. */
 export interface CeremonyCall {
@@ -24,34 +23,15 @@ const patienceMs = (vault: VaultClient): number => (vault.nodes.length > 1 ? 60_
  */
 export async function activeNode(vault: VaultClient, call: CeremonyCall): Promise<VaultClient> {
   const { where, signal, timeoutMs = patienceMs(vault) } = call;
-  let nodeTimeoutMs = defaultNodeTimeoutMs;
-  const found = await pollUntil(
-    async (signal, lookMs) => {
-      const answers = await askNodes(vault, (node, call) => node.request('GET /sys/leader', call), {
-        signal,
-        nodeTimeoutMs: Math.min(nodeTimeoutMs, lookMs * 0.8),
-      });
-      if (answers.some(({ error }) => error?.code === 'TIMEOUT'))
-        nodeTimeoutMs = longerNodeTimeoutMs(nodeTimeoutMs);
-      const active = answers.filter(({ answer }) => answer !== undefined && isActive(answer));
-      // Two of them: one was deposed and has not noticed.
-      if (active.length === 1) return vault.withNode((active[0] as { readonly address: string }).address);
-      const sealed = answers.find(({ error }) => error?.code === 'SEALED');
-      if (sealed !== undefined && answers.every(({ error }) => error !== undefined)) throw sealed.error;
-      return undefined;
-    },
-    node => node !== undefined,
-    {
-      clock: vault.clock,
-      where,
-      timeoutMs,
-      intervalMs: 200,
-      signal,
-      missing: () =>
-        `no node is active among ${vault.nodes.join(', ')}; give the client all nodes of the cluster`,
-    },
-  );
-  return found as VaultClient;
+  const missing = (): string =>
+    `no node is active among ${vault.nodes.join(', ')}; give the client all nodes of the cluster`;
+  const search = { nodes: () => vault, clock: vault.clock, where, timeoutMs, signal, missing };
+  return await searchLeader(search, ({ leader, views }) => {
+    if (leader !== undefined) return vault.withNode(leader);
+    const sealed = views.find(({ problem }) => problem === 'SEALED');
+    if (sealed !== undefined && views.every(({ error }) => error !== undefined)) throw sealed.error;
+    return undefined;
+  });
 }
 
 /**

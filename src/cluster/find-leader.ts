@@ -1,29 +1,25 @@
 import type { VaultClient } from '../client.ts';
+import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import { isVaultError } from '../core/errors.ts';
-import { pollUntil } from '../core/poll.ts';
-import type { Leader } from '../sys/routes.ts';
-import {
-  type AskNodesOptions,
-  askNodes,
-  defaultNodeTimeoutMs,
-  longerNodeTimeoutMs,
-  patientNodeTimeoutMs,
-} from './ask-nodes.ts';
+import { checkWaits } from './check-waits.ts';
+import { searchLeader } from './leader-search.ts';
 import { type LeaderView, noLeader } from './no-leader.ts';
 import { type SealedCluster, sealedCluster } from './sealed-cluster.ts';
 
+export { askForLeader, isActive } from './leader-search.ts';
+
 export interface FindLeaderOptions {
   readonly signal?: AbortSignal | undefined;
-  /** How long to wait for an election to end. Default 0: one look. */
+  /** How long to wait for an election to end. Default 0: ask once. */
   readonly timeoutMs?: number | undefined;
   /**
-   * Where the nodes are, asked anew at each look: for clusters whose nodes come and go, such as
+   * Where the nodes are, called for each poll: for clusters whose nodes come and go, such as
    * `() => nodesFromSrv('_vault._tcp.example.org')`. All of them may be sent the client's token. Default: the nodes
    * of the client.
    */
   readonly discover?: (() => readonly string[] | Promise<readonly string[]>) | undefined;
   /**
-   * How long one node may take to answer; less when the look has less time than that. Default: 1500 at first, and up to
+   * How long one node may take to answer; less when the poll has less time than that. Default: 1500 at first, and up to
    * 10 000 while nodes time out. Without `timeoutMs`, nodes get 8000 more if one timed out and none leads.
    */
   readonly nodeTimeoutMs?: number | undefined;
@@ -36,7 +32,7 @@ export interface FindLeaderOptions {
  *
  * An election is waited for, for `timeoutMs`. When all nodes are sealed there will be none until a person unseals them:
  * that is thrown at once, also while someone hands in key shares. Nodes that a KMS unseals get 15 s. When only some are
- * sealed and the others are away, one that comes back may still lead, so the wait goes on.
+ * sealed and the others are unreachable, one that comes back may still lead, so the wait goes on.
  *
  * Wire: `GET /sys/leader` on every node, `GET /sys/seal-status` when all are sealed. Token: none. Retried: until
  * `timeoutMs`.
@@ -58,12 +54,13 @@ export interface FindLeaderOptions {
  * console.log(leader.nodes[0]);
  * ```
  */
-export async function findLeader(vault: VaultClient, options: FindLeaderOptions = {}): Promise<VaultClient> {
-  return await lookForLeader(vault, 'findLeader', options, (views, known) => {
-    const [leader, other] = views.filter(leads);
-    // Two of them: one was deposed and does not know it yet. The next look shows which.
-    return leader === undefined || other !== undefined ? undefined : known.withNode(leader.address);
-  });
+export async function findLeader(
+  vault: ClientOrSession<VaultClient>,
+  options: FindLeaderOptions = {},
+): Promise<VaultClient> {
+  const client = clientOf(vault);
+  checkWaits(options, 'timeoutMs', 'nodeTimeoutMs');
+  return await waitForLeader(client, 'findLeader', options);
 }
 
 /** The leader among several nodes. A single one is taken as it is: standbys forward. */
@@ -82,80 +79,48 @@ export async function leaderFor(
   options: FindLeaderOptions = {},
 ): Promise<VaultClient> {
   if (vault.nodes.length > 1) return await findLeader(vault, options);
-  return await lookForLeader(vault, where, options, views => {
-    const [view] = views as readonly [LeaderView];
-    if (leads(view)) return vault;
-    if ((view.leader?.leader_address ?? '') !== '') throw noLeader(where, views);
-    return undefined;
-  });
+  await waitForLeader(vault, where, options, views => Boolean(views[0]?.leader?.leader_address));
+  return vault;
 }
 
-/** Looks until `choose` has found one, the time is over, or nobody can lead before someone acts. */
-async function lookForLeader(
+/** Waits until a node leads, the time is over, or none of these nodes can lead before someone acts. */
+async function waitForLeader(
   vault: VaultClient,
   where: string,
-  options: FindLeaderOptions,
-  choose: (views: readonly LeaderView[], known: VaultClient) => VaultClient | undefined,
+  { signal, timeoutMs = 0, nodeTimeoutMs, discover }: FindLeaderOptions,
+  leadsElsewhere?: (views: readonly LeaderView[]) => boolean,
 ): Promise<VaultClient> {
-  const { signal, timeoutMs = 0, discover } = options;
   const { clock } = vault;
-  let views: readonly LeaderView[] = [];
+  let known = vault;
+  let last: readonly LeaderView[] = [];
   let sealed: SealedCluster | undefined;
   let sealedSinceMs: number | undefined;
-  let nodeTimeoutMs = defaultNodeTimeoutMs;
-  const look = async (during: AbortSignal, limitMs: number): Promise<VaultClient | undefined> => {
-    const sinceMs = clock.monotonicMs();
-    const known = discover === undefined ? vault : vault.withNodes(await discover());
-    const limits = patience(
-      options.nodeTimeoutMs ?? nodeTimeoutMs,
-      during,
-      limitMs - (clock.monotonicMs() - sinceMs),
-    );
-    views = await askForLeader(known, limits);
-    // There is no next look that could wait longer.
-    if (timeoutMs === 0 && options.nodeTimeoutMs === undefined && mayBeSlowLink(views))
-      views = await askForLeader(known, { signal: during, nodeTimeoutMs: patientNodeTimeoutMs });
-    if (views.some(({ problem }) => problem === 'TIMEOUT'))
-      nodeTimeoutMs = longerNodeTimeoutMs(nodeTimeoutMs);
-    if (views.some(({ problem }) => problem !== 'SEALED')) {
-      sealed = sealedSinceMs = undefined;
-      return choose(views, known);
-    }
-    sealedSinceMs ??= sinceMs;
-    sealed = await sealedCluster(known, where, { ...limits, sealedForMs: sinceMs - sealedSinceMs });
-    if (sealed?.final === true) throw sealed.error;
-    return undefined;
+  const nodes = async (): Promise<VaultClient> => {
+    if (discover !== undefined) known = vault.withNodes(await discover());
+    return known;
   };
-  const poll = { clock, where, timeoutMs, intervalMs: 200, signal, missing: () => '' };
+  const search = { nodes, clock, where, timeoutMs, nodeTimeoutMs, signal, missing: () => '' };
   try {
-    return (await pollUntil(look, found => found !== undefined, poll)) as VaultClient;
+    return await searchLeader(search, async ({ leader, views, limits }) => {
+      if (leader !== undefined) return known.withNode(leader);
+      if (leadsElsewhere?.(views)) throw noLeader(where, views);
+      last = views;
+      if (views.some(({ problem }) => problem !== 'SEALED')) {
+        sealed = sealedSinceMs = undefined;
+        return undefined;
+      }
+      sealedSinceMs ??= clock.monotonicMs();
+      sealed = await sealedCluster(known, where, {
+        ...limits,
+        sealedForMs: clock.monotonicMs() - sealedSinceMs,
+      });
+      if (sealed?.final === true) throw sealed.error;
+      return undefined;
+    });
   } catch (error) {
     if (!isVaultError(error, 'NOT_CONVERGED')) throw error;
-    throw sealed?.error ?? noLeader(where, views);
+    throw sealed?.error ?? noLeader(where, last);
   }
-}
-
-/** Nobody leads, unless it is a node that was too slow. */
-function mayBeSlowLink(views: readonly LeaderView[]): boolean {
-  return !views.some(leads) && views.some(({ problem }) => problem === 'TIMEOUT');
-}
-
-/** A node that hangs must not use up the time of the whole look: the other answers would be lost. */
-function patience(
-  nodeTimeoutMs: number,
-  signal: AbortSignal,
-  lookMs: number,
-): { readonly signal: AbortSignal; readonly nodeTimeoutMs: number } {
-  return { signal, nodeTimeoutMs: Math.max(1, Math.min(nodeTimeoutMs, lookMs * 0.8)) };
-}
-
-/** Asks every node who leads. A node that does not answer is a view too. */
-export async function askForLeader(
-  nodes: VaultClient | readonly VaultClient[],
-  options: AskNodesOptions = {},
-): Promise<readonly LeaderView[]> {
-  const answers = await askNodes(nodes, (node, call) => node.request('GET /sys/leader', call), options);
-  return answers.map(({ address, answer, error }) => ({ address, leader: answer, problem: error?.code }));
 }
 
 /** Whether a request failed because the leader died, stepped down, was sealed or hangs. The next leader may answer it. */
@@ -167,13 +132,4 @@ export function leaderWentAway(error: unknown): boolean {
     isVaultError(error, 'SERVER_ERROR') ||
     isVaultError(error, 'SEALED')
   );
-}
-
-/** Storage without a cluster has no leader, and its only node is always the right one. */
-export function isActive(leader: Leader): boolean {
-  return leader.is_self === true || !leader.ha_enabled;
-}
-
-function leads({ leader }: LeaderView): boolean {
-  return leader !== undefined && isActive(leader);
 }

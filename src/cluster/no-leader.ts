@@ -6,6 +6,7 @@ export interface LeaderView {
   readonly address: string;
   readonly leader: Leader | undefined;
   readonly problem: string | undefined;
+  readonly error?: VaultError | undefined;
 }
 
 export function noLeader(where: string, views: readonly LeaderView[]): VaultError {

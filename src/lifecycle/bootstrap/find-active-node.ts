@@ -1,7 +1,5 @@
-import { defaultNodeTimeoutMs, longerNodeTimeoutMs } from '../../cluster/ask-nodes.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
-import { askForLeader } from '../../cluster/find-leader.ts';
-import { pollUntil } from '../../core/poll.ts';
+import { searchLeader } from '../../cluster/leader-search.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 
 /**
@@ -16,24 +14,20 @@ export async function findActiveNode(
   empty: readonly ClusterNode[],
 ): Promise<ClusterNode> {
   run.report('active', 'started', member);
-  let nodeTimeoutMs = defaultNodeTimeoutMs;
-  const active = await pollUntil(
-    async signal => {
-      const views = await askForLeader(
-        run.nodes.map(node => node.vault),
-        { signal, nodeTimeoutMs },
-      );
-      if (views.some(({ problem }) => problem === 'TIMEOUT'))
-        nodeTimeoutMs = longerNodeTimeoutMs(nodeTimeoutMs);
-      const own = run.nodes.find((_, index) => views[index]?.leader?.is_self === true);
-      const { leader_address = '' } = await member.vault.sys.leader({ signal });
-      return own ?? (leader_address === '' || isGiven(run, leader_address) ? undefined : member);
-    },
-    found => found !== undefined,
-    { lookMs: 15_000, ...run.waiting(member, 100), missing: () => noLeader(empty) },
-  );
+  const nodes = run.nodes.map(node => node.vault);
+  const search = {
+    ...run.waiting(member, 200),
+    lookMs: 15_000,
+    nodes: () => nodes,
+    missing: () => noLeader(empty),
+  };
+  const active = await searchLeader(search, ({ leader, views }) => {
+    if (leader !== undefined) return run.nodes.find(node => addressOf(node) === leader);
+    const named = views[run.nodes.indexOf(member)]?.leader?.leader_address ?? '';
+    return named === '' || isGiven(run, named) ? undefined : member;
+  });
   run.report('active', 'done', active);
-  return active as ClusterNode;
+  return active;
 }
 
 function isGiven(run: BootstrapRun, leaderAddress: string): boolean {

@@ -1,0 +1,58 @@
+import type { VaultClient } from '../client.ts';
+import { VaultError } from '../core/errors.ts';
+import type { SealStatus } from '../sys/routes.ts';
+import { type AskNodesOptions, askNodes } from './ask-nodes.ts';
+
+/** A node that does not name its storage counts as one with raft. */
+export function storesInRaft({ storage_type }: SealStatus): boolean {
+  return !storage_type || storage_type === 'raft';
+}
+
+/**
+ * Refuses nodes that keep their data elsewhere than in raft. Sends nothing.
+ *
+ * @throws {@link VaultError} `UNSUPPORTED_BY_SERVER`, naming the node and its storage.
+ */
+export function expectRaftStorage(
+  nodes: readonly { readonly address: string; readonly status: SealStatus | undefined }[],
+  where: string,
+  advice = 'Back up and restore that storage with its own tools',
+): void {
+  for (const { address, status } of nodes) {
+    if (status === undefined || storesInRaft(status)) continue;
+    throw new VaultError(
+      'UNSUPPORTED_BY_SERVER',
+      `${where}: needs raft (integrated storage), but ${address} uses "${status.storage_type}" storage. Nothing was changed. ${advice}`,
+    );
+  }
+}
+
+/**
+ * Refuses a cluster that has no raft members. Nodes that do not answer are ignored. A cluster that uses raft only as its
+ * `ha_storage` has members, and passes.
+ *
+ * Wire: `GET /sys/seal-status` on every node; `GET /sys/leader` too if one has another storage. Token: none.
+ *
+ * @throws {@link VaultError} `UNSUPPORTED_BY_SERVER`, naming the node and its storage.
+ */
+export async function expectRaft(
+  nodes: VaultClient | readonly VaultClient[],
+  where: string,
+  options: AskNodesOptions = {},
+): Promise<void> {
+  const answers = await askNodes(nodes, (node, call) => node.request('GET /sys/seal-status', call), options);
+  const others = answers.flatMap(({ address, answer: status }) =>
+    status === undefined || storesInRaft(status) ? [] : [{ address, status }],
+  );
+  if (others.length === 0) return;
+  const leaders = await askNodes(nodes, (node, call) => node.request('GET /sys/leader', call), options);
+  const electsByRaft = leaders.some(
+    ({ address, answer }) => answer?.raft_committed_index && others.some(other => other.address === address),
+  );
+  if (!electsByRaft)
+    expectRaftStorage(
+      others,
+      where,
+      'Nodes that share a storage need no join: start and unseal them, or stop them',
+    );
+}

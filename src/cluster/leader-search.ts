@@ -1,0 +1,84 @@
+import type { VaultClient } from '../client.ts';
+import { type PollOptions, pollUntil } from '../core/poll.ts';
+import type { Leader } from '../sys/routes.ts';
+import {
+  type AskNodesOptions,
+  askNodes,
+  defaultNodeTimeoutMs,
+  longerNodeTimeoutMs,
+  patientNodeTimeoutMs,
+} from './ask-nodes.ts';
+import type { LeaderView } from './no-leader.ts';
+
+type Nodes = VaultClient | readonly VaultClient[];
+
+export interface LeaderSearch extends Omit<PollOptions<unknown>, 'intervalMs' | 'onLook'> {
+  /** Returns the nodes to ask. Called for each poll. */
+  readonly nodes: () => Nodes | Promise<Nodes>;
+  /** Default: 1500 at first, and more while nodes time out. */
+  readonly nodeTimeoutMs?: number | undefined;
+}
+
+/** What the nodes said in one poll. */
+export interface LeaderPoll {
+  /** The address of the only node that calls itself active. Of two, one was deposed and does not know it yet. */
+  readonly leader: string | undefined;
+  readonly views: readonly LeaderView[];
+  /** For further requests within this poll. */
+  readonly limits: { readonly signal: AbortSignal; readonly nodeTimeoutMs: number };
+}
+
+/**
+ * Asks all nodes who leads, until `choose` returns something or throws.
+ *
+ * @throws {@link VaultError} `NOT_CONVERGED` when the time is over.
+ */
+export async function searchLeader<Found>(
+  search: LeaderSearch,
+  choose: (poll: LeaderPoll) => Found | undefined | Promise<Found | undefined>,
+): Promise<Found> {
+  const { clock, timeoutMs, nodeTimeoutMs: fixedMs } = search;
+  let growingMs = defaultNodeTimeoutMs;
+  const poll = async (signal: AbortSignal, limitMs: number): Promise<Found | undefined> => {
+    const endsMs = clock.monotonicMs() + limitMs;
+    const nodes = await search.nodes();
+    // A node that hangs must not use up the time of the whole poll: the other answers would be lost.
+    const mostMs = (endsMs - clock.monotonicMs()) * 0.8;
+    const limits = { signal, nodeTimeoutMs: Math.max(1, Math.min(fixedMs ?? growingMs, mostMs)) };
+    let views = await askForLeader(nodes, limits);
+    // There is no next poll that could wait longer for a slow leader.
+    if (timeoutMs === 0 && fixedMs === undefined && !views.some(leads) && views.some(timedOut))
+      views = await askForLeader(nodes, { signal, nodeTimeoutMs: patientNodeTimeoutMs });
+    if (views.some(timedOut)) growingMs = longerNodeTimeoutMs(growingMs);
+    const [first, second] = views.filter(leads);
+    return await choose({ leader: second === undefined ? first?.address : undefined, views, limits });
+  };
+  return (await pollUntil(poll, found => found !== undefined, { ...search, intervalMs: 200 })) as Found;
+}
+
+/** Asks every node who leads. A node that does not answer is a view too. */
+export async function askForLeader(
+  nodes: Nodes,
+  options: AskNodesOptions = {},
+): Promise<readonly LeaderView[]> {
+  const answers = await askNodes(nodes, (node, call) => node.request('GET /sys/leader', call), options);
+  return answers.map(({ address, answer, error }) => ({
+    address,
+    leader: answer,
+    problem: error?.code,
+    error,
+  }));
+}
+
+/** Storage without a cluster has no leader, and its only node is always the right one. */
+export function isActive(leader: Leader): boolean {
+  return leader.is_self === true || !leader.ha_enabled;
+}
+
+function leads({ leader }: LeaderView): boolean {
+  return leader !== undefined && isActive(leader);
+}
+
+function timedOut({ problem }: LeaderView): boolean {
+  return problem === 'TIMEOUT';
+}
