@@ -7,7 +7,8 @@ import { parseAddress } from './http/build-url.ts';
 import { Carrier, type CarrierOptions, type HttpEvent, type TokenAuthority } from './http/carrier.ts';
 import type { Reads } from './http/consistency.ts';
 import { fetchTransport } from './http/fetch-transport.ts';
-import { checkNamespace, checkToken } from './http/headers.ts';
+import { checkNamespace, checkToken, clientHeaders } from './http/headers.ts';
+import { refuseMisplaced } from './http/protective-options.ts';
 import type { RetryOptions } from './http/retry-policy.ts';
 import type { TlsOptions, Transport } from './http/transport.ts';
 
@@ -22,6 +23,11 @@ export interface VaultClientOptions {
   /** Sent with every request. A session (`openSession`) gets its own tokens instead. */
   readonly token?: string | Secret | undefined;
   readonly namespace?: string | undefined;
+  /**
+   * Sent with every request, for example `Authorization` for a gateway in front of the servers, or your own
+   * `User-Agent`. A header of a call replaces one with the same name.
+   */
+  readonly headers?: Readonly<Record<string, string | Secret>> | undefined;
   /**
    * How recent an answer from a standby must be. `own-writes` (default): it includes what this client, and the clients
    * derived from it, wrote before. `leader`: it also includes what others wrote. `any`: the node answers from the data it has.
@@ -60,6 +66,7 @@ export interface Scope {
 export function openScope(options: VaultClientOptions): Scope {
   if (typeof options !== 'object' || options === null)
     throw new InvalidInputError('options', 'must be an object with an address');
+  refuseMisplaced('options', options, 'wrapTtl');
   const { address, nodes = [], token, namespace, timeoutMs = 60_000, retry, onEvent } = options;
   const origins = [
     parseAddress(address),
@@ -73,6 +80,7 @@ export function openScope(options: VaultClientOptions): Scope {
     carrier: new Carrier({
       transport: transportOf(options),
       origins: [...new Set(origins)],
+      headers: options.headers === undefined ? undefined : clientHeaders(options.headers),
       timeoutMs: checkTimeLimit('timeoutMs', timeoutMs),
       retry: retryOptions(retry),
       clock: options.clock ?? systemClock,

@@ -28,6 +28,9 @@ import { Sys } from './sys/sys.ts';
 
 export type { VaultClientOptions } from './client-options.ts';
 
+/** Options of a call to any path. With `wrapTtl`, the answer has `wrap_info`, and its `data` is `null`. */
+type PathOptions = CallOptions & Pick<RequestOptions, 'wrapTtl' | 'repeat'>;
+
 /** Tells the constructor that it gets a scope, not options. */
 class Derived {
   readonly scope: Scope;
@@ -140,12 +143,12 @@ export class VaultClient implements Requester {
    * const { data } = await vault.read<{ username: string; password: string }>('database/creds/app');
    * ```
    */
-  read<Data = unknown>(path: string, fields?: object, options?: CallOptions): Promise<Envelope<Data>> {
+  read<Data = unknown>(path: string, fields?: object, options?: PathOptions): Promise<Envelope<Data>> {
     return callPath(this, 'read', path, fields, options);
   }
 
   /** Lists any path, as `vault list` does. `data.keys` are the names, and empty if there are none. Retried: yes. */
-  list<Info = unknown>(path: string, fields?: object, options?: CallOptions): Promise<Envelope<Keys<Info>>> {
+  list<Info = unknown>(path: string, fields?: object, options?: PathOptions): Promise<Envelope<Keys<Info>>> {
     return callPath(this, 'list', path, fields, options);
   }
 
@@ -153,17 +156,17 @@ export class VaultClient implements Requester {
    * Writes to any path, as `vault write` does. `data` is `null` if the server returns nothing; a login is in `auth`.
    * Retried: only if nothing was sent.
    */
-  write<Data = unknown>(path: string, fields: object = {}, options?: CallOptions): Promise<Envelope<Data>> {
+  write<Data = unknown>(path: string, fields: object = {}, options?: PathOptions): Promise<Envelope<Data>> {
     return callPath(this, 'write', path, fields, options);
   }
 
   /** Changes some fields at any path, as `vault patch` does. Retried: only if nothing was sent. */
-  patch<Data = unknown>(path: string, fields: object, options?: CallOptions): Promise<Envelope<Data>> {
+  patch<Data = unknown>(path: string, fields: object, options?: PathOptions): Promise<Envelope<Data>> {
     return callPath(this, 'patch', path, fields, options);
   }
 
   /** Deletes what is at any path, as `vault delete` does. Retried: only if nothing was sent. */
-  delete<Data = unknown>(path: string, fields?: object, options?: CallOptions): Promise<Envelope<Data>> {
+  delete<Data = unknown>(path: string, fields?: object, options?: PathOptions): Promise<Envelope<Data>> {
     return callPath(this, 'delete', path, fields, options);
   }
 
@@ -246,10 +249,8 @@ export class VaultClient implements Requester {
     route: Route,
     ...call: CallArguments<Route>
   ): Promise<ReplyOf<Route>> {
-    const { wrapTtl, headers, ...rest } = (call[0] ?? {}) as RequestOptions & { expect?: 'stream' };
-    const wrapped = wrapTtl === undefined ? headers : { ...headers, 'X-Vault-Wrap-TTL': wrapTtl };
     // Not a spread: on Node 20, a copy that gets more fields is slow to make and to read.
-    const reply = await this.send(Object.assign(rest, { route, headers: wrapped }));
+    const reply = await this.send(Object.assign({}, call[0] as RequestOptions | undefined, { route }));
     return (reply.stream ?? reply.body) as ReplyOf<Route>;
   }
 

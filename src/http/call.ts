@@ -50,6 +50,8 @@ export interface Call {
   readonly body?: unknown;
   readonly rawBody?: RawBody | undefined;
   readonly headers?: Readonly<Record<string, string>> | undefined;
+  /** See {@link RequestOptions.wrapTtl}. */
+  readonly wrapTtl?: string | undefined;
   readonly repeat?: Repeat | undefined;
   /**
    * Is called when an answer was lost. Return the body of that answer if the request was carried out, or `undefined`

@@ -7,14 +7,14 @@ import type { Call, HttpEvent, Reply, TokenAuthority } from './call.ts';
 import type { Reads, Way } from './consistency.ts';
 import type { ResponseError } from './error-from-response.ts';
 import { calledOffUnsent, failureFromTransport, RequestFailedError } from './failures.ts';
-import { asksToWrap, checkNamespace } from './headers.ts';
+import { asksToWrap, checkNamespace, mergeHeaders } from './headers.ts';
 import { failsNode, leaderOutOfReach, notPassedOn } from './node-failures.ts';
-import { changes, NodeSelector } from './node-selector.ts';
+import { NodeSelector } from './node-selector.ts';
 import { bodyOf, headersOf, type Outgoing, prepare } from './outgoing.ts';
 import { type Answer, readAnswer } from './read-answer.ts';
 import { followRedirect, isRedirect, maxRedirects, RedirectRefusedError } from './redirects.ts';
 import type { RetryOptions } from './retry-policy.ts';
-import { type ParsedRoute, parseRoute } from './route.ts';
+import { changes, type ParsedRoute, parseRoute } from './route.ts';
 import type { Transport, TransportRequest, TransportResponse } from './transport.ts';
 import { type FailedTry, Tries } from './tries.ts';
 
@@ -27,6 +27,7 @@ export interface CarrierOptions {
    * these.
    */
   readonly origins: readonly string[];
+  readonly headers?: Call['headers'];
   readonly timeoutMs: number;
   readonly retry: RetryOptions & {
     /** Retry for `forMs` even if no node has answered yet. */
@@ -102,7 +103,7 @@ export class Carrier {
     const parsed = parseRoute(call.route);
     const outgoing = prepare(parsed, call, { namespace, origins, timeoutMs: this.options.timeoutMs });
     // Callers that name a node want its own data. Standbys of OpenBao cannot wrap answers.
-    const ownReads = asksToWrap(call.headers) ? 'leader' : (sender.reads ?? 'own-writes');
+    const ownReads = asksToWrap(outgoing.headers) ? 'leader' : (sender.reads ?? 'own-writes');
     const reads = ownNodes !== undefined || outgoing.ofNode ? 'any' : ownReads;
     let tries: Tries | undefined;
     let askedAuthority = false;
@@ -159,7 +160,7 @@ export class Carrier {
     const way = this.#selector.isNeeded(outgoing, reads)
       ? await this.#findWay(call, outgoing, { attempt, reads, turn })
       : undefined;
-    const headers = headersOf(call, outgoing, token, way?.headers);
+    const headers = mergeHeaders(this.options.headers, headersOf(call, outgoing, token, way?.headers));
     const start = way?.origin ?? first;
     let place: Place = { origin: start, path: outgoing.path };
 

@@ -1,4 +1,7 @@
 import { InvalidInputError } from '../core/errors.ts';
+import { Secret } from '../core/secret.ts';
+
+type HeaderValues = Readonly<Record<string, string>>;
 
 const printable = /^[\x21-\x7e]+$/;
 const headerName = /^[A-Za-z0-9!#$%&'*+.^_`|~-]+$/;
@@ -29,7 +32,6 @@ export function checkNamespace(namespace: unknown, where = 'namespace'): string 
 /** Headers that only the client may set, with what to do instead. */
 const reserved: Readonly<Record<string, string>> = {
   'x-vault-token': 'pass the token to withToken',
-  authorization: 'pass the token to withToken',
   'x-vault-namespace': 'pass the namespace to withNamespace',
   host: 'the client sets it from the address',
   'content-length': 'the client sets it from the body',
@@ -59,4 +61,38 @@ export function checkHeaders(headers: Readonly<Record<string, string>>): void {
       );
     }
   }
+}
+
+/** Checks the `headers` of a client, and returns a copy. */
+export function clientHeaders(given: Readonly<Record<string, string | Secret>>): HeaderValues {
+  // A `Headers` or a `Map` has no fields, so nothing of it would be sent.
+  if (typeof given !== 'object' || given === null || Symbol.iterator in given)
+    throw new InvalidInputError('headers', 'must be a plain object with a string for each header');
+  const headers = Object.fromEntries(
+    Object.entries(given).map(([name, value]) => [name, value instanceof Secret ? value.reveal() : value]),
+  );
+  checkHeaders(headers);
+  if (asksToWrap(headers))
+    throw new InvalidInputError(
+      'headers',
+      'would wrap every answer; pass "wrapTtl" with the call that needs it',
+    );
+  return headers;
+}
+
+/** Returns both sets of headers. One of `later` replaces one of `earlier` with the same name in any letter case. */
+export function mergeHeaders(earlier: HeaderValues | undefined, later: HeaderValues): HeaderValues {
+  if (earlier === undefined) return later;
+  const replaced = new Set(Object.keys(later).map(name => name.toLowerCase()));
+  const kept = Object.entries(earlier).filter(([name]) => !replaced.has(name.toLowerCase()));
+  return { ...Object.fromEntries(kept), ...later };
+}
+
+/** Checks the `headers` of one call. Servers take `Authorization` for a token, which only a client may choose. */
+export function checkCallHeaders(headers: HeaderValues): void {
+  checkHeaders(headers);
+  const name = Object.keys(headers).find(one => one.toLowerCase() === 'authorization');
+  if (name === undefined) return;
+  const instead = 'pass the token to withToken, or the credentials of a gateway as "headers" of the client';
+  throw new InvalidInputError(`headers.${name}`, `cannot be set here; ${instead}`);
 }

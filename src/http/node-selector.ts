@@ -5,6 +5,7 @@ import type { AskNode } from './active-node.ts';
 import { Consistency, type Reads, type Way } from './consistency.ts';
 import { NamespaceCheck } from './namespace-check.ts';
 import type { Outgoing } from './outgoing.ts';
+import { changes } from './route.ts';
 import type { TransportResponse } from './transport.ts';
 
 /** An attempt that was not sent yet. */
@@ -103,11 +104,6 @@ const unclear: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
   'NO_ACTIVE_NODE',
   'SEALED',
 ]);
-
-/** Returns whether requests with this method can write. */
-export function changes(method: string): boolean {
-  return method !== 'GET' && method !== 'HEAD';
-}
 
 /** Returns whether a read created a lease, a token or a wrapping token. */
 function madeSomething(body: unknown): boolean {

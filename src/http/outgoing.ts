@@ -3,9 +3,10 @@ import { InvalidInputError } from '../core/errors.ts';
 import { stringifyJson } from '../core/json.ts';
 import { buildPath } from './build-url.ts';
 import type { Call, RawBody } from './call.ts';
-import { checkHeaders, checkToken } from './headers.ts';
+import { checkCallHeaders, checkToken, mergeHeaders } from './headers.ts';
 import { isNodeRoute, isStatusRoute } from './node-routes.ts';
-import type { ParsedRoute } from './route.ts';
+import { checkProtectiveOptions } from './protective-options.ts';
+import { changes, type ParsedRoute } from './route.ts';
 import type { TransportRequest } from './transport.ts';
 
 /** What every attempt of a request sends. */
@@ -15,6 +16,8 @@ export interface Outgoing extends Pick<TransportRequest, 'timeoutMs' | 'maxTextB
   /** `''` is the root namespace. */
   readonly namespace: string;
   readonly origins: readonly string[];
+  /** The headers that the caller asked for. */
+  readonly headers: Call['headers'];
   readonly body: string | undefined;
   /** True if only the node that is asked can answer. */
   readonly ofNode: boolean;
@@ -31,14 +34,15 @@ export function prepare(
   call: Call,
   where: { readonly namespace: string; readonly origins: readonly string[]; readonly timeoutMs: number },
 ): Outgoing {
-  if (call.headers !== undefined) checkHeaders(call.headers);
+  if (call.headers !== undefined) checkCallHeaders(call.headers);
+  checkProtectiveOptions(call, changes(parsed.method));
   if (call.timeoutMs !== undefined) checkTimeLimit('timeoutMs', call.timeoutMs);
   const path = buildPath(parsed, call.params, call.query);
   const streams = call.expect === 'stream' || call.rawBody !== undefined;
   const ofNode = path.startsWith('/v1/sys/') && isNodeRoute(path);
   const isStatus = ofNode && isStatusRoute(path);
   const timeoutMs = call.timeoutMs ?? where.timeoutMs;
-  const { maxAnswerBytes, answerTimeoutMs } = call;
+  const { maxAnswerBytes, answerTimeoutMs, headers, wrapTtl } = call;
   if (maxAnswerBytes !== undefined)
     checkNumber('maxAnswerBytes', maxAnswerBytes, { unit: 'bytes', max: Number.POSITIVE_INFINITY });
   if (answerTimeoutMs !== undefined) checkTimeLimit('answerTimeoutMs', answerTimeoutMs);
@@ -47,6 +51,7 @@ export function prepare(
     path,
     namespace: where.namespace,
     origins: where.origins,
+    headers: wrapTtl === undefined ? headers : mergeHeaders(headers, { 'X-Vault-Wrap-TTL': String(wrapTtl) }),
     body: call.rawBody !== undefined || call.body === undefined ? undefined : encodeBody(call.body),
     ofNode: ofNode || streams,
     timeoutMs,
@@ -72,9 +77,8 @@ export function headersOf(
     headers['Content-Type'] = 'application/octet-stream';
     if (call.rawBody instanceof Uint8Array) headers['Content-Length'] = String(call.rawBody.length);
   }
-  return more === undefined && call.headers === undefined
-    ? headers
-    : { ...headers, ...more, ...call.headers };
+  Object.assign(headers, more);
+  return outgoing.headers === undefined ? headers : mergeHeaders(headers, outgoing.headers);
 }
 
 /** Returns the body of one attempt. */

@@ -45,7 +45,7 @@ export function readAnswer(call: Call, answer: Answer, clock: Clock): Outcome {
   const body = text === undefined ? undefined : readBody(text, response, accepted, exchange);
   const said = stringsOf(body, 'warnings');
   const warnings = said.length === 0 ? said : redact(said, token, call.body);
-  const held = good && isWrapped(body) ? heldBack(body, outgoing, call.headers) : undefined;
+  const held = good && isWrapped(body) ? heldBack(body, outgoing, outgoing.headers) : undefined;
   if (held !== undefined) {
     return { body, warnings, result: new ApprovalPendingError(exchange, held, warnings) };
   }

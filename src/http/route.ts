@@ -127,3 +127,8 @@ export function parseRoute(route: string): ParsedRoute {
   if (parsed.size < 1000) parsed.set(route, made);
   return made;
 }
+
+/** Returns whether requests with this method can write. */
+export function changes(method: string): boolean {
+  return method !== 'GET' && method !== 'HEAD';
+}

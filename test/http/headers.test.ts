@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { InvalidInputError } from '../../src/core/errors.ts';
-import { checkHeaders, checkNamespace, checkToken } from '../../src/http/headers.ts';
+import { checkCallHeaders, checkNamespace, checkToken } from '../../src/http/headers.ts';
 
 test('a token of printable characters is taken as it is', () => {
   expect(checkToken('hvs.CAESIJ-_=')).toBe('hvs.CAESIJ-_=');
@@ -43,7 +43,7 @@ test.each(['..', 'a/../b', 'a/.', 'a//b', 'a\r\nX: y', 'ü', undefined, null, 5]
 );
 
 test('headers that a line can hold are taken', () => {
-  expect(() => checkHeaders({ 'X-Vault-Wrap-TTL': '5m', 'X-Request-Id': 'a b' })).not.toThrow();
+  expect(() => checkCallHeaders({ 'X-Vault-Wrap-TTL': '5m', 'X-Request-Id': 'a b' })).not.toThrow();
 });
 
 test.each([
@@ -65,6 +65,6 @@ test.each([
   [{ 'Content-Length': '0' }, 'headers.Content-Length: cannot be set here'],
   [{ 'Transfer-Encoding': 'chunked' }, 'headers.Transfer-Encoding: cannot be set here'],
 ])('%j is refused, its value not repeated', (headers, message) => {
-  expect(() => checkHeaders(headers as never)).toThrow(message);
-  expect(() => checkHeaders(headers as never)).not.toThrow(/CANARY/);
+  expect(() => checkCallHeaders(headers as never)).toThrow(message);
+  expect(() => checkCallHeaders(headers as never)).not.toThrow(/CANARY/);
 });

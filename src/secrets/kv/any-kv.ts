@@ -3,7 +3,7 @@ import type { CallOptions, Requester } from '../../routes.ts';
 import type { KvSecret, SecretData, SecretInput } from '../routes.ts';
 import { kvVersion } from './kv-version.ts';
 import { Kv1 } from './kv1.ts';
-import { Kv2 } from './kv2.ts';
+import { Kv2, type Kv2WriteOptions } from './kv2.ts';
 
 /** A secret of a KV engine. Only version 2 has `metadata`. */
 export interface AnyKvSecret<Data = SecretData> {
@@ -31,8 +31,8 @@ export class AnyKv {
     );
   }
 
-  /** Writes a secret. All its old data is replaced; version 2 keeps that as an older version. */
-  async write(path: string, data: SecretInput, options?: CallOptions): Promise<void> {
+  /** Writes a secret. All its old data is replaced; version 2 keeps that as an older version. Version 1 refuses `cas`. */
+  async write(path: string, data: SecretInput, options?: Kv2WriteOptions): Promise<void> {
     await this.#use<unknown>(options, kv => kv.write(path, data, options));
   }
 

@@ -5,6 +5,7 @@ import { type ResponseError, UnsupportedByServerError } from '../../http/error-f
 import { listKeys } from '../../http/list-keys.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import type { SecretData, SecretInput } from '../routes.ts';
+import { checkKvOptions } from './check-kv-options.ts';
 import { requireVersion } from './kv-version.ts';
 
 /** `vault.kv1(mount)`: a KV version 1 engine. It keeps only the newest data of a secret. */
@@ -25,6 +26,7 @@ export class Kv1 {
    * @throws {@link NotFoundError} if there is no such secret.
    */
   async read<Data extends object = SecretData>(path: string, options?: CallOptions): Promise<Data> {
+    checkKvOptions(options, 'wrapTtl', 'version');
     const call = { ...this.#at(path, options), needs: ['data'] };
     return (await told(this.#requester.request('GET /{+kv1}/{+path}', call))).data as Data;
   }
@@ -33,6 +35,7 @@ export class Kv1 {
    * Writes a secret. All its old data is replaced. Wire: `POST /{kv1}/{path}`. Token: create or update. Retried: yes.
    */
   async write(path: string, data: SecretInput, options?: CallOptions): Promise<void> {
+    checkKvOptions(options, 'cas');
     if (typeof data !== 'object' || data === null || Array.isArray(data)) {
       throw new InvalidInputError('data', 'must be an object of names and values');
     }
@@ -47,6 +50,7 @@ export class Kv1 {
    * Retried: yes.
    */
   async delete(path: string, options?: CallOptions): Promise<void> {
+    checkKvOptions(options, 'cas', 'version', 'versions');
     const call = { ...this.#at(path, options), repeat: 'safe' } as const;
     await this.#check('DELETE /{+kv1}/{+path}', path, call);
     await told(this.#requester.request('DELETE /{+kv1}/{+path}', call));
@@ -57,6 +61,7 @@ export class Kv1 {
    * Retried: yes.
    */
   async list(path = '', options?: CallOptions): Promise<readonly string[]> {
+    checkKvOptions(options, 'wrapTtl');
     const call = this.#at(path, options);
     if (path === '' || path === '/')
       return await told(listKeys(this.#requester.request('LIST /{+kv1}', call)));

@@ -20,6 +20,7 @@ import type {
   SecretData,
   SecretInput,
 } from '../routes.ts';
+import { checkKvOptions } from './check-kv-options.ts';
 import { requireVersion, wrongVersion } from './kv-version.ts';
 import { writeCall } from './kv2-write.ts';
 
@@ -124,6 +125,7 @@ export class Kv2 {
     path: string,
     options?: CallOptions & { readonly versions?: readonly number[] | undefined },
   ): Promise<void> {
+    checkKvOptions(options, 'cas', 'version');
     const { versions, ...rest } = options ?? {};
     if (versions === undefined) {
       await this.#request('DELETE /{+kv2}/data/{+path}', this.#at(path, rest));
@@ -162,6 +164,7 @@ export class Kv2 {
    * Retried: yes.
    */
   async readMetadata(path: string, options?: CallOptions): Promise<Kv2Metadata> {
+    checkKvOptions(options, 'wrapTtl');
     const route = 'GET /{+kv2}/metadata/{+path}';
     const call = this.#at(path, options);
     const metadata = await this.#read(this.#requester.request(route, call), { ...call, route });
@@ -182,6 +185,7 @@ export class Kv2 {
    * Retried: yes.
    */
   async deleteMetadata(path: string, options?: CallOptions): Promise<void> {
+    checkKvOptions(options, 'cas', 'version', 'versions');
     await this.#request('DELETE /{+kv2}/metadata/{+path}', {
       ...this.#at(path, options),
       repeat: 'safe',
@@ -193,6 +197,7 @@ export class Kv2 {
    * list. Retried: yes.
    */
   async list(path = '', options: ListOptions = {}): Promise<readonly string[]> {
+    checkKvOptions(options, 'wrapTtl');
     const { after, limit, ...rest } = options;
     const call = this.#at(path, rest);
     const ask = (query: PageQuery) =>
@@ -204,6 +209,7 @@ export class Kv2 {
 
   /** Returns the settings of the engine. Wire: `GET /{kv2}/config`. Token: read. Retried: yes. */
   async readConfig(options?: CallOptions): Promise<Kv2Config> {
+    checkKvOptions(options, 'wrapTtl');
     const route = 'GET /{+kv2}/config';
     const call = { ...options, params: { kv2: this.#mount } };
     const config = await this.#read(this.#requester.request(route, call), { ...call, route });
@@ -221,6 +227,7 @@ export class Kv2 {
     path: string,
     options: Kv2ReadOptions | undefined,
   ): Promise<{ readonly secret: Kv2Secret<Data>; readonly node: string }> {
+    checkKvOptions(options, 'wrapTtl');
     const version = options?.version;
     const params = { kv2: this.#mount, path };
     // One literal: an object that is spread into another is slow to read, which doubled the time of a request.
@@ -255,6 +262,7 @@ export class Kv2 {
     data: SecretInput,
     options: Kv2WriteOptions | undefined,
   ): Promise<Kv2VersionInfo> {
+    checkKvOptions(options, 'wrapTtl');
     const { cas, ...rest } = options ?? {};
     const kind = route.startsWith('PATCH') ? 'patch' : 'write';
     const call = {
