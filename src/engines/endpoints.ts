@@ -1,5 +1,5 @@
+import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import type { Envelope, KeyList } from '../core/envelope.ts';
-import { InvalidInputError } from '../core/errors.ts';
 import type { Call } from '../http/call.ts';
 import { type ListOptions, listKeys, listPages } from '../http/list-keys.ts';
 import type { Requester } from '../routes.ts';
@@ -12,10 +12,8 @@ export class Endpoints {
   readonly #params: Call['params'];
 
   /** @param params - What all routes share, such as the mount. */
-  constructor(vault: Requester, params?: Call['params']) {
-    if (typeof vault?.send !== 'function')
-      throw new InvalidInputError('vault', 'must be a VaultClient; for a session, pass session.vault');
-    this.#vault = vault;
+  constructor(vault: ClientOrSession<Requester>, params?: Call['params']) {
+    this.#vault = clientOf(vault);
     this.#params = params;
   }
 
