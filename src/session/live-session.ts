@@ -1,7 +1,9 @@
 import { checkNumber } from '../core/check-number.ts';
 import type { Clock } from '../core/clock.ts';
 import { abortedError, onAbort } from '../core/on-abort.ts';
+import { linkSession } from '../core/session-link.ts';
 import { waitAtMost, waitFor } from '../core/wait.ts';
+import type { TokenAuthority } from '../http/call.ts';
 import type { ResponseError } from '../http/error-from-response.ts';
 import { isDeadTokenError } from '../renewal/classify-failure.ts';
 import { mayLookUp, usable } from '../renewal/state.ts';
@@ -31,11 +33,12 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
     this.#waitMs = checkNumber('waitMs', waitMs);
     const renewal = new RenewalRunner(vault, method, options);
     this.#renewal = renewal;
-    this.vault = vault.withAuthority({
+    const authority: TokenAuthority = {
       current: signal => this.#current(signal),
       refused: (token, error, signal) => this.#refused(token, error, signal),
       settled: token => renewal.tokens.settle(token),
-    });
+    };
+    this.vault = linkSession(vault.withAuthority(linkSession(authority, this)), this);
     if (onEvent !== undefined) this.onEvent(onEvent);
     this.#stopWatching =
       method.watch?.(() => {
