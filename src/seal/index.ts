@@ -11,6 +11,7 @@ export {
   type KeepUnsealedOptions,
   keepUnsealed,
 } from './keep-unsealed.ts';
+export type { KeyMark } from './marks/key-mark.ts';
 export { migrateSeal } from './migration/migrate-seal.ts';
 export type {
   MigrateSealOptions,

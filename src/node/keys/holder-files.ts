@@ -117,6 +117,7 @@ export function holderFiles(
 
   return {
     name: place.path,
+    keepsRootToken: tokenHolder !== undefined,
     init: {
       secret_shares: checked.length,
       secret_threshold: threshold,

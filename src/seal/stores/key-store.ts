@@ -1,5 +1,6 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import type { InitResult } from '../../sys/routes.ts';
+import type { KeyMark } from '../marks/key-mark.ts';
 
 /** The keys of a cluster as servers return them. A rekey makes no root token; a KMS seal has recovery keys instead. */
 export type ClusterKeys = Partial<InitResult>;
@@ -17,6 +18,8 @@ export interface KeyStore {
   readonly name: string;
   /** Set by a store that can keep only one scheme. A plan with another one is refused before any keys are made. */
   readonly init?: KeyStoreScheme | undefined;
+  /** `false` for a store that drops the root token. */
+  readonly keepsRootToken?: boolean | undefined;
   /**
    * Proves that keys can be written here and read back, before they exist. Refuses a place that holds keys already:
    * keys are never written over other keys.
@@ -28,6 +31,10 @@ export interface KeyStore {
   save(keys: ClusterKeys): Promise<void>;
   /** The stored keys; `undefined` when there are none, or when only their holders can open them. */
   load(): Promise<ClusterKeys | undefined>;
+  /** Records which cluster, seal and generation the saved keys belong to. It never changes the keys. */
+  saveMark?(mark: KeyMark): Promise<void>;
+  /** The mark of the saved keys; `undefined` when it is unknown. */
+  loadMark?(): Promise<KeyMark | undefined>;
 }
 
 /** The place holds keys already, so no others are written there. Nothing was changed. */

@@ -97,6 +97,9 @@ export function keyStores(
     get init() {
       return stores.find(store => store.init !== undefined)?.init;
     },
+    get keepsRootToken() {
+      return stores.some(store => store.keepsRootToken !== false);
+    },
     async prepare() {
       const answers = await ask(store => store.prepare());
       refuseSamePlace(stores); // those that were being opened have their names now
@@ -164,6 +167,9 @@ function opening(store: Promise<KeyStore>, at: number): KeyStore {
     },
     get init() {
       return open?.init;
+    },
+    get keepsRootToken() {
+      return open?.keepsRootToken;
     },
     prepare: async () => await (await store).prepare(),
     save: async keys => await (await store).save(keys),

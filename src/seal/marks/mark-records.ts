@@ -1,0 +1,59 @@
+import { toHex } from '../../core/bytes.ts';
+import { protobufFields } from '../../raft/archive/protobuf.ts';
+import { sha256 } from '../../raft/archive/sha256.ts';
+import { type KeyMark, parseMark } from './key-mark.ts';
+
+const sealConfig = 'core/seal-config';
+const recoveryConfig = 'core/recovery-config';
+/** Written by an init or a rekey with a Shamir seal. Rotations and migrations leave it alone, even when it is outdated. */
+const unsealKey = 'core/shamir-kek';
+/** Written by an init or a rekey with auto-unseal, and for each new KMS key. It stays after a migration to Shamir. */
+const recoveryKey = 'core/recovery-key';
+const rootKey = 'core/hsm/barrier-unseal-keys';
+
+/** The records of a snapshot that {@link markOfRecords} reads. */
+export const markRecords: readonly string[] = [rootKey, recoveryConfig, recoveryKey, sealConfig, unsealKey];
+
+/** Returns the mark of a snapshot, or `undefined` if its records have an unknown form. */
+export function markOfRecords(
+  records: ReadonlyMap<string, Uint8Array>,
+  clusterId?: string,
+): KeyMark | undefined {
+  const seal = jsonOf(records.get(sealConfig))['type'];
+  const scheme = jsonOf(records.get(seal === 'shamir' ? sealConfig : recoveryConfig));
+  const keys = [records.get(unsealKey), records.get(recoveryKey)];
+  return parseMark({
+    clusterId,
+    seal,
+    sealKey: seal === 'shamir' ? undefined : kmsKeyOf(records.get(rootKey)),
+    shares: scheme['secret_shares'] ?? 0,
+    threshold: scheme['secret_threshold'] ?? 0,
+    generation: keys.some(Boolean) ? keys.map(fingerprint).join('-') : undefined,
+  });
+}
+
+/** Part of the stored format. It hashes ciphertext with a random nonce, so it cannot confirm a guess of the key. */
+function fingerprint(record: Uint8Array | undefined): string {
+  if (record === undefined) return '00000000';
+  const hash = sha256();
+  hash.update(record);
+  return toHex(hash.digest().subarray(0, 4));
+}
+
+/** Field 5 of a sealed blob describes the key, and field 3 of that is its id. */
+function kmsKeyOf(blob: Uint8Array | undefined): string {
+  return new TextDecoder().decode(bytesField(bytesField(blob, 5), 3));
+}
+
+function bytesField(message: Uint8Array | undefined, number: number): Uint8Array | undefined {
+  const value = message && protobufFields(message)?.find(({ field }) => field === number)?.value;
+  return typeof value === 'object' ? value : undefined;
+}
+
+function jsonOf(record: Uint8Array | undefined): Readonly<Record<string, unknown>> {
+  try {
+    return Object(JSON.parse(new TextDecoder().decode(record)));
+  } catch {
+    return {};
+  }
+}

@@ -1,0 +1,37 @@
+import type { VaultClient } from '../../client.ts';
+import { isVaultError } from '../../core/errors.ts';
+import { snapshotEntries } from '../../raft/archive/snapshot-entries.ts';
+import type { KeyMark } from './key-mark.ts';
+import { markOfRecords, markRecords } from './mark-records.ts';
+
+/**
+ * Returns the mark that a cluster has now. It has no `generation` if no snapshot can be read.
+ *
+ * @param leader - A client of the active node.
+ */
+export async function readClusterMark(leader: VaultClient, signal?: AbortSignal): Promise<KeyMark> {
+  const { cluster_id: clusterId, type, n, t, storage_type } = await leader.sys.sealStatus({ signal });
+  const records = storage_type === 'raft' ? await readCoreRecords(leader, signal) : undefined;
+  return (records && markOfRecords(records, clusterId)) ?? { clusterId, seal: type, shares: n, threshold: t };
+}
+
+/**
+ * Returns the records that describe the keys, or `undefined` if no snapshot can be read. Records come sorted by name, so
+ * the download ends before the data of the secrets engines.
+ */
+export async function readCoreRecords(
+  leader: VaultClient,
+  signal: AbortSignal | undefined,
+): Promise<ReadonlyMap<string, Uint8Array> | undefined> {
+  const records = new Map<string, Uint8Array>();
+  try {
+    for await (const { key, value } of snapshotEntries(await leader.raft.snapshot({ signal }), { signal })) {
+      if (markRecords.includes(key) || key.startsWith('core/upgrade/')) records.set(key, value);
+      else if (key > 'core/' && !key.startsWith('core/')) break;
+    }
+    return records;
+  } catch (error) {
+    if (!isVaultError(error) || error.code === 'ABORTED') throw error;
+    return undefined;
+  }
+}
