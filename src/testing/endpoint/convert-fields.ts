@@ -1,5 +1,3 @@
-import { durationMs } from '../../core/duration.ts';
-import { isVaultError } from '../../core/errors.ts';
 import { anyNames } from '../wire/any-names.ts';
 import type { Facts } from '../wire/flavor.ts';
 import { DurationError, fieldSeconds } from '../wire/go-duration.ts';
@@ -99,16 +97,6 @@ function toSeconds(value: Json, signed: boolean): number | Refused {
   }
   if (seconds < 0 && !signed) return new Refused(`cannot provide negative value '${seconds}'`);
   return seconds;
-}
-
-/** The milliseconds of digits (seconds) or of Go's form. `undefined` for anything else. */
-export function goDurationMs(text: string): number | undefined {
-  try {
-    return durationMs(text);
-  } catch (error) {
-    if (isVaultError(error)) return undefined;
-    throw error;
-  }
 }
 
 function splitAtCommas(value: Json): Json {

@@ -11,18 +11,19 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { seededRandom } from '../../../src/testing/controls/seeded-random.ts';
 import { hashAlgorithm } from '../../../src/testing/endpoint/hash-algorithms.ts';
-import { fromBase64Url } from '../../../src/testing/engines/transit/big-integers.ts';
+import { fromBase64Url } from '../../../src/testing/engine-parts/big-integers.ts';
+import type { CurveName } from '../../../src/testing/engine-parts/ecdsa.ts';
 import {
+  curvePem,
   ecdsaSign,
   ecdsaVerify,
   newScalar,
   publicPoint,
-} from '../../../src/testing/engines/transit/ecdsa.ts';
+} from '../../../src/testing/engine-parts/ecdsa.ts';
+import { newRsaKey } from '../../../src/testing/engine-parts/rsa-key.ts';
 import { fromAsn1, toAsn1 } from '../../../src/testing/engines/transit/ecdsa-encoding.ts';
 import { KeyFailure } from '../../../src/testing/engines/transit/key-failure.ts';
-import type { CurveName } from '../../../src/testing/engines/transit/key-types.ts';
-import { curvePem, publicPem } from '../../../src/testing/engines/transit/new-key.ts';
-import { newRsaKey } from '../../../src/testing/engines/transit/rsa-key.ts';
+import { publicPem } from '../../../src/testing/engines/transit/new-key.ts';
 import {
   isPss,
   padOaep,

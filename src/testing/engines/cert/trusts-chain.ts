@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
+import { globMatches } from '../../engine-parts/glob-matches.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { globMatches } from '../jwt/claims.ts';
 
 /** The certificates in a PEM string that can be read. */
 export function certificatesIn(pem: unknown): readonly X509Certificate[] {

@@ -1,9 +1,9 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Engine } from '../../endpoint/engine.ts';
+import { unsupportedRoute } from '../../engine-parts/settings.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { refuse } from '../../wire/refusal.ts';
 import type { SettingsTable } from '../login-settings.ts';
-import { unsupportedRoute } from '../pki/settings.ts';
 import { cloudConfigRoutes, cloudRoleRoutes, listOf } from './cloud-routes.ts';
 import { logIn, metadataNames, renewed } from './gcp-login.ts';
 

@@ -1,11 +1,11 @@
 import type { Answer } from '../../endpoint/answer.ts';
 import type { Call } from '../../endpoint/engine.ts';
+import { audiencesOf } from '../../engine-parts/read-claims.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { type Refusal, refuse } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { checkAddress } from '../login-grant.ts';
-import { audiencesOf } from './claims.ts';
 import { readConfig } from './jwt-config.ts';
 import { grantFor, roleToLogIn } from './jwt-login.ts';
 import { readRole } from './jwt-role.ts';

@@ -1,11 +1,11 @@
 import type { Call } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
+import { algorithms, readPublicKey } from '../../engine-parts/verify-jwt.ts';
 import type { Storage } from '../../storage/storage.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { refuse } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
-import { algorithms, readPublicKey } from './verify-jwt.ts';
 
 export const configFields = {
   bound_issuer: 'string',

@@ -1,5 +1,6 @@
 import type { Answer } from '../../endpoint/answer.ts';
 import type { Call } from '../../endpoint/engine.ts';
+import { readPublicKey, verifyJwt } from '../../engine-parts/verify-jwt.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { Refusal, refuse } from '../../wire/refusal.ts';
@@ -8,7 +9,6 @@ import { checkAddress, grantOf } from '../login-grant.ts';
 import { checkBoundClaims, checkToken, identityOf } from './claims.ts';
 import { readConfig } from './jwt-config.ts';
 import { type JwtRole, readRole } from './jwt-role.ts';
-import { readPublicKey, verifyJwt } from './verify-jwt.ts';
 
 type LoginInput = { readonly role?: string; readonly jwt?: string };
 

@@ -1,8 +1,8 @@
 import type { Call } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
+import { readPublicKey } from '../../engine-parts/verify-jwt.ts';
 import { refuse } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
-import { readPublicKey } from '../jwt/verify-jwt.ts';
 
 export const configFields = {
   disable_iss_validation: 'bool',

@@ -2,6 +2,7 @@ import { createPrivateKey, createPublicKey, type KeyObject } from 'node:crypto';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
+import { type KeyKind, newPrivateKey } from '../../engine-parts/private-key.ts';
 import { refuse } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { type Signer, writeCertificate, writeSigningRequest } from '../../x509/documents.ts';
@@ -13,7 +14,6 @@ import { rebuildCrl } from './crl.ts';
 import { importIssuers } from './import-issuers.ts';
 import { addIssuer, chainOf, signingIssuer, urlExtensions } from './issuers.ts';
 import { subjectFields } from './pki-role.ts';
-import { type KeyKind, newPrivateKey } from './private-key.ts';
 import { urlWarnings } from './url-routes.ts';
 
 const authorityFields = {

@@ -2,12 +2,12 @@ import { isIP } from 'node:net';
 import { domainToASCII } from 'node:url';
 import type { Call } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
+import { requireDefaults, splitList, withZeroes } from '../../engine-parts/settings.ts';
 import { goDuration } from '../../wire/go-time.ts';
 import { refuse } from '../../wire/refusal.ts';
 import { fromPem } from '../../x509/der.ts';
 import { readSigningRequest, type SigningRequest } from '../../x509/documents.ts';
 import type { AlternativeNames } from '../../x509/names.ts';
-import { requireDefaults, splitList, withZeroes } from './settings.ts';
 
 export const requestFields = {
   common_name: 'string',

@@ -1,13 +1,13 @@
 import type { Answer } from '../../endpoint/answer.ts';
 import { type EndpointSpec, endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import { unsupportedRoute } from '../../engine-parts/settings.ts';
 import { refuse } from '../../wire/refusal.ts';
 import { fromPem } from '../../x509/der.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import type { Revocation } from './crl.ts';
 import { chainOf, findIssuer, noDefaultIssuer } from './issuers.ts';
 import { revocationTimes, revoke, storedSerial } from './revocation.ts';
-import { unsupportedRoute } from './settings.ts';
 
 type Published = 'ca' | 'ca_chain' | 'crl';
 

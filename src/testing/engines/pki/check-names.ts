@@ -1,7 +1,7 @@
+import { globMatches } from '../../engine-parts/glob-matches.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import { refuse } from '../../wire/refusal.ts';
 import type { AlternativeNames } from '../../x509/names.ts';
-import { globMatches } from '../jwt/claims.ts';
 import { isHostname } from './certificate-request.ts';
 import type { Role } from './pki-role.ts';
 

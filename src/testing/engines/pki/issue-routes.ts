@@ -2,6 +2,8 @@ import { createPublicKey } from 'node:crypto';
 import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import { newPrivateKey } from '../../engine-parts/private-key.ts';
+import { openbao } from '../../engine-parts/settings.ts';
 import { goTime } from '../../wire/go-time.ts';
 import { refuse } from '../../wire/refusal.ts';
 import { type SigningRequest, writeCertificate } from '../../x509/documents.ts';
@@ -19,8 +21,6 @@ import {
 import { type AskedNames, checkNames } from './check-names.ts';
 import { chainOf, signingIssuer, urlExtensions } from './issuers.ts';
 import { type Role, usableRole } from './pki-role.ts';
-import { newPrivateKey } from './private-key.ts';
-import { openbao } from './settings.ts';
 
 /** Makes a certificate for the key of a CSR, or else for a new key. */
 function issue(call: Call<RequestInput>, role: Role, csr?: SigningRequest): Answer {

@@ -1,11 +1,11 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Engine } from '../../endpoint/engine.ts';
+import { unsupportedRoute } from '../../engine-parts/settings.ts';
 import { authorityRoutes } from './authority-routes.ts';
 import { certificateRoutes } from './certificate-routes.ts';
 import { issueRoutes } from './issue-routes.ts';
 import { roleRoutes } from './pki-role.ts';
 import { revokeCertificate } from './revocation.ts';
-import { unsupportedRoute } from './settings.ts';
 import { urlRoutes } from './url-routes.ts';
 
 /** Servers answer these without a token, so a 403 would hide that the fake does not support them. */

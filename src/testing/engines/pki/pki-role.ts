@@ -1,9 +1,6 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
-import { refuse } from '../../wire/refusal.ts';
-import { listPage, pageFields } from '../list-page.ts';
-import { findIssuer } from './issuers.ts';
-import { keyBits } from './private-key.ts';
+import { keyBits } from '../../engine-parts/private-key.ts';
 import {
   type FieldsOnly,
   openbao,
@@ -11,7 +8,10 @@ import {
   type Settings,
   shownSettings,
   withZeroes,
-} from './settings.ts';
+} from '../../engine-parts/settings.ts';
+import { refuse } from '../../wire/refusal.ts';
+import { listPage, pageFields } from '../list-page.ts';
+import { findIssuer } from './issuers.ts';
 
 export const subjectFields = {
   country: 'comma-strings',

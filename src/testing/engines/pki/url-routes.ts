@@ -1,9 +1,9 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { RouteTable } from '../../endpoint/engine.ts';
+import { requireDefaults, withZeroes } from '../../engine-parts/settings.ts';
 import type { Storage } from '../../storage/storage.ts';
 import { refuse } from '../../wire/refusal.ts';
 import { type Urls, urlExtensions } from './issuers.ts';
-import { requireDefaults, withZeroes } from './settings.ts';
 
 const fields = {
   issuing_certificates: 'comma-strings',

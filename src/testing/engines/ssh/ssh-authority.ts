@@ -2,9 +2,9 @@ import { createPublicKey } from 'node:crypto';
 import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import { type KeyKind, newPrivateKey } from '../../engine-parts/private-key.ts';
+import { requireDefaults } from '../../engine-parts/settings.ts';
 import { refuse } from '../../wire/refusal.ts';
-import { type KeyKind, newPrivateKey } from '../pki/private-key.ts';
-import { requireDefaults } from '../pki/settings.ts';
 import { lineOf, publicKeyOf } from './ssh-format.ts';
 
 type Authority = { readonly id: string; readonly privateKey: string; readonly publicKey: string };

@@ -1,5 +1,5 @@
 import type { Engine } from '../../endpoint/engine.ts';
-import { unsupportedRoute } from '../pki/settings.ts';
+import { unsupportedRoute } from '../../engine-parts/settings.ts';
 import { signRoutes } from './sign-key.ts';
 import { authorityRoutes } from './ssh-authority.ts';
 import { roleRoutes } from './ssh-role.ts';

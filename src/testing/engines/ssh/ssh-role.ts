@@ -1,8 +1,5 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
-import { refuse } from '../../wire/refusal.ts';
-import { UnsupportedByFake } from '../../wire/unsupported.ts';
-import { listPage, pageFields } from '../list-page.ts';
 import {
   type FieldsOnly,
   openbao,
@@ -10,7 +7,10 @@ import {
   type Settings,
   shownSettings,
   withZeroes,
-} from '../pki/settings.ts';
+} from '../../engine-parts/settings.ts';
+import { refuse } from '../../wire/refusal.ts';
+import { UnsupportedByFake } from '../../wire/unsupported.ts';
+import { listPage, pageFields } from '../list-page.ts';
 
 const appliedFields = {
   key_type: 'string',

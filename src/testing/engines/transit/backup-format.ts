@@ -1,9 +1,9 @@
 import { createPrivateKey } from 'node:crypto';
+import { fromBase64Url } from '../../engine-parts/big-integers.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import { struct } from '../../wire/go-json-write.ts';
 import { goTime } from '../../wire/go-time.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
-import { fromBase64Url } from './big-integers.ts';
 import { keyType } from './key-types.ts';
 import type { BackupInfo, KeyVersion, TransitKey } from './transit-key.ts';
 

@@ -1,7 +1,7 @@
-import { toBigInt, toBytes } from './big-integers.ts';
-import { coordinateBytes, type EcdsaSignature } from './ecdsa.ts';
+import { toBigInt, toBytes } from '../../engine-parts/big-integers.ts';
+import type { CurveName } from '../../engine-parts/ecdsa.ts';
+import { coordinateBytes, type EcdsaSignature } from '../../engine-parts/ecdsa.ts';
 import { KeyFailure } from './key-failure.ts';
-import type { CurveName } from './key-types.ts';
 
 /** A DER sequence of both numbers. */
 export function toAsn1({ r, s }: EcdsaSignature): Uint8Array {

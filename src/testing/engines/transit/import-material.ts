@@ -1,9 +1,9 @@
 import { constants, createDecipheriv, createPrivateKey, type KeyObject, privateDecrypt } from 'node:crypto';
 import type { Random } from '../../controls/seeded-random.ts';
+import { ed25519Key } from '../../engine-parts/ed25519.ts';
 import { decodeBase64, toBase64 } from '../../wire/go-base64.ts';
 import { refuse, refuseMulti } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
-import { ed25519Key } from './ed25519.ts';
 import { KeyFailure } from './key-failure.ts';
 import { type KeyTypeName, keyType } from './key-types.ts';
 import { publicPem } from './new-key.ts';

@@ -1,5 +1,6 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import { newRsaKey } from '../../engine-parts/rsa-key.ts';
 import { refuse, refuseMulti } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { checkName, findKey } from './find-key.ts';
@@ -7,7 +8,6 @@ import { importedVersion, unwrapImport } from './import-material.ts';
 import { attempt, KeyFailure, orRefuse } from './key-failure.ts';
 import { isKeyType, type KeyTypeName, keyType } from './key-types.ts';
 import { newKey, publicPem } from './new-key.ts';
-import { newRsaKey } from './rsa-key.ts';
 import { putKey, type TransitKey, wrappingKeyPath } from './transit-key.ts';
 
 type Named = { readonly name: string };

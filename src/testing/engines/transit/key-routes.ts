@@ -1,12 +1,12 @@
 import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import { ed25519Key } from '../../engine-parts/ed25519.ts';
 import { decodeBase64, toBase64 } from '../../wire/go-base64.ts';
 import { refuse, refuseMulti } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { bytesForContext } from './derived-key.ts';
-import { ed25519Key } from './ed25519.ts';
 import { checkName, findKey } from './find-key.ts';
 import { orRefuse } from './key-failure.ts';
 import { isKeyType, type KeyTypeName, keyType } from './key-types.ts';

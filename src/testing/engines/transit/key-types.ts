@@ -1,3 +1,4 @@
+import type { CurveName } from '../../engine-parts/ecdsa.ts';
 import type { Flavor } from '../../wire/flavor.ts';
 
 /** How a type encrypts: with associated data, with RSA, or not at all. */
@@ -30,8 +31,6 @@ export interface KeyTypeFacts {
   /** The number in a backup. */
   readonly code: { readonly openbao: number; readonly vault: number };
 }
-
-export type CurveName = 'P-256' | 'P-384' | 'P-521';
 
 const cipher = { encryption: true, signing: false, derivation: true } as const;
 const signer = { encryption: false, signing: true, derivation: false } as const;

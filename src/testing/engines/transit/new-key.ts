@@ -1,12 +1,11 @@
-import { createPrivateKey, createPublicKey } from 'node:crypto';
+import { createPublicKey } from 'node:crypto';
 import type { Random } from '../../controls/seeded-random.ts';
+import { type CurveName, curvePem, newScalar } from '../../engine-parts/ecdsa.ts';
+import { ed25519Key } from '../../engine-parts/ed25519.ts';
+import { newRsaKey } from '../../engine-parts/rsa-key.ts';
 import { toBase64 } from '../../wire/go-base64.ts';
-import { base64UrlOf } from './big-integers.ts';
-import { coordinateBytes, newScalar, publicPoint } from './ecdsa.ts';
-import { ed25519Key } from './ed25519.ts';
 import { KeyFailure } from './key-failure.ts';
-import { type CurveName, type KeyTypeName, keyType } from './key-types.ts';
-import { newRsaKey } from './rsa-key.ts';
+import { type KeyTypeName, keyType } from './key-types.ts';
 import { type KeyVersion, type TransitKey, versionOf } from './transit-key.ts';
 
 const hmacKeyBytes = 32;
@@ -84,23 +83,6 @@ function newVersion(type: KeyTypeName, keySize: number, createdMs: number, rando
 
 function newCurveKey(curve: CurveName, random: Random): string {
   return curvePem(curve, newScalar(curve, random));
-}
-
-/** The PEM of a private key on a curve, as exports show it. */
-export function curvePem(curve: CurveName, scalar: bigint): string {
-  const size = coordinateBytes(curve);
-  const [x, y] = publicPoint(curve, scalar);
-  const jwk = {
-    kty: 'EC',
-    crv: curve,
-    d: base64UrlOf(scalar, size),
-    x: base64UrlOf(x, size),
-    y: base64UrlOf(y, size),
-  };
-  return createPrivateKey({ key: jwk, format: 'jwk' })
-    .export({ type: 'sec1', format: 'pem' })
-    .toString()
-    .trim();
 }
 
 /** The public half of a PEM, as keys show it. */

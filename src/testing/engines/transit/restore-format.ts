@@ -1,9 +1,10 @@
+import { curvePem } from '../../engine-parts/ecdsa.ts';
+import { rsaPem } from '../../engine-parts/rsa-key.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { keyType, keyTypeOfCode } from './key-types.ts';
-import { curvePem, publicPem } from './new-key.ts';
-import { rsaPem } from './rsa-key.ts';
+import { publicPem } from './new-key.ts';
 import type { BackupInfo, KeyVersion, TransitKey } from './transit-key.ts';
 
 /** Restores a key from a backup of this product. Throws for key types that the fake does not support. */

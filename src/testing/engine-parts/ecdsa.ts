@@ -1,7 +1,8 @@
-import { createECDH } from 'node:crypto';
-import type { Random } from '../../controls/seeded-random.ts';
-import { inverse, modulo, toBigInt, toBytes } from './big-integers.ts';
-import type { CurveName } from './key-types.ts';
+import { createECDH, createPrivateKey } from 'node:crypto';
+import type { Random } from '../controls/seeded-random.ts';
+import { base64UrlOf, inverse, modulo, toBigInt, toBytes } from './big-integers.ts';
+
+export type CurveName = 'P-256' | 'P-384' | 'P-521';
 
 interface Curve {
   readonly openssl: string;
@@ -150,4 +151,21 @@ function addAffine([x, y, z]: Jacobian, [px, py]: readonly [bigint, bigint], pri
   const v = (x * hh) % prime;
   const nextX = modulo(r * r - hhh - 2n * v, prime);
   return [nextX, modulo(r * (v - nextX) - y * hhh, prime), modulo(z * h, prime)];
+}
+
+/** The PEM of a private key on a curve, as exports show it. */
+export function curvePem(curve: CurveName, scalar: bigint): string {
+  const size = coordinateBytes(curve);
+  const [x, y] = publicPoint(curve, scalar);
+  const jwk = {
+    kty: 'EC',
+    crv: curve,
+    d: base64UrlOf(scalar, size),
+    x: base64UrlOf(x, size),
+    y: base64UrlOf(y, size),
+  };
+  return createPrivateKey({ key: jwk, format: 'jwk' })
+    .export({ type: 'sec1', format: 'pem' })
+    .toString()
+    .trim();
 }

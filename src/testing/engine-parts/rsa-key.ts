@@ -1,6 +1,6 @@
 import { checkPrimeSync, createPrivateKey } from 'node:crypto';
-import type { Random } from '../../controls/seeded-random.ts';
-import { seededRandom } from '../../controls/seeded-random.ts';
+import type { Random } from '../controls/seeded-random.ts';
+import { seededRandom } from '../controls/seeded-random.ts';
 import { base64UrlOf, inverse, toBigInt } from './big-integers.ts';
 
 const exponent = 65537n;

@@ -1,8 +1,8 @@
-import type { Call } from '../../endpoint/engine.ts';
-import type { Fields, FieldValue, InputOf } from '../../endpoint/fields.ts';
-import type { Flavor } from '../../wire/flavor.ts';
-import type { Json, JsonObject } from '../../wire/json.ts';
-import { UnsupportedByFake } from '../../wire/unsupported.ts';
+import type { Call } from '../endpoint/engine.ts';
+import type { Fields, FieldValue, InputOf } from '../endpoint/fields.ts';
+import type { Flavor } from '../wire/flavor.ts';
+import type { Json, JsonObject } from '../wire/json.ts';
+import { UnsupportedByFake } from '../wire/unsupported.ts';
 
 /** A value for every field. */
 export type Settings<F extends Fields> = { readonly [Name in keyof F]: FieldValue<F[Name]> };

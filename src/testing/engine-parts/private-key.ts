@@ -1,11 +1,10 @@
-import type { Random } from '../../controls/seeded-random.ts';
-import { refuse } from '../../wire/refusal.ts';
-import { UnsupportedByFake } from '../../wire/unsupported.ts';
-import { toPem } from '../../x509/der.ts';
-import { newScalar } from '../transit/ecdsa.ts';
-import { ed25519Pkcs8 } from '../transit/ed25519.ts';
-import { curvePem } from '../transit/new-key.ts';
-import { newRsaKey } from '../transit/rsa-key.ts';
+import type { Random } from '../controls/seeded-random.ts';
+import { refuse } from '../wire/refusal.ts';
+import { UnsupportedByFake } from '../wire/unsupported.ts';
+import { toPem } from '../x509/der.ts';
+import { curvePem, newScalar } from './ecdsa.ts';
+import { ed25519Pkcs8 } from './ed25519.ts';
+import { newRsaKey } from './rsa-key.ts';
 
 export type KeyKind = { readonly key_type?: string; readonly key_bits?: number };
 
