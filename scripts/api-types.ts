@@ -8,7 +8,7 @@ import { realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { startClouds } from '../test/logins/cloud-stand-ins.ts';
 import { fullVault } from '../test/logins/plugin-server.ts';
-import { type FlavorId, flavorIdOf, flavorIds, flavors } from '../test/servers/flavors.ts';
+import { type FlavorId, flavorIdOf, flavors, recordedFlavorIds } from '../test/servers/flavors.ts';
 import { installServer } from '../test/servers/install-server.ts';
 import { createDoomedFolder } from '../test/servers/reaper.ts';
 import type { Sample } from './api/answers.ts';
@@ -63,7 +63,7 @@ async function record(id: FlavorId): Promise<void> {
 
 async function main(): Promise<void> {
   const wanted = process.argv.slice(2);
-  for (const id of wanted[0] === 'all' ? flavorIds : wanted.map(flavorIdOf)) await record(id);
+  for (const id of wanted[0] === 'all' ? recordedFlavorIds : wanted.map(flavorIdOf)) await record(id);
   const text = writeTypes(readServers(), readAnswers());
   writeFileSync(new URL('../src/api/engines.ts', import.meta.url), text);
 }

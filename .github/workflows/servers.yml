@@ -21,10 +21,9 @@ jobs:
           - openbao-2.7.1
           - openbao-2.7.0
           - openbao-2.6.1
-          - vault-2.0.1
-          - vault-1.21.4
           - vault-1.21.3
           - vault-1.21.2
+          - vault-1.21.0
           - vault-1.19.0
     env:
       VAULT_LIFECYCLE_SERVERS: ${{ matrix.server }}
@@ -33,6 +32,8 @@ jobs:
         with: { persist-credentials: false }
       - uses: actions/setup-node@v5
         with: { node-version: 20 }
+      - uses: actions/setup-go@v6
+        with: { go-version: stable, cache: false }
       - uses: mamba-org/setup-micromamba@v2
       - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends age postgresql tinyproxy-bin
       - run: npm ci

@@ -26,8 +26,8 @@ describe('the manual', () => {
         .filter(row => row[2] === when)
         .map(([name]) => name?.toLowerCase().replace(' ', '-'));
     const further = knownFlavorIds.filter(id => !flavorIds.includes(id));
-    expect(listed('every change')).toEqual(flavorIds);
-    expect(listed('every week and release')).toEqual(further);
+    expect(listed('`.ci/run`')).toEqual(flavorIds);
+    expect(listed('by name')).toEqual(further);
     expect(textOf('.github/workflows/servers.yml').match(/(?<=- )(?:openbao|vault)-.*/g)).toEqual(further);
   });
 

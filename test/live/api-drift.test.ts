@@ -3,12 +3,12 @@ import { partsOf } from '../../scripts/api/operation.ts';
 import { startApi } from '../../scripts/api/record-server.ts';
 import { readTable } from '../api/read-table.ts';
 import { targets } from '../contract/target-ids.ts';
-import { flavorIds } from '../servers/flavors.ts';
+import { recordedFlavorIds } from '../servers/flavors.ts';
 import { describeOnServers } from '../servers/vitest/index.ts';
 
 describeOnServers('the table of operations', flavor => {
   /** The table is made from three servers. Any other is compared with the nearest of them. */
-  const recorded = flavorIds.find(id => targets[id].line === targets[flavor.id].line);
+  const recorded = recordedFlavorIds.find(id => targets[id].line === targets[flavor.id].line);
 
   /** Vault names a community and an enterprise edition; one document has the operations of both. */
   const isOn = (on: readonly string[]): boolean =>

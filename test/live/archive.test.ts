@@ -69,7 +69,7 @@ async function readValue(node: ServerNode, token: string, name: string): Promise
 
 /** What `vault operator raft snapshot inspect` says; undefined where there is no Vault on this machine. */
 function inspectedByVault(archive: Uint8Array): InspectOutput | undefined {
-  const vault = serverAvailable('vault-1.21.0');
+  const vault = serverAvailable('vault-1.21.4');
   if (!vault.ok) return undefined;
   const folder = mkdtempSync(join(tmpdir(), 'archive-test-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));

@@ -2,7 +2,7 @@
  * Runs the functional tests inside Debian's python3-castellan against the launcher and the real servers, and prints
  * how many pass.
  *
- *   npx tsx test/outside/castellan.ts [fake-bao fake-vault openbao-2.7.2 openbao-2.6.2 vault-1.21.0]
+ *   npx tsx test/outside/castellan.ts [fake-bao fake-vault openbao-2.7.2 openbao-2.6.2 vault-1.21.4]
  *
  * Downloads the Debian packages with apt-get into a temporary folder and unpacks them there; nothing is installed.
  * Where there is no apt-get with these packages it says that it did not run, and why.

@@ -38,13 +38,13 @@ try {
     await drive(`fake of ${flavor}`, urls[0] as string);
     await close();
   }
-  for (const flavor of ['openbao-2.7.2', 'openbao-2.6.2', 'vault-1.21.0'] as const) {
+  for (const flavor of ['openbao-2.7.2', 'openbao-2.6.2', 'vault-1.21.4'] as const) {
     await using cluster = await startCluster({ flavor, nodes: 1 });
     await drive(flavor, cluster.first.address);
   }
   noteFigure(
     "HashiCorp's Go client",
-    'as it should be: 3 flavours of the fake, OpenBao 2.7.2 and 2.6.2, Vault 1.21.0',
+    'as it should be: 3 flavours of the fake, OpenBao 2.7.2 and 2.6.2, Vault 1.21.4',
     true,
   );
 } finally {

@@ -2,7 +2,7 @@
  * Runs the tests that ship inside the npm package hashi-vault-js 0.5.1, as far as they are about what the fake does,
  * against the launcher and the real servers, and prints how many pass.
  *
- *   npx tsx test/outside/hashi-vault-js.ts [fake-bao fake-vault openbao-2.7.2 openbao-2.6.2 vault-1.21.0]
+ *   npx tsx test/outside/hashi-vault-js.ts [fake-bao fake-vault openbao-2.7.2 openbao-2.6.2 vault-1.21.4]
  *
  * Installs the package and jest from npm into a temporary folder. Knows what the tests want to find on the server; the
  * fake does not.

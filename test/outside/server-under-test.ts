@@ -15,14 +15,14 @@ export const serverKinds = [
   'fake-vault',
   'openbao-2.7.2',
   'openbao-2.6.2',
-  'vault-1.21.0',
+  'vault-1.21.4',
 ] as const;
 export type ServerKind = (typeof serverKinds)[number];
 
 /** The real server that a fake stands for. */
 const realOf: Partial<Record<ServerKind, ServerKind>> = {
   'fake-bao': 'openbao-2.7.2',
-  'fake-vault': 'vault-1.21.0',
+  'fake-vault': 'vault-1.21.4',
 };
 
 /** Prints where a fake and its real server, asked in the same run, do not fail the same tests; the exit code and what it returns tell too. */

@@ -51,8 +51,16 @@ function vault(version: VaultVersion): Flavor {
   };
 }
 
-/** The servers that every change is tested on, and that the fake imitates. */
-export const flavorIds: readonly FlavorId[] = ['openbao-2.7.2', 'openbao-2.6.2', 'vault-1.21.0'];
+/** The servers that every change is tested on. */
+export const flavorIds: readonly FlavorId[] = [
+  'openbao-2.7.2',
+  'openbao-2.6.2',
+  'vault-2.0.1',
+  'vault-1.21.4',
+];
+
+/** The servers that the fake and the table of operations were recorded from. */
+export const recordedFlavorIds: readonly FlavorId[] = ['openbao-2.7.2', 'openbao-2.6.2', 'vault-1.21.0'];
 
 /** With those that run only when they are named, as the workflow `servers.yml` does. */
 export const knownFlavorIds = Object.keys(flavors) as readonly FlavorId[];
