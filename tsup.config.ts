@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname, relative, resolve, sep } from 'node:path';
-import { type Plugin, transform } from 'esbuild';
-import { defineConfig, type Options } from 'tsup';
+import type { Plugin } from 'esbuild';
+import { defineConfig } from 'tsup';
 
 /** With what the client shares with both transports. */
 const core = [
@@ -69,38 +69,18 @@ const wholeRooms: Plugin = {
   },
 };
 
-/**
- * The client's code stays readable, without the doc comments that its declarations have. The fake is minified with its
- * names kept: only tests load it, and it is half of the code.
- */
-const smaller: NonNullable<Options['plugins']>[number] = {
-  name: 'smaller',
-  async renderChunk(code) {
-    const minify = (text: string) =>
-      transform(text, { minify: true, keepNames: true, lineLimit: 120, target });
-    const minified = await minify(code);
-    if (code.includes('\n// src/testing/')) return minified;
-    const bare = code.replaceAll(/^ +\/\*\*\s.*?\*\/\n/gms, '');
-    if ((await minify(bare)).code !== minified.code) throw new Error('a string was taken for a doc comment');
-    return { code: bare };
-  },
-};
-
-/** Below `await using`, so that it is written out for Node 20. */
-const target = 'node20';
-
 const config: ReturnType<typeof defineConfig> = defineConfig({
   entry: Object.keys(entries),
   format: 'esm',
   platform: 'neutral',
   external: ['#platform', /^node:/],
   esbuildPlugins: [wholeRooms],
-  plugins: [smaller],
-  target,
+  // Below `await using`, so that it is written out for Node 20.
+  target: 'node20',
   // Classes that two subpaths share exist once, in a file of their own; `instanceof` holds across subpaths.
   splitting: true,
   treeshake: false,
-  // The client's code is readable as it is; maps would point at sources that are not in the package.
+  // The code is readable as it is; maps would point at sources that are not in the package.
   sourcemap: false,
   removeNodeProtocol: false,
   clean: true,

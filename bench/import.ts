@@ -8,8 +8,6 @@ export interface ImportCost {
   readonly subpath: string;
   readonly ms: number;
   readonly rssMiB: number;
-  /** What Node itself takes to start: more on a slow or busy machine. */
-  readonly nodeMs: number;
 }
 
 const run = promisify(execFile);
@@ -20,11 +18,10 @@ const program = `
 const started = performance.now();
 await import(process.argv[1]);
 const ms = performance.now() - started;
-console.log(JSON.stringify({ started, ms, rss: process.memoryUsage().rss }));
+console.log(JSON.stringify({ ms, rss: process.memoryUsage().rss }));
 `;
 
 interface Run {
-  readonly started: number;
   readonly ms: number;
   readonly rss: number;
 }
@@ -53,7 +50,6 @@ export async function measureImport(subpath: string, file: string, folder: URL =
     subpath,
     ms: Math.min(...costs.map(cost => cost.ms)) - Math.min(...bare.map(cost => cost.ms)),
     rssMiB: (median(costs.map(cost => cost.rss)) - median(bare.map(cost => cost.rss))) / 2 ** 20,
-    nodeMs: Math.min(...bare.map(({ started }) => started)),
   };
 }
 

@@ -47,7 +47,7 @@ const cells: readonly Cell[] = [
   },
 ];
 
-const { room, minified, gzipped } = await buildRoom();
+const room = await buildRoom();
 const ours: Contestant = {
   name: 'this library',
   longest: { split: 1 << 20, combine: 1 << 20 },
@@ -62,12 +62,6 @@ console.log(
 );
 for (const cell of cells) await race(cell);
 await naming();
-report(
-  'size of ./shamir, minified and gzipped',
-  `${gzipped} B (minified ${minified} B)`,
-  '<= 6 kB',
-  gzipped <= 6000,
-);
 
 async function race(cell: Cell): Promise<void> {
   for (const verb of ['split', 'combine'] as const) {

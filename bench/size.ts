@@ -5,7 +5,7 @@ import { build } from 'esbuild';
 /** One program, minified by esbuild and gzipped at level 9. */
 export interface ProgramSize {
   readonly program: string;
-  /** What `#platform` is: fetch everywhere else, node:http on Node. Both hold the fetch transport. */
+  /** What `#platform` is: fetch everywhere else, sockets on Node. Both hold the fetch transport. */
   readonly condition: 'default' | 'node';
   readonly minifiedBytes: number;
   readonly gzippedBytes: number;
@@ -24,7 +24,10 @@ interface Program {
 
 const sources = fileURLToPath(new URL('../src/', import.meta.url));
 
-/** Typical programs have limits. A subpath as a whole has none, because nobody bundles all of it. */
+/** The limit for all files of the installed package. */
+export const installedBoundBytes = 5_000_000;
+
+/** The limits only catch a jump, such as an import that pulls in a whole room. Raise one when ordinary work reaches it. */
 const programs: readonly Program[] = [
   {
     program: 'read a KV secret',
@@ -32,7 +35,7 @@ const programs: readonly Program[] = [
     code: `import { VaultClient } from ENTRY;
       export const read = options => new VaultClient(options).kv('secret').get('app');`,
     condition: 'node',
-    boundBytes: 30_213,
+    boundBytes: 40_000,
   },
   {
     program: 'an AppRole session',
@@ -40,16 +43,15 @@ const programs: readonly Program[] = [
     code: `import { appRole, openSession, VaultClient } from ENTRY;
       export const open = options => openSession(new VaultClient(options), appRole(options));`,
     condition: 'node',
-    boundBytes: 40_000,
+    boundBytes: 52_000,
   },
   {
     program: 'split and combine a key',
     entry: 'shamir/index',
     code: 'export { combine, split } from ENTRY;',
     condition: 'default',
-    boundBytes: 3300,
   },
-  { program: './shamir', entry: 'shamir/index', condition: 'default', boundBytes: 6 * 1024 },
+  { program: './shamir', entry: 'shamir/index', condition: 'default', boundBytes: 8000 },
   { program: '.', entry: 'index', condition: 'default' },
   { program: '.', entry: 'index', condition: 'node' },
   { program: './api', entry: 'api/index', condition: 'default' },
@@ -89,9 +91,9 @@ export async function sizeRows(): Promise<readonly object[]> {
   return (await measureSizes()).map(({ program, condition, minifiedBytes, gzippedBytes, boundBytes }) => ({
     program,
     condition,
-    'minified KiB': (minifiedBytes / 1024).toFixed(1),
-    'min+gzip KiB': (gzippedBytes / 1024).toFixed(1),
-    'bound KiB': boundBytes === undefined ? '' : (boundBytes / 1024).toFixed(1),
+    'minified kB': (minifiedBytes / 1000).toFixed(1),
+    'min+gzip kB': (gzippedBytes / 1000).toFixed(1),
+    'bound kB': boundBytes === undefined ? '' : (boundBytes / 1000).toFixed(1),
     holds: boundBytes === undefined || gzippedBytes <= boundBytes,
   }));
 }

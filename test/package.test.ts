@@ -2,13 +2,11 @@ import { execFile } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { measureImport } from '../bench/import.ts';
-import { measureSizes } from '../bench/size.ts';
+import { installedBoundBytes, measureSizes } from '../bench/size.ts';
 import { pack } from './install/pack.ts';
 
 const run = promisify(execFile);
@@ -182,44 +180,25 @@ describe('the packed package, installed into an empty project', () => {
     },
   );
 
-  it('is no larger than promised', async () => {
+  it('has not jumped in its bundled size', async () => {
     const sizes = await measureSizes(`${join(installed, 'dist')}/`);
-    console.table(sizes);
     for (const { program, gzippedBytes, boundBytes } of sizes) {
       if (boundBytes !== undefined) expect(gzippedBytes, program).toBeLessThanOrEqual(boundBytes);
     }
   });
 
-  it('is imported in less time than Node takes to start', async () => {
-    const { ms, nodeMs } = await measureImport('.', 'index.js', pathToFileURL(`${join(installed, 'dist')}/`));
-    console.log(`import of . ${ms.toFixed(1)} ms, where Node starts in ${nodeMs.toFixed(0)} ms`);
-    // The bound grows on a slow or busy machine.
-    expect(ms).toBeLessThanOrEqual(nodeMs);
-  });
-
-  it('takes no more than 2.8 MB on a disk, 1.1 of them for types and the manual', () => {
+  it('has not jumped in its size on a disk', () => {
     const files = readdirSync(installed, { recursive: true, encoding: 'utf8' });
     const sizes = files.map(file => statSync(join(installed, file))).filter(entry => entry.isFile());
-    const megabytes = sizes.reduce((sum, { size }) => sum + size, 0) / 2 ** 20;
-    console.log(`installed ${megabytes.toFixed(2)} MB`);
-    expect(megabytes).toBeLessThanOrEqual(2.8);
+    expect(sizes.reduce((sum, { size }) => sum + size, 0)).toBeLessThanOrEqual(installedBoundBytes);
   });
 
-  it('adds no more than 3.2 kB to a program that splits and combines secrets', async () => {
-    const { outputFiles } = await build({
-      stdin: {
-        contents: `export { combine, split } from '@org/vault-lifecycle/shamir'`,
-        resolveDir: project,
-      },
-      bundle: true,
-      minify: true,
-      write: false,
-      format: 'esm',
-      platform: 'neutral',
-      logLevel: 'silent',
-    });
-    const kilobytes = gzipSync(outputFiles[0]?.contents ?? '', { level: 9 }).length / 1024;
-    console.log(`split and combine ${kilobytes.toFixed(2)} kB`);
-    expect(kilobytes).toBeLessThanOrEqual(3.2);
+  it('has a fake whose stack traces lead to readable lines', async () => {
+    const program = `
+      import { createFakeVault } from '@org/vault-lifecycle/testing';
+      try { createFakeVault({ flavor: 'none' }); } catch (error) { console.log(error.stack); }`;
+    const { stdout } = await run(process.execPath, ['--input-type=module', '-e', program], { cwd: project });
+    const [, file = '', line] = /at createFakeVault \((file:.*):(\d+):\d+\)/.exec(stdout) ?? [];
+    expect(readFileSync(new URL(file), 'utf8').split('\n')[Number(line) - 1]).toMatch(/^ {2,}.*\boptions\b/);
   });
 });

@@ -1,7 +1,6 @@
 import { InvalidInputError } from './errors.ts';
 
 const shown = '[secret]';
-const inspect = Symbol.for('nodejs.util.inspect.custom');
 
 /**
  * A string that never appears in logs: it prints as `[secret]` in templates, JSON, `console.log` and `util.inspect`. Only
@@ -20,8 +19,6 @@ export class Secret {
 
   constructor(value: string) {
     this.#value = value;
-    // Not in a static block, which would keep this class in bundles that do not use it.
-    if (!(inspect in this)) Reflect.defineProperty(Secret.prototype, inspect, { value: () => shown });
   }
 
   /** Returns the string itself. */
@@ -36,6 +33,11 @@ export class Secret {
 
   /** Returns `[secret]`, so that logs in JSON do not show it either. */
   toJSON(): string {
+    return shown;
+  }
+
+  /** @internal */
+  [Symbol.for('nodejs.util.inspect.custom')](): string {
     return shown;
   }
 }

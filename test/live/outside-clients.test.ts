@@ -4,8 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { afterAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { createFakeCluster, createFakeVault, type Flavor } from '../../src/testing/index.ts';
+import { notRun } from '../needs-program.ts';
 
 const run = promisify(execFile);
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -15,7 +16,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const clients: readonly { readonly id: string; readonly binary: string; readonly flavor: Flavor }[] = [
   { id: 'openbao-2.7.2', binary: 'bao', flavor: 'openbao-2.7' },
   { id: 'openbao-2.6.2', binary: 'bao', flavor: 'openbao-2.6' },
-  { id: 'vault-1.21.0', binary: 'vault', flavor: 'vault-1.21' },
+  { id: 'vault-1.21.4', binary: 'vault', flavor: 'vault-1.21' },
 ];
 
 /** The real command line, talking to a URL. Gives its output; `fails` gives what it said when it ended with an error. */
@@ -37,9 +38,11 @@ function cli(path: string, url: string, token: string) {
 
 describe.each(clients)('the command line of $id, as it is', ({ id, binary, flavor }) => {
   const path = join(root, '.servers', id, binary);
-  const available = existsSync(path);
+  beforeEach(context => {
+    if (!existsSync(path)) notRun(context, id);
+  });
 
-  test.skipIf(!available)('works with kv, policies, AppRole, tokens and wrapping on the fake', async () => {
+  test('works with kv, policies, AppRole, tokens and wrapping on the fake', async () => {
     await using vault = createFakeVault({ flavor, rootToken: 'root' });
     const { url } = await vault.listen();
     const { text, json, fails } = cli(path, url, 'root');
@@ -78,7 +81,7 @@ describe.each(clients)('the command line of $id, as it is', ({ id, binary, flavo
     expect((await text('operator', 'key-status')).split('\n')[0]).toMatch(/^Key Term +1$/);
   });
 
-  test.skipIf(!available)('enables audit where the product lets it', async () => {
+  test('enables audit where the product lets it', async () => {
     await using vault = createFakeVault({ flavor, rootToken: 'root' });
     const { url } = await vault.listen();
     const { text, json, fails } = cli(path, url, 'root');
@@ -97,7 +100,7 @@ describe.each(clients)('the command line of $id, as it is', ({ id, binary, flavo
     }
   });
 
-  test.skipIf(!available)('initializes, unseals and looks after a raft cluster on the fake', async () => {
+  test('initializes, unseals and looks after a raft cluster on the fake', async () => {
     await using cluster = createFakeCluster({ flavor, seed: 3 });
     const { urls } = await cluster.listen();
     const [first = '', second = ''] = urls;
@@ -135,7 +138,7 @@ describe.each(clients)('the command line of $id, as it is', ({ id, binary, flavo
   });
 
   // OpenBao's command line has no inspect
-  test.skipIf(!available || flavor !== 'vault-1.21')('looks into a snapshot of the fake', async () => {
+  test.skipIf(flavor !== 'vault-1.21')('looks into a snapshot of the fake', async () => {
     await using cluster = createFakeCluster({ flavor, nodes: 1 });
     const { rootToken } = cluster.initAndUnseal();
     const { url } = await cluster.listen();

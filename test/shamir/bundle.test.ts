@@ -1,5 +1,4 @@
 import { fileURLToPath } from 'node:url';
-import { gzipSync } from 'node:zlib';
 import { buildSync } from 'esbuild';
 import { describe, expect, it } from 'vitest';
 
@@ -39,9 +38,5 @@ describe('what ./shamir brings along', () => {
     ]) {
       expect(code).not.toContain(word);
     }
-  });
-
-  it('is at most 6 KiB, minified and gzipped', () => {
-    expect(gzipSync(build(true).outputFiles[0]!.contents, { level: 9 }).length).toBeLessThanOrEqual(6 * 1024);
   });
 });

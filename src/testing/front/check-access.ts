@@ -1,10 +1,9 @@
-import type { NeededAccess } from '../controls/request-log.ts';
 import { endpointOf } from '../endpoint/route-index.ts';
 import type { Decision } from '../policy/decision.ts';
-import type { TokenEntry } from '../records/token.ts';
 import { inCidrs } from '../server/cidr.ts';
 import { multiError, Refusal, refuseMulti } from '../wire/refusal.ts';
 import type { LogicalExchange } from './logical-exchange.ts';
+import { neededAccess } from './needed-access.ts';
 
 const denied: Decision = { allowed: false, root: false, sudo: false, granting: [] };
 const open: Decision = { allowed: true, root: false, sudo: false, granting: [] };
@@ -81,28 +80,4 @@ function orRefusal<T>(work: () => T): T | Refusal {
     if (error instanceof Refusal) return error;
     throw error;
   }
-}
-
-/** What a policy must grant for a request that was allowed. `undefined` if no policy has a say in it. */
-function neededAccess(exchange: LogicalExchange, caller: TokenEntry, path: string): NeededAccess | undefined {
-  const { operation, hit } = exchange;
-  if (operation === 'help' || operation === 'header' || caller.policies.includes('response-wrapping'))
-    return undefined;
-  const sudo = endpointOf(hit)?.sudo === true || usesSudo(exchange, caller);
-  return { path, capabilities: sudo ? [operation, 'sudo'] : [operation] };
-}
-
-/** Some endpoints check for `sudo` themselves, depending on what is asked of them. */
-function usesSudo({ input: { path, data }, decision }: LogicalExchange, caller: TokenEntry): boolean {
-  if (!decision?.root && !decision?.sudo) return false;
-  if (path === 'auth/token/revoke-orphan') return true;
-  if (path.startsWith('sys/namespaces/api-lock/unlock')) return !data['unlock_key'];
-  if (!path.startsWith('auth/token/create')) return false;
-  if (data['id'] || /[1-9]/.test(String(data['period']))) return true;
-  // a role decides about the parent and the policies
-  if (path.startsWith('auth/token/create/')) return false;
-  if (data['no_parent'] === true && path === 'auth/token/create') return true;
-  return [data['policies'] ?? []]
-    .flat()
-    .some(name => name !== 'default' && !caller.policies.includes(String(name)));
 }

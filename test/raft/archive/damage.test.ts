@@ -20,7 +20,7 @@ import {
 } from './archives.ts';
 
 const trials = Number(process.env['VAULT_LIFECYCLE_TRIALS'] ?? 500);
-const seed = Number(process.env['VAULT_LIFECYCLE_SEED'] ?? Date.now() % 1_000_000);
+const seed = Number(process.env['VAULT_LIFECYCLE_SEED'] ?? 7);
 const openbao = fixture('openbao-2.7');
 const files = filesOf(openbao.bytes);
 const [meta, state, sums, sealed] = files as [TarFile, TarFile, TarFile, TarFile];

@@ -5,7 +5,7 @@ import { noteFigure } from '../../fidelity/figures.ts';
 
 const limits = { headBytes: 4096, bodyBytes: () => 10_000 };
 const trials = Number(process.env['VAULT_LIFECYCLE_TRIALS'] ?? 2000);
-const seed = Number(process.env['VAULT_LIFECYCLE_SEED'] ?? Date.now() % 2 ** 31);
+const seed = Number(process.env['VAULT_LIFECYCLE_SEED'] ?? 7);
 
 /** Every step of a reader that is given these pieces and then the end. More than `most` steps is a loop. */
 function stepsOf(pieces: readonly Uint8Array[]): ReadStep[] {

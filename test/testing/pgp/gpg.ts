@@ -1,20 +1,17 @@
-import { execFile, spawnSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { beforeEach } from 'vitest';
+import { needsProgram } from '../../needs-program.ts';
 
 const run = promisify(execFile);
 const quiet = ['--batch', '--quiet', '--no-tty', '--pinentry-mode', 'loopback', '--passphrase', ''];
 
 /** Skips every test of a file where gpg cannot be had, and says so. */
 export function skipWithoutGpg(): void {
-  const { error, status } = spawnSync('gpg', ['--version'], { stdio: 'ignore' });
-  if (error === undefined && status === 0) return;
-  const reason = 'gpg is missing: install GnuPG to see that it decrypts what the fake has encrypted';
-  console.log(`NOT RUN: ${reason}`);
-  beforeEach(({ skip }) => skip(reason));
+  beforeEach(({ skip }) => needsProgram({ skip }, 'gpg'));
 }
 
 /** A GnuPG with a home of its own, and nothing of the machine's. */

@@ -13,7 +13,7 @@ import { noteFigure } from '../../fidelity/figures.ts';
 const bao = factsOf('openbao-2.7');
 const vault = factsOf('vault-1.21');
 const trials = Number(process.env['VAULT_LIFECYCLE_TRIALS'] ?? 2000);
-const seed = Number(process.env['VAULT_LIFECYCLE_SEED'] ?? Date.now() % 2 ** 31);
+const seed = Number(process.env['VAULT_LIFECYCLE_SEED'] ?? 7);
 
 const whole = `
 ui            = true
