@@ -42,7 +42,8 @@ test('04-backup saves, verifies, restores on a throw-away server and says so', {
 
 test('the demo does the whole job on the fake and prints no secret', { timeout: 240_000 }, async () => {
   const { stdout } = await program('demo.ts');
-  expect(stdout).toContain('a snapshot was taken and verified');
+  expect(stdout).toMatch(/A snapshot of \d+ bytes is taken and verified/);
+  expect(stdout).toMatch(/still reads version 1, and node-?[23] takes over/);
   expect(stdout).toContain('the root token is revoked');
   expect(stdout).not.toMatch(/\b(s|hvs|hvb)\.[A-Za-z0-9]{20,}/);
 });
