@@ -10,8 +10,16 @@ const startingWith = (prefix: string): string[] => pages.filter(page => page.sta
 
 /** A page that no group names appears under "More". */
 const groups: Readonly<Record<string, readonly string[]>> = {
-  Start: ['index', 'install', 'secrets', 'service', 'logins', 'connections', 'testing'],
-  'Engines and access': ['transit', 'certificates', 'database', 'policies', 'administration', 'api'],
+  Start: ['index', 'install', 'calls', 'secrets', 'service', 'logins', 'connections', 'testing'],
+  'Engines and access': [
+    'transit',
+    'certificates',
+    'database',
+    'tokens',
+    'policies',
+    'administration',
+    'api',
+  ],
   'Run a cluster': [
     'configuration',
     'bootstrap',
@@ -44,9 +52,12 @@ export const sidebar: DefaultTheme.SidebarItem[] = [
     .filter(({ items }) => items.length > 0),
   {
     text: 'Reference',
-    items: subpaths.map(({ specifier, page }) => ({
-      text: specifier.replace(`${manifest.name}/`, '…/'),
-      link: `/reference/${page}`,
-    })),
+    items: [
+      { text: 'By task', link: '/reference/' },
+      ...subpaths.map(({ specifier, page }) => ({
+        text: specifier.replace(`${manifest.name}/`, '…/'),
+        link: `/reference/${page}`,
+      })),
+    ],
   },
 ];

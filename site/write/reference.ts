@@ -10,6 +10,7 @@ import {
 import { MarkdownPageEvent, ModuleRouter, type PluginOptions } from 'typedoc-plugin-markdown';
 import { root, subpaths } from '../project.ts';
 import { type PublicFunction, publicFunctions, qualifiedName } from './public-functions.ts';
+import { tasksPage } from './tasks.ts';
 
 const options: TypeDocOptions & PluginOptions = {
   plugin: ['typedoc-plugin-markdown'],
@@ -64,19 +65,8 @@ export async function writeReference(out: string): Promise<PublicFunction[]> {
   });
   await app.generateOutputs(project);
   if (app.logger.hasErrors()) throw new Error('TypeDoc could not write the reference');
-  writeFileSync(join(out, 'index.md'), indexPage(project));
+  writeFileSync(join(out, 'index.md'), tasksPage(project));
   return publicFunctions(project);
-}
-
-/** Lists the functions and classes of each subpath, for readers who know a name but not where to import it from. */
-function indexPage(project: ProjectReflection): string {
-  const sections = subpaths.map(({ specifier, page }) => {
-    const module = project.children?.find(({ name }) => name === page);
-    const values = module?.getChildrenByKind(ReflectionKind.Function | ReflectionKind.Class) ?? [];
-    const links = values.map(({ name }) => `[${name}](${page}.md#${name})`);
-    return `## [${specifier}](${page}.md)\n\n${links.join(', ')}\n`;
-  });
-  return ['---\nsearch: false\n---\n\n# Reference\n', ...sections].join('\n');
 }
 
 /** Makes `#Kv2.list` in place of `#list-7`, which would mean another method in the next release. */
