@@ -3,9 +3,6 @@ import type { TestProjectInlineConfiguration, ViteUserConfigFnObject } from 'vit
 import { type Entry, fakeTargets, type TargetId, targets } from './test/contract/target-ids.ts';
 import { type FlavorId, selectedFlavors } from './test/servers/flavors.ts';
 
-/** A machine that is busy with other things fails what it would not: one more try where a run says so, and it is named. */
-const retry = Number(process.env['VAULT_LIFECYCLE_RETRY'] ?? 0);
-
 /** Vitest leaves one processor free, half of a machine that has two. */
 const processors = availableParallelism();
 
@@ -46,7 +43,7 @@ function unitProject(): TestProjectInlineConfiguration {
       name: 'unit',
       include: ['test/**/*.test.ts'],
       exclude: ['**/node_modules/**', 'test/live/**', 'test/long/**', 'test/neighbours/**'],
-      retry,
+      setupFiles: ['test/property-seed.ts'],
       maxWorkers: processors,
       // Files of one worker share what they import, which takes a third of the time of this project otherwise.
       isolate: false,
@@ -106,14 +103,13 @@ function contractProject(id: TargetId, entry: Entry): TestProjectInlineConfigura
         entry === 'leader'
           ? ['test/contract/*.contract.ts']
           : throughAnyNode.map(name => `test/contract/${name}.contract.ts`),
-      setupFiles: ['test/contract/setup.ts'],
+      setupFiles: ['test/property-seed.ts', 'test/contract/setup.ts'],
       provide: { target: id, entry },
       // Files of one worker share the servers they start.
       isolate: false,
-      retry,
       ...(real
         ? { ...onServers, runner: 'test/contract/skipping-runner.ts' }
-        : { maxWorkers: processors, hookTimeout: 60_000 }),
+        : { maxWorkers: processors, testTimeout: 60_000, hookTimeout: 60_000 }),
     },
   };
 }

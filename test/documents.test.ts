@@ -1,7 +1,9 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, normalize } from 'node:path';
+import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
 import { errorsOf, root, type Snippet } from './snippets.ts';
+import { sources } from './source-imports.ts';
 
 const pages = ['.', 'docs', 'bench'].flatMap(folder =>
   readdirSync(join(root, folder))
@@ -104,6 +106,15 @@ function anchorsOf(page: string): string[] {
   );
 }
 
+/** The strings of a source file, with `...` for what is put into them. */
+function stringsOf(node: ts.Node): string[] {
+  const found = ts.isStringLiteralLike(node) ? [node.text] : [];
+  if (ts.isTemplateExpression(node))
+    found.push([node.head.text, ...node.templateSpans.map(span => span.literal.text)].join('...'));
+  node.forEachChild(child => void found.push(...stringsOf(child)));
+  return found;
+}
+
 const { files } = JSON.parse(textOf('package.json')) as { files: readonly string[] };
 const isPacked = (file: string): boolean =>
   files.some(entry => new RegExp(`^${entry.replaceAll('.', '\\.').replace('*', '[^/]*')}(?:/|$)`).test(file));
@@ -150,22 +161,17 @@ describe('the documents', () => {
   });
 
   it('quote messages as they are', () => {
-    const sources = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' })
-      .filter(name => name.endsWith('.ts'))
-      .map(name => textOf(`src/${name}`).replaceAll("\\'", "'"));
+    const strings = [...sources.values()].flatMap(stringsOf);
     const quoted = pages.flatMap(page =>
       [...textOf(page).matchAll(/^\| Message \|.*\n(?:\|.*\n)+/gm)].flatMap(([table]) =>
         [...table.matchAll(/^\| `(?:\.\.\. )?(.*?)` \|/gm)].map(match => match[1] ?? ''),
       ),
     );
     expect(quoted.length).toBeGreaterThan(10);
-    // Some words of a message are variable: three in a row must stand in the source.
-    const isThere = (message: string): boolean => {
-      const words = message.split(' ');
-      const rows =
-        words.length < 3 ? [message] : words.slice(2).map((_, at) => words.slice(at, at + 3).join(' '));
-      return rows.some(row => sources.some(text => text.includes(row)));
-    };
+    // `...` stands for the variable part of a message. Every other word is in one string of the source.
+    const isThere = (message: string): boolean =>
+      strings.some(text => message.split('...').every(part => text.includes(part.trim())));
+    expect(isThere('keys are never written over your keys')).toBe(false);
     expect(quoted.filter(message => !isThere(message))).toEqual([]);
   });
 

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 type OpenBaoVersion = '2.7.2' | '2.7.1' | '2.7.0' | '2.6.2' | '2.6.1';
 type VaultVersion = '2.0.1' | '1.21.4' | '1.21.3' | '1.21.2' | '1.21.0' | '1.19.0';
 export type FlavorId = `openbao-${OpenBaoVersion}` | `vault-${VaultVersion}`;
-export type StorageKind = 'raft' | 'inmem' | 'file';
+export type StorageKind = 'raft' | 'inmem' | 'file' | 'consul';
 
 /** One product at one version. Every test target that is a real server is one of these. */
 export interface Flavor {
@@ -47,7 +47,7 @@ function vault(version: VaultVersion): Flavor {
     version,
     source: 'conda',
     proof: `Vault v${version}`,
-    storages: ['raft', 'inmem', 'file'],
+    storages: ['raft', 'inmem', 'file', 'consul'],
   };
 }
 

@@ -15,6 +15,15 @@ export async function installFromConda(
 ): Promise<string> {
   const prefix = join(workshop, 'conda');
   say(`${id}: fetching its package (80 MB) with micromamba`);
+  await condaCreate(prefix, 'vault', version);
+  const made = join(workshop, 'made');
+  mkdirSync(made);
+  renameSync(join(prefix, 'bin', 'vault'), join(made, 'vault'));
+  return made;
+}
+
+/** Installs one package of conda-forge, without its dependencies, into the folder `prefix`. */
+export async function condaCreate(prefix: string, name: string, version: string): Promise<void> {
   const create = [
     'create',
     '--quiet',
@@ -28,12 +37,8 @@ export async function installFromConda(
     ...create,
     '--prefix',
     prefix,
-    `vault==${version}`,
+    `${name}==${version}`,
   ]);
-  if (missing) throw new Error(`Vault ${version} comes from conda-forge: no micromamba on the PATH`);
-  if (code !== 0) throw new Error(`micromamba could not install vault ${version}: ${output}`);
-  const made = join(workshop, 'made');
-  mkdirSync(made);
-  renameSync(join(prefix, 'bin', 'vault'), join(made, 'vault'));
-  return made;
+  if (missing) throw new Error(`${name} ${version} comes from conda-forge: no micromamba on the PATH`);
+  if (code !== 0) throw new Error(`micromamba could not install ${name} ${version}: ${output}`);
 }

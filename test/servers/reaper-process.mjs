@@ -17,7 +17,7 @@ for await (const line of createInterface({ input: process.stdin })) {
 const deadline = Date.now() + 10_000;
 while (folders.size > 0 && Date.now() < deadline) {
   const left = commandLines().filter(({ args }) =>
-    [...folders].some(folder => args.includes(`-config=${folder}`)),
+    [...folders].some(folder => ['-config', '-config-file'].some(flag => args.includes(`${flag}=${folder}`))),
   );
   for (const { pid } of left) kill(pid);
   if (left.length === 0) break;

@@ -14,7 +14,7 @@ export interface NodePlan {
 export type ExtraConfig = string | ((node: NodePlan, all: readonly NodePlan[]) => string);
 
 export interface ConfigOptions {
-  /** Integrated storage unless told otherwise; the others hold one node. */
+  /** Integrated storage unless told otherwise; `inmem` and `file` hold one node. */
   readonly storage?: StorageKind | undefined;
   /** A file audit device declared in the configuration (OpenBao only: Vault makes audit devices through its API). */
   readonly audit?: boolean | undefined;
@@ -62,6 +62,7 @@ export function renderServerConfig(
     ],
     file: [`path = "${node.folder}/data"`],
     inmem: [],
+    consul: [],
   };
   const onOpenBao = (lines: readonly string[], wanted: boolean | undefined): readonly string[] =>
     wanted && flavor.product === 'openbao' ? lines : [];

@@ -74,7 +74,8 @@ export async function startCluster(options: StartOptions = {}): Promise<ServerCl
 async function prepare(flavor: Flavor, binary: string, options: StartOptions): Promise<ServerCluster> {
   const { nodes: count = 1, storage = 'raft', tls = false, nextPort = freePort } = options;
   if (!flavor.storages.includes(storage)) throw new Error(`${flavor.id} has no storage '${storage}'`);
-  if (storage !== 'raft' && count !== 1) throw new Error(`storage '${storage}' holds one node, not ${count}`);
+  if (storage !== 'raft' && storage !== 'consul' && count !== 1)
+    throw new Error(`storage '${storage}' holds one node, not ${count}`);
   const authority = tls === true ? createCertificateAuthority() : tls === false ? undefined : tls;
   const folder = createDoomedFolder();
   const secrets = new Set<string>();
