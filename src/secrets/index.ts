@@ -1,10 +1,12 @@
-/** Secrets: the KV engines, a cache for them, and leases. */
+/** Secrets: the KV engines, a cache for them, checked configuration, and leases. */
 
 export type { CacheKeeping } from './cache/cache-entry.ts';
 export type { CacheClient, CacheEvent, CacheHolder, SecretCacheOptions } from './cache/cache-options.ts';
 export { CachedKv1, CachedKv2 } from './cache/cached-kv.ts';
 export type { CachedReadOptions, CachedSecret } from './cache/cached-secret.ts';
 export { SecretCache, secretCache } from './cache/secret-cache.ts';
+export { ConfigError } from './config/config-error.ts';
+export { type LoadConfigOptions, type LoadedConfig, loadConfig } from './config/load-config.ts';
 export { FolderIncompleteError, type FolderReport, type LeftSecret } from './folders/folder-report.ts';
 export {
   type FolderProgress,
@@ -45,7 +47,7 @@ export type {
 } from './routes.ts';
 export {
   type SecretWatch,
-  type WatchSecretClient,
   type WatchSecretOptions,
   watchSecret,
 } from './watch/watch-secret.ts';
+export type { SecretWatchEvent, WatchSecretClient } from './watch/watch-types.ts';

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { watchSecret } from '../../src/secrets/index.ts';
 import { tokenMethod } from '../../src/session/methods/token-method.ts';
 import { openSession } from '../../src/session/open-session.ts';
@@ -41,3 +41,50 @@ it('a watch reports a version that expires by itself, and nothing after it is cl
   await watch.check();
   expect(seen).toEqual([undefined, { n: 2 }]);
 });
+
+it('a watch has events and health, and ends with its block', async () => {
+  const { fake, root, vault } = hookedFake(undefined, { retry: { attempts: 1 } });
+  const types: string[] = [];
+  {
+    await using watch = await watchSecret(
+      vault,
+      { mount: 'secret', path: 'a', onChange: () => types.push('onChange') },
+      { onEvent: ({ type }) => types.push(type) },
+    );
+    await root.kv('secret').write('a', { n: 1 });
+    fake.faults
+      .on({ path: 'secret/*' })
+      .respond(500, { errors: ['broken'] })
+      .times(1);
+    await expect(watch.check()).rejects.toThrow('broken');
+    expect(watch.health().state).toBe('degraded');
+    await watch.check();
+    expect(watch.health().state).toBe('fresh');
+  }
+  expect(types).toEqual(['check-failed', 'changed', 'onChange', 'closed']);
+});
+
+it('a watch of session.vault warns once of an outage that nobody listens for, and ends with the session', async () => {
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  const clock = new VirtualClock();
+  const { fake, vault } = hookedFake(undefined, { clock, retry: { attempts: 1 } });
+  const session = await openSession(vault, tokenMethod(fake.keys.root));
+  const watch = await watchSecret(session.vault, 'secret', 'a', () => {});
+  fake.faults.on({ path: 'secret/*' }).respond(500, { errors: ['broken'] });
+  await clock.advance(100_000);
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('broken')]]);
+  await session.close();
+  expect([watch.health().state, clock.timers]).toEqual(['closed', 0]);
+});
+
+it.each([{ intervalMs: Number.NaN }, { intervalMs: '5s' }, { timeoutMs: Number.NaN }, { wrapTtl: 60 }])(
+  'a watch refuses %o in either argument, and sends nothing',
+  async options => {
+    const { fake, root } = hookedFake();
+    const secret = { mount: 'secret', path: 'a', onChange() {} };
+    const error = { code: 'INVALID_INPUT', where: Object.keys(options)[0] };
+    await expect(watchSecret(root, secret, options as never)).rejects.toMatchObject(error);
+    await expect(watchSecret(root, { ...secret, ...options })).rejects.toMatchObject(error);
+    expect(fake.requests.match({})).toEqual([]);
+  },
+);

@@ -12,10 +12,12 @@ interface Watched {
   readonly mount: string;
   readonly path: string;
   readonly call: CallOptions;
+  /** Never reads the metadata, which only pays off for repeated polls. */
+  readonly dataOnly?: boolean;
 }
 
 /** What the metadata says about the versions. */
-interface Look {
+interface Versions {
   readonly current: number;
   readonly oldest: number;
   readonly stamp: string | undefined;
@@ -29,6 +31,7 @@ export class SecretChanges {
   #stamp: string | undefined;
   /** Its data as JSON, whose fields servers sort. */
   #json: string | undefined;
+  #newest: AnyKvSecret | undefined;
   #created: string | undefined;
   #metadataDenied = false;
   /** The highest version that needs no report. */
@@ -39,16 +42,22 @@ export class SecretChanges {
     this.#kv2 = new Kv2(watched.vault, watched.mount);
   }
 
+  /** Returns the present state, from memory if the metadata shows no change. */
+  async newest(): Promise<AnyKvSecret | undefined> {
+    await this.next(true).next();
+    return this.#newest;
+  }
+
   /** Yields each new state, oldest first; `undefined` for a deletion. After a failure, the next call continues. */
   async *next(latestOnly: boolean): AsyncGenerator<AnyKvSecret | undefined> {
     const { vault, mount, path, call } = this.#watched;
-    const look = await this.#look();
-    const known = typeof look === 'object' ? look : undefined;
+    const versions = await this.#readVersions();
+    const known = typeof versions === 'object' ? versions : undefined;
     // A version with a deletion time is always read: only the server's clock knows whether that time has come.
     if (known?.stamp !== undefined && known.stamp === this.#stamp) return;
     const newest = await unlessMissing(new AnyKv(vault, mount).get(path, call));
-    // Only now: a token that is denied everything for a while must not end the cheap looks.
-    if (look === 'denied') this.#metadataDenied = true;
+    // Only now: a token that is denied everything for a while must not end the cheap polls.
+    if (versions === 'denied') this.#metadataDenied = true;
     const top = newest?.metadata?.version ?? known?.current ?? this.#floor;
     const first = latestOnly || known === undefined ? top : Math.max(this.#floor + 1, known.oldest);
     for (let version = first; version < top; version++) {
@@ -60,9 +69,9 @@ export class SecretChanges {
     if (this.#accept(newest)) yield newest;
   }
 
-  async #look(): Promise<Look | 'denied' | undefined> {
-    const { vault, mount, path, call } = this.#watched;
-    if (this.#metadataDenied || (await kvVersion(vault, mount, call)) !== 2) return undefined;
+  async #readVersions(): Promise<Versions | 'denied' | undefined> {
+    const { vault, mount, path, call, dataOnly } = this.#watched;
+    if (dataOnly || this.#metadataDenied || (await kvVersion(vault, mount, call)) !== 2) return undefined;
     try {
       const metadata = await unlessMissing(this.#kv2.readMetadata(path, call));
       const { current_version: current = 0, versions = {}, created_time: created } = metadata ?? {};
@@ -87,6 +96,7 @@ export class SecretChanges {
     const json = secret && stringifyJson(secret.data);
     const stamp = secret?.metadata && stampOf(secret.metadata);
     const changed = json !== this.#json || (this.#stamp !== undefined && stamp !== this.#stamp);
+    this.#newest = secret;
     this.#json = json;
     this.#stamp = stamp;
     return changed;

@@ -1,0 +1,110 @@
+import { InvalidInputError, isVaultError } from '../../core/errors.ts';
+import { buildPath } from '../../http/build-url.ts';
+import { NotFoundError, PermissionDeniedError } from '../../http/error-from-response.ts';
+import { refuseOptions } from '../../http/protective-options.ts';
+import { parseRoute } from '../../http/route.ts';
+import type { CallOptions, Requester } from '../../routes.ts';
+import { SecretChanges } from '../watch/secret-changes.ts';
+import type { Layer } from './merge-layers.ts';
+
+/** The path of a secret with its mount, as `vault kv get` takes it. */
+export type ConfigPath = string | { readonly path: string; readonly optional?: boolean | undefined };
+
+interface Reading {
+  readonly vault: Requester;
+  readonly call: CallOptions;
+  readonly dataOnly: boolean;
+}
+
+const route = 'GET /sys/internal/ui/mounts/{+from}';
+
+/** Checks `from`, and returns a function that reads all its secrets at once. */
+export function configSecrets(from: readonly ConfigPath[], reading: Reading): () => Promise<Layer[]> {
+  if (from.length === 0) throw new InvalidInputError('from', 'must name at least one secret');
+  const readers = from.map((each, index) => secretReader(`from[${index}]`, each, reading));
+  return async () => {
+    const reads = readers.map(read => read());
+    await Promise.allSettled(reads); // a late answer must not arrive during the next check
+    const layers = await Promise.all(reads);
+    const missing = layers.filter(({ value, optional }) => value === undefined && !optional);
+    if (missing.length > 0) throw missingError(missing.map(({ secret }) => secret));
+    return layers;
+  };
+}
+
+function secretReader(
+  where: string,
+  given: ConfigPath,
+  reading: Reading,
+): () => Promise<Layer & { readonly optional: boolean }> {
+  const { path, optional } = typeof given === 'string' ? { path: given, optional: false } : { ...given };
+  const secret = typeof path === 'string' ? path.replace(/^\//, '') : '';
+  if (!/^[^/]+(?:\/[^/]+)+$/.test(secret)) throw notASecret(where);
+  refuseOptions(given, 'version', 'wrapTtl');
+  buildPath(parseRoute(route), { from: secret }, undefined);
+  let changes: SecretChanges | undefined;
+  return async () => {
+    try {
+      changes ??= new SecretChanges({ ...reading, ...(await splitAtMount(where, secret, reading)) });
+      return { secret, optional: optional === true, value: (await changes.newest())?.data };
+    } catch (error) {
+      throw naming(secret, error);
+    }
+  };
+}
+
+/** Only the server knows where a mount such as `teams/shop` ends. */
+async function splitAtMount(
+  where: string,
+  secret: string,
+  { vault, call }: Reading,
+): Promise<{ readonly mount: string; readonly path: string }> {
+  let found: { readonly path?: string; readonly type?: string } | undefined;
+  try {
+    const { body } = await vault.send({ ...call, route, params: { from: secret } });
+    found = (body as { readonly data?: typeof found } | undefined)?.data;
+  } catch (error) {
+    // The read that follows gives a better reason.
+    if (!isVaultError(error, 'PERMISSION_DENIED')) throw error;
+  }
+  const { type = 'kv', path: name = secret.slice(0, secret.indexOf('/') + 1) } = found ?? {};
+  // Each poll of `database/creds/app` would create a user.
+  if (type !== 'kv' && type !== 'generic')
+    throw new InvalidInputError(where, `must be in a KV engine, but ${name} has the type ${type}`);
+  // The server leaves out a namespace at the start of the path.
+  const start = `/${secret}`.indexOf(`/${name}`);
+  if (start < 0) throw notASecret(where);
+  const end = start + name.length;
+  return { mount: secret.slice(0, end - 1), path: secret.slice(end) };
+}
+
+function notASecret(where: string): InvalidInputError {
+  return new InvalidInputError(where, 'must be a mount and the path of a secret, such as "secret/orders"');
+}
+
+/** The errors of requests name only their route. */
+function naming(secret: string, error: unknown): unknown {
+  if (error instanceof PermissionDeniedError)
+    return new PermissionDeniedError(error.code, error, `loadConfig needs a token that may read ${secret}`);
+  return error;
+}
+
+function missingError(secrets: readonly string[]): NotFoundError {
+  const advice = secrets.some(secret => secret.includes('/data/'))
+    ? 'paths are written without the "data/" of the HTTP API'
+    : 'write it, or pass { path, optional: true }';
+  return new NotFoundError(
+    'NOT_FOUND',
+    {
+      route: 'loadConfig',
+      status: 404,
+      errors: [],
+      warnings: [],
+      node: '',
+      requestId: undefined,
+      attempts: 1,
+      retryAfterMs: undefined,
+    },
+    `no secret at ${secrets.join(', ')}; ${advice}`,
+  );
+}

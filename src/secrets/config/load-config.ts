@@ -1,0 +1,114 @@
+import { InvalidInputError } from '../../core/errors.ts';
+import { Handover } from '../../core/handover.ts';
+import { stringifyJson } from '../../core/json.ts';
+import { onAbort } from '../../core/on-abort.ts';
+import { waitFor } from '../../core/wait.ts';
+import { Poller } from '../watch/poller.ts';
+import type { PollOptions, WatchHandle, WatchSource } from '../watch/watch-types.ts';
+import { type ConfigPath, configSecrets } from './config-secrets.ts';
+import { mergeLayers } from './merge-layers.ts';
+import type { StandardSchema } from './standard-schema.ts';
+import { validateLayers } from './validate-layers.ts';
+
+export interface LoadConfigOptions<Config> extends PollOptions {
+  /** KV secrets, each with its mount. Later ones win; objects are merged field by field. */
+  readonly from: ConfigPath | readonly ConfigPath[];
+  /** Any Standard Schema, such as one of zod or valibot. */
+  readonly schema: StandardSchema<Config>;
+  /** Polls for changes. Default false. */
+  readonly watch?: boolean | undefined;
+  /** Called after `current` has changed, one call at a time. A call that fails is reported and repeated. */
+  readonly onChange?: ((config: Config) => unknown) | undefined;
+}
+
+/** A checked configuration, from {@link loadConfig}. Safe to log, unlike its `current`. */
+export interface LoadedConfig<Config> extends WatchHandle {
+  /** The last configuration that matched the schema. Read it once to get fields that belong together. */
+  readonly current: Config;
+  /** Reads the secrets now, also without `watch`. Throws as `loadConfig` does, and then `current` stays. */
+  check(): Promise<void>;
+}
+
+/** An object for each version, because a schema may return the same value twice. */
+interface Version<Config> {
+  readonly config: Config;
+  /** The merged secrets that it was made of. */
+  readonly json: string;
+}
+
+/**
+ * Reads several KV secrets at once, merges them, and checks the result with a schema. With `watch`, it follows their
+ * changes, and keeps the last good configuration through outages and bad updates. It does not keep the process alive.
+ *
+ * Wire: `GET /sys/internal/ui/mounts/{path}` once for each secret, then as {@link watchSecret}. Token: read. Retried: yes.
+ *
+ * @param source - A session or a client.
+ * @throws {@link ConfigError} with every wrong field and its secret, and no value.
+ * @throws {@link NotFoundError} if a secret that is not optional is missing or deleted.
+ * @example
+ * ```ts
+ * import { z } from 'zod';
+ *
+ * const config = await loadConfig(session, {
+ *   from: ['secret/common', { path: 'secret/orders', optional: true }],
+ *   schema: z.object({ port: z.coerce.number() }),
+ *   watch: true,
+ * });
+ * console.log(config.current.port);
+ * ```
+ */
+export async function loadConfig<Config>(
+  source: WatchSource,
+  wanted: LoadConfigOptions<Config>,
+  options?: PollOptions,
+): Promise<LoadedConfig<Config>> {
+  const all = { ...wanted, ...options };
+  const poller = new Poller('loadConfig', source, all);
+  checkOptions(all);
+  const { from, schema, watch = false, onChange } = all;
+  const { vault, call, report } = poller;
+  const read = configSecrets([from ?? []].flat(), { vault, call, dataOnly: !watch });
+
+  async function load(last?: Version<Config>): Promise<Version<Config>> {
+    const layers = await read();
+    const json = stringifyJson(mergeLayers(layers));
+    if (json === last?.json) return last;
+    return { json, config: await waitFor(validateLayers(schema, layers), { ...call, where: 'loadConfig' }) };
+  }
+
+  async function deliver({ config }: Version<Config>): Promise<void> {
+    if (!poller.closed) await onChange?.(config);
+    report.delivered();
+  }
+
+  async function check(): Promise<void> {
+    const next = await load(version);
+    if (next === version) return;
+    version = next;
+    report.emit({ type: 'changed' });
+    listener.offer(next);
+  }
+
+  let version = await poller.open(load);
+  const listener = new Handover(version, deliver, {
+    clock: poller.client.clock,
+    onError: error => report.listenerFailed(error),
+  });
+  onAbort(call.signal, () => void listener.close());
+  if (watch) void poller.poll(check, { keepAlive: false });
+  // Not enumerable, so that loggers do not see it.
+  return Object.defineProperty(poller.handle(check), 'current', {
+    get: () => version.config,
+  }) as LoadedConfig<Config>;
+}
+
+function checkOptions<Config>(options: LoadConfigOptions<Config>): void {
+  if (typeof options.schema?.['~standard']?.validate !== 'function')
+    throw new InvalidInputError('schema', 'must be a Standard Schema, such as z.object({ … }) of zod');
+  if (typeof (options.watch ?? false) !== 'boolean')
+    throw new InvalidInputError('watch', 'must be true or false');
+  for (const name of ['onChange', 'onEvent', 'onError'] as const) {
+    if (options[name] !== undefined && typeof options[name] !== 'function')
+      throw new InvalidInputError(name, 'must be a function');
+  }
+}

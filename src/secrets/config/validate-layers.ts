@@ -1,0 +1,62 @@
+import { ConfigError, type WrongField } from './config-error.ts';
+import { isRecord, type Layer, layersOf, mergeLayers } from './merge-layers.ts';
+import { problemOf } from './problem-of.ts';
+import type { SchemaIssue, SchemaResult, StandardSchema } from './standard-schema.ts';
+
+/** Returns what the schema makes of the merged secrets, or throws a {@link ConfigError}. */
+export async function validateLayers<Output>(
+  schema: StandardSchema<Output>,
+  layers: readonly Layer[],
+): Promise<Output> {
+  let result: SchemaResult<Output>;
+  try {
+    result = await schema['~standard'].validate(mergeLayers(layers));
+  } catch {
+    // No `cause`: the errors of `JSON.parse` and `new URL` quote their input.
+    const problem = 'made a function of the schema throw; let it report an issue instead';
+    throw new ConfigError([{ field: '', secrets: secretsOf(layers), problem }]);
+  }
+  if (!result.issues) return result.value;
+  throw new ConfigError(
+    [...result.issues].flatMap(issue => pathsOf(issue).map(path => wrongField(layers, path, issue))),
+  );
+}
+
+/** zod reports all unknown fields of an object as one issue. */
+function pathsOf(issue: SchemaIssue): PropertyKey[][] {
+  const path = Array.from(issue.path ?? [], step => (typeof step === 'object' ? step.key : step));
+  return 'keys' in issue && Array.isArray(issue.keys) ? issue.keys.map(key => [...path, key]) : [path];
+}
+
+/** Follows a path only while it consists of names. After a transform, it can go on with parts of a value. */
+function wrongField(all: readonly Layer[], path: readonly PropertyKey[], issue: SchemaIssue): WrongField {
+  let layers = all;
+  let field = '';
+  let problem = problemOf(issue);
+  for (const key of path) {
+    const inner = layersOf(layers, key);
+    if (inner.length === 0 && !isMissingField(layers, key, issue)) {
+      problem = `has a part that ${problem}`;
+      break;
+    }
+    field += typeof key === 'number' ? `[${key}]` : `${field && '.'}${String(key)}`;
+    layers = inner;
+  }
+  if (layers.length === 0) return { field, secrets: secretsOf(all), problem: 'is missing' };
+  return { field, secrets: secretsOf(layers), problem };
+}
+
+/** Whether a key that no secret has is a name from the schema, and not a value that became a key. */
+function isMissingField(layers: readonly Layer[], key: PropertyKey, { message }: SchemaIssue): boolean {
+  const parent = mergeLayers(layers);
+  return isRecord(parent) && (/received undefined$/.test(message) || !hasValue(parent, String(key)));
+}
+
+function hasValue(data: unknown, text: string): boolean {
+  if (typeof data !== 'object' || data === null) return String(data) === text;
+  return Object.values(data).some(each => hasValue(each, text));
+}
+
+function secretsOf(layers: readonly Layer[]): string[] {
+  return layers.map(({ secret }) => secret);
+}

@@ -1,0 +1,134 @@
+import { checkNumber, checkTimeLimit } from '../../core/check-number.ts';
+import { clientOf } from '../../core/client-of.ts';
+import { InvalidInputError } from '../../core/errors.ts';
+import { abortedError, onAbort } from '../../core/on-abort.ts';
+import { sessionOf } from '../../core/session-link.ts';
+import { abortable, sleep } from '../../core/wait.ts';
+import { refuseOptions } from '../../http/protective-options.ts';
+import type { CallOptions, Requester } from '../../routes.ts';
+import { WatchReport } from './watch-report.ts';
+import type { PollOptions, WatchHandle, WatchSecretClient, WatchSource } from './watch-types.ts';
+
+type Check = () => Promise<void>;
+
+/** Runs the checks of a watch one at a time, until it is closed, its signal fires, or its session closes. */
+export class Poller {
+  readonly client: WatchSecretClient;
+  /** Reads from the active node: an old answer from a standby would look like a change back. */
+  readonly vault: Requester;
+  readonly call: CallOptions & { readonly signal: AbortSignal };
+  readonly report: WatchReport;
+  readonly #where: string;
+  readonly #intervalMs: number;
+  readonly #own = new AbortController();
+  readonly #signals: readonly AbortSignal[];
+  #running: Promise<void> | undefined;
+  #queued: Promise<void> | undefined;
+
+  constructor(where: string, source: WatchSource, options: PollOptions) {
+    const { intervalMs = 10_000, timeoutMs, signal } = options;
+    this.client = clientOf(source);
+    this.#intervalMs = checkNumber('intervalMs', intervalMs, { unit: 'milliseconds' });
+    if (timeoutMs !== undefined) checkTimeLimit('timeoutMs', timeoutMs);
+    if (signal && typeof signal.addEventListener !== 'function')
+      throw new InvalidInputError('signal', 'must be an AbortSignal');
+    refuseOptions(options, 'wrapTtl', 'version');
+    const session = 'vault' in source ? source : sessionOf<{ vault: unknown; signal: AbortSignal }>(source);
+    this.#signals = [signal, session?.signal].flatMap(each => each ?? []);
+    this.#where = where;
+    this.vault = this.client.withReads('leader');
+    this.call = { signal: this.#own.signal, timeoutMs };
+    this.report = new WatchReport(where, this.client.clock, options);
+  }
+
+  get closed(): boolean {
+    return [this.#own.signal, ...this.#signals].some(signal => signal.aborted);
+  }
+
+  /** Runs the first read. Its failure ends the watch. */
+  async open<Value>(read: () => Promise<Value>): Promise<Value> {
+    try {
+      return await this.#run(read);
+    } catch (error) {
+      this.#close();
+      throw error;
+    }
+  }
+
+  /** Polls in the background. Never rejects. */
+  async poll(check: Check, { keepAlive }: { readonly keepAlive: boolean }): Promise<void> {
+    const { clock } = this.client;
+    const forget = this.#followSignals();
+    while (!this.closed) {
+      const delayMs = this.#intervalMs * (1 - this.client.random() / 10);
+      try {
+        if (keepAlive) await sleep(clock, delayMs, this.call);
+        else await abortable<void>(this.call, resolve => clock.schedule(delayMs, resolve));
+        await this.#enqueue(check);
+      } catch (error) {
+        if (!this.closed) this.report.pollFailed(error);
+      }
+    }
+    forget();
+  }
+
+  /** Returns the methods that the caller gets. */
+  handle(check: Check): WatchHandle & { check: Check } {
+    const { feed } = this.report;
+    return {
+      events: feed,
+      onEvent: listener => feed.listen(listener),
+      health: () => this.report.health(this.closed),
+      check: () => this.#enqueue(check),
+      close: () => this.#close(),
+      [Symbol.asyncDispose]: async () => this.#close(),
+    };
+  }
+
+  /** A running check may have missed the caller's write, so all who come during it share the next one. */
+  #enqueue(check: Check): Promise<void> {
+    const start = (): Promise<void> => {
+      this.#queued = undefined;
+      this.#running = this.#run(check)
+        .catch((error: unknown) => {
+          this.report.checkFailed(error);
+          throw error;
+        })
+        .finally(() => {
+          this.#running = undefined;
+        });
+      return this.#running;
+    };
+    this.#queued ??= this.#running?.then(start, start);
+    return this.#queued ?? start();
+  }
+
+  async #run<Value>(read: () => Promise<Value>): Promise<Value> {
+    const startMs = this.client.clock.nowMs();
+    const forget = this.#followSignals();
+    try {
+      if (this.closed) throw abortedError(this.#own.signal, this.#where);
+      const value = await read();
+      this.report.checked(startMs);
+      return value;
+    } finally {
+      forget();
+    }
+  }
+
+  /** Only while there is work, so that a session does not hold on to every configuration that was loaded once. */
+  #followSignals(): () => void {
+    const stops = this.#signals.map(signal => {
+      if (signal.aborted) this.#close(signal.reason);
+      return onAbort(signal, () => this.#close(signal.reason));
+    });
+    return () => stops.forEach(stop => void stop());
+  }
+
+  #close(reason?: unknown): void {
+    if (this.#own.signal.aborted) return;
+    this.#own.abort(reason);
+    this.report.emit({ type: 'closed' });
+    this.report.feed.close();
+  }
+}

@@ -1,0 +1,55 @@
+import type { Random } from '../../core/clock.ts';
+import type { VaultErrorCode } from '../../core/errors.ts';
+import type { CallOptions } from '../../routes.ts';
+import type { LeaderReader } from '../leader-reader.ts';
+
+/** The client that a watch needs. `VaultClient` satisfies it. */
+export interface WatchSecretClient extends LeaderReader {
+  readonly random: Random;
+}
+
+export type WatchSource =
+  | WatchSecretClient
+  | { readonly vault: WatchSecretClient; readonly signal: AbortSignal };
+
+export interface PollOptions extends CallOptions {
+  /** The time between two polls, less up to a tenth at random. Default 10 000. */
+  readonly intervalMs?: number | undefined;
+  /** Called for every event. Its errors are ignored. */
+  readonly onEvent?: ((event: SecretWatchEvent) => void) | undefined;
+  /** Called with the error when a poll or `onChange` fails. Without it and `onEvent`, failures go to `console.warn`. */
+  readonly onError?: ((error: unknown) => void) | undefined;
+}
+
+export type UntimedWatchEvent =
+  /** `current` is new. */
+  | { readonly type: 'changed' }
+  /** A secret could not be read, or does not match the schema. `current` stays as it is. */
+  | { readonly type: 'check-failed'; readonly code: VaultErrorCode | undefined; readonly message: string }
+  /** `onChange` threw. Only `onError` gets its error, which may quote a secret. */
+  | { readonly type: 'listener-failed' }
+  | { readonly type: 'closed' };
+
+/** An event of {@link watchSecret} or {@link loadConfig}. It contains no secret. */
+export type SecretWatchEvent = UntimedWatchEvent & { readonly at: Date };
+
+export interface WatchHealth {
+  /** True until it is closed: `current` stays in use through an outage. */
+  readonly ready: boolean;
+  /** `degraded`: the last check failed, or the last call of `onChange`. */
+  readonly state: 'fresh' | 'degraded' | 'closed';
+  /** When the server last confirmed `current`. */
+  readonly checkedAt: Date;
+}
+
+/** What the results of {@link watchSecret} and {@link loadConfig} have in common. */
+export interface WatchHandle extends AsyncDisposable {
+  /** The events from now on, for a `for await` loop. The loop ends after `closed`. */
+  readonly events: AsyncIterable<SecretWatchEvent>;
+  /** Calls `listener` for every event. Returns a function that unsubscribes it. */
+  onEvent(listener: (event: SecretWatchEvent) => void): () => void;
+  /** Returns the state. Sends no request. */
+  health(): WatchHealth;
+  /** Stops polling. `onChange` is not called again, and `current` stays. */
+  close(): void;
+}

@@ -1,0 +1,56 @@
+import { expect, it } from 'vitest';
+import { z } from 'zod';
+import { loadConfig } from '../../src/secrets/index.ts';
+import { clientThatMay, kvWith } from './kv-fixtures.ts';
+import { failure, refusal } from './refusal.ts';
+import { sharedNode, unique } from './shared.ts';
+
+const schema = z.object({ mail: z.object({ host: z.string(), port: z.number() }) });
+const mail = { host: 'common', port: 25 };
+
+it.each([true, false])(
+  'loadConfig merges both KV versions and keeps what was good, with watch %s',
+  async watch => {
+    const { root } = await sharedNode();
+    const common = await kvWith(2, { a: { mail } });
+    const own = `${unique('teams')}/shop`;
+    await root.sys.mounts.enable(own, { type: 'kv' });
+    const vault = await clientThatMay({ [`${common}/data/a`]: ['read'], [`${own}/b/c`]: ['read'] });
+    const from = [`${common}/a`, { path: `${own}/b/c`, optional: true }];
+    await using config = await loadConfig(vault, { from, schema, watch, intervalMs: 3_600_000 });
+    expect(config.current).toEqual({ mail });
+
+    await root.kv1(own).write('b/c', { mail: { port: 587 } });
+    await config.check();
+    await root.kv1(own).write('b/c', { mail: { port: 'smtp' } });
+    expect((await failure(config.check())).message).toContain(`mail.port must be a number (${own}/b/c)`);
+    expect(config.current.mail).toEqual({ host: 'common', port: 587 });
+
+    await root.kv1(own).delete('b/c');
+    await config.check();
+    await root.kv(common).delete('a');
+    await refusal('NOT_FOUND', config.check());
+    expect(config.current).toEqual({ mail });
+  },
+);
+
+it('loadConfig names missing secrets, and a denied one even if it is optional', async () => {
+  const { root } = await sharedNode();
+  const mount = await kvWith(2, { a: { mail } });
+  const from = [`${mount}/b`, `${mount}/data/a`];
+  const missing = await refusal('NOT_FOUND', loadConfig(root, { from, schema }));
+  expect(missing.message).toContain(`${from.join(', ')}; paths are written without the "data/"`);
+  const vault = await clientThatMay({ [`${mount}/data/a`]: ['read'] });
+  for (const path of [`${mount}/b`, 'no-mount/b']) {
+    const loading = loadConfig(vault, { from: [`${mount}/a`, { path, optional: true }], schema });
+    expect((await refusal('PERMISSION_DENIED', loading)).message).toContain(path);
+  }
+});
+
+it('loadConfig refuses a path of another engine', async () => {
+  const { root } = await sharedNode();
+  const mount = unique('transit');
+  await root.sys.mounts.enable(mount, { type: 'transit' });
+  const { message } = await failure(loadConfig(root, { from: `${mount}/keys/a`, schema }));
+  expect(message).toContain('has the type transit');
+});
