@@ -5,6 +5,7 @@ import { type AuthMethod, VaultClient } from '../../src/index.ts';
 import { isSafeForAgent } from '../../src/node/logins/aws-credentials.ts';
 import { aws, azure, gcp } from '../../src/node/logins/index.ts';
 import { signAwsRequest } from '../../src/node/logins/sign-aws-request.ts';
+import { stsAddressOfPod } from '../../src/node/logins/sts-address.ts';
 import { failure } from '../failure.ts';
 import { certificateOf, cloudIssuer } from './cloud-stand-ins.ts';
 import { loginContext } from './describe-login.ts';
@@ -24,6 +25,7 @@ async function cloud(answers: Readonly<Record<string, unknown>> = {}, status = 2
     metadataAddress: address,
     containerAddress: address,
     stsAddress: address,
+    iamAddress: address,
     authorityAddress: address,
   };
   return { address, requests, at, form: () => Object.fromEntries(new URLSearchParams(requests[0]?.body)) };
@@ -128,6 +130,34 @@ describe('aws', () => {
     });
   });
 
+  it.each([
+    [{ AWS_REGION: 'eu-west-1', AWS_DEFAULT_REGION: 'us-west-2' }, 'https://sts.eu-west-1.amazonaws.com'],
+    [{ AWS_DEFAULT_REGION: 'cn-north-1' }, 'https://sts.cn-north-1.amazonaws.com.cn'],
+    [{ AWS_REGION: 'eu-west-1', AWS_STS_REGIONAL_ENDPOINTS: 'legacy' }, undefined],
+    [{ AWS_REGION: 'aws-global' }, undefined],
+    [{}, undefined],
+  ])('finds the STS of a pod with %o', (environment, address) => {
+    expect(stsAddressOfPod(environment)).toBe(address);
+  });
+
+  it('exchanges a web identity at the STS of the pod, and signs for that of the mount', async () => {
+    const { at, address, requests } = await cloud({
+      '/': '<SessionToken>t</SessionToken><SecretAccessKey>s</SecretAccessKey><AccessKeyId>AKID</AccessKeyId>',
+    });
+    const environment = {
+      AWS_WEB_IDENTITY_TOKEN_FILE: temporaryFile('of-the-pod'),
+      AWS_ROLE_ARN: 'arn',
+      AWS_REGION: 'eu-west-1',
+      AWS_ENDPOINT_URL_STS: address,
+      HTTPS_PROXY: address, // keeps a wrong choice on this machine
+    };
+    expect(await sentBy(aws({ ...at, stsAddress: undefined, environment }))).toMatchObject({
+      iam_request_url: btoa('https://sts.amazonaws.com/'),
+      iam_request_headers: { authorization: expect.stringContaining('/us-east-1/sts/') },
+    });
+    expect(requests).toHaveLength(1);
+  });
+
   it('asks the agent of a container', async () => {
     const { at, address, requests } = await cloud({ '/keys': keys });
     for (const environment of [
@@ -189,6 +219,27 @@ describe('gcp', () => {
     expect(await sentBy(gcp(at))).toEqual({ role: 'app', jwt: 'a.b.c' });
     expect(requests).toMatchObject([{ headers: { 'metadata-flavor': 'Google' } }]);
     expect(requests[0]?.url.search).toBe('?audience=http%3A%2F%2Fvault%2Fapp&format=full');
+  });
+
+  it('lets Google sign for a service account, and names the role that this needs', async () => {
+    const { at, requests } = await cloud({
+      '/computeMetadata/v1/instance/service-accounts/default/token': { access_token: 'hidden' },
+      '/v1/projects/-/serviceAccounts/app%40example.com:signJwt': { signedJwt: 'a.b.c' },
+    });
+    expect(await sentBy(gcp({ ...at, serviceAccount: 'app@example.com' }))).toEqual({
+      role: 'app',
+      jwt: 'a.b.c',
+    });
+    expect(requests[1]).toMatchObject({ method: 'POST', headers: { authorization: 'Bearer hidden' } });
+    const claims = JSON.parse(JSON.parse(requests[1]?.body ?? '').payload);
+    expect(claims).toMatchObject({ sub: 'app@example.com', aud: 'vault/app', exp: claims.iat + 600 });
+
+    const error = await failure(sentBy(gcp({ ...at, serviceAccount: 'other@example.com' })));
+    expect(error.message).toContain('roles/iam.serviceAccountTokenCreator');
+    expect(inspect(error)).not.toContain('hidden');
+    expect(() => gcp({ ...at, serviceAccount: 'default', keyFile: 'key.json' })).toThrow(
+      'cannot be combined',
+    );
   });
 
   it('refuses a file that is no key, without quoting it', async () => {

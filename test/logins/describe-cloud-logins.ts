@@ -18,7 +18,11 @@ import { temporaryFile } from './temporary-file.ts';
 export function describeCloudLogins(server: () => LoginServer): void {
   let metadataAddress: string;
   beforeAll(async () => {
-    const metadata = await startHttpStandIn(({ url: { searchParams } }) => {
+    const metadata = await startHttpStandIn(({ url: { pathname, searchParams }, body }) => {
+      if (pathname.endsWith('/default/token')) return [200, { access_token: 'of-the-pod' }];
+      if (pathname.endsWith('/default/email')) return [200, JSON.parse(googleKey).client_email];
+      if (pathname.endsWith(':signJwt'))
+        return [200, { signedJwt: cloudIssuer.sign(JSON.parse(JSON.parse(body).payload)) }];
       const { audience, resource } = Object.fromEntries(searchParams);
       const exp = Math.floor(Date.now() / 1000) + 3600;
       if (audience) return [200, cloudIssuer.sign({ ...machineClaims.gcp, aud: audience, exp })];
@@ -65,6 +69,11 @@ export function describeCloudLogins(server: () => LoginServer): void {
   it('gcp logs in with a key file', async () => {
     const at = await mounted('gcp');
     await expectLogin(at.mount, gcp({ ...at, keyFile: temporaryFile(googleKey) }), { project_id: 'shop' });
+  });
+
+  it('gcp logs in with a JWT that Google signs', async () => {
+    const at = { ...(await mounted('gcp')), iamAddress: metadataAddress };
+    await expectLogin(at.mount, gcp({ ...at, serviceAccount: 'default' }), { project_id: 'shop' });
   });
 
   it('gcp logs in as its machine, and with an iam role only if that allows an hour', async () => {

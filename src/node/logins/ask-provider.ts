@@ -1,7 +1,8 @@
 import { CredentialsError } from '../../auth/credentials-error.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { abortedError } from '../../core/on-abort.ts';
-import { transportErrorCode } from '../../http/transport.ts';
+import { isTrustFailure, transportErrorCode } from '../../http/transport.ts';
+import { ProviderUnavailable } from '../../session/methods/provider-unavailable.ts';
 import type { Environment } from '../environment/environment.ts';
 import { proxyFromEnv } from '../environment/proxy-from-env.ts';
 import { nodeTransport } from '../transport/node-transport.ts';
@@ -12,6 +13,12 @@ export interface ProviderRequest {
   readonly headers?: Readonly<Record<string, string>>;
   /** Makes it a POST. */
   readonly form?: Readonly<Record<string, string>>;
+  /** Makes it a POST. */
+  readonly json?: object;
+  /** The statuses and error codes after which this provider tells clients to try again, besides 408, 429 and 5xx. */
+  readonly transient?: readonly (number | string)[];
+  /** What to do after a refusal. */
+  readonly advice?: string;
   /** The proxy settings for a public service. A metadata service is never asked through a proxy. */
   readonly proxies?: Environment;
   readonly signal: AbortSignal;
@@ -33,7 +40,8 @@ export function providerAddress(where: string, address: string): string {
  * @param who - The start of a message, such as `aws: the metadata service`.
  */
 export async function askProvider(who: string, request: ProviderRequest): Promise<string> {
-  const { form, method = form ? 'POST' : 'GET', proxies, signal } = request;
+  const content = contentOf(request);
+  const { method = content ? 'POST' : 'GET', proxies, signal } = request;
   providerAddress(who, request.url);
   const { origin, pathname, search } = new URL(request.url);
   const transport = nodeTransport({
@@ -49,8 +57,8 @@ export async function askProvider(who: string, request: ProviderRequest): Promis
       method,
       origin,
       path: pathname + search,
-      headers: { ...request.headers, ...(form && { 'content-type': 'application/x-www-form-urlencoded' }) },
-      body: form && new URLSearchParams(form).toString(),
+      headers: { ...request.headers, ...(content && { 'content-type': content.type }) },
+      body: content?.text,
       signal,
       timeoutMs,
       totalTimeoutMs: timeoutMs,
@@ -60,16 +68,35 @@ export async function askProvider(who: string, request: ProviderRequest): Promis
     text = await response.text();
   } catch (error) {
     if (signal.aborted) throw abortedError(signal, who);
-    const why = transportErrorCode(error) ?? 'no connection';
-    throw new CredentialsError(
-      `${who} at ${origin} does not answer (${why}); does this process run in that cloud?`,
-    );
+    throw unanswered(`${who} at ${origin}`, error);
   }
   if (status === 200) return text;
-  const code = (/\b(AADSTS\d+)/.exec(text) ?? /(?:<Code>|"error": ?")([A-Za-z_]{1,40})[<"]/.exec(text))?.[1];
-  const message = `${who} at ${origin} answered ${status}${code ? ` ${code}` : ''}`;
-  if (status === 429 || status >= 500) throw new VaultError('SERVER_ERROR', message, { retryable: true });
-  throw new CredentialsError(`${message}; check the identity that is assigned to this workload`);
+  throw refused(`${who} at ${origin}`, status, text, request);
+}
+
+function contentOf({ form, json }: ProviderRequest): { type: string; text: string } | undefined {
+  if (form) return { type: 'application/x-www-form-urlencoded', text: new URLSearchParams(form).toString() };
+  return json && { type: 'application/json', text: JSON.stringify(json) };
+}
+
+function unanswered(who: string, error: unknown): VaultError {
+  const why = transportErrorCode(error) ?? 'no connection';
+  const message = `${who} does not answer (${why}); does this process run in that cloud?`;
+  // Waiting helps neither with a name that does not exist nor with a certificate.
+  if (why === 'ENOTFOUND' || isTrustFailure(error)) return new CredentialsError(message);
+  return new ProviderUnavailable('NETWORK', message);
+}
+
+function refused(who: string, status: number, text: string, request: ProviderRequest): VaultError {
+  const { transient = [], advice = 'check the identity that is assigned to this workload' } = request;
+  const name = /(?:<Code>|"(?:error|status)": ?")([A-Za-z_]{1,40})[<"]/.exec(text)?.[1];
+  const code = /\bAADSTS\d+/.exec(text)?.[0] ?? name;
+  const message = `${who} answered ${status}${code ? ` ${code}` : ''}`;
+  if (status === 429 || status >= 500) return new VaultError('SERVER_ERROR', message, { retryable: true });
+  if (status === 408 || transient.some(each => each === status || each === name)) {
+    return new ProviderUnavailable('SERVER_ERROR', `${message}; if this lasts, ${advice}`);
+  }
+  return new CredentialsError(`${message}; ${advice}`);
 }
 
 /** Returns the members of a JSON object, after checking that the named ones are strings. Never quotes the text. */

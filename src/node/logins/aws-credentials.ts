@@ -15,6 +15,8 @@ export interface AwsCredentials {
 export interface AwsPlaces {
   readonly environment: Environment;
   readonly stsAddress: string;
+  /** Where a web identity is exchanged for keys. */
+  readonly webIdentityAddress: string;
   readonly containerAddress: string;
   readonly metadataAddress: string;
 }
@@ -54,7 +56,7 @@ export function isSafeForAgent(url: string): boolean {
 }
 
 async function fromWebIdentity(
-  { environment, stsAddress }: AwsPlaces,
+  { environment, webIdentityAddress }: AwsPlaces,
   context: CredentialContext,
 ): Promise<AwsCredentials> {
   const form = {
@@ -65,7 +67,15 @@ async function fromWebIdentity(
     WebIdentityToken: reveal(await jwtFile(needed(environment, 'AWS_WEB_IDENTITY_TOKEN_FILE')).read(context)),
   };
   const xml = await askProvider('aws: STS', {
-    url: stsAddress,
+    url: webIdentityAddress,
+    // A new token is invalid until STS has the key that signed it.
+    transient: [
+      'IDPCommunicationError',
+      'InvalidIdentityToken',
+      'Throttling',
+      'ThrottlingException',
+      'RequestLimitExceeded',
+    ],
     form,
     proxies: environment,
     signal: context.signal,
@@ -107,8 +117,9 @@ async function fromInstance(address: string, signal: AbortSignal): Promise<AwsCr
   });
   const headers = { 'x-aws-ec2-metadata-token': token.trim() };
   const url = `${address}/latest/meta-data/iam/security-credentials/`;
-  const role = await askProvider(who, { url, headers, signal });
-  return keysIn(who, await askProvider(who, { url: url + role.trim(), headers, signal }));
+  const request = { headers, signal, transient: [401] }; // the next attempt gets a new token
+  const role = await askProvider(who, { ...request, url });
+  return keysIn(who, await askProvider(who, { ...request, url: url + role.trim() }));
 }
 
 function keysIn(who: string, text: string): AwsCredentials {

@@ -7,6 +7,7 @@ import type { Environment } from '../environment/environment.ts';
 import { providerAddress } from './ask-provider.ts';
 import { type AwsCredentials, type AwsPlaces, findAwsCredentials } from './aws-credentials.ts';
 import { signAwsRequest } from './sign-aws-request.ts';
+import { isAwsRegion, stsAddressOf, stsAddressOfPod } from './sts-address.ts';
 
 export interface AwsMethodOptions extends MountOption {
   /** Default: the name of the IAM user or role. */
@@ -17,7 +18,7 @@ export interface AwsMethodOptions extends MountOption {
   readonly region?: string | undefined;
   /** Keys, or a function that is called for every login, such as `fromIni()` of the AWS SDK. */
   readonly credentials?: AwsCredentials | (() => AwsCredentials | Promise<AwsCredentials>) | undefined;
-  /** Default: the STS endpoint of `region`. */
+  /** Default: the STS endpoint of `region`; for the exchange of a web identity, that of `AWS_REGION`. */
   readonly stsAddress?: string | undefined;
   /** Default: `AWS_EC2_METADATA_SERVICE_ENDPOINT`, or `http://169.254.169.254`. */
   readonly metadataAddress?: string | undefined;
@@ -46,8 +47,7 @@ export function aws(options: AwsMethodOptions = {}): AuthMethod {
   const role = optionalText('role', options.role);
   const serverId = optionalText('serverId', options.serverId);
   const { credentials, region = 'us-east-1' } = options;
-  if (!/^[a-z]+(?:-[a-z]+)+-\d+$/.test(region))
-    throw new InvalidInputError('region', 'must be a name such as eu-west-1');
+  if (!isAwsRegion(region)) throw new InvalidInputError('region', 'must be a name such as eu-west-1');
   const places = placesOf(options);
   const { host, origin } = new URL(places.stsAddress);
   const headers = {
@@ -93,13 +93,14 @@ function placesOf(options: AwsMethodOptions): AwsPlaces {
   const {
     environment = process.env,
     region,
-    stsAddress = `https://sts.${region ? `${region}.` : ''}amazonaws.com${region?.startsWith('cn-') ? '.cn' : ''}`,
+    stsAddress = stsAddressOf(region),
     containerAddress = 'http://169.254.170.2',
     metadataAddress = environment['AWS_EC2_METADATA_SERVICE_ENDPOINT'] || 'http://169.254.169.254',
   } = options;
   return {
     environment,
     stsAddress: providerAddress('stsAddress', stsAddress),
+    webIdentityAddress: options.stsAddress ?? stsAddressOfPod(environment) ?? stsAddress,
     containerAddress: providerAddress('containerAddress', containerAddress),
     metadataAddress: providerAddress('metadataAddress', metadataAddress),
   };

@@ -118,7 +118,13 @@ function asApplication(options: AzureMethodOptions): Prover | undefined {
         ? assertion(text, { aud: url, iss: client_id, sub: client_id }, clock.nowMs())
         : text,
     };
-    const answer = await askProvider(who, { url, form, proxies: environment, signal });
+    const answer = await askProvider(who, {
+      url,
+      form,
+      proxies: environment,
+      transient: ['temporarily_unavailable'],
+      signal,
+    });
     return { jwt: textsOf(who, answer, ['access_token']).access_token };
   };
 }
@@ -152,6 +158,7 @@ function asManagedIdentity(options: AzureMethodOptions): Prover {
   const query = new URLSearchParams({ resource, ...(clientId && { client_id: clientId }) });
   const who = 'azure: the metadata service';
   const headers = { metadata: 'true' };
+  const transient = [404, 410]; // while the service is being updated
   const ofApp = endpoint &&
     secret && {
       url: `${endpoint}?api-version=2019-08-01&${query}`,
@@ -163,11 +170,11 @@ function asManagedIdentity(options: AzureMethodOptions): Prover {
   };
 
   return async ({ signal }) => {
-    const answer = await askProvider(who, { ...(ofApp || ofMachine), signal });
+    const answer = await askProvider(who, { ...(ofApp || ofMachine), transient, signal });
     const jwt = textsOf(who, answer, ['access_token']).access_token;
     if (ofApp || options.workload) return { jwt };
     const url = `${address}/metadata/instance/compute?api-version=2021-02-01`;
-    const machine = textsOf(who, await askProvider(who, { url, headers, signal }), [
+    const machine = textsOf(who, await askProvider(who, { url, headers, transient, signal }), [
       'subscriptionId',
       'resourceGroupName',
       'name',

@@ -1,3 +1,4 @@
+import { InvalidInputError } from '../../core/errors.ts';
 import { reveal } from '../../core/secret.ts';
 import type { AuthMethod, LoginContext } from '../../session/methods/auth-method.ts';
 import {
@@ -16,6 +17,13 @@ export interface GcpMethodOptions extends MountOption {
   readonly role: string;
   /** The path of a service account's JSON key. Default: `GOOGLE_APPLICATION_CREDENTIALS`. */
   readonly keyFile?: string | undefined;
+  /**
+   * Lets Google sign the JWT (`signJwt`) as this service account: its e-mail address, or `default` for that of the
+   * workload. The workload needs `roles/iam.serviceAccountTokenCreator` on it. No key file is read.
+   */
+  readonly serviceAccount?: string | undefined;
+  /** The address for `signJwt`. Default `https://iamcredentials.googleapis.com`. */
+  readonly iamAddress?: string | undefined;
   /** Asked if there is no key. Default: `GCE_METADATA_HOST`, or `http://metadata.google.internal`. */
   readonly metadataAddress?: string | undefined;
   /** Default `process.env`. */
@@ -25,9 +33,12 @@ export interface GcpMethodOptions extends MountOption {
 /** Roles allow 15 minutes by default. The rest is room for clocks that differ. */
 const lifetimeSeconds = 600;
 
+const metadataService = 'gcp: the metadata service';
+
 /**
  * Returns the login method for a Google Cloud service account, for {@link openSession}. With a key file, which is read
- * anew for every login, it signs a JWT itself. Without one, it asks the metadata service for an identity token.
+ * anew for every login, it signs a JWT itself. With `serviceAccount`, Google signs it. Otherwise it asks the metadata
+ * service for an identity token.
  *
  * Wire: `POST /auth/{gcp}/login`. Token: none. Retried: by the session.
  *
@@ -41,19 +52,42 @@ export function gcp(options: GcpMethodOptions): AuthMethod {
   const role = requiredText('role', options.role);
   const { environment = process.env } = options;
   const path = optionalText('keyFile', options.keyFile) ?? environment['GOOGLE_APPLICATION_CREDENTIALS'];
-  const file = path ? watchedCredential('gcp key', path) : undefined;
+  const account = optionalText('serviceAccount', options.serviceAccount);
+  if (account !== undefined && options.keyFile !== undefined) {
+    throw new InvalidInputError('serviceAccount', 'cannot be combined with "keyFile"; pass one of them');
+  }
+  const file = path && account === undefined ? watchedCredential('gcp key', path) : undefined;
   const host = environment['GCE_METADATA_HOST'] || 'metadata.google.internal';
   const address = providerAddress('metadataAddress', options.metadataAddress ?? `http://${host}`);
+  const iam = providerAddress('iamAddress', options.iamAddress ?? 'https://iamcredentials.googleapis.com');
 
-  async function tokenOf({ vault, clock, signal }: LoginContext): Promise<string> {
+  const askMetadata = (what: string, signal: AbortSignal): Promise<string> =>
+    askProvider(metadataService, {
+      url: `${address}/computeMetadata/v1/instance/service-accounts/default/${what}`,
+      headers: { 'metadata-flavor': 'Google' },
+      signal,
+    });
+
+  async function signedByGoogle(name: string, { clock, signal }: LoginContext): Promise<string> {
+    const email = name === 'default' ? (await askMetadata('email', signal)).trim() : name;
+    const { access_token } = textsOf(metadataService, await askMetadata('token', signal), ['access_token']);
+    const answer = await askProvider('gcp: signJwt', {
+      url: `${iam}/v1/projects/-/serviceAccounts/${encodeURIComponent(email)}:signJwt`,
+      headers: { authorization: `Bearer ${access_token}` },
+      json: { payload: JSON.stringify(claimsOf(email, role, clock.nowMs())) },
+      proxies: environment,
+      advice: 'check that this workload has roles/iam.serviceAccountTokenCreator on the service account',
+      signal,
+    });
+    return textsOf('gcp: signJwt', answer, ['signedJwt']).signedJwt;
+  }
+
+  async function tokenOf(context: LoginContext): Promise<string> {
+    if (account !== undefined) return await signedByGoogle(account, context);
+    const { vault, clock, signal } = context;
     if (file === undefined) {
       const query = new URLSearchParams({ audience: `http://vault/${role}`, format: 'full' });
-      const url = `${address}/computeMetadata/v1/instance/service-accounts/default/identity?${query}`;
-      return await askProvider('gcp: the metadata service', {
-        url,
-        headers: { 'metadata-flavor': 'Google' },
-        signal,
-      });
+      return await askMetadata(`identity?${query}`, signal);
     }
     const text = reveal(await file.read({ vault, signal, refused: false }));
     const key = textsOf('gcp: the key of a service account', text, [
@@ -61,8 +95,7 @@ export function gcp(options: GcpMethodOptions): AuthMethod {
       'private_key_id',
       'client_email',
     ]);
-    const iat = Math.floor(clock.nowMs() / 1000);
-    const claims = { sub: key.client_email, aud: `vault/${role}`, iat, exp: iat + lifetimeSeconds };
+    const claims = claimsOf(key.client_email, role, clock.nowMs());
     return signJwt(rsaKey('keyFile', key.private_key), { alg: 'RS256', kid: key.private_key_id }, claims);
   }
 
@@ -72,4 +105,9 @@ export function gcp(options: GcpMethodOptions): AuthMethod {
       await sendLogin(context, { type: 'gcp', mount, body: { role, jwt: await tokenOf(context) } }),
     watch: changed => file?.watch?.(changed) ?? (() => {}),
   };
+}
+
+function claimsOf(email: string, role: string, nowMs: number): object {
+  const iat = Math.floor(nowMs / 1000);
+  return { sub: email, aud: `vault/${role}`, iat, exp: iat + lifetimeSeconds };
 }

@@ -3,13 +3,15 @@ import { MfaRequiredError } from '../../auth/mfa.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { classifyLogin } from '../../renewal/classify-failure.ts';
 import type { AuthMethod } from './auth-method.ts';
+import { ProviderUnavailable } from './provider-unavailable.ts';
 
 /**
  * Returns a login method that tries others in order and uses the first that works. It starts with the first one at
  * every login, so the preferred method is used again as soon as it works.
  *
- * A method is skipped if it has no credentials, or the server rejects them; the session then emits `method-skipped`. No
- * method is skipped because the server is away, sealed or overloaded, or because people have to approve the login.
+ * A method is skipped if it has no credentials, its cloud does not answer, or the server rejects it; the session then
+ * emits `method-skipped`. No method is skipped because the server is unreachable, sealed or overloaded, or because people
+ * have to approve the login.
  *
  * @example
  * ```ts
@@ -38,6 +40,7 @@ export function firstOf(...methods: readonly AuthMethod[]): AuthMethod {
       let noLockout = true;
       let askAgain = false;
       let denied: VaultError | undefined;
+      let unavailable: ProviderUnavailable | undefined;
       for (const method of methods) {
         try {
           if (givenUp.has(method)) throw givenUp.get(method);
@@ -45,7 +48,8 @@ export function firstOf(...methods: readonly AuthMethod[]): AuthMethod {
         } catch (error) {
           if (context.signal.aborted) throw error;
           const { kind } = classifyLogin(error);
-          if (kind === 'transient' && isVaultError(error)) throw error;
+          if (error instanceof ProviderUnavailable) unavailable = error;
+          else if (kind === 'transient' && isVaultError(error)) throw error;
           // If it were skipped, every later login would need another approval.
           if (isVaultError(error, 'APPROVAL_PENDING') || error instanceof MfaRequiredError) throw error;
           if (kind !== 'hopeless') askAgain = true;
@@ -65,6 +69,7 @@ export function firstOf(...methods: readonly AuthMethod[]): AuthMethod {
           noLockout && { noLockout },
         );
       }
+      if (unavailable !== undefined) throw new ProviderUnavailable(unavailable.code, message);
       throw new CredentialsError(message, { remedy: askAgain ? 'ask-again' : 'none' });
     },
     watch(changed) {

@@ -1,0 +1,19 @@
+import type { Environment } from '../environment/environment.ts';
+
+export function isAwsRegion(name: string): boolean {
+  return /^[a-z]+(?:-[a-z]+)+-\d+$/.test(name);
+}
+
+/** Returns the endpoint of STS in a region, or the global one. */
+export function stsAddressOf(region: string | undefined): string {
+  if (region === undefined) return 'https://sts.amazonaws.com';
+  return `https://sts.${region}.amazonaws.com${region.startsWith('cn-') ? '.cn' : ''}`;
+}
+
+/** Returns the endpoint that the environment of a pod names. A private network often reaches no other. */
+export function stsAddressOfPod(environment: Environment): string | undefined {
+  if (environment['AWS_ENDPOINT_URL_STS']) return environment['AWS_ENDPOINT_URL_STS'];
+  if (environment['AWS_STS_REGIONAL_ENDPOINTS'] === 'legacy') return undefined;
+  const region = environment['AWS_REGION'] || environment['AWS_DEFAULT_REGION'] || '';
+  return isAwsRegion(region) ? stsAddressOf(region) : undefined;
+}
