@@ -16,36 +16,36 @@ export function fetchTransport(fetch: typeof globalThis.fetch = globalThis.fetch
     }
     signal?.throwIfAborted();
     const controller = new AbortController();
-    const watch = new RequestTimer({
+    const timer = new RequestTimer({
       timeoutMs: request.timeoutMs,
       totalTimeoutMs: request.totalTimeoutMs,
       signal,
       breakOff: reason => controller.abort(reason),
     });
-    watch.again();
+    timer.again();
     const streaming = typeof body === 'object' && !(body instanceof Uint8Array);
     const init: RequestInit & { duplex?: 'half' } = {
       method,
       headers: headers as Record<string, string>,
       redirect: 'manual',
       signal: controller.signal,
-      body: body === undefined ? null : streaming ? toStream(body, watch) : (body as BodyInit),
+      body: body === undefined ? null : streaming ? toStream(body, timer) : (body as BodyInit),
     };
     if (streaming) init.duplex = 'half';
     try {
       const response = await fetch(origin + path, init);
-      watch.again();
-      return responseOf(response, watch, request.maxTextBytes);
+      timer.again();
+      return responseOf(response, timer, request.maxTextBytes);
     } catch (error) {
-      watch.stop();
-      throw watch.reason ?? error;
+      timer.stop();
+      throw timer.reason ?? error;
     }
   };
 }
 
 function responseOf(
   response: Response,
-  watch: RequestTimer,
+  timer: RequestTimer,
   most = Number.POSITIVE_INFINITY,
 ): TransportResponse {
   if (response.type === 'opaqueredirect') {
@@ -65,38 +65,38 @@ function responseOf(
       let text = '';
       try {
         // A length that is too large is refused before the body is read.
-        if (reader !== undefined && Number(header('content-length')) > most) tooLarge(watch, most);
+        if (reader !== undefined && Number(header('content-length')) > most) tooLarge(timer, most);
         for (;;) {
           const { done, value } = await next();
           if (done) return text + decoder.decode();
-          watch.again();
+          timer.again();
           bytes += value.length;
-          if (bytes > most) tooLarge(watch, most);
+          if (bytes > most) tooLarge(timer, most);
           text += decoder.decode(value, { stream: true });
         }
       } catch (error) {
-        throw watch.reason ?? error;
+        throw timer.reason ?? error;
       } finally {
-        watch.stop();
+        timer.stop();
       }
     },
-    stream: () => watchedStream(watch, next, reason => reader?.cancel(reason)),
+    stream: () => watchedStream(timer, next, reason => reader?.cancel(reason)),
   };
 }
 
-function tooLarge(watch: RequestTimer, maxTextBytes: number): never {
+function tooLarge(timer: RequestTimer, maxTextBytes: number): never {
   const reason = new TransportTooLarge(maxTextBytes);
-  watch.end(reason);
+  timer.end(reason);
   throw reason;
 }
 
-function toStream(body: AsyncIterable<Uint8Array>, watch: RequestTimer): ReadableStream<Uint8Array> {
+function toStream(body: AsyncIterable<Uint8Array>, timer: RequestTimer): ReadableStream<Uint8Array> {
   const iterator = body[Symbol.asyncIterator]();
   const close = async (): Promise<unknown> => iterator.return?.();
   return pulledStream(async () => {
-    if (watch.again()) return await iterator.next();
+    if (timer.again()) return await iterator.next();
     // Otherwise `fetch` would read the body to its end.
     await close();
-    throw watch.reason;
+    throw timer.reason;
   }, close);
 }

@@ -1,4 +1,4 @@
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { VaultClient } from '../../src/client.ts';
@@ -8,6 +8,7 @@ import { fileSink } from '../../src/node/files/snapshot-file.ts';
 import { failure } from '../failure.ts';
 import { startHttpStandIn } from '../logins/http-stand-in.ts';
 import { temporaryFile } from '../logins/temporary-file.ts';
+import { needsProgram } from '../needs-program.ts';
 import { freePort } from '../servers/free-port.ts';
 import { initAndUnseal, startCluster } from '../servers/index.ts';
 import { describeOnServers } from '../servers/vitest/index.ts';
@@ -42,12 +43,7 @@ describeOnServers('requests through tinyproxy', flavor => {
     };
     return () => cluster.stop();
   });
-  beforeEach(({ skip }) => {
-    skip(
-      process.env['CI'] !== 'true' && spawnSync('tinyproxy', ['-v']).error !== undefined,
-      'apt-get install tinyproxy-bin',
-    );
-  });
+  beforeEach(context => needsProgram(context, 'tinyproxy'));
 
   it("carry JSON and a snapshot through a tunnel, with the proxy's password", async () => {
     const proxy = await startProxy('BasicAuth ada sesame');

@@ -31,7 +31,7 @@ describe.each(ways)('over %s', (_way, way) => {
         await new Promise(resolve => setTimeout(resolve, 5)); // the connection goes back to the pool
       };
       await request();
-      for (let uses = 0; uses < 4; uses++) {
+      for (let uses = 0; uses < 3; uses++) {
         vi.advanceTimersByTime(19_000);
         await request();
       }

@@ -60,6 +60,7 @@ describe.each(ways)('over %s', (_way, way) => {
           headers: {
             'x-vault-token': 't',
             'content-length': '8',
+            'user-agent': expect.stringMatching(/^vault-lifecycle\//),
             connection: 'keep-alive',
             host: origin.slice('http://'.length),
           },
@@ -423,7 +424,7 @@ describe.each(ways)('over %s', (_way, way) => {
       }
       await expect(send(origin, { ...post, body: failing() })).rejects.toMatchObject({
         code: 'INVALID_INPUT',
-        message: 'body: its source could not be read to the end; the request was broken off',
+        message: 'body: its source could not be read to the end; the request was aborted',
         cause: { message: 'disk' },
       });
       await vi.waitFor(() => expect(sockets.every(socket => socket.destroyed)).toBe(true), patiently);

@@ -22,7 +22,7 @@ async function run(program: string, way: object, origin: string): Promise<string
   const request = JSON.stringify({ method: 'GET', origin, path: '/v1/x', headers: {}, streams: false });
   await build({
     stdin: {
-      contents: `import { nodeTransport } from './node-transport.ts';
+      contents: `import { nodeTransport } from './transport/node-transport.ts';
         const [transport, request] = [nodeTransport(${options}), ${request}];
         ${program}`,
       resolveDir: fileURLToPath(new URL('../../src/node', import.meta.url)),

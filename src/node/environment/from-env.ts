@@ -9,7 +9,7 @@ import { checkHeaders, checkNamespace, checkToken } from '../../http/headers.ts'
 import type { Transport } from '../../http/transport.ts';
 import { decodeText } from '../files/decode-text.ts';
 import { readSmallFileSync } from '../files/read-small-file.ts';
-import { nodeTransport } from '../transport/node-transport.ts';
+import { type NodeTransportOptions, nodeTransport } from '../transport/node-transport.ts';
 import { parseProxy } from '../transport/proxy.ts';
 import { type Environment, readBoolean, readSetting, type Setting } from './environment.ts';
 import { proxyFromEnv } from './proxy-from-env.ts';
@@ -24,10 +24,14 @@ import { tlsFromEnv } from './tls-from-env.ts';
  * `PROXY_ADDR`, `HTTP_PROXY`; and `HTTPS_PROXY`, `HTTP_PROXY`, `NO_PROXY` without a prefix. `docs/connections.md` has
  * the details.
  *
+ * @param options - Settings of the transport that no variable has: `fromEnv(process.env, { useNodeHttp: true })`.
  * @throws {@link InvalidInputError} that names the variable, also when one is set that only the tools can obey. Without
  *   an address there is no client.
  */
-export function fromEnv(environment: Environment = process.env): VaultClientOptions {
+export function fromEnv(
+  environment: Environment = process.env,
+  options: Pick<NodeTransportOptions, 'useNodeHttp' | 'maxSockets'> = {},
+): VaultClientOptions {
   refuseOthers(environment);
   const address = readSetting(environment, 'AGENT_ADDR') ?? readSetting(environment, 'ADDR');
   if (address === undefined) {
@@ -44,22 +48,28 @@ export function fromEnv(environment: Environment = process.env): VaultClientOpti
     ...(namespace !== undefined && { namespace: checkNamespace(namespace.value, namespace.variable) }),
     ...(timeoutMs !== undefined && { timeoutMs }),
     ...(retries !== undefined && { retry: { attempts: count(retries) + 1 } }),
-    ...connectionFrom(environment, origin),
+    ...connectionFrom(environment, origin, options),
   };
 }
 
-/** TLS settings alone stay an option of the client; a proxy and headers need a transport of their own. */
+/** TLS settings alone stay an option of the client; everything else needs a transport of its own. */
 function connectionFrom(
   environment: Environment,
   origin: string,
+  { useNodeHttp, maxSockets }: NodeTransportOptions,
 ): Pick<VaultClientOptions, 'tls' | 'transport'> {
   const tls = tlsFromEnv(environment);
   const headers = headersOf(readSetting(environment, 'HEADERS'));
   const proxyOf = proxyFromEnv(environment);
   const proxy = origin.startsWith('unix:') ? undefined : proxyOf(origin);
   if (proxy !== undefined) parseProxy(proxy.value, proxy.variable);
-  if (proxy === undefined && headers === undefined) return tls === undefined ? {} : { tls };
-  const transport = nodeTransport({ tls, proxy: address => proxyOf(address)?.value });
+  if ((proxy ?? headers ?? useNodeHttp ?? maxSockets) === undefined) return tls === undefined ? {} : { tls };
+  const transport = nodeTransport({
+    tls,
+    useNodeHttp,
+    maxSockets,
+    proxy: address => proxyOf(address)?.value,
+  });
   return { transport: headers === undefined ? transport : withHeaders(transport, headers) };
 }
 

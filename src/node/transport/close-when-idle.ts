@@ -30,7 +30,6 @@ export function closeWhenIdle<Kind extends Agent>(agent: Kind): Kind {
     if (leftMs <= 0) return false;
     const timeoutMs = leftMs < 2 * lookEveryMs ? leftMs : 0;
     if (socket.timeout !== timeoutMs) socket.setTimeout(timeoutMs); // the agent closes it then if it is unused
-    socket.setKeepAlive(true, 1000);
     socket.unref();
     looker ??= setInterval(look, lookEveryMs).unref();
     return true;

@@ -14,8 +14,8 @@ export interface NodeTransportOptions {
    */
   readonly proxy?: string | Secret | ((address: string) => string | Secret | undefined) | undefined;
   /**
-   * True sends every request with `node:http`. By default only streams use it, and other requests use a faster HTTP/1.1
-   * of this package, which refuses answers that are not strictly valid.
+   * True sends every request with `node:http`. By default, requests for JSON use a faster HTTP/1.1 of this package,
+   * unless a tracer or a mock is in the process.
    */
   readonly useNodeHttp?: boolean | undefined;
 }

@@ -1,12 +1,13 @@
 import type { ConnectionOptions } from 'node:tls';
 import { InvalidInputError } from '../../core/errors.ts';
 import type { Connect } from './connect.ts';
+import { userAgent } from './user-agent.ts';
 
 /** A proxy that speaks HTTP, as requests need it. */
 export interface HttpProxy {
   readonly host: string;
   readonly port: number;
-  readonly headers: readonly string[];
+  readonly headers: Readonly<Record<string, string>>;
   /** What to say when it cannot be reached. */
   readonly advice: string;
   /** Opens connections to a node through a tunnel (`CONNECT`). */
@@ -36,7 +37,7 @@ export function parseProxy(address: string, where = 'proxy'): HttpProxy {
   const proxy: HttpProxy = {
     host: url.hostname.replace(/^\[|\]$/g, ''),
     port: Number(url.port || 80),
-    headers: login === ':' ? [] : ['Proxy-Authorization', `Basic ${Buffer.from(login).toString('base64')}`],
+    headers: login === ':' ? {} : { 'Proxy-Authorization': `Basic ${Buffer.from(login).toString('base64')}` },
     advice: `the proxy ${url.host} cannot be reached; nothing was sent`,
     tunnelTo: node => tunnelThrough(proxy, url.host, node),
   };
@@ -53,7 +54,7 @@ function tunnelThrough(proxy: HttpProxy, name: string, node: string): Connect {
       port: proxy.port,
       method: 'CONNECT',
       path: node,
-      headers: ['Host', node, ...proxy.headers],
+      headers: { Host: node, 'User-Agent': userAgent, ...proxy.headers },
       agent: false,
     });
     asking.setTimeout(answersWithinMs, () =>

@@ -1,5 +1,7 @@
 import type { TlsOptions, Transport } from '../../http/transport.ts';
+import { ConnectionExpiry } from './connection-expiry.ts';
 import { overHttp1 } from './http1/over-http1.ts';
+import { Interceptors } from './interceptors.ts';
 import { parseNodeAddress } from './node-address.ts';
 import { overNodeHttp } from './over-node-http.ts';
 import type { HttpProxy } from './proxy.ts';
@@ -19,15 +21,20 @@ export function socketTransport({ tls, maxSockets = 256, useNodeHttp, proxyOf }:
   const ways = new Map<string, Transport>();
   const wayTo = (origin: string): Transport => {
     const address = parseNodeAddress(origin);
-    const through = proxyOf?.(origin);
+    const proxy = proxyOf?.(origin);
+    const expiry = new ConnectionExpiry();
+    const destination = { origin, address, settings, maxSockets, proxy, expiry };
     let general: Transport | undefined;
     const byNode: Transport = request => {
-      general ??= overNodeHttp(origin, address, settings, maxSockets, through);
+      general ??= overNodeHttp(destination);
       return general(request);
     };
     // A proxy for http:// takes requests in another form.
-    if (useNodeHttp || (through !== undefined && !address.secure)) return byNode;
-    return overHttp1({ address, settings, maxSockets, proxy: through }, byNode);
+    const usual =
+      useNodeHttp || (proxy !== undefined && !address.secure) ? byNode : overHttp1(destination, byNode);
+    // A connection from before a mock would bypass it, and one that a mock made would outlive it.
+    const interceptors = new Interceptors(address.secure, () => expiry.expireAll());
+    return request => (interceptors.arePresent() ? byNode(request) : usual(request));
   };
   return request => {
     // A kept connection has the certificate of its day, and a resumed session has none.

@@ -8,7 +8,7 @@ export const longestText: number = 2 ** 29 - 24;
 /** Reads the body of an answer of `node:http` as a string. */
 export function readTextBody(
   incoming: IncomingMessage,
-  watch: RequestTimer,
+  timer: RequestTimer,
   { method, maxTextBytes = longestText }: Pick<TransportRequest, 'method' | 'maxTextBytes'>,
 ): Promise<string> {
   return new Promise((resolve, reject) => {
@@ -16,23 +16,23 @@ export function readTextBody(
     const pieces: Buffer[] = [];
     let bytes = 0;
     const fail = (error: unknown): void => {
-      watch.stop();
-      reject(watch.reason ?? error);
+      timer.stop();
+      reject(timer.reason ?? error);
     };
     incoming.on('data', (piece: Buffer) => {
       pieces.push(piece);
       bytes += piece.length;
-      if (bytes > most) watch.end(new TransportTooLarge(most));
-      else watch.again();
+      if (bytes > most) timer.end(new TransportTooLarge(most));
+      else timer.again();
     });
     incoming.on('end', () => {
-      watch.stop();
+      timer.stop();
       resolve(Buffer.concat(pieces).toString());
     });
     incoming.on('error', fail);
     // A length that is too large is refused before the body is read. HEAD gets a length, but no body.
     if (Number(incoming.headers['content-length']) > most && method !== 'HEAD') {
-      watch.end(new TransportTooLarge(most));
+      timer.end(new TransportTooLarge(most));
     }
     if (incoming.errored) fail(incoming.errored);
   });

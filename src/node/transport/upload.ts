@@ -30,40 +30,43 @@ export class Upload {
     return body.length < largeBytes ? undefined : new Upload([body]);
   }
 
-  /** Sends the body into a request that was made with `Expect: 100-continue`. */
-  into(outgoing: ClientRequest, watch: RequestTimer): void {
+  /** Sends the head of a request with `Expect: 100-continue`, then the body. */
+  into(outgoing: ClientRequest, timer: RequestTimer): void {
     const start = (): void => {
-      clearTimeout(timer);
+      clearTimeout(fallback);
       if (this.#started || outgoing.destroyed) return;
       this.#started = true;
-      void this.#pump(outgoing, watch);
+      void this.#pump(outgoing, timer);
     };
-    const timer = setTimeout(start, unansweredMs);
+    const fallback = setTimeout(start, unansweredMs);
     outgoing.once('continue', start);
     // A stream of Node is open before it is read: it may fail, and has to be closed, without having been wanted.
     const { Readable } = process.getBuiltinModule('node:stream');
     const open = this.#body instanceof Readable ? this.#body.once('error', start) : undefined;
     outgoing.once('close', () => {
-      clearTimeout(timer);
+      clearTimeout(fallback);
       open?.destroy(); // also one that stands still, which the loop that reads it would wait for
     });
     outgoing.once('response', (incoming: IncomingMessage) => {
-      clearTimeout(timer);
+      clearTimeout(fallback);
       // An answer that came early: what is left of the body is not wanted.
       incoming.once('end', () => void (outgoing.writableEnded || outgoing.destroy()));
     });
+    // As an option of the request, it would fix the head before a tracer can add to it.
+    outgoing.setHeader('Expect', '100-continue');
+    outgoing.flushHeaders();
   }
 
-  async #pump(outgoing: ClientRequest, watch: RequestTimer): Promise<void> {
+  async #pump(outgoing: ClientRequest, timer: RequestTimer): Promise<void> {
     try {
       for await (const piece of this.#body) {
         if (outgoing.destroyed) return;
-        watch.again();
+        timer.again();
         if (!outgoing.write(piece)) await drained(outgoing);
       }
       outgoing.end();
     } catch (cause) {
-      const problem = 'its source could not be read to the end; the request was broken off';
+      const problem = 'its source could not be read to the end; the request was aborted';
       this.failure = new InvalidInputError('body', problem, { cause });
       outgoing.destroy(this.failure);
     }

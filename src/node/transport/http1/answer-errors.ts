@@ -6,7 +6,7 @@ export class InvalidAnswer extends Error {
 
   constructor(problem: string) {
     super(`the answer ${problem}`);
-    this.advice = `the answer ${problem}, so it was not used; whether the work was done is unknown. If a proxy answers so, set "useNodeHttp" of nodeTransport`;
+    this.advice = `the answer ${problem}, so it was not used; whether the work was done is unknown. If a proxy sends such answers, try the option "useNodeHttp" of fromEnv or nodeTransport`;
   }
 }
 

@@ -1,8 +1,15 @@
 import { announcedMs } from '../keep-alive.ts';
 import { InvalidAnswer } from './answer-errors.ts';
 
-const valid =
-  /^HTTP\/1\.([01]) ([1-9]\d\d) [\t\x20-\x7e\x80-\xff]*\r\n(?:[!#$%&'*+.^`|~\w-]+:[\t\x20-\x7e\x80-\xff]*\r\n)*$/;
+/** As many bytes as Node's own parser takes. */
+export const longestHead: number = 16 * 1024;
+
+/** Parts of regular expressions, from the grammar of RFC 9110 and 9112. A field may be folded over several lines. */
+export const token = "[!#$%&'*+.^`|~\\w-]+";
+const visible = String.raw`[\t\x20-\x7e\x80-\xff]*`;
+export const fieldLine: string = String.raw`${token}:${visible}\r\n(?:[\t ]${visible}\r\n)*`;
+
+const valid = new RegExp(String.raw`^HTTP/1\.([01]) ([1-9]\d\d)(?: ${visible})?\r\n(?:${fieldLine})*$`);
 /** The headers that say where the answer ends, and what becomes of its connection. */
 const ending = /\n(connection|content-length|keep-alive|transfer-encoding):[\t ]*([^\r]*)/gi;
 /** Most answers of the servers have only one of those, a length at the end. Such a head is read in one pass. */
@@ -10,8 +17,8 @@ const usual =
   /^.{15}\r\n(?:(?!connection|content-length|keep-alive|transfer-encoding)[\w-]+:[\t\x20-\x7e]*\r\n)*content-length: (\d{1,15})\r\n$/i;
 
 /**
- * The status line and the headers of an answer. What a general client puts up with is refused: folded lines, two lengths, a
- * length beside chunks. Only HTTP/1.0, which has nothing else, may end a body with the connection.
+ * The status line and the headers of an answer. It refuses those that leave the end of the body in doubt: two different
+ * lengths, or a length beside chunks.
  */
 export class AnswerHead {
   readonly status: number = 200;
@@ -33,23 +40,13 @@ export class AnswerHead {
     if (start === null) throw new InvalidAnswer('has a status line or a header that is not valid');
     this.status = Number(start[2]);
     const isOld = start[1] === '0';
-    const found = new Map<string, string>();
-    ending.lastIndex = 0;
-    for (let line = ending.exec(text); line !== null; line = ending.exec(text)) {
-      const name = (line[1] as string).toLowerCase();
-      const value = line[2] as string;
-      const before = found.get(name);
-      if (before !== undefined && name !== 'connection' && name !== 'keep-alive')
-        throw new InvalidAnswer(`has two headers "${name}"`);
-      found.set(name, before === undefined ? value : `${before},${value}`);
-    }
+    this.#text = text.replaceAll(/\r\n[\t ]+/g, ' ');
+    const found = endingHeaders(this.#text);
     const length = bodyLength(found, isOld);
     const hasNone = this.status < 200 || this.status === 204 || this.status === 304 || method === 'HEAD';
-    if (length === Number.POSITIVE_INFINITY && !hasNone && !isOld) {
-      throw new InvalidAnswer('has neither a "content-length" nor chunks');
-    }
     this.length = hasNone ? 0 : length;
-    const closes = isOld || found.get('connection')?.match(/\bclose\b/i);
+    const closes =
+      isOld || this.length === Number.POSITIVE_INFINITY || found.get('connection')?.match(/\bclose\b/i);
     this.keptMs = closes ? 0 : announcedMs(found.get('keep-alive'));
   }
 
@@ -60,14 +57,25 @@ export class AnswerHead {
   }
 }
 
+/** The values of a header that comes twice are joined to a list. */
+function endingHeaders(text: string): ReadonlyMap<string, string> {
+  const found = new Map<string, string>();
+  for (const [, name = '', value = ''] of text.matchAll(ending)) {
+    const before = found.get(name.toLowerCase());
+    found.set(name.toLowerCase(), before === undefined ? value : `${before},${value}`);
+  }
+  return found;
+}
+
 function bodyLength(found: ReadonlyMap<string, string>, isOld: boolean): number | undefined {
   const [length, coding] = [found.get('content-length'), found.get('transfer-encoding')];
   if (coding !== undefined) {
     if (length !== undefined) throw new InvalidAnswer('has both a "content-length" and chunks');
-    if (!isOld && /^chunked *$/i.test(coding)) return undefined;
+    if (!isOld && /^[\t ,]*chunked[\t ]*$/i.test(coding)) return undefined;
     throw new InvalidAnswer('has a "transfer-encoding" other than "chunked"');
   }
   if (length === undefined) return Number.POSITIVE_INFINITY;
-  if (/^\d{1,15} *$/.test(length)) return Number(length);
-  throw new InvalidAnswer('has a "content-length" that is no number');
+  const bytes = Number(/^(\d+)(?:[\t ]*,[\t ]*\1)*[\t ]*$/.exec(length)?.[1]);
+  if (Number.isSafeInteger(bytes)) return bytes;
+  throw new InvalidAnswer('has a "content-length" that is not one number');
 }

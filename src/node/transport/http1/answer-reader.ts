@@ -1,16 +1,11 @@
 import { TransportTooLarge } from '../../../http/transport.ts';
 import { CutOff, InvalidAnswer } from './answer-errors.ts';
-import { AnswerHead } from './answer-head.ts';
+import { AnswerHead, longestHead } from './answer-head.ts';
+import { ChunkLines } from './chunk-lines.ts';
 
-/** As many bytes as Node's own parser takes, all heads of one answer together. */
-const longestHead = 16 * 1024;
 const beginning = 'HTTP/1.';
 const headEnd = Buffer.from('\r\n\r\n');
-/** Between chunks stand a line end and the size of the next one; after the last, a size of 0 and an empty line. */
-const betweenChunks = /^\r\n(?:0{1,8}\r\n\r\n|(?!0+\r)([\da-f]{1,8})\r\n)/i;
-const longestBetween = 14;
-/** What may still become that. */
-const partBetween = /^(?:\r?|\r\n[\da-f]{0,8}\r?|\r\n0{1,8}\r\n\r?)$/i;
+const lineFeed = 10;
 
 /** Reads one answer out of the pieces that a connection gives, wherever they are cut. Copies what it keeps of them. */
 export class AnswerReader {
@@ -18,7 +13,8 @@ export class AnswerReader {
   readonly #mostBytes: number;
   #head: AnswerHead | undefined;
   #headBytes = 0;
-  /** Bytes that are not a whole line yet. */
+  #chunkLines: ChunkLines | undefined;
+  /** Bytes that are not a whole head yet. */
   #rest: Buffer | undefined;
   readonly #pieces: Buffer[] = [];
   #bodyBytes = 0;
@@ -80,7 +76,7 @@ export class AnswerReader {
       }
       this.#head = read;
       this.#expect(read.length ?? 0);
-      return read.length === undefined ? end + 2 : at; // the empty line also begins the first chunk
+      return at;
     }
   }
 
@@ -106,19 +102,14 @@ export class AnswerReader {
   }
 
   #readChunks(bytes: Buffer, begin: number): number | undefined {
+    this.#chunkLines ??= new ChunkLines();
     for (let at = begin; ; ) {
       const end = this.#take(bytes, at);
-      if (end === undefined) return undefined;
-      const between = bytes.toString('latin1', end, end + longestBetween);
-      const found = betweenChunks.exec(between);
-      if (found === null) {
-        if (!partBetween.test(between)) throw new InvalidAnswer('has a chunk that is not valid');
-        this.#rest = Buffer.from(bytes.subarray(end));
-        return undefined;
-      }
-      at = end + found[0].length;
-      if (found[1] === undefined) return at;
-      this.#expect(Number.parseInt(found[1], 16));
+      if (end === undefined || end === bytes.length) return undefined;
+      at = bytes.indexOf(lineFeed, end) + 1 || bytes.length;
+      const size = this.#chunkLines.read(bytes.toString('latin1', end, at));
+      if (size === undefined) return at;
+      this.#expect(size);
     }
   }
 }

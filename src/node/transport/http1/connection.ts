@@ -1,4 +1,6 @@
 import type { Socket } from 'node:net';
+import type { ConnectionExpiry } from '../connection-expiry.ts';
+import { tuneSocket } from '../keep-alive.ts';
 import { CutOff } from './answer-errors.ts';
 import type { AnswerHead } from './answer-head.ts';
 import type { Caller, Dial } from './dial.ts';
@@ -9,6 +11,7 @@ export const shortBytes: number = 16 * 1024;
 
 /** Whoever has connections is told what becomes of them. */
 export interface Owner {
+  readonly expiry: ConnectionExpiry;
   /** It can carry a request. */
   ready(connection: Connection): void;
   closed(connection: Connection, reason: unknown): void;
@@ -26,12 +29,14 @@ export class Connection implements Caller {
   isClosed = false;
   /** When it had its last answer. */
   usedMs = 0;
+  readonly hasExpired: () => boolean;
   readonly #owner: Owner;
   #socket: Socket | undefined;
   #exchange: Exchange | undefined;
 
   constructor(owner: Owner) {
     this.#owner = owner;
+    this.hasExpired = owner.expiry.track();
   }
 
   open(dial: Dial): void {
@@ -91,6 +96,7 @@ export class Connection implements Caller {
     socket.on('close', () => this.close());
     socket.on('timeout', () => this.#exchange ?? this.close());
     socket.once('encrypted' in socket ? 'secureConnect' : 'connect', () => {
+      tuneSocket(socket);
       this.isOpen = true;
       this.#owner.ready(this);
     });
@@ -111,9 +117,9 @@ export class Connection implements Caller {
     }
     if (head === undefined) return;
     this.#exchange = undefined;
-    exchange.finish();
+    this.#owner.expiry.noteAnswer(head.status, exchange.finish());
     this.usedMs = performance.now();
-    if (this.#staysOpen(head)) this.#owner.ready(this);
+    if (this.#staysOpen(head) && !this.hasExpired()) this.#owner.ready(this);
     else this.close();
   }
 

@@ -21,12 +21,7 @@ const readAtOnce = 16 * 1024;
 /** How connections to a node are opened, with the TLS settings that hold for all of them. */
 export function dialTo(address: NodeAddress, tls: ConnectionOptions, proxy: HttpProxy | undefined): Dial {
   const { host, port, socketPath, secure, servername } = address;
-  const place = {
-    ...(socketPath === undefined ? { host, port } : { path: socketPath }),
-    noDelay: true,
-    keepAlive: true,
-    keepAliveInitialDelay: 1000,
-  };
+  const place = socketPath === undefined ? { host, port } : { path: socketPath };
   if (!secure) {
     const { connect } = process.getBuiltinModule('node:net');
     return caller => caller.created(null, connect({ ...place, onread: into(caller) }));

@@ -10,7 +10,7 @@ export interface Asker {
   resolve(response: TransportResponse): void;
   reject(reason: unknown): void;
   /** Hears of it when the time has run out, or the caller gave up. */
-  readonly pool: { gaveUp(exchange: Exchange): void };
+  readonly pool: { gaveUp(exchange: Exchange, reason: unknown): void };
 }
 
 /** One request and its answer. It ends once: with the whole answer, or with an error. */
@@ -24,7 +24,7 @@ export class Exchange {
   isSent = false;
   readonly #answer: AnswerReader;
   readonly #asker: Asker;
-  readonly #watch: RequestTimer;
+  readonly #timer: RequestTimer;
 
   constructor(bytes: string, request: TransportRequest, asker: Asker) {
     const { method, timeoutMs, totalTimeoutMs, signal, maxTextBytes = longestText } = request;
@@ -32,13 +32,13 @@ export class Exchange {
     this.encoding = request.body === undefined ? 'latin1' : 'utf8';
     this.#asker = asker;
     this.#answer = new AnswerReader(method, Math.min(maxTextBytes, longestText));
-    this.#watch = new RequestTimer({
+    this.#timer = new RequestTimer({
       timeoutMs,
       totalTimeoutMs,
       signal,
       breakOff: reason => {
         asker.reject(reason);
-        asker.pool.gaveUp(this);
+        asker.pool.gaveUp(this, reason);
       },
       isUnsent: () => !this.isSent,
     });
@@ -46,18 +46,19 @@ export class Exchange {
 
   /** Starts its timeouts. */
   begin(): void {
-    this.#watch.again();
+    this.#timer.again();
   }
 
   /** Takes bytes of the answer, `null` for its end, and returns its head when it is whole. Throws when it is not valid. */
   read(bytes: Buffer | null): AnswerHead | undefined {
     if (this.#answer.read(bytes)) return this.#answer.head;
-    this.#watch.again();
+    this.#timer.again();
     return undefined;
   }
 
-  finish(): void {
-    this.#watch.stop();
+  /** Hands the answer to the caller, and returns its body. */
+  finish(): string {
+    this.#timer.stop();
     const { head } = this.#answer;
     const text = this.#answer.text();
     this.#asker.resolve({
@@ -66,10 +67,11 @@ export class Exchange {
       text: async () => text,
       stream: noStream,
     });
+    return text;
   }
 
   fail(reason: unknown): void {
-    this.#watch.stop();
+    this.#timer.stop();
     this.#asker.reject(reason);
   }
 }

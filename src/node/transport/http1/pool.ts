@@ -1,3 +1,5 @@
+import { TransportTimeout } from '../../../http/transport.ts';
+import { ConnectionExpiry } from '../connection-expiry.ts';
 import { lookEveryMs } from '../keep-alive.ts';
 import { Connection, type Owner, shortBytes } from './connection.ts';
 import type { Dial } from './dial.ts';
@@ -13,6 +15,7 @@ function afterEvents(): Promise<void> {
 
 /** The connections to one node, and the requests that wait for one. */
 export class Pool implements Owner {
+  readonly expiry: ConnectionExpiry;
   readonly #dial: Dial;
   readonly #most: number;
   /** Unused connections, the last used at the end. */
@@ -25,15 +28,18 @@ export class Pool implements Owner {
   #count = 0;
   #looker: ReturnType<typeof setInterval> | undefined;
 
-  constructor(dial: Dial, most: number) {
+  constructor(dial: Dial, most: number, expiry: ConnectionExpiry = new ConnectionExpiry()) {
+    this.expiry = expiry;
     this.#dial = dial;
     this.#most = most;
   }
 
   /** Sends a request over an unused connection, or over the first that can be had. */
   send(exchange: Exchange): void {
+    while (this.#idle.at(-1)?.hasExpired()) this.#idle.pop()?.close();
     const connection = this.#idle.pop();
     if (connection === undefined) {
+      for (const each of this.#spare) if (each.hasExpired()) each.close();
       const [spare] = this.#spare;
       this.#wait(exchange, spare);
       if (spare === undefined) this.#openMore();
@@ -51,7 +57,8 @@ export class Pool implements Owner {
   }
 
   /** The request has ended without an answer. */
-  gaveUp(exchange: Exchange): void {
+  gaveUp(exchange: Exchange, reason: unknown): void {
+    if (exchange.isSent && reason instanceof TransportTimeout) this.expiry.expireAll();
     const connection = exchange.connection ?? this.#waiting.get(exchange);
     this.#waiting.delete(exchange);
     if (exchange.connection !== undefined || connection?.isOpen === false) connection?.close();

@@ -1,5 +1,6 @@
 import type { TransportRequest } from '../../../http/transport.ts';
 import type { NodeAddress } from '../node-address.ts';
+import { userAgent } from '../user-agent.ts';
 
 /** Headers that say where a request ends, or what becomes of its connection, are not a caller's. */
 const ownName =
@@ -16,11 +17,14 @@ export function writeRequest(request: TransportRequest, address: NodeAddress): s
   const { headers, body } = request;
   if (typeof body === 'object' || !method.test(request.method) || !path.test(request.path)) return undefined;
   let head = `${request.method} ${address.prefix}${request.path} HTTP/1.1\r\nHost: ${address.authority}\r\n`;
+  let hasUserAgent = false;
   for (const name in headers) {
     const text = headers[name] as string;
     if (!ownName.test(name) || !value.test(text)) return undefined;
     head += `${name}: ${text}\r\n`;
+    hasUserAgent ||= /^user-agent$/i.test(name);
   }
+  if (!hasUserAgent) head += `User-Agent: ${userAgent}\r\n`;
   if (body !== undefined) head += `Content-Length: ${Buffer.byteLength(body)}\r\n`;
   else if (!/^(?:GET|HEAD|DELETE)$/.test(request.method)) head += 'Content-Length: 0\r\n';
   return `${head}Connection: keep-alive\r\n\r\n${body ?? ''}`;
