@@ -23,7 +23,7 @@ try {
     nodes,
     {
       init: { secret_shares: 5, secret_threshold: 3 },
-      onKeys: await keyFile(path), // writes the keys of a new cluster, and reads them in later runs
+      keyStore: await keyFile(path), // writes the keys of a new cluster, and reads them in later runs
       mounts: { secret: { type: 'kv', options: { version: '2' } } },
       policies: {
         admin: 'path "*" { capabilities = ["create", "read", "update", "patch", "delete", "list", "sudo"] }',

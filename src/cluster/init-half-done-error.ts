@@ -2,7 +2,7 @@ import { VaultError, type VaultErrorOptions } from '../core/errors.ts';
 
 /**
  * A server was stopped in the middle of an init or a join. Its storage holds the beginnings of a member that can neither
- * be finished nor opened, and no data that is not elsewhere. Delete its data directory and start again.
+ * be finished nor opened, and no data that is not elsewhere. Start it again with an empty data directory.
  */
 export class InitHalfDoneError extends VaultError {
   override readonly name: string = 'InitHalfDoneError';
@@ -16,7 +16,7 @@ export class InitHalfDoneError extends VaultError {
         : `${node} was stopped while it joined, and cannot go on from there ("cluster already has state"). It holds no data that the other nodes do not have`;
     super(
       'INIT_HALF_DONE',
-      `${during}: ${what}. Stop this node, delete its data directory, start it, and run this again`,
+      `${during}: ${what}. Stop this node, move its data directory aside, start it with an empty one, and run this again`,
       options,
     );
     this.node = node;

@@ -70,6 +70,7 @@ export {
   vaultKeyStore,
   withRootToken,
 } from '../seal/index.ts';
+export type { KeyMark } from '../seal/marks/key-mark.ts';
 export type { BackupLeasePlan } from './backups/backup-lease.ts';
 export { type BackupManifest, parseManifest } from './backups/backup-manifest.ts';
 export type {

@@ -81,7 +81,9 @@ describe('an init with PGP keys', () => {
       expect((await subject.vault.sys.sealStatus()).initialized).toBe(false);
       const error = await failure(initCluster(node, one, { onKeys }));
       expect(error.code).toBe('INIT_HALF_DONE');
-      expect(error.message).toMatch(/delete its data directory, start it, and run this again/);
+      expect(error.message).toMatch(
+        /move its data directory aside, start it with an empty one, and run this again/,
+      );
 
       await (subject.nodes[0] as SubjectNode).wipe();
       const status = () => subject.vault.sys.sealStatus();

@@ -173,14 +173,14 @@ describe('bootstrapCluster', () => {
     const error = await failureOf(bootstrapCluster(nodes, { ...basicPlan, onKeys: () => {} }));
     expect(error).toBeInstanceOf(NotConvergedError);
     expect((error as NotConvergedError).missing).toEqual([
-      `key shares: ${subject.nodes[0]?.address} is sealed. Whoever initialized it, perhaps just now, has them: give them as "shares". ` +
-        'Only if that run was killed before it had stored them does nobody have them: then stop this node, delete its data directory, start it, and run this again',
+      `key shares: ${subject.nodes[0]?.address} is sealed. Get them from their holders or from whoever initialized it, and give them as "shares". ` +
+        'If the cluster was never used and its keys were never stored, stop this node, move its data directory aside, start it with an empty one, and run this again',
     ]);
     const tokenless = await failureOf(
       bootstrapCluster(nodes, { ...basicPlan, onKeys: () => {} }, { shares: keys?.keys ?? [] }),
     );
     expect((tokenless as NotConvergedError).missing[0]).toMatch(
-      /^a token: the cluster is initialized and open/,
+      /^a token: the cluster is initialized and unsealed/,
     );
   });
 
@@ -318,7 +318,7 @@ describe('bootstrapCluster', () => {
     const options = { shares: keys?.keys ?? [], token: keys?.root_token ?? '' };
     const error = await failureOf(bootstrapCluster(nodes, { ...basicPlan, onKeys: () => {} }, options));
     expect((error as NotConvergedError).missing).toEqual([
-      expect.stringMatching(/^a token that is alive: .* an earlier run has revoked it as its last step/),
+      expect.stringMatching(/^a valid token: .* an earlier run revoked it as its last step/),
     ]);
   });
 
@@ -352,7 +352,7 @@ describe('an init whose answer is lost on its way', () => {
       );
       expect(error.code).toBe('INIT_RESULT_LOST');
       expect(error.message).toMatch(
-        /It is sealed\. Make sure that nobody else initialized it .* stop it, delete its data directory, start it/,
+        /It is sealed\. Make sure that nobody else initialized it .* stop it, move its data directory aside, start it with an empty one/,
       );
       expect(inits).toBe(1);
       await node.wipe();

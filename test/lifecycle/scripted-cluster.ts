@@ -166,6 +166,7 @@ function sealStatusOf(node: ScriptedNode): unknown {
     n: 3,
     progress: 0,
     nonce: '',
+    storage_type: 'raft',
     version: '2.7.2',
   };
   return sealed ? facts : { ...facts, cluster_id: node.clusterId };

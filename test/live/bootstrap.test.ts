@@ -121,7 +121,7 @@ describeOnServers('a server that is killed while it joins', flavor => {
     const error = await failureOf(joinNode(node, plan));
     expect(error).toMatchObject({ code: 'INIT_HALF_DONE', node: joining.address });
     expect(error.message).toContain(
-      'Stop this node, delete its data directory, start it, and run this again',
+      'Stop this node, move its data directory aside, start it with an empty one, and run this again',
     );
     expect(performance.now() - started).toBeLessThan(10_000);
     const again = { init: { secret_shares: 5, secret_threshold: 3 }, onKeys: () => expect.unreachable() };

@@ -1,3 +1,4 @@
+import { parseMark } from '../../seal/marks/key-mark.ts';
 import type { SnapshotFacts } from '../snapshots/snapshot-sink.ts';
 
 /** What is written beside a snapshot when it was verified. A snapshot without one does not count. */
@@ -81,5 +82,8 @@ export function parseManifest(bytes: Uint8Array): BackupManifest | undefined {
     (['version', 'leader'] as const).every(text) &&
     (value.clusterId === undefined || text('clusterId')) &&
     (value.fence === undefined || whole('fence'));
-  return good ? (value as BackupManifest) : undefined;
+  if (!good) return undefined;
+  const { mark: stored, ...manifest } = value as BackupManifest;
+  const mark = parseMark(stored);
+  return { ...manifest, ...(mark && { mark }) };
 }

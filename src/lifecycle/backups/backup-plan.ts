@@ -25,7 +25,7 @@ export interface BackupScheduleOptions {
   readonly onProgress?: ((progress: SaveProgress) => void) | undefined;
 }
 
-export type BackupEvent =
+export type BackupEvent = { readonly at?: Date } & (
   | { readonly type: 'planned'; readonly atMs: number }
   /** `overdueMs`: how long after it was due; large after a downtime. */
   | { readonly type: 'started'; readonly overdueMs: number }
@@ -40,9 +40,10 @@ export type BackupEvent =
       readonly retryInMs: number;
       /** Of the newest verified backup; `undefined` when there is none. */
       readonly ageMs: number | undefined;
-    };
+    }
+);
 
-/** A schedule that runs. Ends with `stop`, `await using`, or its signal. */
+/** A schedule that runs. Ends with `close`, `await using`, or its signal. */
 export interface BackupSchedule extends AsyncDisposable {
   /** What happens from now on. */
   readonly events: AsyncIterable<BackupEvent>;
@@ -53,5 +54,7 @@ export interface BackupSchedule extends AsyncDisposable {
   /** Takes a backup now, or after the one that is running. @throws what failed; `SNAPSHOT_NOT_TAKEN` when another runner holds the lease. */
   runNow(): Promise<BackupManifest>;
   /** Stops the schedule: aborts a backup that is running, leaves nothing half-done, and releases the lease. */
+  close?(): Promise<void>;
+  /** The same as `close`. */
   stop(): Promise<void>;
 }

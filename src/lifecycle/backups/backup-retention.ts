@@ -90,7 +90,8 @@ export function checkRetention(retention: BackupRetention): void {
   }
 }
 
-function byCluster(manifests: readonly BackupManifest[]): BackupManifest[][] {
+/** The backups of each cluster, the newest first. */
+export function byCluster(manifests: readonly BackupManifest[]): BackupManifest[][] {
   const clusters = new Map<string | undefined, BackupManifest[]>();
   for (const manifest of newestFirst(manifests)) {
     const own = clusters.get(manifest.clusterId);

@@ -1,13 +1,17 @@
 import type { VaultClient } from '../../client.ts';
+import { checkWaits } from '../../cluster/check-waits.ts';
+import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
+import { InvalidInputError } from '../../core/errors.ts';
+import { refuseOptions } from '../../http/protective-options.ts';
 import type { BackupPlan, BackupSchedule, BackupScheduleOptions } from './backup-plan.ts';
 import { checkRetention } from './backup-retention.ts';
 import { checkTimes } from './backup-times.ts';
 import { RunningSchedule } from './running-schedule.ts';
 
 /**
- * Takes a verified backup whenever one is due, until it is stopped. A backup that fails is tried again soon, and one that was
+ * Takes a verified backup whenever one is due, until it is closed. A backup that fails is tried again soon, and one that was
  * missed during a downtime is taken at once. The manifests in the store say when the last one was taken, so the schedule
- * survives a restart of the process.
+ * survives a restart of the process. It keeps the process alive.
  *
  * Wire: as {@link saveSnapshot}, and the lease in a KV engine of version 2. Token: read on the snapshot; create, read
  * and update on the lease. Retried: yes, as a new backup.
@@ -34,11 +38,16 @@ import { RunningSchedule } from './running-schedule.ts';
  * ```
  */
 export function backupSchedule(
-  vault: VaultClient,
+  vault: ClientOrSession<VaultClient>,
   plan: BackupPlan,
   options: BackupScheduleOptions = {},
-): BackupSchedule {
+): BackupSchedule & Required<Pick<BackupSchedule, 'close'>> {
+  const client = clientOf(vault);
   checkTimes(plan);
+  checkWaits(plan, 'jitterMs');
+  for (const argument of [plan, options]) refuseOptions(argument, 'planOnly');
+  if (plan.lease === undefined && 'lease' in options && options.lease !== undefined)
+    throw new InvalidInputError('options.lease', 'has no effect here; put it into the plan');
   if (plan.keep !== undefined) checkRetention(plan.keep);
-  return new RunningSchedule(vault, plan, options);
+  return new RunningSchedule(client, plan, options);
 }

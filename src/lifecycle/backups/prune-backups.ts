@@ -1,3 +1,5 @@
+import { checkWaits } from '../../cluster/check-waits.ts';
+import { refuseOptions } from '../../http/protective-options.ts';
 import { datedAhead, manifestName, timeInName } from './backup-manifest.ts';
 import { type BackupRetention, chooseBackups } from './backup-retention.ts';
 import type { BackupStore } from './backup-store.ts';
@@ -15,13 +17,15 @@ export interface PruneOptions {
 /**
  * Removes the backups that no rule keeps, and what unfinished ones left behind. The manifest goes first, so that
  * one that was cut off here leaves no manifest without its snapshot. One that is dated into the future is left alone
- * and takes no other's place. Gives the names of what was removed.
+ * and takes no other's place. Returns the names of what was removed.
  */
 export async function pruneBackups(
   store: BackupStore,
   retention: BackupRetention | undefined,
   options: PruneOptions,
 ): Promise<readonly string[]> {
+  checkWaits(options, 'nowMs', 'unfinishedMs');
+  for (const argument of [retention, options]) refuseOptions(argument, 'planOnly');
   const { clusterId, nowMs, unfinishedMs = 86_400_000 } = options;
   const removed: string[] = [];
   const remove = async (name: string): Promise<void> => {

@@ -1,5 +1,6 @@
 import type { VaultClient } from '../../client.ts';
 import { expectOneCluster } from '../../cluster/expect-one-cluster.ts';
+import { expectRaftStorage } from '../../cluster/expect-raft.ts';
 import { eitherSignal } from '../../core/either-signal.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { EventFeed } from '../../core/event-feed.ts';
@@ -71,13 +72,17 @@ export class RunningSchedule implements BackupSchedule {
   }
 
   async stop(): Promise<void> {
+    await this.close();
+  }
+
+  async close(): Promise<void> {
     this.#ended.abort();
     await this.#running;
     await this.#turn;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.stop();
+    await this.close();
   }
 
   async #run(): Promise<void> {
@@ -97,7 +102,7 @@ export class RunningSchedule implements BackupSchedule {
         );
         const code = isVaultError(error) ? error.code : 'UNKNOWN';
         const message = messageOf(error);
-        this.events.publish({ type: 'failed', code, message, retryInMs, ageMs: this.ageMs() });
+        this.#publish({ type: 'failed', code, message, retryInMs, ageMs: this.ageMs() });
         await this.#sleep(retryInMs);
       }
     }
@@ -107,7 +112,7 @@ export class RunningSchedule implements BackupSchedule {
   async #untilDue(): Promise<void> {
     const { clock } = this.#vault;
     let dueMs = await this.#putOffMs();
-    if (dueMs > clock.nowMs()) this.events.publish({ type: 'planned', atMs: dueMs });
+    if (dueMs > clock.nowMs()) this.#publish({ type: 'planned', atMs: dueMs });
     for (let left = dueMs - clock.nowMs(); left > 0; left = dueMs - clock.nowMs()) {
       await sleep(clock, Math.min(left, longestSleepMs), { signal: this.#ended.signal, where: 'backup' });
       // Sealed nodes do not tell their cluster: the backups that were counted may be those of another one.
@@ -126,6 +131,7 @@ export class RunningSchedule implements BackupSchedule {
 
   async #dueMs(): Promise<number> {
     const statuses = await expectOneCluster(this.#vault, 'backup', { signal: this.#ended.signal });
+    expectRaftStorage(statuses, 'backup');
     this.#cluster =
       statuses.flatMap(({ status }) => status?.cluster_id ?? []).find(id => id !== '') ?? this.#cluster;
     const { backups } = await listBackups(this.#plan.store, { clusterId: this.#cluster });
@@ -139,7 +145,7 @@ export class RunningSchedule implements BackupSchedule {
     const lease = await this.#lease?.take(this.#ended.signal);
     if (this.#lease !== undefined && lease === undefined) {
       const retryInMs = Math.max((this.#plan.lease?.ttlMs ?? 60_000) / 4, 1000);
-      this.events.publish({ type: 'left-to-another', retryInMs });
+      this.#publish({ type: 'left-to-another', retryInMs });
       await this.#sleep(retryInMs);
       return;
     }
@@ -159,7 +165,7 @@ export class RunningSchedule implements BackupSchedule {
     const { onProgress } = this.#options;
     const stop = eitherSignal(this.#ended.signal, lease?.lost);
     try {
-      this.events.publish({ type: 'started', overdueMs });
+      this.#publish({ type: 'started', overdueMs });
       const manifest = await takeBackup(this.#vault, store, {
         signal: stop.signal,
         onProgress,
@@ -169,7 +175,7 @@ export class RunningSchedule implements BackupSchedule {
         readBack,
       });
       this.newest = manifest;
-      this.events.publish({ type: 'saved', manifest });
+      this.#publish({ type: 'saved', manifest });
       await this.#prune(manifest, keep);
       return manifest;
     } catch (error) {
@@ -187,12 +193,16 @@ export class RunningSchedule implements BackupSchedule {
         clusterId,
         nowMs: this.#vault.clock.nowMs(),
       });
-      if (names.length > 0) this.events.publish({ type: 'removed', names });
+      if (names.length > 0) this.#publish({ type: 'removed', names });
     } catch (error) {
       const message = `old backups could not be removed: ${messageOf(error)}`;
       const code = isVaultError(error) ? error.code : 'UNKNOWN';
-      this.events.publish({ type: 'failed', code, message, retryInMs: 0, ageMs: this.ageMs() });
+      this.#publish({ type: 'failed', code, message, retryInMs: 0, ageMs: this.ageMs() });
     }
+  }
+
+  #publish(event: BackupEvent): void {
+    this.events.publish({ ...event, at: new Date(this.#vault.clock.nowMs()) });
   }
 
   #inTurn<T>(work: () => Promise<T>): Promise<T> {

@@ -1,4 +1,5 @@
 import type { VaultClient } from '../../client.ts';
+import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { type BadSnapshot, SnapshotInvalidError } from '../../raft/archive/verdict.ts';
 import { type SaveSnapshotOptions, saveSnapshot } from '../snapshots/save-snapshot.ts';
@@ -27,10 +28,11 @@ export interface TakeBackupOptions extends SaveSnapshotOptions {
  *   than it got. Nothing is left behind.
  */
 export async function takeBackup(
-  vault: VaultClient,
+  client: ClientOrSession<VaultClient>,
   store: BackupStore,
   options: TakeBackupOptions = {},
 ): Promise<BackupManifest> {
+  const vault = clientOf(client);
   const { prefix = 'vault', readBack = true, fence, confirm, ...saving } = options;
   if (!/^[a-z0-9][a-z0-9-]{0,63}$/.test(prefix)) {
     throw new InvalidInputError('prefix', 'must be small letters, digits and dashes, 64 at most');

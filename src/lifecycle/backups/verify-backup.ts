@@ -6,6 +6,7 @@ import { verifySnapshot } from '../../raft/archive/verify-snapshot.ts';
 import { type BackupManifest, datedAhead } from './backup-manifest.ts';
 import type { BackupStore } from './backup-store.ts';
 import { listBackups } from './list-backups.ts';
+import { checkOtherClusters } from './other-clusters.ts';
 
 export interface VerifyBackupOptions {
   readonly signal?: AbortSignal | undefined;
@@ -28,6 +29,8 @@ export interface FoundBackup {
   readonly manifest: BackupManifest;
   /** Newer ones that are damaged by now or cannot be read, and how. */
   readonly passedOver: readonly { readonly snapshot: string; readonly problem: string }[];
+  /** What to check before you restore it. Only there when the store has backups of other clusters too. */
+  readonly nextSteps?: readonly string[];
 }
 
 /**
@@ -35,6 +38,7 @@ export interface FoundBackup {
  * clock has dated into the future come last.
  *
  * @throws {@link VaultError} `SNAPSHOT_INVALID` when there is none, with what is wrong with each.
+ * @throws {@link InvalidInputError} without `clusterId`, when the newest may be of an empty cluster that replaced another.
  */
 export async function findGoodBackup(
   store: BackupStore,
@@ -46,7 +50,11 @@ export async function findGoodBackup(
   const ahead = backups.filter(manifest => datedAhead(manifest, nowMs));
   for (const manifest of [...backups.filter(one => !ahead.includes(one)), ...ahead]) {
     const problem = await problemOf(store, manifest, options);
-    if (problem === undefined) return { manifest, passedOver };
+    if (problem === undefined) {
+      // A key that opens it has chosen the cluster.
+      const nextSteps = options.unsealKey === undefined ? checkOtherClusters(manifest, backups) : [];
+      return { manifest, passedOver, ...(nextSteps.length > 0 && { nextSteps }) };
+    }
     passedOver.push({ snapshot: manifest.snapshot, problem });
   }
   const told = passedOver.map(({ snapshot, problem }) => `${snapshot}: ${problem}`).join('; ');

@@ -3,6 +3,7 @@ import { NotConvergedError } from '../../seal/errors.ts';
 import { applyAppRoles, applyAudit, applyMounts, applyPolicies } from './apply-plan.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import { deliverCredentials } from './deliver-credentials.ts';
+import { applyEmergencyLogin } from './emergency-login.ts';
 
 /**
  * Makes audit devices, engines, policies and roles as the plan has them, hands out credentials, and calls `configure`.
@@ -18,6 +19,7 @@ export async function applyConfiguration(run: BootstrapRun, vault: VaultClient):
     missing.push(...(await applyAudit(vault, audit, run.call)));
     if (missing.length === 0) done('audit', Object.keys(audit));
   }
+  await applyEmergencyLogin(run, vault);
   if (mounts !== undefined) {
     missing.push(...(await applyMounts(vault, mounts, run.call)));
     done('mounts', Object.keys(mounts));
@@ -33,9 +35,9 @@ export async function applyConfiguration(run: BootstrapRun, vault: VaultClient):
       Object.values(appRoles).flatMap(roles => Object.keys(roles)),
     );
   }
-  // The root token stays alive: whoever mends this needs it.
+  // The root token stays alive: whoever fixes this needs it.
   if (missing.length > 0) throw new NotConvergedError('bootstrapCluster', missing);
-  await deliverCredentials(run, vault);
+  await deliverCredentials(run, vault, appRoles);
   if (configure !== undefined) {
     run.report('configure', 'started');
     await configure(vault);

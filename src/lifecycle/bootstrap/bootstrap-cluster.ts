@@ -1,20 +1,27 @@
 import { addressOf, type ClusterNode, checkNodes } from '../../cluster/cluster-node.ts';
+import { storesInRaft } from '../../cluster/expect-raft.ts';
 import { asInterrupted } from '../../cluster/interrupted.ts';
-import { isVaultError } from '../../core/errors.ts';
+import { InvalidInputError, isVaultError } from '../../core/errors.ts';
+import { reveal, type Secret } from '../../core/secret.ts';
 import type { RaftConfiguration } from '../../raft/routes.ts';
 import { NotConvergedError } from '../../seal/errors.ts';
 import type { SealStatus } from '../../sys/routes.ts';
+import { findAdminLimit } from './admin-lifetime.ts';
 import { applyConfiguration } from './apply-configuration.ts';
 import { type BootstrapPlan, checkPlan } from './bootstrap-plan.ts';
-import { type BootstrapOptions, BootstrapRun } from './bootstrap-run.ts';
+import { type BootstrapOptions, BootstrapRun, checkOptions } from './bootstrap-run.ts';
+import { howToGetRootToken, rootTokenNotStored } from './errors.ts';
 import { findActiveNode } from './find-active-node.ts';
-import { findWorker, isAlive, type Worker } from './find-worker.ts';
-import { expectNoEarlierCluster, initSeed, keyStoreOf } from './init-seed.ts';
+import { findLogin, isAlive, type Login } from './find-login.ts';
+import { dropsRootToken, expectNoEarlierCluster, initSeed, keyStoreOf } from './init-seed.ts';
 import { joinOthers } from './join-others.ts';
 import { KnownKeys } from './known-keys.ts';
 import { openMembers, openNode } from './open-members.ts';
+import { checkStorage, openOthers } from './other-storage.ts';
 import { reachNodes } from './reach-nodes.ts';
+import { reviewClearCopy, reviewScheme } from './review-keys.ts';
 import { type RootOutcome, revokeRoot } from './revoke-root.ts';
+import { markNewKeys, reviewStoredKeys } from './stored-generation.ts';
 import { untilUsable } from './until-usable.ts';
 
 export type { BootstrapEvent, BootstrapOptions, BootstrapStep } from './bootstrap-run.ts';
@@ -25,6 +32,7 @@ export interface BootstrappedNode {
   readonly id: string;
   readonly address: string;
   readonly state: 'active' | 'standby';
+  /** False on a storage other than raft. */
   readonly voter: boolean;
   readonly version: string;
 }
@@ -49,6 +57,8 @@ export interface BootstrapReport {
  * Run the same script again after a failure, after a power cut or with a changed plan: it does what is left. It finds the
  * keys in the plan's key store, or takes them as `shares` and `token`. It never makes a new cluster when it knows of an
  * old one.
+ *
+ * On a storage other than raft, such as file or Consul, nodes are unsealed and do not join.
  *
  * Token: none to begin with. Takes 20 to 40 s on three nodes, most of it autopilot's own stabilization time.
  *
@@ -81,15 +91,33 @@ export async function bootstrapCluster(
 ): Promise<BootstrapReport> {
   checkNodes(nodes);
   checkPlan(plan);
+  checkOptions(plan, options);
   const run = new BootstrapRun(nodes, plan, options);
   const statuses = await reachNodes(run);
+  checkStorage(run, statuses);
+  run.hasRaft = statuses.every(storesInRaft);
   const fresh = statuses.every(status => !status.initialized);
   const keys = await findKeys(run, options, fresh);
   try {
     const active = await (fresh ? openSeed(run, keys) : openCluster(run, statuses, keys));
-    const worker = await findWorker(run, active, keys);
-    const { configuration, root } = await build(run, active, worker, keys, fresh);
-    return { ...(await describe(run, nodes, configuration)), initialized: fresh, ...root };
+    const login = await findLogin(run, active, keys);
+    const ofStore = await (fresh
+      ? markNewKeys(run, login.vault)
+      : reviewStoredKeys(run, login.vault, keys.stored));
+    const { configuration, root } = await build(run, active, login, keys, fresh);
+    const nextSteps = [
+      ...ofStore,
+      ...root.nextSteps,
+      ...(fresh ? [] : reviewScheme(plan, await active.vault.sys.sealStatus(run.call))),
+      ...(await reviewClearCopy(plan)),
+    ];
+    const cluster = await describe(run, nodes, active, configuration);
+    run.advance();
+    return { ...cluster, initialized: fresh, ...root, nextSteps };
+  } catch (error) {
+    if (!fresh && keys.areStored) nameStore(error, plan);
+    if (!fresh || !dropsRootToken(plan) || run.rootRevoked) throw error;
+    throw rootTokenNotStored(addressOf(run.nodes[0] as ClusterNode), reveal(keys.token as Secret), error);
   } finally {
     await keys.close();
   }
@@ -127,18 +155,22 @@ async function openCluster(
 async function build(
   run: BootstrapRun,
   active: ClusterNode,
-  worker: Worker,
+  login: Login,
   keys: KnownKeys,
   fresh: boolean,
-): Promise<{ readonly configuration: RaftConfiguration; readonly root: RootOutcome }> {
-  const { vault } = worker;
+): Promise<{ readonly configuration: RaftConfiguration | undefined; readonly root: RootOutcome }> {
+  const { vault } = login;
   try {
-    const configuration = await joinOthers(run, active, vault, keys);
+    const configuration = await (run.hasRaft
+      ? joinOthers(run, active, vault, keys)
+      : openOthers(run, active, keys));
     await applyConfiguration(run, vault);
-    await untilUsable(run, active, worker);
-    return { configuration, root: await endRoot(run, active, worker, keys, fresh) };
+    await untilUsable(run, active, login);
+    return { configuration, root: await endRoot(run, active, login, keys, fresh) };
   } catch (error) {
     if (isVaultError(error, 'PERMISSION_DENIED') && !(await isAlive(run, vault))) throw deadToken(error);
+    if (isVaultError(error, 'PERMISSION_DENIED') && !login.hasGivenToken)
+      error.message += `. "admin" may not do this: pass a token that may as "token". ${howToGetRootToken(run.plan)}`;
     const keysNeeded = keyStoreOf(run.plan) === undefined ? ' with "shares" and "token"' : '';
     throw asInterrupted(error, 'bootstrapCluster', `run this again${keysNeeded} when all nodes are up`);
   }
@@ -147,21 +179,36 @@ async function build(
 async function endRoot(
   run: BootstrapRun,
   active: ClusterNode,
-  worker: Worker,
+  login: Login,
   { token }: KnownKeys,
   fresh: boolean,
 ): Promise<RootOutcome> {
-  if (token === undefined) return { rootTokenRevoked: false, nextSteps: [] };
-  if (worker.hasGivenToken) return await revokeRoot(run, worker.vault, { token, fresh });
-  return { rootTokenRevoked: !(await isAlive(run, active.vault.withToken(token))), nextSteps: [] };
+  if (token !== undefined && login.hasGivenToken) {
+    const outcome = await revokeRoot(run, login.vault, { token, fresh });
+    if (outcome.rootTokenRevoked || !fresh || !dropsRootToken(run.plan)) return outcome;
+    const step = `nobody has the root token: ${run.plan.keyStore?.name} does not store it ("rootTokenTo"), and no "admin" has taken over. Check that someone can log in before you store data. ${howToGetRootToken(run.plan)}`;
+    return { ...outcome, nextSteps: [step] };
+  }
+  const limit = await findAdminLimit(run, login.vault, login.vault);
+  return {
+    rootTokenRevoked: token !== undefined && !(await isAlive(run, active.vault.withToken(token))),
+    nextSteps: limit === undefined ? [] : [limit.message],
+  };
+}
+
+/** An error about shares does not know where they came from. */
+function nameStore(error: unknown, plan: BootstrapPlan): void {
+  const tooFew = error instanceof InvalidInputError && error.where === 'shares';
+  if (tooFew || isVaultError(error, 'SHARES_REJECTED'))
+    error.message += `. The shares came from ${keyStoreOf(plan)?.name}. If a rekey or a restore has outdated it, keep it, and pass the shares that this node needs as "shares"`;
 }
 
 function deadToken(cause: unknown): NotConvergedError {
   return new NotConvergedError(
     'bootstrapCluster',
     [
-      'a token that is alive: the one given may not even look itself up. If it is the root token of the init, an earlier run has ' +
-        'revoked it as its last step, and all was done by then; to check that, or to apply another plan, add "admin" to the plan or give another token as "token"',
+      'a valid token: this one was rejected. If it is the root token from init, an earlier run revoked it as its last step. ' +
+        'Add "admin" to the plan, or pass another token as "token"',
     ],
     { cause },
   );
@@ -170,7 +217,8 @@ function deadToken(cause: unknown): NotConvergedError {
 async function describe(
   run: BootstrapRun,
   nodes: readonly ClusterNode[],
-  configuration: RaftConfiguration,
+  active: ClusterNode,
+  configuration: RaftConfiguration | undefined,
 ): Promise<Omit<BootstrapReport, 'initialized' | keyof RootOutcome>> {
   const statuses = await Promise.all(nodes.map(node => node.vault.sys.sealStatus(run.call)));
   const open = statuses.find(status => status.cluster_id !== undefined);
@@ -178,11 +226,11 @@ async function describe(
     clusterId: open?.cluster_id,
     clusterName: open?.cluster_name,
     nodes: nodes.map((node, index): BootstrappedNode => {
-      const server = configuration.servers.find(member => member.node_id === node.id);
+      const server = configuration?.servers.find(member => member.node_id === node.id);
       return {
         id: node.id,
         address: addressOf(node),
-        state: server?.leader === true ? 'active' : 'standby',
+        state: (server?.leader ?? node === active) ? 'active' : 'standby',
         voter: server?.voter === true,
         version: statuses[index]?.version ?? '',
       };

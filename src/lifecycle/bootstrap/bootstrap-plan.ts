@@ -9,7 +9,7 @@ import { checkTrust, type JoinPlan } from '../members/join-node.ts';
 import type { AppRoleCredentials } from './deliver-credentials.ts';
 import { checkInitPlan, type KeySink } from './init-cluster.ts';
 
-/** What a cluster shall be in the end. */
+/** What a cluster should be in the end. */
 export interface BootstrapPlan {
   /** How the keys are made: `{ secret_shares: 5, secret_threshold: 3 }`, or recovery keys with auto-unseal. */
   readonly init: InitRequest;
@@ -46,6 +46,11 @@ export interface BootstrapPlan {
    * off: the last call counts.
    */
   readonly deliver?: ((credentials: AppRoleCredentials) => void | Promise<void>) | undefined;
+  /**
+   * Adds a login that may only generate a root token: the AppRole role `emergency` on the mount `emergency`. `deliver` gets
+   * its credentials. OpenBao and Vault 2 need such a token as well as the key shares.
+   */
+  readonly emergencyLogin?: boolean | undefined;
   /** Does what only this cluster needs. Runs again when the bootstrap does. */
   readonly configure?: ((root: VaultClient) => void | Promise<void>) | undefined;
   /**
@@ -67,6 +72,11 @@ export interface BootstrapPlan {
 export function checkPlan(plan: BootstrapPlan): void {
   checkInitPlan(plan.init);
   checkTrust(plan.join);
+  for (const name of ['emergencyLogin', 'revokeRootToken'] as const) {
+    if (typeof (plan[name] ?? false) !== 'boolean')
+      throw new InvalidInputError(name, 'must be true or false');
+  }
+  if (plan.emergencyLogin) checkEmergencyLogin(plan);
   if (plan.init.secret_shares === undefined && plan.init.recovery_shares === undefined) {
     throw new InvalidInputError(
       'init.secret_shares',
@@ -100,4 +110,15 @@ export function checkPlan(plan: BootstrapPlan): void {
       'would leave no way to log in; add "admin", which proves that there is one, or leave it out',
     );
   }
+}
+
+function checkEmergencyLogin({ deliver, appRoles = {} }: BootstrapPlan): void {
+  if (deliver === undefined)
+    throw new InvalidInputError('emergencyLogin', 'needs "deliver" to store its credentials');
+  // `deliver` often names its file after the role alone.
+  if (Object.values(appRoles).some(roles => 'emergency' in roles))
+    throw new InvalidInputError(
+      'emergencyLogin',
+      'creates the role "emergency"; rename that role in "appRoles"',
+    );
 }

@@ -1,30 +1,38 @@
+import { checkWaits } from '../../cluster/check-waits.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
+import { InvalidInputError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import type { PollOptions } from '../../core/poll.ts';
 import type { Secret } from '../../core/secret.ts';
+import { refuseMisplaced, refuseOptions } from '../../http/protective-options.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
 import type { UnsealNodeOptions, UnsealProgress } from '../../seal/unseal-node.ts';
 import type { BootstrapPlan } from './bootstrap-plan.ts';
 
-/** The steps, in their order. */
-export type BootstrapStep =
-  | 'reach'
-  | 'init'
-  | 'keys'
-  | 'unseal'
-  | 'active'
-  | 'autopilot'
-  | 'join'
-  | 'voters'
-  | 'audit'
-  | 'mounts'
-  | 'policies'
-  | 'approle'
-  | 'configure'
-  | 'revoke-root';
+const steps = [
+  'reach',
+  'init',
+  'keys',
+  'unseal',
+  'active',
+  'autopilot',
+  'join',
+  'voters',
+  'audit',
+  'mounts',
+  'policies',
+  'approle',
+  'configure',
+  'revoke-root',
+] as const;
 
-/** Progress of a bootstrap. Contains no secret. */
+/** The steps, in their order. */
+export type BootstrapStep = (typeof steps)[number];
+
+/** What a bootstrap is doing. Contains no secret. */
 export interface BootstrapEvent {
+  readonly type?: 'step';
+  readonly at?: Date;
   readonly step: BootstrapStep;
   readonly status: 'started' | 'progress' | 'done' | 'skipped';
   readonly node?: string;
@@ -34,6 +42,8 @@ export interface BootstrapEvent {
 export interface BootstrapOptions {
   readonly signal?: AbortSignal | undefined;
   readonly onEvent?: ((event: BootstrapEvent) => void) | undefined;
+  /** Counts the steps. Those that the plan does not need count as done. */
+  readonly onProgress?: ((progress: { readonly done: number; readonly total: number }) => void) | undefined;
   /** Longest time for each wait. Default 180 000. */
   readonly timeoutMs?: number | undefined;
   /**
@@ -48,6 +58,23 @@ export interface BootstrapOptions {
   readonly token?: string | Secret | undefined;
 }
 
+/** Refuses options that would be dropped: scripts run without a type check. */
+export function checkOptions(plan: BootstrapPlan, options: BootstrapOptions): void {
+  checkWaits(options, 'timeoutMs');
+  for (const argument of [plan, options]) refuseOptions(argument, 'planOnly', 'wrapTtl');
+  // One object may serve as both arguments.
+  const all: { readonly [Name in keyof (BootstrapPlan & BootstrapOptions)]?: unknown } = {
+    ...plan,
+    ...options,
+  };
+  for (const name of ['shares', 'token'] as const)
+    if (options[name] === undefined) refuseMisplaced('plan', plan, name);
+  for (const name of ['revokeRootToken', 'emergencyLogin', 'keyStore'] as const) {
+    if (plan[name] === undefined && all[name] !== undefined)
+      throw new InvalidInputError(`options.${name}`, 'has no effect here; put it into the plan');
+  }
+}
+
 type Waiting = Omit<PollOptions<unknown>, 'missing' | 'onLook'>;
 
 /** What the steps of one bootstrap share: the nodes, the plan, the time that is left, and who is told of progress. */
@@ -57,14 +84,19 @@ export class BootstrapRun {
   readonly plan: BootstrapPlan;
   readonly call: { readonly signal: AbortSignal | undefined };
   readonly timeoutMs: number;
-  readonly #onEvent: BootstrapOptions['onEvent'];
+  /** Known once the nodes have answered. */
+  hasRaft = true;
+  /** True once the root token is revoked: a failure after that has no token to hand over. */
+  rootRevoked = false;
+  readonly #options: BootstrapOptions;
+  #done = 0;
 
   constructor(nodes: readonly ClusterNode[], plan: BootstrapPlan, options: BootstrapOptions) {
     this.nodes = [...nodes].sort((one, other) => (one.id < other.id ? -1 : 1));
     this.plan = plan;
     this.call = { signal: options.signal };
     this.timeoutMs = options.timeoutMs ?? 180_000;
-    this.#onEvent = options.onEvent;
+    this.#options = options;
   }
 
   /** Options for `pollUntil` that all waits of a bootstrap have in common. */
@@ -74,7 +106,7 @@ export class BootstrapRun {
   }
 
   report(step: BootstrapStep, status: BootstrapEvent['status'], node?: ClusterNode, detail?: string): void {
-    notify(this.#onEvent, {
+    this.#publish({
       step,
       status,
       ...(node !== undefined && { node: addressOf(node) }),
@@ -89,8 +121,21 @@ export class BootstrapRun {
       onProgress: (seen: UnsealProgress): void => {
         const handedIn = seen.progress === 0 ? seen.threshold : seen.progress;
         const detail = seen.sealed ? `${handedIn} of ${seen.threshold} key shares` : 'open';
-        notify(this.#onEvent, { step: 'unseal', status: 'progress', node: seen.node, detail });
+        this.#publish({ step: 'unseal', status: 'progress', node: seen.node, detail });
       },
     };
+  }
+
+  /** Reports that the first `done` steps are over. */
+  advance(done: number = steps.length): void {
+    if (done <= this.#done) return;
+    this.#done = done;
+    notify(this.#options.onProgress, { done, total: steps.length });
+  }
+
+  #publish(event: BootstrapEvent): void {
+    const { clock } = (this.nodes[0] as ClusterNode).vault;
+    notify(this.#options.onEvent, { type: 'step', at: new Date(clock.nowMs()), ...event });
+    if (event.status !== 'progress') this.advance(steps.indexOf(event.step));
   }
 }

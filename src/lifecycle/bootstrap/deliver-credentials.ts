@@ -5,6 +5,7 @@ import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { leaderWentAway } from '../../cluster/find-leader.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
+import type { BootstrapPlan } from './bootstrap-plan.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 
 /** What a service needs to log in by AppRole. */
@@ -23,8 +24,12 @@ export interface AppRoleCredentials {
  *
  * Wire: `LIST /auth/{approle}/role/{role}/secret-id`, `GET .../role-id`, `POST .../custom-secret-id`.
  */
-export async function deliverCredentials(run: BootstrapRun, root: VaultClient): Promise<void> {
-  const { appRoles = {}, deliver } = run.plan;
+export async function deliverCredentials(
+  run: BootstrapRun,
+  root: VaultClient,
+  appRoles: BootstrapPlan['appRoles'] = {},
+): Promise<void> {
+  const { deliver } = run.plan;
   if (deliver === undefined) return;
   for (const [mount, roles] of Object.entries(appRoles)) {
     const approle = root.auth.approle(mount);

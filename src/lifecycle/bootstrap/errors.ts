@@ -1,10 +1,11 @@
-import { VaultError, type VaultErrorOptions } from '../../core/errors.ts';
+import { isVaultError, VaultError, type VaultErrorOptions } from '../../core/errors.ts';
 import { hideKeys } from '../../seal/stores/hide-keys.ts';
 import type { InitResult } from '../../sys/routes.ts';
+import type { BootstrapPlan } from './bootstrap-plan.ts';
 
 /**
  * The node is initialized, and the answer with its keys never arrived here. Unless someone else initialized it
- * at the same time, they exist nowhere, and the node has to be wiped. `sealed` is false when it has opened
+ * at the same time, they exist nowhere, and the node needs an empty data directory. `sealed` is false when it has opened
  * already: by a KMS, or because someone does have keys.
  */
 export class InitResultLostError extends VaultError {
@@ -15,12 +16,12 @@ export class InitResultLostError extends VaultError {
   constructor(node: string, options: VaultErrorOptions & { readonly sealed: boolean }) {
     const state = options.sealed
       ? 'It is sealed'
-      : 'It is open already: it unseals itself, or someone else has keys to it and may have written data';
+      : 'It is unsealed already: it unseals itself, or someone else has keys to it and may have written data';
     super(
       'INIT_RESULT_LOST',
       `init: ${node} is initialized, and its answer with every key share and the root token was lost on the way here. ${state}. ` +
-        'Make sure that nobody else initialized it in the same moment: who did has the keys, and nothing is lost. If nobody did, nobody ' +
-        'has them: stop it, delete its data directory, start it, and run this again',
+        'Make sure that nobody else initialized it at the same time: that person would have the keys. If nobody did, ' +
+        'stop it, move its data directory aside, start it with an empty one, and run this again',
       options,
     );
     this.node = node;
@@ -29,18 +30,19 @@ export class InitResultLostError extends VaultError {
 }
 
 /**
- * The keys were made, and the one who should store them failed. They are in this error and nowhere else:
- * `takeKeys()` gives them out. Neither the message nor JSON nor `util.inspect` shows them.
+ * The keys were made, and could not be stored. They are in this error and nowhere else:
+ * `takeKeys()` returns them. Neither the message nor JSON nor `util.inspect` shows them.
  */
 export class KeysNotHandedOverError extends VaultError {
   override readonly name: string = 'KeysNotHandedOverError';
   readonly #keys: InitResult;
 
-  constructor(node: string, keys: InitResult, cause: unknown) {
+  constructor(node: string, keys: InitResult, cause: unknown, message?: string) {
     super(
       'KEYS_NOT_HANDED_OVER',
-      `init: ${node} is initialized, but "onKeys" failed to store the key shares and the root token. They are only in this error: ` +
-        'call takeKeys() and store them now. Nothing was unsealed',
+      message ??
+        `init: ${node} is initialized, but "onKeys" failed to store the key shares and the root token. They are only in this error: ` +
+          'call takeKeys() and store them now. Nothing was unsealed',
       { cause: withoutKeys(cause, keys) },
     );
     this.#keys = keys;
@@ -50,6 +52,24 @@ export class KeysNotHandedOverError extends VaultError {
   takeKeys(): InitResult {
     return this.#keys;
   }
+}
+
+/** A first run failed, and its key store keeps no root token. The shares are with their holders, and not in this error. */
+export function rootTokenNotStored(node: string, root_token: string, cause: unknown): KeysNotHandedOverError {
+  const reason = isVaultError(cause)
+    ? cause.message.replace(/^bootstrapCluster: /, '').replaceAll('. The root token was kept', '')
+    : 'a function of the plan failed (see "cause")';
+  const message =
+    `bootstrapCluster: ${reason}. The key shares of ${node} are stored, but the root token is only in this error. ` +
+    `Keep takeKeys().root_token, fix the problem, and run this again with it as "token". ${howToGetRootToken({})}`;
+  return new KeysNotHandedOverError(node, { keys: [], keys_base64: [], root_token }, cause, message);
+}
+
+/** The way back in when nobody can log in. */
+export function howToGetRootToken({ emergencyLogin }: Pick<BootstrapPlan, 'emergencyLogin'>): string {
+  return emergencyLogin
+    ? 'The emergency login and the key shares can generate a root token (withRootToken)'
+    : 'To generate a root token from key shares alone (withRootToken), OpenBao and Vault 2 need a changed configuration and a restart: see docs/keys.md#make-a-root-token';
 }
 
 /** What a sink failed with, as far as it can be shown: errors of HTTP libraries carry the body that was sent. */

@@ -40,6 +40,6 @@ function noLeader(empty: readonly ClusterNode[]): string {
   const advice =
     empty.length === 0
       ? ''
-      : `. ${empty.map(addressOf).join(', ')} ${empty.length === 1 ? 'is' : 'are'} empty: if members lost their disks, too few are left to elect a leader, and planRecovery says how the rest leads again`;
+      : `. ${empty.map(addressOf).join(', ')} ${empty.length === 1 ? 'is' : 'are'} empty: if members lost their disks, too few are left to elect a leader, and planRecovery says how to recover`;
   return `the cluster has no active node; too few of its nodes are up and unsealed${advice}`;
 }

@@ -3,6 +3,7 @@ import { InitHalfDoneError } from '../../cluster/init-half-done-error.ts';
 import { isVaultError, type VaultError } from '../../core/errors.ts';
 import { abortedError } from '../../core/on-abort.ts';
 import { sleep } from '../../core/wait.ts';
+import { refuseOptions } from '../../http/protective-options.ts';
 import { checkPgpKey } from '../../seal/check-pgp-key.ts';
 import { checkInit } from '../../sys/check-init.ts';
 import type { InitRequest, InitResult } from '../../sys/routes.ts';
@@ -34,10 +35,11 @@ export async function initCluster(
   options: { readonly onKeys: KeySink; readonly signal?: AbortSignal | undefined },
 ): Promise<InitResult> {
   checkInitPlan(request);
+  for (const argument of [request, options]) refuseOptions(argument, 'planOnly', 'wrapTtl');
   if (options.signal?.aborted) throw abortedError(options.signal, 'initCluster');
   let keys: InitResult;
   try {
-    // Without the signal: an init that is called off goes on inside the server and loses its keys.
+    // Without the signal: an init that is aborted continues inside the server and loses its keys.
     keys = await node.vault.sys.init(request);
   } catch (error) {
     throw await whatBecameOf(node, error);

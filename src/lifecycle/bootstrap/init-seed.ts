@@ -8,9 +8,19 @@ import type { BootstrapOptions, BootstrapRun } from './bootstrap-run.ts';
 import { initCluster, type KeySink } from './init-cluster.ts';
 import { areGiven } from './known-keys.ts';
 
-/** The plan's key store; `onKeys` may be one too, as what `keyFile` returns is. */
-export function keyStoreOf({ keyStore, onKeys }: BootstrapPlan): KeyStore | undefined {
-  return keyStore ?? (isKeyStore(onKeys) ? onKeys : undefined);
+/** The plan's key stores: `onKeys` may be one too, as what `keyFile` returns is. */
+export function keyStoresOf({ keyStore, onKeys }: BootstrapPlan): KeyStore[] {
+  return [...new Set([...(keyStore ? [keyStore] : []), ...(isKeyStore(onKeys) ? [onKeys] : [])])];
+}
+
+/** The store that later runs read. */
+export function keyStoreOf(plan: BootstrapPlan): KeyStore | undefined {
+  return keyStoresOf(plan)[0];
+}
+
+/** Whether the root token of a new cluster ends with this process. */
+export function dropsRootToken({ keyStore, onKeys }: BootstrapPlan): boolean {
+  return keyStore?.keepsRootToken === false && onKeys === undefined;
 }
 
 /**
@@ -41,7 +51,7 @@ export function expectNoEarlierCluster(
 /** Makes the cluster on its first node and has its keys stored, before anything else happens. */
 export async function initSeed(run: BootstrapRun, seed: ClusterNode): Promise<InitResult> {
   const store = keyStoreOf(run.plan);
-  await store?.prepare();
+  for (const each of keyStoresOf(run.plan)) await each.prepare();
   if (store?.init !== undefined) {
     const { recovery_seal: byKms } = await seed.vault.sys.sealStatus(run.call);
     checkStoreScheme(store, run.plan.init, byKms ? 'recovery' : 'secret', 'init.');

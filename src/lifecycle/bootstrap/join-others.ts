@@ -83,7 +83,7 @@ async function untilVoters(run: BootstrapRun, member: VaultClient): Promise<Raft
         const left = look === undefined ? [] : notVoting(run, look.seen);
         return left.length > 0
           ? `${left.join(', ')} not voting yet`
-          : 'autopilot does not call the cluster healthy';
+          : 'autopilot reports the cluster as unhealthy';
       },
     },
   );

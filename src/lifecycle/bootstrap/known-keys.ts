@@ -11,7 +11,7 @@ export class KnownKeys {
   /** The root token, or another one that the caller gave. */
   readonly token: string | Secret | undefined;
   readonly #given: ShareSource | undefined;
-  readonly #stored: ClusterKeys | undefined;
+  readonly stored: ClusterKeys | undefined;
   readonly #open: BootstrapPlan['openShares'];
   #shared: ReusableShares | undefined;
   #shares: Promise<ShareSource | undefined> | undefined;
@@ -22,7 +22,7 @@ export class KnownKeys {
     given: Pick<BootstrapOptions, 'shares' | 'token'> = {},
   ) {
     this.#given = areGiven(given.shares) ? given.shares : undefined;
-    this.#stored = stored;
+    this.stored = stored;
     this.#open = openShares;
     const token = given.token === '' ? undefined : given.token;
     this.token = token ?? (stored?.root_token ? new Secret(stored.root_token) : undefined);
@@ -30,7 +30,12 @@ export class KnownKeys {
 
   /** True for a caller who knows of no cluster: one who wanted to make it and came too late. */
   get none(): boolean {
-    return this.token === undefined && this.#given === undefined && this.#stored === undefined;
+    return this.token === undefined && this.#given === undefined && this.stored === undefined;
+  }
+
+  /** True when the shares come from the key store. */
+  get areStored(): boolean {
+    return this.#given === undefined && this.stored !== undefined;
   }
 
   /** The key shares, or `undefined` when there are none. Their holders are asked at the first call, and once. */
@@ -52,9 +57,9 @@ export class KnownKeys {
   }
 
   async #openStored(): Promise<ShareSource | undefined> {
-    if (this.#stored === undefined) return undefined;
-    if (this.#open !== undefined) return await this.#open(this.#stored as InitResult);
-    return this.#stored.keys?.map(key => new Secret(key));
+    if (this.stored === undefined) return undefined;
+    if (this.#open !== undefined) return await this.#open(this.stored as InitResult);
+    return this.stored.keys?.map(key => new Secret(key));
   }
 }
 

@@ -41,7 +41,7 @@ export async function openNode(
   codeWithoutShares: VaultErrorCode = 'SEALED',
 ): Promise<void> {
   const status = await node.vault.sys.sealStatus(run.call);
-  if (!status.sealed) return run.report('unseal', 'skipped', node, 'is open already');
+  if (!status.sealed) return run.report('unseal', 'skipped', node, 'is unsealed already');
   run.report('unseal', 'started', node);
   if (status.type === 'shamir') {
     const shares = await keys.shares();
@@ -55,8 +55,8 @@ function noShares(node: ClusterNode, code: VaultErrorCode): NotConvergedError {
   return new NotConvergedError(
     'bootstrapCluster',
     [
-      `key shares: ${addressOf(node)} is sealed. Whoever initialized it, perhaps just now, has them: give them as "shares". ` +
-        'Only if that run was killed before it had stored them does nobody have them: then stop this node, delete its data directory, start it, and run this again',
+      `key shares: ${addressOf(node)} is sealed. Get them from their holders or from whoever initialized it, and give them as "shares". ` +
+        'If the cluster was never used and its keys were never stored, stop this node, move its data directory aside, start it with an empty one, and run this again',
     ],
     { code },
   );

@@ -2,7 +2,6 @@ import type { VaultClient } from '../../client.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
 import type { Capabilities } from '../../sys/routes.ts';
-import type { BootstrapPlan } from './bootstrap-plan.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 
 /**
@@ -12,7 +11,7 @@ import type { BootstrapRun } from './bootstrap-run.ts';
  * Wire: `POST /sys/capabilities-self` with the administrator's token.
  */
 export async function whatAdminLacks(run: BootstrapRun, admin: VaultClient): Promise<readonly string[]> {
-  const needs = needsOf(run.plan);
+  const needs = needsOf(run);
   const has = await rightsOf(run, admin, Object.keys(needs));
   if (Object.values(has).some(rights => rights.includes('root')))
     return ['"admin" returned a root token; return a client that logged in, with policies of its own'];
@@ -20,29 +19,6 @@ export async function whatAdminLacks(run: BootstrapRun, admin: VaultClient): Pro
     const left = needed.filter(one => !has[path]?.includes(one));
     return left.length === 0 ? [] : [`the policies of "admin" do not allow ${left.join(', ')} on ${path}`];
   });
-}
-
-/**
- * Tells why an administrator who logged in by AppRole cannot do so once more: a secret_id that may be used once was spent
- * by the proof. They would be locked out when the root token is revoked.
- *
- * Wire: `GET /auth/token/lookup-self` as the administrator; `GET /auth/{approle}/role/{role}` and
- * `LIST /auth/{approle}/role/{role}/secret-id` as root.
- */
-export async function whyNoSecondLogin(
-  run: BootstrapRun,
-  root: VaultClient,
-  admin: VaultClient,
-): Promise<string | undefined> {
-  const { path, meta } = await admin.auth.token.lookupSelf(run.call);
-  const mount = /^auth\/(.+)\/login$/.exec(path)?.[1];
-  const role = meta?.['role_name'];
-  if (mount === undefined || role === undefined) return undefined;
-  if ((await root.sys.auth.list(run.call))[`${mount}/`]?.type !== 'approle') return undefined;
-  const approle = root.auth.approle(mount);
-  if (!(await approle.readRole(role, run.call)).bind_secret_id) return undefined;
-  if ((await approle.listSecretIdAccessors(role, run.call)).length > 0) return undefined;
-  return `"admin" cannot log in again: role ${role} has no secret_id left. Allow more uses ("secret_id_num_uses")`;
 }
 
 /** A standby may hear of a new token a moment later. */
@@ -71,7 +47,8 @@ async function rightsOf(run: BootstrapRun, admin: VaultClient, paths: string[]):
 }
 
 /** What an administrator does, by path. `any` stands for every name. */
-function needsOf({ appRoles = {}, audit }: BootstrapPlan): Readonly<Record<string, readonly string[]>> {
+function needsOf({ plan, hasRaft }: BootstrapRun): Readonly<Record<string, readonly string[]>> {
+  const { appRoles = {}, audit, emergencyLogin } = plan;
   const roles = Object.entries(appRoles).flatMap(([mount, names]) =>
     Object.keys(names).map(role => [`auth/${mount.replace(/^\/+|\/+$/g, '')}/role/${role}`, ['update']]),
   );
@@ -79,7 +56,8 @@ function needsOf({ appRoles = {}, audit }: BootstrapPlan): Readonly<Record<strin
     'sys/policies/acl/any': ['update'],
     'sys/auth/any': ['update', 'sudo'],
     'sys/mounts/any': ['update'],
-    'sys/storage/raft/configuration': ['read'],
+    ...(hasRaft && { 'sys/storage/raft/configuration': ['read'] }),
+    ...(emergencyLogin && { 'auth/emergency/role/emergency': ['update'] }),
     ...(audit !== undefined && { 'sys/audit': ['read', 'sudo'] }),
     ...Object.fromEntries(roles),
   };

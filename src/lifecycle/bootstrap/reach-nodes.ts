@@ -29,14 +29,14 @@ export async function reachNodes(run: BootstrapRun): Promise<readonly SealStatus
     throw new VaultError(
       'CLUSTER_MISMATCH',
       `bootstrapCluster: the nodes belong to ${clusters.size} clusters (${[...clusters].join(', ')}); nothing was changed. ` +
-        'Delete the data directories of those that hold nothing, and restart them',
+        'Check the addresses. If a node was initialized by mistake, stop it, move its data directory aside, and start it with an empty one',
     );
   }
   run.report('reach', 'done');
   return statuses;
 }
 
-/** @throws an error that waiting does not mend. A proxy may answer before the node does. */
+/** @throws an error that waiting does not fix. A proxy may answer before the node does. */
 function allAnswer(answers: readonly NodeAnswer<SealStatus>[]): boolean {
   const errors = answers.flatMap(({ error }) => error ?? []);
   const other = errors.find(({ code, retryable }) => !retryable && code !== 'NETWORK' && code !== 'TIMEOUT');

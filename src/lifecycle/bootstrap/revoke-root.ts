@@ -6,9 +6,10 @@ import { pollUntil } from '../../core/poll.ts';
 import type { Secret } from '../../core/secret.ts';
 import { NotConvergedError } from '../../seal/errors.ts';
 import { revokeRootToken } from '../../seal/root-token/revoke-root-token.ts';
+import { findAdminLimit } from './admin-lifetime.ts';
 import type { BootstrapPlan } from './bootstrap-plan.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
-import { whatAdminLacks, whyNoSecondLogin } from './prove-admin.ts';
+import { whatAdminLacks } from './prove-admin.ts';
 
 /** What became of the root token, and what its owner should do when it was kept. */
 export interface RootOutcome {
@@ -28,7 +29,7 @@ export async function revokeRoot(
   const { admin, configure, revokeRootToken: asked } = run.plan;
   if (asked === false) return kept();
   const own = await root.auth.token.lookupSelf(run.call);
-  if (!own.policies.includes('root')) return skipped(run, 'the token given is no root token');
+  if (!own.policies.includes('root')) return skipped(run, 'the token given is not a root token');
   if (!fresh && own.path !== 'auth/token/root')
     return skipped(run, 'the token given is not the one that init made');
   if (admin === undefined && (asked !== true || configure === undefined)) {
@@ -38,12 +39,13 @@ export async function revokeRoot(
     );
   }
   run.report('revoke-root', 'started');
-  const successor = admin === undefined ? undefined : await proveAdmin(run, root, admin);
-  if (successor === undefined) await root.auth.token.revokeSelf(run.call);
-  else await handOver(run, root, successor);
+  const proof = admin === undefined ? undefined : await proveAdmin(run, root, admin);
+  if (proof === undefined) await root.auth.token.revokeSelf(run.call);
+  else await handOver(run, root, proof.successor);
+  run.rootRevoked = true;
   for (const node of run.nodes) await untilDead(run, node, token);
-  run.report('revoke-root', 'done', undefined, 'every node denies a look-up with it');
-  return { rootTokenRevoked: true, nextSteps: [] };
+  run.report('revoke-root', 'done', undefined, 'every node rejects it');
+  return { rootTokenRevoked: true, nextSteps: proof?.nextSteps ?? [] };
 }
 
 /** Has the administrator log in, and sees what they may do. */
@@ -51,14 +53,14 @@ async function proveAdmin(
   run: BootstrapRun,
   root: VaultClient,
   admin: NonNullable<BootstrapPlan['admin']>,
-): Promise<VaultClient> {
+): Promise<{ readonly successor: VaultClient; readonly nextSteps: readonly string[] }> {
   const successor = await admin(root);
   const lacks = await whatAdminLacks(run, successor);
   if (lacks.length > 0) throw noAdmin(lacks);
-  const spent = await whyNoSecondLogin(run, root, successor);
-  if (spent !== undefined) throw noAdmin([spent]);
-  run.report('revoke-root', 'progress', undefined, 'the administrator can do without it');
-  return successor;
+  const limit = await findAdminLimit(run, successor, root);
+  if (limit?.reached) throw noAdmin([limit.message]);
+  run.report('revoke-root', 'progress', undefined, 'the administrator does not need it');
+  return { successor, nextSteps: limit === undefined ? [] : [limit.message] };
 }
 
 async function handOver(run: BootstrapRun, root: VaultClient, successor: VaultClient): Promise<void> {
@@ -107,7 +109,7 @@ async function untilDead(run: BootstrapRun, node: ClusterNode, token: string | S
       timeoutMs: 15_000,
       missing: denied =>
         denied === undefined
-          ? `the root token was revoked, and ${addressOf(node)} does not answer whether it is dead there`
+          ? `the root token was revoked, and ${addressOf(node)} does not answer, so it may still accept it`
           : `the root token was revoked and still works on ${addressOf(node)}`,
     },
   );

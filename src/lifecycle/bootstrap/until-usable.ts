@@ -2,7 +2,7 @@ import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { pollUntil } from '../../core/poll.ts';
 import { isKv2, isUpgraded } from './apply-plan.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
-import type { Worker } from './find-worker.ts';
+import type { Login } from './find-login.ts';
 
 /**
  * Waits until every node has what the plan made: standbys of OpenBao answer from a copy of their own, which lags, and take
@@ -10,7 +10,7 @@ import type { Worker } from './find-worker.ts';
  *
  * Wire: `GET /sys/leader` and, for each engine, `GET /{kv2}/config` on every node.
  */
-export async function untilUsable(run: BootstrapRun, active: ClusterNode, worker: Worker): Promise<void> {
+export async function untilUsable(run: BootstrapRun, active: ClusterNode, login: Login): Promise<void> {
   const { raft_committed_index = 0 } = await active.vault.sys.leader(run.call);
   const target = BigInt(raft_committed_index);
   const engines = Object.entries(run.plan.mounts ?? {}).flatMap(([path, request]) =>
@@ -19,7 +19,7 @@ export async function untilUsable(run: BootstrapRun, active: ClusterNode, worker
   await Promise.all(
     run.nodes.map(async node => {
       // What the node itself has, not what it asks the leader for.
-      const vault = worker.at(node).withReads('any');
+      const vault = login.at(node).withReads('any');
       await pollUntil(
         async signal => {
           const { raft_applied_index = 0 } = await node.vault.sys.leader({ signal });

@@ -20,7 +20,7 @@ export interface ApplyView {
 interface Restore {
   /** The node that was handed the snapshot. */
   readonly leader: string;
-  readonly mark: string | undefined;
+  readonly sentinel: string | undefined;
   /** How long the network may take for a request to any node. */
   readonly linkMs: number;
   /** How long the leader took for a request before the upload. */
@@ -35,7 +35,7 @@ const muteMs = 1000;
  * A value in the token's own cubbyhole, that is in the data which is about to be replaced: when it is gone, the
  * new data has taken its place. Gives its path, or `undefined` for a token that may not, or has no cubbyhole.
  */
-export async function setMark(
+export async function setSentinel(
   leader: VaultClient,
   signal: AbortSignal | undefined,
 ): Promise<string | undefined> {
@@ -50,8 +50,8 @@ export async function setMark(
   }
 }
 
-/** Takes the mark away after a restore that was refused. */
-export async function removeMark(leader: VaultClient, path: string | undefined): Promise<void> {
+/** Takes the sentinel away after a restore that was refused. */
+export async function removeSentinel(leader: VaultClient, path: string | undefined): Promise<void> {
   if (path === undefined) return;
   const call = { params: { path }, timeoutMs: patientNodeTimeoutMs, repeat: 'never' } as const;
   await leader.request('DELETE /cubbyhole/{+path}', call).catch(() => {});
@@ -96,7 +96,10 @@ export class ApplyWatch {
       };
     }
     const target = this.#restored?.index;
-    const sealed = seals.flatMap(({ address, answer }) => (answer?.sealed === true ? [address] : []));
+    // With the data of another seal, `sys/seal-status` answers 500.
+    const sealed = seals.flatMap(({ address, answer }, at) =>
+      (answer?.sealed ?? views[at]?.problem === 'SEALED') ? [address] : [],
+    );
     return {
       applied: views
         .filter(
@@ -112,10 +115,10 @@ export class ApplyWatch {
     };
   }
 
-  /** The data of the snapshot has taken the place of the old when the mark is gone, or the token with it. */
+  /** The data of the snapshot has taken the place of the old when the sentinel is gone, or the token with it. */
   async #dataOf(active: string): Promise<'new' | 'old' | 'unknown' | undefined> {
     if (this.#restored?.leader === active) return 'new';
-    const { leader, mark: path, linkMs, signal } = this.#restore;
+    const { leader, sentinel: path, linkMs, signal } = this.#restore;
     if (path === undefined) {
       // Only the silence of the one that took it tells: it begins with the answer to the upload and ends with the new data.
       // A short silence can go unnoticed.

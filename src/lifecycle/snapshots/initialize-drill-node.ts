@@ -1,5 +1,6 @@
 import type { VaultClient } from '../../client.ts';
 import { addressOf } from '../../cluster/cluster-node.ts';
+import { expectRaftStorage } from '../../cluster/expect-raft.ts';
 import { findLeader } from '../../cluster/find-leader.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { unsealNode } from '../../seal/unseal-node.ts';
@@ -11,7 +12,9 @@ export async function initialize(
   signal: AbortSignal | undefined,
 ): Promise<VaultClient> {
   for (const node of nodes) {
-    if ((await node.vault.sys.sealStatus({ signal })).initialized) {
+    const status = await node.vault.sys.sealStatus({ signal });
+    expectRaftStorage([{ address: addressOf(node), status }], 'start', 'Start the servers with raft');
+    if (status.initialized) {
       throw new InvalidInputError(
         'start',
         `${addressOf(node)} is initialized already; a drill needs empty servers, it would overwrite what is there`,

@@ -23,11 +23,14 @@ export interface DrillServers {
 export interface RestoreDrillPlan {
   readonly source: SnapshotSource;
   readonly start: () => Promise<DrillServers>;
-  /** Key shares of the snapshot's cluster, a threshold of them. Left out when the servers unseal themselves by a KMS. */
+  /**
+   * A threshold of the key shares of the snapshot's time. With auto-unseal they are optional: recovery shares are rehearsed
+   * on the restored server, with the token of `login`.
+   */
   readonly shares?: readonly (string | Secret)[] | undefined;
   /** How joining nodes trust the first, when there are several: with a private CA they need it as `leader_ca_cert`. */
   readonly join?: JoinPlan['tls'];
-  /** Gives a client with a token that is in the snapshot. To join further nodes it must read the raft configuration. */
+  /** Returns a client with a token that is in the snapshot. To join further nodes it must read the raft configuration. */
   readonly login: (node: VaultClient) => VaultClient | Promise<VaultClient>;
   /** Reads something that must be there; true when it is as it should be. Asked on every node. */
   readonly canary: (node: VaultClient) => Promise<boolean>;
@@ -51,6 +54,8 @@ export interface RestoreDrillOptions {
   readonly onProgress?: ((progress: RestoreProgress) => void) | undefined;
   /** Longest time for each step that waits. Default 120 000. */
   readonly timeoutMs?: number | undefined;
+  /** Tries a snapshot of a newer server or of the other product, too. */
+  readonly allowVersionMismatch?: boolean | undefined;
   readonly clock?: Clock | undefined;
 }
 

@@ -1,17 +1,20 @@
 import type { VaultClient } from '../../client.ts';
+import { checkWaits } from '../../cluster/check-waits.ts';
 import { addressOf, checkNodes } from '../../cluster/cluster-node.ts';
 import { findLeader, leaderWentAway } from '../../cluster/find-leader.ts';
 import { systemClock } from '../../core/clock.ts';
-import { isVaultError } from '../../core/errors.ts';
+import { isVaultError, VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { pollUntil } from '../../core/poll.ts';
-import { reveal, type Secret } from '../../core/secret.ts';
+import type { Secret } from '../../core/secret.ts';
+import { refuseOptions } from '../../http/protective-options.ts';
+import type { KeyMark } from '../../seal/marks/key-mark.ts';
+import { rehearseShares } from '../../seal/shares/rehearse-shares.ts';
 import { unsealNode } from '../../seal/unseal-node.ts';
-import { combine } from '../../shamir/combine.ts';
-import { parseShare } from '../../shamir/share-text.ts';
 import { joinNode } from '../members/join-node.ts';
 import { DrillFailedError } from './drill-failed-error.ts';
 import { initialize } from './initialize-drill-node.ts';
+import { describeSeal } from './key-change.ts';
 import type {
   DrillNode,
   DrillStep,
@@ -20,14 +23,16 @@ import type {
   RestoreDrillReport,
 } from './restore-drill-plan.ts';
 import { restoreSnapshot } from './restore-snapshot.ts';
+import { SnapshotContents } from './snapshot-contents.ts';
 import { openerOf, verifySource } from './snapshot-source.ts';
+import { unsealKeyOf } from './unseal-key.ts';
 import { untilProbed } from './until-probed.ts';
 
 const where = 'restoreDrill';
 
 /**
  * Proves that a snapshot and key shares bring everything back: restores the snapshot on throw-away servers, unseals them with
- * the shares, reads a canary on each, and stops them again.
+ * the shares, reads a canary on each, and stops them again. With auto-unseal, the servers need the snapshot's KMS key.
  *
  * Nodes that are initialized already are refused, so that a drill can never hit a cluster that is in use.
  *
@@ -38,6 +43,8 @@ export async function restoreDrill(
   plan: RestoreDrillPlan,
   options: RestoreDrillOptions = {},
 ): Promise<RestoreDrillReport> {
+  checkWaits(options, 'timeoutMs');
+  for (const argument of [plan, options]) refuseOptions(argument, 'planOnly');
   const drill = new Drill(plan, options);
   return await drill.run();
 }
@@ -45,7 +52,8 @@ export async function restoreDrill(
 class Drill {
   readonly #plan: RestoreDrillPlan;
   readonly #options: RestoreDrillOptions;
-  readonly #unsealKey: Uint8Array | undefined;
+  #unsealKey: Uint8Array | undefined;
+  #mark: KeyMark | undefined;
   readonly #steps: { step: DrillStep; ms: number }[] = [];
 
   constructor(plan: RestoreDrillPlan, options: RestoreDrillOptions) {
@@ -55,9 +63,7 @@ class Drill {
   }
 
   async run(): Promise<RestoreDrillReport> {
-    const open = openerOf(this.#plan.source);
-    const { signal } = this.#options;
-    await this.#step('verify', () => verifySource(open, { signal, unsealKey: this.#unsealKey }));
+    await this.#step('verify', () => this.#verify());
     const servers = await this.#step('start', async () => await this.#plan.start());
     try {
       const snapshot = await this.#bringUp(servers.nodes);
@@ -70,22 +76,39 @@ class Drill {
     }
   }
 
+  get #byKms(): boolean {
+    return this.#mark !== undefined && this.#mark.seal !== 'shamir';
+  }
+
+  async #verify(): Promise<void> {
+    const open = openerOf(this.#plan.source);
+    const { signal } = this.#options;
+    const contents = new SnapshotContents();
+    await verifySource(open, { signal, contents });
+    this.#mark = contents.mark();
+    // Recovery shares open nothing. Only the snapshot tells which kind these are.
+    if (this.#byKms) this.#unsealKey = undefined;
+    if (this.#unsealKey !== undefined) await verifySource(open, { signal, unsealKey: this.#unsealKey });
+  }
+
   async #bringUp(nodes: readonly DrillNode[]): Promise<RestoreDrillReport['snapshot']> {
     const { source, shares, join, canary } = this.#plan;
-    const { signal, onProgress, timeoutMs = 120_000 } = this.#options;
+    const { signal, onProgress, allowVersionMismatch, timeoutMs = 120_000 } = this.#options;
     checkNodes(nodes);
     const [first, ...others] = nodes as [DrillNode, ...DrillNode[]];
     const root = await this.#step('initialize', () => initialize(nodes, signal));
     const { snapshot, state } = await this.#step('restore', () =>
       restoreSnapshot(root, source, {
         force: true,
+        allowVersionMismatch,
         unsealKey: this.#unsealKey,
         signal,
         onProgress,
         timeoutMs,
       }),
     );
-    if (state === 'restart-needed') {
+    // Only a restart proves that the KMS opens the restored data.
+    if (state === 'restart-needed' || this.#byKms) {
       await this.#step('restart', () => first.restart());
       await this.#step('unseal', () => this.#open(first));
     }
@@ -93,8 +116,10 @@ class Drill {
     // what it is asked to that one.
     await findLeader(first.vault, { signal, timeoutMs });
     const member = await this.#step('login', async () => await this.#plan.login(first.vault));
+    if (this.#byKms && shares !== undefined) await this.#step('unseal', () => this.#rehearse(member, shares));
+    const joining = { member, shares: this.#byKms ? undefined : shares, tls: join };
     for (const node of others) {
-      await this.#step('join', () => joinNode(node, { member, shares, tls: join }, { signal, timeoutMs }));
+      await this.#step('join', () => joinNode(node, joining, { signal, timeoutMs }));
     }
     for (const node of nodes) {
       await this.#step('canary', async () => await this.#find(await this.#plan.login(node.vault), canary));
@@ -104,7 +129,11 @@ class Drill {
 
   async #open(node: DrillNode): Promise<void> {
     const { signal, timeoutMs = 120_000 } = this.#options;
-    const { shares } = this.#plan;
+    const shares = this.#byKms ? undefined : this.#plan.shares;
+    const needs =
+      this.#mark && this.#byKms
+        ? describeSeal(this.#mark)
+        : `the key shares of the snapshot's time as "shares"`;
     await pollUntil(
       async look => {
         try {
@@ -124,11 +153,21 @@ class Drill {
         signal,
         missing: status =>
           status === undefined
-            ? `${addressOf(node)} does not answer after its restart`
-            : `${addressOf(node)} does not unseal itself; give the shares of the snapshot's cluster`,
+            ? `${addressOf(node)} does not answer after its restart${this.#byKms ? `; it needs ${needs}` : ''}`
+            : `${addressOf(node)} does not unseal itself; it needs ${needs}`,
       },
     );
     if (shares !== undefined) await unsealNode(node.vault, shares, { signal, timeoutMs });
+  }
+
+  async #rehearse(member: VaultClient, shares: readonly (string | Secret)[]): Promise<void> {
+    const { signal, timeoutMs } = this.#options;
+    const { wrong } = await rehearseShares(member, shares, { signal, timeoutMs });
+    if (wrong.length > 0)
+      throw new VaultError(
+        'SHARES_REJECTED',
+        `these are not recovery shares of the snapshot's time: ${wrong.join(', ')}`,
+      );
   }
 
   /** A node that has just joined may need a moment for its data. */
@@ -153,11 +192,4 @@ class Drill {
       this.#steps.push({ step, ms: Math.round(clock.monotonicMs() - startedMs) });
     }
   }
-}
-
-function unsealKeyOf(shares: readonly (string | Secret)[]): Uint8Array {
-  const parsed = shares.map(share => parseShare(typeof share === 'string' ? share : reveal(share)));
-  const [only] = parsed;
-  // With a threshold of 1 the share is the key.
-  return parsed.length === 1 && only !== undefined ? only : combine(parsed);
 }

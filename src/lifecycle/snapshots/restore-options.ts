@@ -1,7 +1,12 @@
 import type { VaultClient } from '../../client.ts';
+import { notify } from '../../core/notify.ts';
 
 export interface RestoreProgress {
   readonly phase: 'verify' | 'upload' | 'apply';
+  /** The same as `transferredBytes`. */
+  readonly done?: number;
+  /** The same as `totalBytes`. */
+  readonly total?: number | undefined;
   /** Of the archive. */
   readonly transferredBytes: number;
   /** In `upload` and `apply`, known from the verification. */
@@ -12,10 +17,12 @@ export interface RestoreProgress {
 
 export interface RestoreSnapshotOptions {
   /**
-   * Takes a snapshot that other unseal keys made. The keys and tokens of this cluster are worthless afterwards;
-   * those of the snapshot's cluster count.
+   * Accepts a snapshot of other key shares or another seal. Afterwards those of the snapshot count. Keep the present ones
+   * for the backups that were taken under them.
    */
   readonly force?: boolean | undefined;
+  /** Accepts a snapshot of a newer server or of the other product. That can leave the cluster without an active node. */
+  readonly allowVersionMismatch?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((progress: RestoreProgress) => void) | undefined;
   /** With it the sealed sums are opened before the upload: the proof that these keys open this snapshot. */
@@ -27,4 +34,14 @@ export interface RestoreSnapshotOptions {
    * counts as not yet. Give the client it gets another token where this one's is not in the snapshot.
    */
   readonly probe?: ((node: VaultClient) => Promise<boolean>) | undefined;
+}
+
+export function reportProgress(
+  { onProgress }: RestoreSnapshotOptions,
+  phase: RestoreProgress['phase'],
+  done: number,
+  total?: number,
+  appliedNodes: readonly string[] = [],
+): void {
+  notify(onProgress, { phase, done, total, transferredBytes: done, totalBytes: total, appliedNodes });
 }

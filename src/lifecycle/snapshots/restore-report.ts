@@ -1,7 +1,7 @@
-import type { VaultClient } from '../../client.ts';
 import { VaultError } from '../../core/errors.ts';
 import type { GoodSnapshot } from '../../raft/archive/verdict.ts';
 import type { ApplyView } from './apply-watch.ts';
+import { changesSeal, describeSeal, type RestoredShares } from './key-change.ts';
 import type { ApplyOutcome } from './until-applied.ts';
 
 const where = 'restoreSnapshot';
@@ -16,11 +16,15 @@ export interface RestoredNode {
 }
 
 export interface RestoreReport {
-  /** `restart-needed`: all nodes have sealed themselves and take no keys until they are restarted. */
+  /** `restart-needed`: the nodes have sealed themselves, or the data needs another seal. Follow `nextSteps`. */
   readonly state: 'applied' | 'restart-needed';
   readonly leader: string;
   readonly snapshot: Pick<GoodSnapshot, 'sha256' | 'archiveBytes' | 'meta' | 'sealedSums'>;
   readonly nodes: readonly RestoredNode[];
+  /** Which key shares count now. */
+  readonly shares?: RestoredShares;
+  /** In what the snapshot was known to differ from the cluster, before the upload. */
+  readonly differences?: readonly ('shares' | 'seal' | 'version' | 'product')[];
   /** What a person has to do now, in order. Empty when nothing is left. */
   readonly nextSteps: readonly string[];
 }
@@ -38,8 +42,15 @@ export function stateOf(
   return outcome === 'unknown' ? 'applied' : 'away';
 }
 
-export function nextStepOf({ address, state }: RestoredNode): string[] {
+export function nextStepOf({ address, state }: RestoredNode, { valid, mark }: RestoredShares): string[] {
   if (state === 'applied') return [];
+  if (valid !== 'same' && mark?.seal === 'shamir') {
+    return [
+      state === 'sealed'
+        ? `${address} is sealed: restart it, and unseal it with the key shares of the snapshot's time`
+        : `${address} may have missed the restore: unseal it with the key shares that it had before. Once it has caught up, or has sealed itself again, restart it and use those of the snapshot's time`,
+    ];
+  }
   return [
     state === 'sealed'
       ? `${address} was sealed or restarted meanwhile: unseal it, and see that it catches up with the others`
@@ -65,18 +76,32 @@ export function notApplied(
   return new VaultError('RESTORE_NOT_APPLIED', `${where}: ${problem}`);
 }
 
-export function afterForce(vault: VaultClient): string[] {
-  const several = vault.nodes.length > 1;
-  return [
-    'see that no node can reach the cluster that the snapshot is of, if that still runs: standbys would forward ' +
-      'requests to it, and Vault nodes that call on it hear that they are no members there and shut for good',
-    `restart every node (${vault.nodes.join(', ')}): until then each refuses every key share, the right ones too`,
-    "unseal each with the key shares that the snapshot's cluster had when it was taken; those that this cluster had until now are worthless",
-    "log in with a token or a login of the snapshot's cluster",
-    ...(several
-      ? [
-          'a node that says "removed" of itself all the same must have its data directory wiped and join again',
-        ]
-      : []),
+export function restartSteps(nodes: readonly RestoredNode[], shares: RestoredShares): string[] {
+  const { mark } = shares;
+  const byKms = mark !== undefined && mark.seal !== 'shamir';
+  const steps = [
+    'if the snapshot is of another cluster that still runs, cut the network between the two: standbys would forward ' +
+      'requests to it, and Vault nodes would mark themselves as removed',
   ];
+  if (mark !== undefined && (byKms || changesSeal(shares)))
+    steps.push(
+      `configure ${describeSeal(mark)} on every node, as when the snapshot was taken${byKms ? '' : ': take the seal stanza out'}. Keep any KMS key that other backups need`,
+    );
+  const restart = `restart every node (${nodes.map(({ address }) => address).join(', ')})`;
+  if (byKms) steps.push(`${restart}: each unseals itself if it reaches that key`);
+  else
+    steps.push(
+      `${restart}: until then each refuses every key share, the right ones too`,
+      "unseal each with the key shares that the snapshot's cluster had when it was taken",
+    );
+  for (const { address } of nodes.filter(({ state }) => state === 'away'))
+    steps.push(
+      `${address} may have missed the restore: it then needs the seal and the key shares that it had before, until it has caught up`,
+    );
+  steps.push("log in with a token or a login of the snapshot's cluster");
+  if (nodes.length > 1)
+    steps.push(
+      'if a node reports that it was removed, wait until another one leads; then move its data directory aside, and join it again',
+    );
+  return steps;
 }

@@ -1,24 +1,32 @@
 import type { VaultClient } from '../../client.ts';
 import { patientNodeTimeoutMs } from '../../cluster/ask-nodes.ts';
+import { checkWaits } from '../../cluster/check-waits.ts';
 import { expectOneCluster } from '../../cluster/expect-one-cluster.ts';
+import { expectRaftStorage } from '../../cluster/expect-raft.ts';
 import { leaderFor } from '../../cluster/find-leader.ts';
+import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { systemClock } from '../../core/clock.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
-import { notify } from '../../core/notify.ts';
-import { ApplyWatch, removeMark, setMark } from './apply-watch.ts';
-import type { RestoreSnapshotOptions } from './restore-options.ts';
+import { refuseOptions } from '../../http/protective-options.ts';
+import type { GoodSnapshot } from '../../raft/archive/verdict.ts';
+import { readClusterMark } from '../../seal/marks/read-cluster-mark.ts';
+import { ApplyWatch, removeSentinel, setSentinel } from './apply-watch.ts';
+import { checkVersion, unknownIfRefused } from './check-version.ts';
+import { changesSeal, checkKeyChange, type RestoredShares, shareSteps } from './key-change.ts';
+import { type RestoreSnapshotOptions, reportProgress } from './restore-options.ts';
 import {
-  afterForce,
   nextStepOf,
   notApplied,
   type RestoredNode,
   type RestoreReport,
+  restartSteps,
   stateOf,
 } from './restore-report.ts';
+import { SnapshotContents } from './snapshot-contents.ts';
 import { openerOf, type SnapshotSource, verifySource } from './snapshot-source.ts';
 import { untilApplied } from './until-applied.ts';
 import { untilProbed } from './until-probed.ts';
-import { upload } from './upload-snapshot.ts';
+import { isRefusal, upload } from './upload-snapshot.ts';
 
 const where = 'restoreSnapshot';
 
@@ -29,13 +37,14 @@ const where = 'restoreSnapshot';
  * OpenBao takes a snapshot, restores nothing and seals itself. Should the source give other bytes the second time,
  * the upload is broken off before its end.
  *
- * That it is applied is seen by a mark: a value that is written into the token's own cubbyhole before the upload
- * and is gone when the data of the snapshot has taken its place.
+ * The snapshot is also compared with the cluster first. Other key shares or another seal need `force`, and a newer server
+ * or the other product `allowVersionMismatch`. The report says which shares count afterwards.
  *
  * Wire: `POST /sys/storage/raft/snapshot` or `snapshot-force` on the leader, sent once; `GET /sys/leader`,
- * `GET /sys/seal-status` on every node. Token: update; it may not outlive the restore. Retried: the upload never.
+ * `GET /sys/seal-status` on every node. Token: update, and read to compare the shares; it may not outlive the
+ * restore. Retried: the upload never.
  *
- * @param vault - knows all nodes of the cluster.
+ * @param client - knows all nodes of the cluster.
  * @throws {@link SnapshotInvalidError} before anything is sent; {@link VaultError} `RESTORE_NOT_APPLIED` with what
  *   was seen last, `CLUSTER_MISMATCH`, `NO_ACTIVE_NODE`, `ABORTED`. Aborting after the upload ends the wait,
  *   not the restore.
@@ -56,19 +65,54 @@ const where = 'restoreSnapshot';
  * ```
  */
 export async function restoreSnapshot(
-  vault: VaultClient,
+  client: ClientOrSession<VaultClient>,
   source: SnapshotSource,
   options: RestoreSnapshotOptions = {},
 ): Promise<RestoreReport> {
-  const { force = false, signal, onProgress, unsealKey, timeoutMs = 120_000, probe } = options;
+  const vault = clientOf(client);
+  checkWaits(options, 'timeoutMs');
+  refuseOptions(options, 'planOnly');
+  const { force = false, signal, unsealKey } = options;
   const open = openerOf(source);
-  const good = await verifySource(open, {
-    signal,
-    unsealKey,
-    onProgress: transferredBytes =>
-      notify(onProgress, { phase: 'verify', transferredBytes, totalBytes: undefined, appliedNodes: [] }),
-  });
+  const contents = new SnapshotContents();
+  const onProgress = (bytes: number): void => reportProgress(options, 'verify', bytes);
+  const good = await verifySource(open, { signal, unsealKey, contents, onProgress });
+
+  const target = await findTarget(vault, signal);
+  const server = await checkVersion(target.leader, contents.origin, options);
+  const present = await readClusterMark(target.leader, signal).catch(unknownIfRefused);
+  const shares = checkKeyChange(contents.mark(), present, force);
+  const differences = [
+    ...(shares.valid === 'snapshot' ? (['shares'] as const) : []),
+    ...(changesSeal(shares) ? (['seal'] as const) : []),
+    ...(server === undefined ? [] : [server]),
+  ];
+  try {
+    const watch = await send(target, open, good, options);
+    const { nextSteps, ...outcome } = await settle(target, watch, { good, shares }, options);
+    const { sha256, archiveBytes, meta, sealedSums } = good;
+    const snapshot = { sha256, archiveBytes, meta, sealedSums };
+    return { ...outcome, snapshot, shares, differences, nextSteps: [...nextSteps, ...shareSteps(shares)] };
+  } catch (error) {
+    throw withShareSteps(error, shares);
+  }
+}
+
+/** The cluster as it is before the upload. */
+interface Target {
+  readonly vault: VaultClient;
+  readonly leader: VaultClient;
+  /** Of the leader. */
+  readonly address: string;
+  /** The nodes that are up and unsealed. */
+  readonly there: readonly string[];
+  /** How long the network may take for a request to any node. */
+  readonly linkMs: number;
+}
+
+async function findTarget(vault: VaultClient, signal: AbortSignal | undefined): Promise<Target> {
   const statuses = await expectOneCluster(vault, where, { signal, nodeTimeoutMs: patientNodeTimeoutMs });
+  expectRaftStorage(statuses, where);
   // A request that times out loses its connection, and a new one takes three round trips.
   const linkMs = Math.min(
     Math.round(3 * Math.max(...statuses.map(({ tookMs }) => tookMs))),
@@ -79,23 +123,41 @@ export async function restoreSnapshot(
   const there = statuses
     .filter(node => node.address === address || node.status?.sealed === false)
     .map(node => node.address);
-  const markedMs = systemClock.monotonicMs();
-  const mark = await setMark(leader, signal);
-  const roundTripMs = systemClock.monotonicMs() - markedMs;
+  return { vault, leader, address, there, linkMs };
+}
 
+/** Uploads the snapshot, and returns what can tell when it is applied. */
+async function send(
+  { vault, leader, address, linkMs }: Target,
+  open: () => AsyncIterable<Uint8Array>,
+  good: GoodSnapshot,
+  options: RestoreSnapshotOptions,
+): Promise<ApplyWatch> {
+  const { signal, timeoutMs = 120_000 } = options;
+  const sentMs = systemClock.monotonicMs();
+  const sentinel = await setSentinel(leader, signal);
+  const roundTripMs = systemClock.monotonicMs() - sentMs;
   await upload(leader, open, good, options).catch(async (error: unknown) => {
-    await removeMark(leader, mark);
+    await removeSentinel(leader, sentinel);
     throw error;
   });
-
-  const watch = new ApplyWatch(vault, {
+  return new ApplyWatch(vault, {
     leader: address,
-    mark,
+    sentinel,
     linkMs: Math.min(linkMs, timeoutMs / 4), // a node that hangs must not use up the whole wait
     roundTripMs,
     signal,
   });
-  const totalBytes = good.archiveBytes;
+}
+
+/** Waits until it is certain what became of each node. */
+async function settle(
+  { vault, address, there }: Target,
+  watch: ApplyWatch,
+  { good, shares }: { readonly good: GoodSnapshot; readonly shares: RestoredShares },
+  options: RestoreSnapshotOptions,
+): Promise<Omit<RestoreReport, 'snapshot'>> {
+  const { force, signal, timeoutMs = 120_000, probe } = options;
   const { outcome, view } = await untilApplied(watch, {
     vault,
     where,
@@ -103,28 +165,29 @@ export async function restoreSnapshot(
     uploadedTo: address,
     timeoutMs,
     signal,
-    onLook: ({ applied }) =>
-      notify(onProgress, { phase: 'apply', transferredBytes: totalBytes, totalBytes, appliedNodes: applied }),
+    onLook: ({ applied }) => reportProgress(options, 'apply', good.archiveBytes, good.archiveBytes, applied),
   });
-  const report = {
-    leader: address,
-    snapshot: {
-      sha256: good.sha256,
-      archiveBytes: good.archiveBytes,
-      meta: good.meta,
-      sealedSums: good.sealedSums,
-    },
-    nodes: vault.nodes.map(
-      (node): RestoredNode => ({ address: node, state: stateOf(node, there, outcome, view) }),
-    ),
-  };
-  if (outcome === 'sealed' && force)
-    return { state: 'restart-needed', ...report, nextSteps: afterForce(vault) };
+  const nodes = vault.nodes.map(
+    (node): RestoredNode => ({ address: node, state: stateOf(node, there, outcome, view) }),
+  );
+  const report = { leader: address, nodes };
+  const restart = { state: 'restart-needed', ...report, nextSteps: restartSteps(nodes, shares) } as const;
+  if (outcome === 'sealed' && force) return restart;
   if (outcome !== 'applied' && (outcome !== 'unknown' || probe === undefined))
     throw notApplied(outcome, address, view);
-  const unsealed = report.nodes.filter(({ state }) => state === 'applied').map(node => node.address);
+  const unsealed = nodes.filter(({ state }) => state === 'applied').map(node => node.address);
   if (probe !== undefined) for (const node of unsealed) await probeNode(vault.withNode(node), probe, options);
-  return { state: 'applied', ...report, nextSteps: report.nodes.flatMap(nextStepOf) };
+  // Under the wrong seal, nodes serve secrets but answer `sys/seal-status` with 500.
+  if (changesSeal(shares)) return restart;
+  return { state: 'applied', ...report, nextSteps: nodes.flatMap(node => nextStepOf(node, shares)) };
+}
+
+/** A restore that fails or is aborted halfway may have changed the shares too. */
+function withShareSteps(error: unknown, shares: RestoredShares): unknown {
+  if (!isVaultError(error, 'RESTORE_NOT_APPLIED') && !isVaultError(error, 'ABORTED')) return error;
+  if (shares.valid === 'same' || (isVaultError(error.cause) && isRefusal(error.cause))) return error;
+  const message = `${error.message}. If the snapshot was applied, ${shareSteps(shares).join('; ')}`;
+  return new VaultError(error.code, message, { cause: error.cause });
 }
 
 async function probeNode(

@@ -1,19 +1,26 @@
 import { nativeSums } from '#platform';
 import type { VaultClient } from '../../client.ts';
 import { patientNodeTimeoutMs } from '../../cluster/ask-nodes.ts';
+import { checkWaits } from '../../cluster/check-waits.ts';
 import { expectOneCluster } from '../../cluster/expect-one-cluster.ts';
+import { expectRaftStorage } from '../../cluster/expect-raft.ts';
 import { askForLeader, leaderFor, leaderWentAway } from '../../cluster/find-leader.ts';
+import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import type { Clock } from '../../core/clock.ts';
 import { VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { sleep, waitAtMost } from '../../core/wait.ts';
-import { snapshotVerifier } from '../../raft/archive/snapshot-verifier.ts';
+import { refuseOptions } from '../../http/protective-options.ts';
+import { archiveReader } from '../../raft/archive/snapshot-verifier.ts';
 import { SnapshotInvalidError } from '../../raft/archive/verdict.ts';
+import { SnapshotContents } from './snapshot-contents.ts';
 import { everySink, type SnapshotFacts, type SnapshotSink, type SnapshotWriting } from './snapshot-sink.ts';
 import { didNotFinish, waitForSink } from './wait-for-sink.ts';
 
 /** Progress of a snapshot. The server does not send its length, so there is no total. */
 export interface SaveProgress {
+  /** The same as `transferredBytes`. */
+  readonly done?: number;
   readonly attempt: number;
   readonly node: string;
   readonly transferredBytes: number;
@@ -55,10 +62,10 @@ const discardMs = 5000;
  * Wire: `GET /sys/seal-status` and `GET /sys/leader` on every node, `GET /sys/storage/raft/snapshot` on the leader.
  * Token: read. Retried: yes, up to `attempts`.
  *
- * @param vault - knows the nodes of the cluster. With the address of a standby alone it is refused: one of OpenBao
+ * @param client - knows the nodes of the cluster. With the address of a standby alone it is refused: one of OpenBao
  *   would give its own data, which may be old.
  * @throws {@link VaultError} `SNAPSHOT_NOT_TAKEN` with what each try met or how the sink failed, `CLUSTER_MISMATCH`
- *   when the nodes are not of one cluster, `NO_ACTIVE_NODE`, `PERMISSION_DENIED`, `ABORTED`.
+ *   when the nodes are not of one cluster, `UNSUPPORTED_BY_SERVER` without raft, `NO_ACTIVE_NODE`, `PERMISSION_DENIED`, `ABORTED`.
  *
  * @example
  * ```ts
@@ -76,13 +83,16 @@ const discardMs = 5000;
  * ```
  */
 export async function saveSnapshot(
-  vault: VaultClient,
+  client: ClientOrSession<VaultClient>,
   sink: SnapshotSink | readonly SnapshotSink[],
   options: SaveSnapshotOptions = {},
 ): Promise<SavedSnapshot> {
+  const vault = clientOf(client);
+  checkWaits(options, 'leaderTimeoutMs', 'idleTimeoutMs', 'sinkTimeoutMs');
+  refuseOptions(options, 'planOnly', 'wrapTtl');
   const { signal, attempts = 5, leaderTimeoutMs = 60_000 } = options;
   const target = Array.isArray(sink) ? everySink(sink as readonly SnapshotSink[]) : (sink as SnapshotSink);
-  await expectOneCluster(vault, where, { signal });
+  expectRaftStorage(await expectOneCluster(vault, where, { signal }), where);
   const failures: string[] = [];
   let last: unknown;
   for (let attempt = 1; attempt <= attempts; attempt++) {
@@ -139,7 +149,8 @@ async function download(
   const { clock } = leader;
   const node = leader.nodes[0] as string;
   const { version, cluster_id: clusterId } = await leader.sys.sealStatus({ signal });
-  const verifier = snapshotVerifier({ ...nativeSums, unsealKey });
+  const contents = new SnapshotContents();
+  const verifier = archiveReader({ ...nativeSums, unsealKey }, contents);
   const startedMs = clock.monotonicMs();
   const reader = (await leader.raft.snapshot({ signal, timeoutMs: idleTimeoutMs })).getReader();
   let stored = Promise.resolve();
@@ -155,7 +166,14 @@ async function download(
       if (onProgress === undefined) continue;
       const transferredBytes = verifier.archiveBytes;
       const bytesPerSecond = (transferredBytes * 1000) / Math.max(clock.monotonicMs() - startedMs, 1);
-      notify(onProgress, { attempt, node, transferredBytes, totalBytes: undefined, bytesPerSecond });
+      notify(onProgress, {
+        done: transferredBytes,
+        attempt,
+        node,
+        transferredBytes,
+        totalBytes: undefined,
+        bytesPerSecond,
+      });
     }
     await stored;
   } finally {
@@ -165,7 +183,17 @@ async function download(
   if (!verdict.ok) throw new SnapshotInvalidError(verdict);
   await expectStillLeader(leader, signal);
   const { archiveBytes: bytes, sha256, meta } = verdict;
-  return { bytes, sha256, index: meta.index, term: meta.term, version, clusterId, leader: node };
+  const mark = contents.mark(clusterId);
+  return {
+    bytes,
+    sha256,
+    index: meta.index,
+    term: meta.term,
+    version,
+    clusterId,
+    leader: node,
+    ...(mark && { mark }),
+  };
 }
 
 /** A node that was deposed meanwhile may have given old data. One that died after the last byte has not. */

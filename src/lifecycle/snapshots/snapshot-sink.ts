@@ -1,5 +1,6 @@
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { isError } from '../../core/is-error.ts';
+import type { KeyMark } from '../../seal/marks/key-mark.ts';
 
 /** What is known of a snapshot that was verified to its last byte. */
 export interface SnapshotFacts {
@@ -14,6 +15,8 @@ export interface SnapshotFacts {
   readonly clusterId: string | undefined;
   /** Address of the node that it came from. */
   readonly leader: string;
+  /** The seal and the generation of key shares that it needs. Missing when that is unknown, as in older manifests. */
+  readonly mark?: KeyMark | undefined;
 }
 
 /** Where a snapshot goes. Opened anew for each try. */

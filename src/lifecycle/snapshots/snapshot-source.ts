@@ -1,7 +1,9 @@
 import { nativeSums } from '#platform';
 import { InvalidInputError } from '../../core/errors.ts';
+import { archiveReader } from '../../raft/archive/snapshot-verifier.ts';
 import { type GoodSnapshot, SnapshotInvalidError } from '../../raft/archive/verdict.ts';
-import { verifySnapshot } from '../../raft/archive/verify-snapshot.ts';
+import { readThrough } from '../../raft/archive/verify-snapshot.ts';
+import type { SnapshotContents } from './snapshot-contents.ts';
 
 /**
  * A snapshot that can be read more than once: bytes, or a function that opens it anew. For a file there is
@@ -31,16 +33,18 @@ export async function verifySource(
   options: {
     readonly signal?: AbortSignal | undefined;
     readonly unsealKey?: Uint8Array | undefined;
+    /** Is filled on the way. */
+    readonly contents?: SnapshotContents;
     readonly onProgress?: (archiveBytes: number) => void;
   },
 ): Promise<GoodSnapshot> {
-  const { signal, unsealKey, onProgress } = options;
-  const verdict = await verifySnapshot(open(), {
-    ...nativeSums,
-    unsealKey,
-    signal,
-    onProgress: ({ archiveBytes }) => onProgress?.(archiveBytes),
-  });
+  const { signal, unsealKey, contents, onProgress } = options;
+  const verdict = await readThrough(
+    open(),
+    archiveReader({ ...nativeSums, unsealKey }, contents),
+    { signal, onProgress: ({ archiveBytes }) => onProgress?.(archiveBytes) },
+    'verifySnapshot',
+  );
   if (!verdict.ok) throw new SnapshotInvalidError(verdict);
   return verdict;
 }

@@ -4,8 +4,8 @@ import { pollUntil } from '../../core/poll.ts';
 import type { ApplyView, ApplyWatch } from './apply-watch.ts';
 
 /**
- * What became of a snapshot that the leader took. `applied`: the node that leads now has it. `sealed`: all nodes are
- * sealed. `lost`: another node leads, with the data from before. `unknown`: there is no mark, and nothing else tells.
+ * What became of a snapshot that the leader took. `applied`: the node that leads now has it. `sealed`: too few nodes are
+ * unsealed to lead. `lost`: another node leads, with the data from before. `unknown`: there is no sentinel, and nothing else tells.
  */
 export type ApplyOutcome = 'applied' | 'sealed' | 'lost' | 'unknown';
 
@@ -73,14 +73,17 @@ export async function untilApplied(
 /** What one look shows. Not `final`: it may still change by itself, as while nodes seal one after the other. */
 function outcomeOf(
   { applied, sealed, silent, down, leader }: ApplyView,
-  { there, uploadedTo }: ApplyWait,
+  { vault, there, uploadedTo }: ApplyWait,
 ): { readonly outcome: ApplyOutcome; readonly final: boolean } | undefined {
   const all = (...nodes: readonly string[]): boolean => there.every(node => nodes.includes(node));
   if (all(...applied)) return { outcome: 'applied', final: true };
   if (all(...sealed)) return { outcome: 'sealed', final: true };
   if (leader?.data === 'new')
     return all(...applied, ...sealed, ...silent) ? { outcome: 'applied', final: false } : undefined;
-  if (leader === undefined && sealed.length > 0 && all(...sealed, ...down))
+  const unsealed = there.filter(node => !sealed.includes(node) && !down.includes(node));
+  // Vault's leader may seal itself alone, and leave too few to elect another.
+  const tooFew = sealed.includes(uploadedTo) && unsealed.length * 2 <= vault.nodes.length;
+  if (leader === undefined && sealed.length > 0 && (unsealed.length === 0 || tooFew))
     return { outcome: 'sealed', final: false };
   if (leader?.data === 'unknown') return { outcome: 'unknown', final: false };
   if (leader === undefined || leader.address === uploadedTo) return undefined;

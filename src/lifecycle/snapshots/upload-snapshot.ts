@@ -2,11 +2,10 @@ import { nativeSums } from '#platform';
 import type { VaultClient } from '../../client.ts';
 import { toHex } from '../../core/bytes.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
-import { notify } from '../../core/notify.ts';
 import type { ResponseErrorFields } from '../../http/error-from-response.ts';
 import { sha256 } from '../../raft/archive/sha256.ts';
 import type { GoodSnapshot } from '../../raft/archive/verdict.ts';
-import type { RestoreSnapshotOptions } from './restore-options.ts';
+import { type RestoreSnapshotOptions, reportProgress } from './restore-options.ts';
 
 const where = 'restoreSnapshot';
 
@@ -18,17 +17,11 @@ export async function upload(
   leader: VaultClient,
   open: () => AsyncIterable<Uint8Array>,
   good: GoodSnapshot,
-  { force = false, signal, onProgress }: RestoreSnapshotOptions,
+  options: RestoreSnapshotOptions,
 ): Promise<void> {
+  const { force = false, signal } = options;
   const counted = (): AsyncIterable<Uint8Array> =>
-    sameBytes(open(), good, transferredBytes =>
-      notify(onProgress, {
-        phase: 'upload',
-        transferredBytes,
-        totalBytes: good.archiveBytes,
-        appliedNodes: [],
-      }),
-    );
+    sameBytes(open(), good, bytes => reportProgress(options, 'upload', bytes, good.archiveBytes));
   try {
     await leader.raft.restore(counted, { force, signal, timeoutMs: uploadIdleMs });
   } catch (error) {
@@ -37,7 +30,7 @@ export async function upload(
     if (stands(error)) throw error;
     const foreign = /could not verify hash file/.test(error.message);
     const advice = foreign
-      ? 'it was made under other unseal keys than this cluster has now; nothing was changed. "force" restores it all the same, and then only the keys of its own cluster open this one'
+      ? 'it was made under other unseal keys than this cluster has now; nothing was changed. "force" restores it all the same, and then only the key shares and the seal of its time open this cluster. Make sure that you have them, and take a backup first'
       : isRefusal(error)
         ? 'the server refused it; nothing was changed'
         : 'the connection broke in the middle; whether the server has the whole of it is unknown, look at its data before you go on';

@@ -1,6 +1,7 @@
 import { checkInteger } from '../../core/check-number.ts';
 import { parseJson } from '../../core/index.ts';
 import type { ByteSource } from './byte-source.ts';
+import { noteOrigin, type SnapshotOrigin } from './snapshot-origin.ts';
 import { archiveReader } from './snapshot-verifier.ts';
 import { type StateRecord, stateReader } from './state-entries.ts';
 import type { SnapshotVerdict } from './verdict.ts';
@@ -51,14 +52,13 @@ export interface SnapshotSeal {
 }
 
 const sealConfigKey = 'core/seal-config';
-const versionsPrefix = 'core/versions/';
 
 /**
  * Tells what is in a snapshot: its metadata, and how many keys and bytes under which prefix, as
  * `vault operator raft snapshot inspect` does. Verifies it in the same pass.
  *
- * Names of mounts and secrets cannot be read: a mount is a UUID here (`logical/<uuid>`), and the table that
- * names it is encrypted like nearly every value.
+ * Values are encrypted, and a mount is a UUID here (`logical/<uuid>`). Many names are in clear: the paths of KV 1, users,
+ * roles, policies and transit keys.
  */
 export async function inspectSnapshot(
   source: ByteSource,
@@ -69,19 +69,14 @@ export async function inspectSnapshot(
   const counts = new Map<string, { count: number; bytes: number }>();
   const total = { count: 0, bytes: 0 };
   const others = { count: 0, bytes: 0 };
-  const versions: string[] = [];
+  const origin: SnapshotOrigin = { product: undefined, versions: [] };
   let seal: SnapshotSeal | undefined;
-  let product: SnapshotInspection['product'];
   let hasKeyring = false;
 
   function note({ key, value }: StateRecord): void {
     if (key === sealConfigKey && value !== undefined) seal = parseSealConfig(value);
     else if (key === 'core/keyring') hasKeyring = true;
-    else if (key === 'core/root-key') product = 'openbao';
-    else if (key === 'core/master') product = 'vault';
-    else if (key.startsWith(versionsPrefix) && versions.length < 1000) {
-      versions.push(key.slice(versionsPrefix.length));
-    }
+    else noteOrigin(origin, key);
   }
 
   function onRecord(record: StateRecord): void {
@@ -106,7 +101,7 @@ export async function inspectSnapshot(
   const prefixes = [...counts]
     .map(([prefix, { count, bytes }]) => ({ prefix, count, bytes }))
     .sort((a, b) => b.count - a.count || (a.prefix < b.prefix ? -1 : 1));
-  return { verdict, total, prefixes, others, seal, product, versions, hasKeyring };
+  return { verdict, total, prefixes, others, seal, ...origin, hasKeyring };
 }
 
 function add(to: { count: number; bytes: number }, bytes: number): void {

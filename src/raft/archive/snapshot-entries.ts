@@ -42,7 +42,11 @@ export async function* snapshotEntries(
       ready = [];
       yield* some;
     }
-    notify(onProgress, { archiveBytes: reader.archiveBytes, unpackedBytes: reader.unpackedBytes });
+    notify(onProgress, {
+      done: reader.archiveBytes,
+      archiveBytes: reader.archiveBytes,
+      unpackedBytes: reader.unpackedBytes,
+    });
     if (reader.stopped) break;
   }
   const verdict = await reader.finish();

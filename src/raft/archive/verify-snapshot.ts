@@ -5,6 +5,8 @@ import type { SnapshotVerdict } from './verdict.ts';
 
 /** How far the reading of an archive is. The total is not known before the end: servers do not tell it. */
 export interface SnapshotReadProgress {
+  /** The same as `archiveBytes`. */
+  readonly done?: number;
   readonly archiveBytes: number;
   readonly unpackedBytes: number;
 }
@@ -43,7 +45,11 @@ export async function readThrough(
   const { signal, onProgress } = options;
   for await (const piece of piecesOf(source, { signal, where })) {
     verifier.write(piece);
-    notify(onProgress, { archiveBytes: verifier.archiveBytes, unpackedBytes: verifier.unpackedBytes });
+    notify(onProgress, {
+      done: verifier.archiveBytes,
+      archiveBytes: verifier.archiveBytes,
+      unpackedBytes: verifier.unpackedBytes,
+    });
     if (verifier.stopped) break;
   }
   return verifier.finish();

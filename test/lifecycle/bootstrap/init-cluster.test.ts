@@ -47,7 +47,7 @@ describe('an init whose answer was replaced by a proxy', () => {
     expect(error).toBeInstanceOf(InitResultLostError);
     expect((error as InitResultLostError).sealed).toBe(true);
     expect((error as Error).message).toContain(
-      'Make sure that nobody else initialized it in the same moment',
+      'Make sure that nobody else initialized it at the same time',
     );
     expect(inits()).toBe(1);
   });
@@ -57,7 +57,7 @@ describe('InitResultLostError', () => {
   it('does not call a node empty that is open already', () => {
     const { message } = new InitResultLostError('https://node1', { sealed: false });
     expect(message).toContain(
-      'It is open already: it unseals itself, or someone else has keys to it and may have written data',
+      'It is unsealed already: it unseals itself, or someone else has keys to it and may have written data',
     );
   });
 });

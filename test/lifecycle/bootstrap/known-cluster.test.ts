@@ -215,7 +215,9 @@ describe('an administrator who cannot log in', () => {
     const error = await failure(run(cluster, { keyStore, admin }));
     expect(error).toMatchObject({
       missing: [
-        'a way to log in: the known token is dead, and "admin" failed (ENOENT). Give another token as "token"',
+        expect.stringContaining(
+          'the known token was rejected, and "admin" failed (ENOENT). Pass another token as "token"',
+        ),
       ],
     });
   });

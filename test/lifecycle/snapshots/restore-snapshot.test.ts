@@ -281,7 +281,7 @@ describe('an upload', () => {
     const vault = cluster.client({
       timeoutMs: 2000,
       transport: request => {
-        if (request.path.endsWith('raft/snapshot')) patience.push(request.timeoutMs);
+        if (request.method === 'POST' && request.path.endsWith('raft/snapshot')) patience.push(request.timeoutMs);
         return cluster.transport(request);
       },
     });
@@ -340,7 +340,7 @@ describe('by force', () => {
     );
     // It may be one of this very cluster, from before a rekey.
     expect(report.nextSteps[2]).toBe(
-      "unseal each with the key shares that the snapshot's cluster had when it was taken; those that this cluster had until now are worthless",
+      "unseal each with the key shares that the snapshot's cluster had when it was taken",
     );
     expect(report.nextSteps).toHaveLength(5);
   });

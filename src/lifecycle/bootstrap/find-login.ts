@@ -3,10 +3,11 @@ import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { NotConvergedError } from '../../seal/errors.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
+import { howToGetRootToken } from './errors.ts';
 import type { KnownKeys } from './known-keys.ts';
 
-/** Who does the work of this run. */
-export interface Worker {
+/** The token that applies the plan. */
+export interface Login {
   /** Speaks to the active node. */
   readonly vault: VaultClient;
   /** The same, speaking to one node. */
@@ -21,7 +22,7 @@ export interface Worker {
  *
  * @throws {@link NotConvergedError} when neither is there.
  */
-export async function findWorker(run: BootstrapRun, active: ClusterNode, keys: KnownKeys): Promise<Worker> {
+export async function findLogin(run: BootstrapRun, active: ClusterNode, keys: KnownKeys): Promise<Login> {
   const { admin } = run.plan;
   const { token } = keys;
   if (token !== undefined) {
@@ -35,7 +36,7 @@ export async function findWorker(run: BootstrapRun, active: ClusterNode, keys: K
     throw new NotConvergedError(
       'bootstrapCluster',
       [
-        'a token: the cluster is initialized and open; to check its members and to apply the plan, give "token"',
+        `a token: the cluster is initialized and unsealed; to check its members and apply the plan, pass "token". ${howToGetRootToken({})}`,
       ],
       keys.none ? { code: 'ALREADY_INITIALIZED' } : {},
     );
@@ -52,7 +53,7 @@ export async function findWorker(run: BootstrapRun, active: ClusterNode, keys: K
     throw new NotConvergedError(
       'bootstrapCluster',
       [
-        `a way to log in: ${token === undefined ? 'no token is known' : 'the known token is dead'}, and "admin" failed${reason}. Give another token as "token"`,
+        `a way to log in: ${token === undefined ? 'no token is known' : 'the known token was rejected'}, and "admin" failed${reason}. Pass another token as "token". ${howToGetRootToken(run.plan)}`,
       ],
       { cause },
     );

@@ -1,0 +1,42 @@
+import type { VaultClient } from '../../client.ts';
+import { NotConvergedError } from '../../seal/errors.ts';
+import { applyAppRoles, applyPolicies } from './apply-plan.ts';
+import type { BootstrapRun } from './bootstrap-run.ts';
+import { deliverCredentials } from './deliver-credentials.ts';
+
+const policyName = 'emergency-generate-root';
+
+const policy = `# May generate a root token, which also takes a threshold of key shares.
+# OpenBao
+path "sys/generate-root-token/attempt" { capabilities = ["create", "read", "update", "delete"] }
+path "sys/generate-root-token/update"  { capabilities = ["create", "update"] }
+# Vault
+path "sys/generate-root/attempt" { capabilities = ["create", "read", "update", "delete"] }
+path "sys/generate-root/update"  { capabilities = ["create", "update"] }
+
+path "auth/token/lookup-self" { capabilities = ["read"] }
+path "auth/token/renew-self"  { capabilities = ["update"] }
+path "auth/token/revoke-self" { capabilities = ["update"] }
+`;
+
+/** On a mount of its own, so that it still works when someone disables the administrator's. */
+const roles = {
+  emergency: {
+    emergency: {
+      token_policies: [policyName],
+      token_no_default_policy: true,
+      token_ttl: '4h',
+      secret_id_ttl: 0,
+      secret_id_num_uses: 0,
+    },
+  },
+};
+
+/** Creates the login that may only generate a root token, if the plan has it, and delivers its credentials. */
+export async function applyEmergencyLogin(run: BootstrapRun, vault: VaultClient): Promise<void> {
+  if (run.plan.emergencyLogin !== true) return;
+  await applyPolicies(vault, { [policyName]: policy }, run.call);
+  const missing = await applyAppRoles(vault, roles, run.call);
+  if (missing.length > 0) throw new NotConvergedError('bootstrapCluster', missing);
+  await deliverCredentials(run, vault, roles);
+}

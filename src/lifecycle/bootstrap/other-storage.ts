@@ -1,0 +1,44 @@
+import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
+import { expectRaftStorage } from '../../cluster/expect-raft.ts';
+import { VaultError } from '../../core/errors.ts';
+import { NotConvergedError } from '../../seal/errors.ts';
+import type { SealStatus } from '../../sys/routes.ts';
+import type { BootstrapRun } from './bootstrap-run.ts';
+import type { KnownKeys } from './known-keys.ts';
+import { openNode } from './open-members.ts';
+
+const where = 'bootstrapCluster';
+
+/** Refuses, before anything is changed, what the storage of these nodes cannot do. */
+export function checkStorage(run: BootstrapRun, statuses: readonly SealStatus[]): void {
+  const nodes = run.nodes.map((node, index) => ({ address: addressOf(node), status: statuses[index] }));
+  const kinds = new Set(statuses.flatMap(({ storage_type }) => storage_type || []));
+  if (kinds.size > 1) {
+    const list = nodes.map(({ address, status }) => `${address} uses ${status?.storage_type}`).join(', ');
+    throw new VaultError(
+      'CLUSTER_MISMATCH',
+      `${where}: the nodes of a cluster need the same storage, but ${list}. Nothing was changed. Check the addresses and the configurations`,
+    );
+  }
+  if (run.plan.autopilot !== undefined)
+    expectRaftStorage(nodes, `${where}: "autopilot"`, 'Take it out of the plan');
+  if (nodes.length > 1 && (kinds.has('file') || kinds.has('inmem')))
+    expectRaftStorage(nodes, `${where}: joining nodes`, 'Bootstrap each server alone, or configure raft');
+}
+
+/** Nodes that share a storage, such as Consul, do not join. Each finds the cluster there, and only has to be unsealed. */
+export async function openOthers(
+  run: BootstrapRun,
+  active: ClusterNode,
+  keys: KnownKeys,
+): Promise<undefined> {
+  for (const node of run.nodes.filter(other => other !== active)) {
+    if (!(await node.vault.sys.initialized(run.call))) {
+      throw new NotConvergedError(where, [
+        `a shared storage: ${addressOf(node)} does not find the cluster of ${addressOf(active)}. Give both the same storage address and path, and run this again`,
+      ]);
+    }
+    await openNode(run, node, keys);
+  }
+  run.report('join', 'skipped', undefined, 'the storage is not raft');
+}

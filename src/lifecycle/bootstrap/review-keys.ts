@@ -1,0 +1,32 @@
+import type { SealStatus } from '../../sys/routes.ts';
+import type { BootstrapPlan } from './bootstrap-plan.ts';
+import { keyStoresOf } from './init-seed.ts';
+
+/** `init` counts only once. Whoever edits it later must not believe that the cluster has followed. */
+export function reviewScheme({ init }: BootstrapPlan, { t, n, recovery_seal }: SealStatus): string[] {
+  const recovery = recovery_seal ? init.recovery_shares !== undefined : init.secret_shares === undefined;
+  const kind = recovery ? 'recovery' : 'secret';
+  const planned = schemeText(init[`${kind}_threshold`] ?? 0, init[`${kind}_shares`] ?? 0, recovery);
+  const actual = schemeText(t, n, recovery_seal);
+  if (planned === actual) return [];
+  const procedure = recovery === recovery_seal ? 'rekeyCluster' : 'migrateSeal';
+  return [
+    `the plan asks for ${planned}, but the cluster has ${actual}. A bootstrap never changes them: correct "init", or run ${procedure}`,
+  ];
+}
+
+/** Shares that are encrypted for their holders protect nothing while a second store has them all in clear. */
+export async function reviewClearCopy(plan: BootstrapPlan): Promise<string[]> {
+  const stores = keyStoresOf(plan);
+  const holders = stores.find(store => store.init !== undefined && store.init.pgp_keys === undefined);
+  const copy = stores.find(store => store.init === undefined);
+  if (holders === undefined || copy === undefined || (await copy.load()) === undefined) return [];
+  return [
+    `${copy.name} has every key share in clear, so whoever reads it does not need the holders of ${holders.name}. ` +
+      "If that is not intended, prove the holders' shares with rehearseShares, then delete it and take it out of the plan",
+  ];
+}
+
+function schemeText(threshold: number, shares: number, recovery: boolean): string {
+  return `${threshold} of ${shares} ${recovery ? 'recovery keys' : 'key shares'}`;
+}

@@ -1,0 +1,68 @@
+import type { VaultClient } from '../../client.ts';
+import { isVaultError } from '../../core/errors.ts';
+import { importUnsealKey, openSealedSums } from '../../raft/archive/sealed-sums.ts';
+import { compareShares, describeMark, type KeyMark } from '../../seal/marks/key-mark.ts';
+import { readClusterMark, readCoreRecords } from '../../seal/marks/read-cluster-mark.ts';
+import type { ClusterKeys } from '../../seal/stores/key-store.ts';
+import { unsealKeyOf } from '../snapshots/unseal-key.ts';
+import type { BootstrapRun } from './bootstrap-run.ts';
+import { keyStoreOf, keyStoresOf } from './init-seed.ts';
+
+/** Records in the stores which cluster and generation their new keys belong to. Returns next steps for those that failed. */
+export async function markNewKeys(run: BootstrapRun, leader: VaultClient): Promise<string[]> {
+  const stores = keyStoresOf(run.plan).filter(store => store.saveMark !== undefined);
+  if (stores.length === 0) return [];
+  const mark = await readClusterMark(leader, run.call.signal);
+  const saved = await Promise.allSettled(stores.map(async store => await store.saveMark?.(mark)));
+  return stores
+    .filter((_, at) => saved[at]?.status === 'rejected')
+    .map(
+      ({ name }) =>
+        `${name} has the keys, but could not record their generation. Note it there: ${describeMark(mark)}`,
+    );
+}
+
+/** Returns a next step if the plan's store has other shares than the cluster. Nobody would notice before a restart. */
+export async function reviewStoredKeys(
+  run: BootstrapRun,
+  leader: VaultClient,
+  stored: ClusterKeys | undefined,
+): Promise<string[]> {
+  const store = keyStoreOf(run.plan);
+  const mark = await store?.loadMark?.();
+  if (store === undefined || (stored === undefined && mark === undefined)) return [];
+  const present = await readClusterMark(leader, run.call.signal);
+  const compared = compareShares(mark, present);
+  const isOutdated =
+    compared === 'unknown' ? await refutes(run, leader, present, stored) : compared === 'different';
+  if (!isOutdated) return [];
+  return [
+    `${store.name} is outdated, or of another cluster: this one has other shares (${describeMark(present)}). ` +
+      'Before any node restarts, find those, prove them with rehearseShares, and put their store into the plan. Keep this one for the backups of its time',
+  ];
+}
+
+/** Without a mark, the shares themselves tell: with a Shamir seal they open the stored root key. None is sent. */
+async function refutes(
+  run: BootstrapRun,
+  leader: VaultClient,
+  present: KeyMark,
+  stored: ClusterKeys | undefined,
+): Promise<boolean> {
+  const shares = stored?.keys?.length ? stored.keys : (stored?.recovery_keys ?? []);
+  if (shares.length > present.shares) return true;
+  if (present.seal !== 'shamir' || present.generation === undefined || run.plan.openShares !== undefined)
+    return false;
+  // A store may hold only a part of the shares on purpose.
+  if (shares.length < Math.min(present.threshold, run.plan.init.secret_threshold ?? present.threshold))
+    return false;
+  const rootKey = (await readCoreRecords(leader, run.call.signal))?.get('core/hsm/barrier-unseal-keys');
+  if (rootKey === undefined) return false;
+  try {
+    const opened = await openSealedSums(rootKey, await importUnsealKey(unsealKeyOf(shares)));
+    return 'code' in opened && opened.code === 'sealed-sums-refused';
+  } catch (error) {
+    if (!isVaultError(error)) throw error;
+    return false; // not clear shares, so nothing is known of them
+  }
+}

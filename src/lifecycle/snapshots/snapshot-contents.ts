@@ -1,0 +1,34 @@
+import { noteOrigin, type SnapshotOrigin } from '../../raft/archive/snapshot-origin.ts';
+import { type StateReader, stateReader } from '../../raft/archive/state-entries.ts';
+import type { KeyMark } from '../../seal/marks/key-mark.ts';
+import { markOfRecords, markRecords } from '../../seal/marks/mark-records.ts';
+
+/**
+ * Collects what a snapshot tells without a key, while a verifier reads it. It reports no problem: the records are not a
+ * public format, and one that is unknown must not cost a backup.
+ */
+export class SnapshotContents implements StateReader {
+  readonly origin: SnapshotOrigin = { product: undefined, versions: [] };
+  readonly #records = new Map<string, Uint8Array>();
+  /** Records are sorted by name, so the data of the secrets engines need not be parsed. */
+  #pastCore = false;
+  readonly #reader = stateReader({
+    wanted: key => markRecords.includes(key),
+    maxValueBytes: 1 << 20,
+    onRecord: ({ key, value }) => {
+      noteOrigin(this.origin, key);
+      if (value !== undefined) this.#records.set(key, value);
+      this.#pastCore = key > 'core/' && !key.startsWith('core/');
+    },
+  });
+
+  push(bytes: Uint8Array): undefined {
+    if (!this.#pastCore) this.#reader.push(bytes);
+  }
+
+  end(): undefined {}
+
+  mark(clusterId?: string): KeyMark | undefined {
+    return markOfRecords(this.#records, clusterId);
+  }
+}
