@@ -4,8 +4,19 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import {
-  type AppRoleCredentials, type BackupManifest, type BootstrapPlan, bootstrapCluster, findLeader, type KeyStore, listBackups,
-  rekeyCluster, restoreSnapshot, storedShares, takeBackup, unsealNode, withRootToken,
+  type AppRoleCredentials,
+  type BackupManifest,
+  type BootstrapPlan,
+  bootstrapCluster,
+  findLeader,
+  type KeyStore,
+  listBackups,
+  rekeyCluster,
+  restoreSnapshot,
+  storedShares,
+  takeBackup,
+  unsealNode,
+  withRootToken,
 } from '../../src/lifecycle/index.ts';
 import { keyFile } from '../../src/node/keys/key-file.ts';
 import { MemoryStore } from '../lifecycle/memory-store.ts';
@@ -45,8 +56,12 @@ describe('a cluster that is bootstrapped, backed up, rekeyed and restored', () =
       init,
       keyStore,
       emergencyLogin: true,
-      policies: { admin: 'path "*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }' },
-      appRoles: { approle: { admin: { token_policies: ['admin'], secret_id_ttl: '24h', secret_id_num_uses: 50 } } },
+      policies: {
+        admin: 'path "*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }',
+      },
+      appRoles: {
+        approle: { admin: { token_policies: ['admin'], secret_id_ttl: '24h', secret_id_num_uses: 50 } },
+      },
       deliver: made => void credentials.set(made.role, made),
       admin: () => logIn('admin'),
       ...changes,
@@ -55,8 +70,12 @@ describe('a cluster that is bootstrapped, backed up, rekeyed and restored', () =
   }
 
   it("reports in each run when the administrator's access ends", async () => {
-    expect(await bootstrap(first)).toMatch(/^the administrator's secret_id .* expires at \S+Z and allows 49 more logins.*$/);
-    expect(await bootstrap(first)).toMatch(/^the administrator's .* allows 48 more logins.*rotateSecretId.*$/);
+    expect(await bootstrap(first)).toMatch(
+      /^the administrator's secret_id .* expires at \S+Z and allows 49 more logins.*$/,
+    );
+    expect(await bootstrap(first)).toMatch(
+      /^the administrator's .* allows 48 more logins.*rotateSecretId.*$/,
+    );
   });
 
   it('has an emergency login that can generate a root token, and cannot administer', async () => {
@@ -69,7 +88,12 @@ describe('a cluster that is bootstrapped, backed up, rekeyed and restored', () =
 
   it('marks its key file and its backup alike', async () => {
     backup = await takeBackup(await logIn('admin'), backups);
-    expect(backup.mark).toMatchObject({ seal: 'shamir', shares: 3, threshold: 2, generation: expect.any(String) });
+    expect(backup.mark).toMatchObject({
+      seal: 'shamir',
+      shares: 3,
+      threshold: 2,
+      generation: expect.any(String),
+    });
     expect((await listBackups(backups)).backups[0]?.mark).toEqual(await first.loadMark?.());
   });
 
@@ -94,14 +118,22 @@ describe('a cluster that is bootstrapped, backed up, rekeyed and restored', () =
     const admin = await logIn('admin');
     const source = () => backups.read(backup.snapshot);
     const phases = new Set<string>();
-    const refused = await failure(restoreSnapshot(admin, source, { onProgress: ({ phase }) => phases.add(phase) }));
-    expect(refused.message).toContain(`2 of 3 unseal shares, generation ${backup.mark?.generation}; the cluster has`);
+    const refused = await failure(
+      restoreSnapshot(admin, source, { onProgress: ({ phase }) => phases.add(phase) }),
+    );
+    expect(refused.message).toContain(
+      `2 of 3 unseal shares, generation ${backup.mark?.generation}; the cluster has`,
+    );
     expect([...phases]).toEqual(['verify']);
 
     const report = await restoreSnapshot(admin, source, { force: true });
     expect(report).toMatchObject({
       differences: ['shares'],
-      shares: { valid: 'snapshot', mark: { generation: backup.mark?.generation }, previousMark: await second.loadMark?.() },
+      shares: {
+        valid: 'snapshot',
+        mark: { generation: backup.mark?.generation },
+        previousMark: await second.loadMark?.(),
+      },
     });
     expect(report.nextSteps.join()).toMatch(/keep the shares from before the restore.*run rekeyCluster/);
     const [node] = subject.nodes as [SubjectNode];
@@ -127,9 +159,15 @@ it('a server without raft is bootstrapped, and what needs raft is refused first'
         root = vault.withToken(keys.root_token);
       },
     };
-    const needsRaft = { code: 'UNSUPPORTED_BY_SERVER', message: expect.stringContaining('uses "inmem" storage') };
+    const needsRaft = {
+      code: 'UNSUPPORTED_BY_SERVER',
+      message: expect.stringContaining('uses "inmem" storage'),
+    };
     expect(await failure(bootstrapCluster(nodes, { ...plan, autopilot: {} }))).toMatchObject(needsRaft);
-    expect(await bootstrapCluster(nodes, plan)).toMatchObject({ initialized: true, nodes: [{ state: 'active' }] });
+    expect(await bootstrapCluster(nodes, plan)).toMatchObject({
+      initialized: true,
+      nodes: [{ state: 'active' }],
+    });
     expect((await root.kv('secret').write('a', { b: 1 })).version).toBe(1);
     expect(await failure(takeBackup(root, new MemoryStore()))).toMatchObject(needsRaft);
   } finally {

@@ -1,3 +1,4 @@
+import { checkNumber } from '../../core/check-number.ts';
 import { InvalidInputError, toHex } from '../../core/index.ts';
 import { type GzipCompression, gzipPieces } from './gzip-writer.ts';
 import { checkSeal, sealSums } from './sealed-sums.ts';
@@ -38,6 +39,7 @@ const compressionOf: Readonly<Record<SnapshotFlavor, GzipCompression>> = {
 export function writeSnapshot(options: WriteSnapshotOptions): ReadableStream<Uint8Array> {
   const { entries, unsealKey, nonce } = options;
   checkSeal(unsealKey, nonce);
+  checkNumber('modifiedAtMs', options.modifiedAtMs ?? 0, { min: 0, unit: 'milliseconds' });
   if ((entries[Symbol.iterator]() as unknown) === entries) {
     throw new InvalidInputError('entries', 'can be walked only once; pass a list');
   }

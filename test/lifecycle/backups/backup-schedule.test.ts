@@ -86,7 +86,11 @@ describe('a schedule', () => {
     await clock.advance(30 * hourMs);
     const second = run(cluster, clock, { store, everyMs: hourMs });
     await settled(clock, () => second.types().includes('planned'));
-    expect(second.events[0]).toEqual({ type: 'started', at: new Date('2026-03-02T18:00Z'), overdueMs: 29 * hourMs });
+    expect(second.events[0]).toEqual({
+      type: 'started',
+      at: new Date('2026-03-02T18:00Z'),
+      overdueMs: 29 * hourMs,
+    });
     expect(saves(second)).toBe(1);
   });
 

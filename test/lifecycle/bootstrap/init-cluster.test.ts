@@ -46,9 +46,7 @@ describe('an init whose answer was replaced by a proxy', () => {
     const error = await failureOf(initCluster(node, scheme, { onKeys: () => {} }));
     expect(error).toBeInstanceOf(InitResultLostError);
     expect((error as InitResultLostError).sealed).toBe(true);
-    expect((error as Error).message).toContain(
-      'Make sure that nobody else initialized it at the same time',
-    );
+    expect((error as Error).message).toContain('Make sure that nobody else initialized it at the same time');
     expect(inits()).toBe(1);
   });
 });

@@ -281,7 +281,8 @@ describe('an upload', () => {
     const vault = cluster.client({
       timeoutMs: 2000,
       transport: request => {
-        if (request.method === 'POST' && request.path.endsWith('raft/snapshot')) patience.push(request.timeoutMs);
+        if (request.method === 'POST' && request.path.endsWith('raft/snapshot'))
+          patience.push(request.timeoutMs);
         return cluster.transport(request);
       },
     });

@@ -23,7 +23,13 @@ describe('saving a snapshot', () => {
     const store = new MemoryStore();
     const saved = await saveSnapshot(cluster.client(), store.put(name));
     expect(saved).toEqual({
-mark: { clusterId: cluster.node(1).clusterId, generation: 'b9b9769d-00000000', seal: 'shamir', shares: 5, threshold: 3 },
+      mark: {
+        clusterId: cluster.node(1).clusterId,
+        generation: 'b9b9769d-00000000',
+        seal: 'shamir',
+        shares: 5,
+        threshold: 3,
+      },
       path: `memory:${name}`,
       bytes: archive.length,
       sha256,
@@ -52,7 +58,7 @@ mark: { clusterId: cluster.node(1).clusterId, generation: 'b9b9769d-00000000', s
       onProgress: progress => seen.push(progress),
     });
     expect(seen.at(0)).toEqual({
-done: 2048,
+      done: 2048,
       attempt: 1,
       node: 'http://10.0.0.1:8200',
       transferredBytes: 2048,

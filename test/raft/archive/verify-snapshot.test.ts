@@ -260,7 +260,7 @@ describe('options', () => {
     });
     expect(seen).toHaveLength(Math.ceil(openbao.bytes.length / 10_000));
     expect(seen.at(-1)).toEqual({
-done: verdict.archiveBytes,
+      done: verdict.archiveBytes,
       archiveBytes: verdict.archiveBytes,
       unpackedBytes: verdict.unpackedBytes,
     });
