@@ -21,7 +21,7 @@ export class Handover<Value> {
   #taken: Value;
   #newest: Value;
   #call: { readonly value: Value } | undefined;
-  #failure: { readonly error: unknown; readonly count: number } | undefined;
+  #failure: { readonly error: unknown; readonly value: Value; readonly count: number } | undefined;
   #running: Promise<void> | undefined;
   #cancelRetry: (() => void) | undefined;
   #closed = false;
@@ -44,9 +44,12 @@ export class Handover<Value> {
     return this.#failure;
   }
 
-  /** Whether the listener has this value, or is changing to it. */
+  /** Whether the listener has this value, is changing to it, or may have changed to it before it failed. */
   uses(value: Value): boolean {
-    return value === this.#taken || (this.#call !== undefined && value === this.#call.value);
+    return (
+      value === this.#taken ||
+      [this.#call, this.#failure].some(call => call !== undefined && call.value === value)
+    );
   }
 
   /** Calls the listener now, or when its running call has ended. */
@@ -78,7 +81,7 @@ export class Handover<Value> {
       this.#taken = value;
       this.#failure = undefined;
     } catch (error) {
-      this.#failure = { error, count: (this.#failure?.count ?? 0) + 1 };
+      this.#failure = { error, value, count: (this.#failure?.count ?? 0) + 1 };
       notify(onError, error);
     }
     this.#call = undefined;

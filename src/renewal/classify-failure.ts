@@ -30,6 +30,7 @@ export function classifyRenewal(error: unknown): Failure {
   if (!isVaultError(error)) return { kind: 'transient', code: 'SERVER_ERROR' };
   const { code } = error;
   if (code === 'APPROVAL_PENDING' || refusals.has(code)) return { kind: 'refused', code };
+  if (/failed to renew entry/.test(error.message)) return { kind: 'transient', code, declined: true };
   return { kind: 'transient', code, retryAfterMs: retryAfterOf(error) };
 }
 

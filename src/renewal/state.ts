@@ -43,6 +43,8 @@ export interface HeldToken extends Grant {
   readonly expiresMs: number;
   /** The last renewal granted less than asked for: its maximum lifetime is near. */
   readonly capped: boolean;
+  /** For a token that cannot be replaced: how long the machine may have slept since the server last confirmed it. */
+  readonly doubtMs?: number;
   readonly firstUses: number;
   /** Uses that no request may spend. The server revokes leases made with the last use at once. */
   readonly reserve: number;
@@ -52,6 +54,8 @@ export interface HeldToken extends Grant {
 export interface Failure {
   /** The auth method locks nobody out, so other credentials may be tried at once. */
   readonly noLockout?: boolean;
+  /** The engine declined a renewal with status 500. That may be for good, and a login may work. */
+  readonly declined?: boolean;
   readonly kind: /** Sealed, no leader, rate limit, network: the same request may work later. */
     | 'transient'
     /** This token cannot be renewed, now or ever. */
@@ -93,6 +97,8 @@ export interface RenewalState {
         readonly untilMs: number;
         /** A renewal between logins that fail. The next login stays planned. */
         readonly beside: boolean;
+        /** How long the machine slept since the request was sent. What it grants is that much older. */
+        readonly sleptMs?: number;
       }
     | undefined;
   readonly probe: { readonly serial: number; readonly untilMs: number; readonly jumped: boolean } | undefined;

@@ -1,6 +1,15 @@
 import type { Context, EventOf } from './event.ts';
 import { backoffMs, besideDelayMs, lastCallMs, nextDelayMs, planLogin, planNext } from './plan.ts';
-import { type Failure, type HeldToken, mayLookUp, never, noPlan, stuck, usable } from './state.ts';
+import {
+  type Failure,
+  type Grant,
+  type HeldToken,
+  mayLookUp,
+  never,
+  noPlan,
+  stuck,
+  usable,
+} from './state.ts';
 
 // What each event changes: one function for an event of event.ts.
 
@@ -18,7 +27,7 @@ export function loginDone(context: Context, event: EventOf<'loginDone'>): void {
     effects.push({ type: 'discard' });
     return;
   }
-  const { grant } = event;
+  const grant = aged(event.grant, draft.work.sleptMs);
   const { uses = 0 } = grant;
   const { reason } = draft.work;
   const replaced = draft.token;
@@ -87,7 +96,7 @@ export function renewDone(context: Context, event: EventOf<'renewDone'>): void {
   const { draft, config } = context;
   const { token, work } = draft;
   if (token === undefined || work?.id !== event.work || work.kind !== 'renew') return;
-  const { grant } = event;
+  const grant = aged(event.grant, work.sleptMs);
   draft.work = undefined;
   draft.shortLives = 0;
   const expectedMs = Math.min(token.fullTtlMs, config.incrementMs ?? never);
@@ -100,6 +109,7 @@ export function renewDone(context: Context, event: EventOf<'renewDone'>): void {
     renewable: grant.renewable,
     expiresMs: grant.sentMs + Math.max(grant.ttlMs, 1),
     capped,
+    doubtMs: 0,
   };
   // The login with the new credentials is still planned.
   if (work.beside && draft.plan.reason === 'changed') return;
@@ -116,6 +126,10 @@ export function renewFailed(context: Context, event: EventOf<'renewFailed'>): vo
   draft.work = undefined;
   // Between logins that fail, `trouble` keeps saying why they fail, and the next login comes first.
   if (!beside) failed(context, failure);
+  if (failure.declined && token.replaceable && !beside) {
+    planLogin(context, nowMs, 'renewal-refused'); // if that fails too, renewals go on beside it
+    return;
+  }
   if (failure.kind !== 'refused') {
     let atMs = nowMs + besideDelayMs(context);
     const lateMs = lastCallMs(token);
@@ -161,7 +175,7 @@ export function probeDone(context: Context, event: EventOf<'probeDone'>): void {
     lose(context, event.serial);
   } else if (event.alive && probe.jumped && event.grant !== undefined && token?.serial === event.serial) {
     const { sentMs, ttlMs } = event.grant;
-    draft.token = { ...token, sentMs, ttlMs, expiresMs: ttlMs === 0 ? never : sentMs + ttlMs };
+    draft.token = { ...token, sentMs, ttlMs, expiresMs: sentMs + ttlMs, doubtMs: 0 };
     if (draft.work === undefined) planNext(context, draft.token);
   }
 }
@@ -197,16 +211,17 @@ export function changed(context: Context): void {
   planLogin(context, Math.max(nowMs, draft.notBeforeMs), 'changed');
 }
 
-export function jumped(context: Context, event: EventOf<'jumped'>): void {
+export function jumped(context: Context, { byMs }: EventOf<'jumped'>): void {
   const { draft } = context;
-  const { token } = draft;
+  const { token, work } = draft;
+  if (work !== undefined) draft.work = { ...work, sleptMs: (work.sleptMs ?? 0) + byMs };
   if (token === undefined || token.expiresMs === never) return;
-  if (token.replaceable) {
-    // Either the machine slept or someone set its clock. Assume that it slept: the token has aged.
-    const { byMs } = event;
-    draft.token = { ...token, sentMs: token.sentMs - byMs, expiresMs: token.expiresMs - byMs };
-    if (draft.plan.atMs < never) draft.plan = { ...draft.plan, atMs: draft.plan.atMs - byMs };
-  }
+  // Either the machine slept or someone set its clock. Assume that it slept, but do not give up the only token for that.
+  draft.token = token.replaceable
+    ? { ...token, sentMs: token.sentMs - byMs, expiresMs: token.expiresMs - byMs }
+    : { ...token, doubtMs: (token.doubtMs ?? 0) + byMs };
+  draft.plan = { ...draft.plan, atMs: draft.plan.atMs - byMs };
+  draft.renewAtMs -= byMs;
   if (mayLookUp(token) && draft.token !== undefined && context.nowMs < draft.token.expiresMs) {
     startProbe(context, draft.token, true);
   }
@@ -226,6 +241,10 @@ export function lose(context: Context, serial: number): void {
     draft.notBeforeMs = Math.max(draft.notBeforeMs, nowMs + delayMs);
   }
   planLogin(context, Math.max(nowMs, draft.notBeforeMs), 'lost');
+}
+
+function aged(grant: Grant, sleptMs = 0): Grant {
+  return { ...grant, sentMs: grant.sentMs - sleptMs };
 }
 
 function failed({ draft, nowMs }: Context, failure: Failure): void {

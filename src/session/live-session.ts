@@ -1,12 +1,13 @@
 import { checkNumber } from '../core/check-number.ts';
 import type { Clock } from '../core/clock.ts';
+import { InvalidInputError } from '../core/errors.ts';
 import { abortedError, onAbort } from '../core/on-abort.ts';
 import { linkSession } from '../core/session-link.ts';
 import { waitAtMost, waitFor } from '../core/wait.ts';
 import type { TokenAuthority } from '../http/call.ts';
 import type { ResponseError } from '../http/error-from-response.ts';
 import { isDeadTokenError } from '../renewal/classify-failure.ts';
-import { mayLookUp, usable } from '../renewal/state.ts';
+import { mayLookUp, never, usable } from '../renewal/state.ts';
 import type { Requester } from '../routes.ts';
 import type { AuthMethod } from './methods/auth-method.ts';
 import { RenewalRunner } from './renewal-runner.ts';
@@ -74,7 +75,11 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
   }
 
   health(): SessionHealth {
-    return this.#renewal.report.health(this.#renewal.now());
+    const renewal = this.#renewal;
+    const nowMs = renewal.now();
+    // After a freeze, the timer may not have run yet.
+    if (nowMs >= (renewal.state.token?.expiresMs ?? never)) renewal.step({ type: 'tick' });
+    return renewal.report.health(nowMs);
   }
 
   hold(): () => void {
@@ -86,8 +91,9 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
     const { openWithinMs = 30_000, signal } = this.#options;
     try {
       signal?.throwIfAborted();
+      checkNumber('openWithinMs', openWithinMs);
       this.#renewal.step({ type: 'open' });
-      await this.#wait(undefined, checkNumber('openWithinMs', openWithinMs), false);
+      await this.#wait(undefined, openWithinMs, false);
     } catch (error) {
       if (signal?.aborted) throw abortedError(signal, 'openSession');
       throw error;
@@ -98,6 +104,7 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
     const renewal = this.#renewal;
     const { report } = renewal;
     if (this.#closing !== undefined) throw report.closedError();
+    renewal.now();
     const before = renewal.state.lastSerial;
     renewal.step({ type: 'ask' });
     // A request that waits is served by the token in use, so this waits for the login itself.
@@ -113,6 +120,9 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
   }
 
   close(options: CloseOptions = {}): Promise<void> {
+    if (Number.isNaN(options.timeoutMs)) {
+      return Promise.reject(new InvalidInputError('timeoutMs', 'must be a number of milliseconds'));
+    }
     if (this.#closing === undefined) {
       let done = (): void => {};
       // Set first, because a listener may call close() again.

@@ -1,3 +1,4 @@
+import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import { InvalidInputError } from '../core/errors.ts';
 import type { Requester } from '../routes.ts';
 import { LiveSession } from './live-session.ts';
@@ -33,10 +34,11 @@ import type { SessionOptions } from './session-options.ts';
  * rejected, and `LOGIN_FAILED` if the server is away for longer than `openWithinMs`.
  */
 export async function openSession<Client extends Requester>(
-  vault: SessionClient<Client>,
+  source: ClientOrSession<SessionClient<Client>>,
   method: AuthMethod,
   options: SessionOptions = {},
 ): Promise<Session<Client>> {
+  const vault = clientOf(source);
   if (typeof method?.login !== 'function') {
     throw new InvalidInputError('method', 'must be a login method, such as appRole(…)');
   }

@@ -1,7 +1,7 @@
 import { completeLogin } from '../auth/mfa.ts';
 import { clockJumps } from '../core/clock.ts';
 import { isVaultError, type VaultError } from '../core/errors.ts';
-import { classifyLogin, classifyRenewal } from '../renewal/classify-failure.ts';
+import { classifyLogin, classifyRenewal, isDeadTokenError } from '../renewal/classify-failure.ts';
 import type { RenewalConfig } from '../renewal/config.ts';
 import type { PlainRenewalEvent, RenewalEffect, RenewalEvent } from '../renewal/event.ts';
 import { initialRenewal, type LoginReason, never, type RenewalState, usable } from '../renewal/state.ts';
@@ -13,7 +13,7 @@ import type { SessionClient } from './session.ts';
 import { renewalConfig, type SessionOptions } from './session-options.ts';
 import { SessionReport } from './session-report.ts';
 import { SessionToken, SessionTokens } from './session-tokens.ts';
-import { grantOf, lookUpSelf, renewSelf } from './token-requests.ts';
+import { grantOf, loginClient, lookUpSelf, renewSelf } from './token-requests.ts';
 import { WaitingRequests } from './waiting-requests.ts';
 
 /** A lookup of the token in use. There is one at most. */
@@ -46,6 +46,7 @@ export class RenewalRunner {
   readonly #config: RenewalConfig;
   readonly #readClocks: ReturnType<typeof clockJumps>;
   readonly #queue: { event: PlainRenewalEvent; arrived: SessionToken | undefined }[] = [];
+  #sleptMs = 0;
   #stepping = false;
   /** Aborts the login or renewal that is running. */
   #operation: AbortController | undefined;
@@ -70,8 +71,8 @@ export class RenewalRunner {
   /** Reads both clocks and returns the steady time. */
   now(): number {
     const { nowMs, jumpedMs } = this.#readClocks();
+    this.#sleptMs += jumpedMs;
     if (jumpedMs > 0 && !this.state.closed) {
-      this.report.emit({ type: 'clock-jumped', byMs: Math.round(jumpedMs) });
       this.step({ type: 'jumped', byMs: jumpedMs });
     }
     return nowMs;
@@ -90,6 +91,7 @@ export class RenewalRunner {
         const full = { ...next.event, atMs, jitter: random(), waiting } as RenewalEvent;
         const { state, effects } = step(this.state, full, this.#config);
         this.state = state;
+        if (full.type === 'jumped') this.report.emit({ type: 'clock-jumped', byMs: Math.round(full.byMs) });
         for (const effect of effects) this.#carryOut(effect, next.arrived);
         const { token, closed } = state;
         this.goodUntilMs = closed || token?.uses !== undefined ? 0 : (token?.expiresMs ?? 0);
@@ -220,6 +222,8 @@ export class RenewalRunner {
       this.report.note(kind, error);
       this.step({ type: `${kind}Failed`, work, failure });
       this.report.failed(kind, reason, error, failure);
+      if (kind === 'renew' && isDeadTokenError(error))
+        this.step({ type: 'lost', serial: this.state.lastSerial });
       if (this.state.lastSerial === 0 && isHopelessAtFirst(error)) this.waiting.reject(() => error);
     }
   }
@@ -232,18 +236,14 @@ export class RenewalRunner {
     // A method that fails before it waits for anything must not report that inside of the step that started it.
     await Promise.resolve();
     if (signal.aborted) return;
-    // The state machine repeats logins. The client's own delays would come on top.
-    const base = this.#base;
-    const vault: Requester = {
-      request: base.request.bind(base) as Requester['request'],
-      send: call => base.send({ retryWaits: false, ...call }),
-    };
+    const vault = loginClient(this.#base);
     const skipped = (method: string, error: unknown): void =>
       this.report.emit({ type: 'method-skipped', method, message: messageOf(error) });
     let granted = await this.#method.login({ vault, clock, signal, reason, mfa, skipped });
     if (granted?.client_token === '') granted = await completeLogin(vault, name, granted, { signal, mfa });
     const grant = grantOf(name, granted, sentMs);
     const arrived = new SessionToken(granted);
+    this.now(); // the machine may have slept during the request
     this.step({ type: 'loginDone', work, grant }, arrived);
     // Nobody needs the token if the login was aborted meanwhile, or the session is closed.
     await this.tokens.discard(arrived);
@@ -254,6 +254,7 @@ export class RenewalRunner {
     await Promise.resolve();
     if (signal.aborted || live === undefined) return;
     const grant = await renewSelf(this.#base, live.text, this.#config, { sentMs, signal });
+    this.now();
     if (signal.aborted) return;
     this.step({ type: 'renewDone', work, grant });
     this.report.renewed(live.accessor);
@@ -274,8 +275,11 @@ export class RenewalRunner {
     this.lookup = lookup;
     if (token === undefined) return;
     const sentMs = this.#vault.clock.monotonicMs();
+    const sleptMs = this.#sleptMs;
     const found = await lookUpSelf(this.#base, token.text, this.#config, { sentMs, signal });
-    if (this.lookup === lookup) this.step({ type: 'probeDone', serial, ...found });
+    // After a suspend, the lifetime in the answer is out of date.
+    const grant = sleptMs === this.#sleptMs ? found.grant : undefined;
+    if (this.lookup === lookup) this.step({ type: 'probeDone', serial, alive: found.alive, grant });
   }
 
   #endLookup(alive: boolean | undefined): void {

@@ -54,7 +54,7 @@ export function healthOf(
   dateOf: (atMs: number) => Date | undefined,
   lastError: unknown,
 ): SessionHealth {
-  const ready = usable(state.token, nowMs);
+  const ready = usable(state.token, nowMs + (state.token?.doubtMs ?? 0));
   const expiresAt = dateOf(state.token?.expiresMs ?? never);
   const nextAt = dateOf(state.plan.atMs);
   const since = dateOf(state.sinceMs) as Date;

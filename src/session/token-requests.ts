@@ -1,5 +1,6 @@
 import type { TokenInfo } from '../auth/routes.ts';
 import { isVaultError, VaultError } from '../core/errors.ts';
+import { uncached } from '../http/uncached.ts';
 import { isDeadTokenError } from '../renewal/classify-failure.ts';
 import type { RenewalConfig } from '../renewal/config.ts';
 import { type Grant, lifetimeOf } from '../renewal/state.ts';
@@ -30,6 +31,17 @@ export function grantOf(where: string, granted: GrantedToken, sentMs: number): G
   };
 }
 
+/** Returns the client for a login method. No cache answers its requests. */
+export function loginClient(base: Requester): Requester {
+  const request = base.request.bind(base) as (route: string, options: object) => unknown;
+  return {
+    request: ((route: string, options?: object) =>
+      request(route, uncached(options ?? {}))) as Requester['request'],
+    // The state machine repeats logins. The client's own delays would come on top.
+    send: call => base.send(uncached({ retryWaits: false, ...call })),
+  };
+}
+
 /** Renews a token with itself. */
 export async function renewSelf(
   vault: Requester,
@@ -37,15 +49,17 @@ export async function renewSelf(
   { incrementMs, operationMs }: RenewalConfig,
   { sentMs, signal }: Sent,
 ): Promise<Grant> {
-  const { body } = await vault.send({
-    route: 'POST /auth/token/renew-self',
-    authority: { current: () => token },
-    body: incrementMs === undefined ? {} : { increment: `${Math.round(incrementMs / 1000)}s` },
-    repeat: 'safe',
-    retryWaits: false,
-    signal,
-    timeoutMs: operationMs,
-  });
+  const { body } = await vault.send(
+    uncached({
+      route: 'POST /auth/token/renew-self',
+      authority: { current: () => token },
+      body: incrementMs === undefined ? {} : { increment: `${Math.round(incrementMs / 1000)}s` },
+      repeat: 'safe',
+      retryWaits: false,
+      signal,
+      timeoutMs: operationMs,
+    }),
+  );
   const { auth } = (body ?? {}) as { auth?: GrantedToken };
   return grantOf('renew-self', { ...(auth as GrantedToken), client_token: token }, sentMs);
 }

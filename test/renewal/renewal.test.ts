@@ -241,10 +241,13 @@ describe('the renewal state machine', () => {
     ]);
   });
 
-  it('looks up a token that somebody else made when the clock jumps past its end, and keeps it', () => {
+  it('looks up and renews a token that somebody else made when the clock jumps past its end, and keeps it', () => {
     const run = new Run();
     run.open({ replaceable: false });
-    expect(run.at(1, { type: 'jumped', byMs: 2 * hour })).toEqual([{ type: 'probe', serial: 1 }]);
+    expect(run.at(1, { type: 'jumped', byMs: 2 * hour })).toEqual([
+      { type: 'probe', serial: 1 },
+      { type: 'renew', serial: 1, work: 2 },
+    ]);
   });
 
   it('tries sooner while requests wait, but not before a rate limit ends', () => {

@@ -201,19 +201,20 @@ describe('a set of leases', () => {
     const first = lease.leaseId;
     let gone: () => void = () => {};
     lease.onChange(() => new Promise<void>(resolve => (gone = resolve)));
-    lease.onChange(() => Promise.reject(new Error('a fault of the listener')));
+    const unsubscribe = lease.onChange(() => Promise.reject(new Error('a fault of the listener')));
     await clock.advance(0.8 * hour);
     expect(lease.leaseId).not.toBe(first);
     expect(leases.has(first)).toBe(true);
     gone();
     await clock.settle();
+    expect(leases.has(first)).toBe(true);
+    unsubscribe();
+    await clock.settle();
     expect(leases.has(first)).toBe(false);
     await set.close();
   });
 
-  it('keeps 10 000 leases with one timer and no more requests at a time than allowed', {
-    timeout: 60_000,
-  }, async () => {
+  it('keeps 10 000 leases with one timer and no more requests at a time than allowed', async () => {
     const set = open({ concurrency: 4 });
     for (let made = 0; made < 10_000; made++) await set.issue(`database/creds/r${made}`);
     expect(set.size).toBe(10_000);

@@ -1,7 +1,10 @@
+import type { ClientOrSession } from '../../core/client-of.ts';
 import { type Duration, durationMs } from '../../core/duration.ts';
 import type { Envelope } from '../../core/envelope.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { linkSession, sessionOf } from '../../core/session-link.ts';
 import type { ListOptions } from '../../http/list-keys.ts';
+import { uncached } from '../../http/uncached.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import type { LeaseIssue } from '../../secrets/leases/lease.ts';
 import { Endpoints } from '../endpoints.ts';
@@ -23,11 +26,11 @@ import type {
  * @example
  * ```ts
  * const leases = new LeaseSet(session);
- * const user = await leases.issue(database(session.vault).leased('app'));
+ * const user = await leases.issue(database(session).leased('app'));
  * console.log('connect as', user.data.username);
  * ```
  */
-export function database(vault: Requester, mount = 'database'): Database {
+export function database(vault: ClientOrSession<Requester>, mount = 'database'): Database {
   return new Database(vault, mount);
 }
 
@@ -35,10 +38,12 @@ export function database(vault: Requester, mount = 'database'): Database {
 export class Database {
   readonly #endpoints: Endpoints;
   readonly #mount: string;
+  readonly #session: object | undefined;
 
-  constructor(vault: Requester, mount: string) {
+  constructor(vault: ClientOrSession<Requester>, mount: string) {
     this.#endpoints = new Endpoints(vault, { database: mount });
     this.#mount = mount;
+    this.#session = sessionOf(vault);
   }
 
   /**
@@ -51,7 +56,7 @@ export class Database {
     options?: CallOptions,
   ): Promise<Envelope<Data>> {
     const { status: _, ...envelope } = await this.#endpoints.send('GET /{+database}/creds/{name}', {
-      ...options,
+      ...uncached(options ?? {}),
       params: { name: role },
       repeat: 'unsent',
       needs: ['lease_id', 'data.username'],
@@ -61,12 +66,13 @@ export class Database {
 
   /**
    * Returns the argument for `LeaseSet.issue`, which keeps a user of this role alive and replaces it in time. Sends
-   * nothing. If the set belongs to a session, create the engine with `session.vault`.
+   * nothing.
    */
   leased<Data = DatabaseCredentials>(
     role: string,
   ): { readonly name: string; readonly issue: LeaseIssue<Data> } {
-    return { name: `${this.#mount}/creds/${role}`, issue: call => this.credentials<Data>(role, call) };
+    const issue: LeaseIssue<Data> = call => this.credentials<Data>(role, call);
+    return { name: `${this.#mount}/creds/${role}`, issue: linkSession(issue, this.#session) };
   }
 
   /**
@@ -189,7 +195,8 @@ export class Database {
   }
 
   /**
-   * Creates a static role, or changes the given fields. Creating it replaces the user's password at once.
+   * Creates a static role, or changes the given fields. Creating it replaces the user's password at once. Never name the
+   * connection's own user: the server would lock itself out of the database.
    *
    * Wire: `POST /{database}/static-roles/{name}`. Token: create, or update if it exists. Retried: only if nothing was sent.
    */

@@ -11,3 +11,4 @@ export type {
   DatabaseStaticRole,
   DatabaseStaticRoleInput,
 } from './database-types.ts';
+export { pgPool } from './pg-pool.ts';

@@ -2,9 +2,12 @@ import { AppRoleApi } from '../../auth/approle.ts';
 import type { SecretIdRequest } from '../../auth/routes.ts';
 import type { VaultClient } from '../../client.ts';
 import { leaderAmong } from '../../cluster/find-leader.ts';
+import { checkTimeLimit } from '../../core/check-number.ts';
+import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { Secret } from '../../core/secret.ts';
+import { refuseOptions } from '../../http/protective-options.ts';
 import type { CallOptions } from '../../routes.ts';
 import { proveSecretId, untilKnown } from './prove-secret-id.ts';
 
@@ -46,12 +49,15 @@ export interface RotatedSecretId {
  * @throws what the failed step threw. `LOGIN_FAILED` when the new secret_id does not work.
  */
 export async function rotateSecretId(
-  vault: VaultClient,
+  source: ClientOrSession<VaultClient>,
   options: RotateSecretIdOptions,
 ): Promise<RotatedSecretId> {
+  const vault = clientOf(source);
+  refuseOptions(options, 'planOnly', 'wrapTtl');
   const { role, mount = 'approle', old, request, store, signal, timeoutMs } = options;
   if (typeof store !== 'function')
-    throw new InvalidInputError('store', 'must be a function that keeps the new one');
+    throw new InvalidInputError('store', 'must be a function that stores the new secret_id');
+  if (timeoutMs !== undefined) checkTimeLimit('timeoutMs', timeoutMs);
   const call: CallOptions = { signal, timeoutMs };
   // A standby of OpenBao refuses a secret_id that is younger than its copy, and five refusals lock the role there.
   const leader = await leaderAmong(vault, { signal, timeoutMs: 30_000 });

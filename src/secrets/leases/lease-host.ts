@@ -1,8 +1,7 @@
-import type { Envelope } from '../../core/envelope.ts';
 import type { VaultErrorCode } from '../../core/errors.ts';
 import type { PendingApproval } from '../../http/approval-pending.ts';
 import type { RenewalConfig } from '../../renewal/config.ts';
-import type { CallOptions } from '../../routes.ts';
+import type { TokenTie } from '../../renewal/token-follower.ts';
 import type { LeaseClient, LeaseEvent, LeaseIssue } from './lease.ts';
 import type { LiveLease } from './live-lease.ts';
 
@@ -10,11 +9,15 @@ import type { LiveLease } from './live-lease.ts';
 export interface LeaseHost {
   readonly vault: LeaseClient;
   readonly config: RenewalConfig;
-  /** How many tokens the session has had so far. */
-  readonly tokens: number;
-  /** Issues credentials, and keeps the token alive that they were made with. */
-  ask<Data>(issue: LeaseIssue<Data>, call: CallOptions): Promise<Issued<Data>>;
-  /** Sends the lease an event `tick` at this time. */
+  readonly revokeAfterMs: number;
+  /** The time that leases go by. It includes the time for which the machine slept. */
+  nowMs(): number;
+  dateOf(atMs: number): Date | undefined;
+  /** Does what is overdue after a freeze or a suspend, without waiting for a timer. */
+  catchUp(): void;
+  /** Returns a tie to the token that `issue` is about to use. */
+  tie(issue: LeaseIssue<unknown>): TokenTie;
+  /** Calls `wake` of the lease at this time. */
   plan(lease: LiveLease<unknown>, wakeMs: number): void;
   remove(lease: LiveLease<unknown>): void;
   /** Runs `work` as soon as fewer requests are running than allowed. */
@@ -26,10 +29,4 @@ export interface LeaseHost {
 export interface LeaseFailure {
   readonly code: VaultErrorCode;
   readonly approval?: PendingApproval | undefined;
-}
-
-export interface Issued<Data> {
-  readonly answer: Envelope<Data>;
-  /** Stops keeping the token alive that the lease was made with. */
-  readonly release: () => void;
 }

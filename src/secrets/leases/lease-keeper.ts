@@ -1,42 +1,53 @@
 import { publish } from '#platform';
-import { type Clock, dateOf } from '../../core/clock.ts';
+import { clientOf } from '../../core/client-of.ts';
+import type { Clock } from '../../core/clock.ts';
 import { EventFeed } from '../../core/event-feed.ts';
 import { onAbort } from '../../core/on-abort.ts';
+import { sessionOf } from '../../core/session-link.ts';
 import type { RenewalConfig } from '../../renewal/config.ts';
-import type { CallOptions } from '../../routes.ts';
+import { ElapsedTime } from '../../renewal/elapsed-time.ts';
+import { never } from '../../renewal/state.ts';
+import { noTie, TokenFollower, type TokenTie } from '../../renewal/token-follower.ts';
 import { DueQueue } from './due-queue.ts';
 import type { LeaseClient, LeaseEvent, LeaseHolder, LeaseIssue } from './lease.ts';
-import type { Issued, LeaseFailure, LeaseHost } from './lease-host.ts';
+import type { LeaseFailure, LeaseHost } from './lease-host.ts';
 import type { LiveLease } from './live-lease.ts';
 
 export interface LeaseKeeperOptions {
   readonly concurrency: number;
   readonly incrementMs: number | undefined;
+  readonly revokeAfterMs: number;
+  readonly signal: AbortSignal | undefined;
 }
 
 /** Runs the leases of a `LeaseSet` with one timer, and limits how many requests run at a time. */
 export class LeaseKeeper implements LeaseHost {
   readonly vault: LeaseClient;
   readonly config: RenewalConfig;
+  readonly revokeAfterMs: number;
   readonly leases: Set<LiveLease<unknown>> = new Set();
   readonly feed: EventFeed<LeaseEvent> = new EventFeed();
   readonly #clock: Clock;
   readonly #holder: LeaseHolder | undefined;
+  readonly #followers = new Map<LeaseHolder, TokenFollower>();
+  readonly #time: ElapsedTime;
   readonly #concurrency: number;
   readonly #due = new DueQueue<LiveLease<unknown>>();
   readonly #waiting: (() => Promise<void>)[] = [];
   readonly #stops: (() => void)[] = [];
   #running = 0;
-  #tokens = 0;
-  #tokenless = false;
+  #catchingUp = false;
   #cancelTimer: (() => void) | undefined;
   #armedForMs: number = never;
   #closed = false;
   #ending: Promise<void> | undefined;
 
-  constructor(source: LeaseClient | LeaseHolder, { concurrency, incrementMs }: LeaseKeeperOptions) {
-    this.#holder = 'vault' in source ? source : undefined;
-    this.vault = 'vault' in source ? source.vault : source;
+  constructor(source: LeaseClient | LeaseHolder, options: LeaseKeeperOptions) {
+    const { concurrency, incrementMs, revokeAfterMs, signal } = options;
+    this.vault = clientOf(source);
+    this.revokeAfterMs = revokeAfterMs;
+    this.#holder = sessionOf<LeaseHolder>(source);
+    this.#time = new ElapsedTime(this.vault.clock);
     this.#clock = this.vault.clock;
     this.#concurrency = concurrency;
     this.config = {
@@ -44,16 +55,19 @@ export class LeaseKeeper implements LeaseHost {
       incrementMs,
       baseDelayMs: 1000,
       maxDelayMs: 60_000,
-      maxDelayWantedMs: 60_000,
+      maxDelayWantedMs: 1000,
       // Short, because a denied issue is no lockout: it works again as soon as the policy allows it.
       deniedMinMs: 1000,
       deniedMaxMs: 60_000,
       // Long, because with many leases a request may have to wait for its turn.
       operationMs: 60_000,
     };
-    if (this.#holder === undefined) return;
-    this.#stops.push(onAbort(this.#holder.signal, () => void this.close({ revoke: false })));
-    this.#stops.push(this.#holder.onEvent(event => this.#sessionEvent(event)));
+    if (this.#holder !== undefined) {
+      this.#stops.push(onAbort(this.#holder.signal, () => void this.close({ revoke: false })));
+      this.#follow(this.#holder);
+    }
+    if (signal?.aborted) void this.close();
+    else if (signal !== undefined) this.#stops.push(onAbort(signal, () => void this.close()));
   }
 
   get closed(): boolean {
@@ -86,7 +100,7 @@ export class LeaseKeeper implements LeaseHost {
     let cancel = wait();
     const worker = async (): Promise<void> => {
       for (let lease = queue.pop(); lease !== undefined; lease = queue.pop()) {
-        if (!(await lease.revokeCurrent(silence.signal))) continue;
+        if (!(await lease.revokeLeft(silence.signal))) continue;
         cancel();
         cancel = wait();
       }
@@ -95,26 +109,32 @@ export class LeaseKeeper implements LeaseHost {
     cancel();
   }
 
-  get tokens(): number {
-    return this.#tokens;
+  nowMs(): number {
+    return this.#time.nowMs();
   }
 
-  async ask<Data>(issue: LeaseIssue<Data>, call: CallOptions): Promise<Issued<Data>> {
-    const before = this.#holder?.hold();
+  dateOf(atMs: number): Date | undefined {
+    return atMs === never ? undefined : new Date(this.#clock.nowMs() + atMs - this.nowMs());
+  }
+
+  catchUp(): void {
+    if (this.#catchingUp || this.#closed) return;
+    this.#catchingUp = true;
     try {
-      const answer = await issue(call);
-      const after = this.#holder?.hold();
-      return {
-        answer,
-        release: () => {
-          before?.();
-          after?.();
-        },
-      };
-    } catch (error) {
-      before?.();
-      throw error;
+      // Sessions first: if a token has expired, so have its leases.
+      for (const follower of this.#followers.values()) follower.check();
+      const nowMs = this.nowMs();
+      for (let lease = this.#due.take(nowMs); lease !== undefined; lease = this.#due.take(nowMs))
+        lease.wake();
+    } finally {
+      this.#catchingUp = false;
     }
+    this.#arm();
+  }
+
+  tie(issue: LeaseIssue<unknown>): TokenTie {
+    const session = sessionOf<LeaseHolder>(issue) ?? this.#holder;
+    return session === undefined ? noTie : (this.#followers.get(session) ?? this.#follow(session)).tie();
   }
 
   plan(lease: LiveLease<unknown>, wakeMs: number): void {
@@ -135,7 +155,7 @@ export class LeaseKeeper implements LeaseHost {
   }
 
   emit(type: LeaseEvent['type'], name: string, expiresMs: number, failure?: LeaseFailure): void {
-    const expiresAt = dateOf(this.#clock, expiresMs);
+    const expiresAt = this.dateOf(expiresMs);
     const at = new Date(this.#clock.nowMs());
     const event: LeaseEvent = { type, at, name, expiresAt, code: failure?.code, approval: failure?.approval };
     publish('lease', () => event);
@@ -155,41 +175,36 @@ export class LeaseKeeper implements LeaseHost {
   }
 
   #arm(): void {
-    const dueMs = this.#due.nextMs;
-    if (dueMs === this.#armedForMs) return;
+    const steadyMs = this.#due.nextMs - this.#time.sleptMs;
+    if (steadyMs === this.#armedForMs) return;
     this.#cancelTimer?.();
     this.#cancelTimer = undefined;
-    this.#armedForMs = dueMs;
-    if (dueMs === never || this.#closed) return;
-    const delayMs = Math.max(0, Math.ceil(dueMs - this.#clock.monotonicMs()));
-    this.#cancelTimer = this.#clock.schedule(delayMs, () => {
+    this.#armedForMs = steadyMs;
+    if (steadyMs === never || this.#closed) return;
+    const delayMs = Math.max(0, Math.ceil(steadyMs - this.#clock.monotonicMs()));
+    this.#cancelTimer = this.#clock.schedule(Math.min(delayMs, longestSleepMs), () => {
       this.#armedForMs = never;
-      const nowMs = this.#clock.monotonicMs();
-      for (let lease = this.#due.take(nowMs); lease !== undefined; lease = this.#due.take(nowMs)) {
-        lease.step({ type: 'tick' });
-      }
-      this.#arm();
+      this.catchUp();
     });
   }
 
-  #sessionEvent({ type, byMs = 0 }: { readonly type: string; readonly byMs?: number }): void {
-    if (type === 'token-lost' || type === 'token-expired') {
-      this.#tokens++;
-      this.#tokenless = true;
-      for (const lease of [...this.leases]) lease.tokenDied();
-    } else if (type === 'login') {
-      // What was requested after the last token died was made with this one.
-      if (!this.#tokenless) this.#tokens++;
-      this.#tokenless = false;
-      for (const lease of [...this.leases]) lease.tokenReplaced(this.#tokens);
-    } else if (type === 'clock-jumped') {
-      // After the session: if its token has expired, so have the leases.
-      queueMicrotask(() => {
-        for (const lease of [...this.leases]) lease.step({ type: 'jumped', byMs });
-      });
-    }
+  #follow(session: LeaseHolder): TokenFollower {
+    const follower = new TokenFollower(session, this.#clock, ({ type, byMs = 0 }) => {
+      if (type === 'clock-jumped') {
+        if (session === this.#holder) this.#time.report(byMs);
+        queueMicrotask(() => this.catchUp()); // when the session has dealt with it
+      } else if (tokenChanges.includes(type)) {
+        for (const lease of [...this.leases]) lease.followToken();
+      }
+    });
+    this.#followers.set(session, follower);
+    this.#stops.push(follower.close);
+    return follower;
   }
 }
 
+const tokenChanges = ['login', 'token-lost', 'token-expired', 'closed'];
 const longestSilenceMs = 10_000;
-const never: number = Number.POSITIVE_INFINITY;
+
+/** Timers stand still while a machine sleeps, so the wall clock is read at least this often. */
+const longestSleepMs = 60_000;

@@ -1,4 +1,6 @@
 import type { Envelope } from '../../core/envelope.ts';
+import { isVaultError } from '../../core/errors.ts';
+import { uncached } from '../../http/uncached.ts';
 import { type Grant, lifetimeOf } from '../../renewal/state.ts';
 import type { Requester } from '../../routes.ts';
 
@@ -24,7 +26,21 @@ export async function renewLease(
 ): Promise<Pick<Envelope, 'lease_duration' | 'renewable'>> {
   const body =
     incrementMs === undefined ? { lease_id } : { lease_id, increment: Math.round(incrementMs / 1000) };
-  return await vault.request('POST /sys/leases/renew', { body, repeat: 'safe', signal });
+  return await vault.request('POST /sys/leases/renew', uncached({ body, repeat: 'safe', signal }));
+}
+
+/** Whether the server answered a renewal or a lookup by saying that the lease has ended. */
+export function isDeadLeaseError(error: unknown): boolean {
+  return (
+    isVaultError(error, 'INVALID_REQUEST') &&
+    /lease not found|lease (is )?expired|invalid lease/.test(error.message)
+  );
+}
+
+/** Asks whether a lease has ended. False if the server does not say so, whatever the reason. */
+export function hasEnded(vault: Requester, lease_id: string): Promise<boolean> {
+  const call = { body: { lease_id }, repeat: 'safe', retryWaits: false, timeoutMs: 10_000 } as const;
+  return vault.send({ ...call, route: 'POST /sys/leases/lookup' }).then(() => false, isDeadLeaseError);
 }
 
 export async function revokeLease(

@@ -2,9 +2,10 @@ import { checkInteger, checkNumber } from '../../core/check-number.ts';
 import { type Duration, durationMs } from '../../core/duration.ts';
 import type { Envelope } from '../../core/envelope.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
+import { refuseOptions } from '../../http/protective-options.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { SecretData } from '../routes.ts';
-import type { Lease, LeaseClient, LeaseEvent, LeaseHolder, LeaseIssue } from './lease.ts';
+import type { LeaseClient, LeaseEvent, LeaseHolder, LeaseIssue, RenewingLease } from './lease.ts';
 import { LeaseKeeper } from './lease-keeper.ts';
 import { LiveLease } from './live-lease.ts';
 
@@ -13,6 +14,13 @@ export interface LeaseSetOptions {
   readonly concurrency?: number | undefined;
   /** The lifetime to ask for at a renewal, for example `1h`. By default the server decides. */
   readonly increment?: Duration | undefined;
+  /**
+   * How long to wait before replaced credentials are revoked. Make it longer than a connection of your pool lives. They
+   * are not renewed meanwhile. Default 0.
+   */
+  readonly revokeAfterMs?: number | undefined;
+  /** Closes the set when it fires. */
+  readonly signal?: AbortSignal | undefined;
   /** Called for every event. Its errors are ignored. */
   readonly onEvent?: ((event: LeaseEvent) => void) | undefined;
 }
@@ -21,9 +29,11 @@ export interface LeaseSetOptions {
  * Keeps credentials with a lease alive, such as database users. It renews each lease after 60 to 73 percent of its
  * lifetime. When a lease cannot be renewed any more, it requests new credentials before the old ones expire.
  *
- * Leases die with the token they were made with. If you pass a session, all credentials are requested again when the
- * session changes its token, and the old token stays alive until then. To revoke single leases, the token needs `update` on
- * `sys/leases/revoke`, which the default policy does not allow.
+ * Leases die with the token they were made with. If you pass a session or its client, all credentials are requested again
+ * when the session changes its token, and the old token stays alive until then. To revoke single leases, the token needs
+ * `update` on `sys/leases/revoke`, which the default policy does not allow.
+ *
+ * The set does not keep the process alive, except while somebody awaits `ready()`.
  *
  * @example
  * ```ts
@@ -34,19 +44,20 @@ export interface LeaseSetOptions {
  * const session = await openSession(vault, appRole({ roleId: 'my-role-id', secretId: 'my-secret-id' }));
  * const leases = new LeaseSet(session);
  * const database = await leases.issue<{ username: string; password: string }>('database/creds/app');
- * console.log('connect as', database.data.username);
- * database.onChange(({ username }) => console.log('connect again, as', username));
+ * const { username } = await database.ready(); // for each new connection
+ * console.log('connect as', username);
  * ```
  */
 export class LeaseSet implements AsyncDisposable {
   readonly #keeper: LeaseKeeper;
 
   constructor(source: LeaseClient | LeaseHolder, options: LeaseSetOptions = {}) {
-    const { concurrency = 8, increment, onEvent } = options;
+    const { concurrency = 8, increment, revokeAfterMs = 0, signal, onEvent } = options;
     checkInteger('concurrency', concurrency, { min: 1 });
+    checkNumber('revokeAfterMs', revokeAfterMs, { min: 0, unit: 'milliseconds' });
     const incrementMs =
       increment === undefined ? undefined : checkNumber('increment', durationMs(increment, 'increment'));
-    this.#keeper = new LeaseKeeper(source, { concurrency, incrementMs });
+    this.#keeper = new LeaseKeeper(source, { concurrency, incrementMs, revokeAfterMs, signal });
     if (onEvent !== undefined) this.#keeper.feed.listen(onEvent);
   }
 
@@ -60,6 +71,11 @@ export class LeaseSet implements AsyncDisposable {
     return this.#keeper.feed;
   }
 
+  /** Calls `listener` for every event. Returns a function that unsubscribes it. */
+  onEvent(listener: (event: LeaseEvent) => void): () => void {
+    return this.#keeper.feed.listen(listener);
+  }
+
   /**
    * Requests credentials and keeps them alive. Pass the path to read, such as `database/creds/app`, or a function that
    * sends the request.
@@ -69,10 +85,13 @@ export class LeaseSet implements AsyncDisposable {
   async issue<Data = SecretData>(
     what: string | { readonly name: string; readonly issue: LeaseIssue<Data> },
     options: CallOptions = {},
-  ): Promise<Lease<Data>> {
+  ): Promise<RenewingLease<Data>> {
     if (this.#keeper.closed) throw closedError();
+    refuseOptions(options, 'planOnly', 'wrapTtl');
     const { name, issue } =
-      typeof what === 'string' ? { name: what, issue: this.#reading<Data>(what) } : what;
+      typeof what === 'string'
+        ? { name: what, issue: this.#reading<Data>(what) }
+        : { name: what?.name, issue: what?.issue };
     if (typeof issue !== 'function') throw new InvalidInputError('issue', 'must be a path or a function');
     const lease = new LiveLease<Data>(this.#keeper, name, issue);
     // A failure of the first request is the caller's to handle.
@@ -82,9 +101,14 @@ export class LeaseSet implements AsyncDisposable {
       throw closedError();
     }
     this.#keeper.leases.add(lease as LiveLease<unknown>);
-    lease.begin();
-    // If the token was replaced meanwhile, the lease may have been made with the old one.
-    lease.tokenReplaced(this.#keeper.tokens);
+    // The token may have changed during the request.
+    lease.followToken();
+    try {
+      if (!lease.usable) await lease.ready(options);
+    } catch (error) {
+      void lease.revoke();
+      throw error;
+    }
     return lease;
   }
 

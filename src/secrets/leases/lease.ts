@@ -21,7 +21,10 @@ export interface LeaseHolder {
   onEvent(listener: (event: { readonly type: string; readonly byMs?: number }) => void): () => void;
 }
 
-/** Requests new credentials and returns the server's answer, which must have a `lease_id`. */
+/**
+ * Requests new credentials and returns the server's answer, which must have a `lease_id`. Pass `call` on as the options of
+ * the request: it also gets the request past the cache of an agent.
+ */
 export type LeaseIssue<Data> = (call: CallOptions) => Promise<Envelope<Data>>;
 
 /** Credentials with a lease that a {@link LeaseSet} keeps alive. */
@@ -31,21 +34,45 @@ export interface Lease<Data = SecretData> {
   readonly leaseId: string;
   /** When they expire unless they are renewed; `undefined` for never. */
   readonly expiresAt: Date | undefined;
-  /** False if they expired before there were new ones. */
+  /**
+   * Whether they work now, as far as this process can know. False once they or their token have ended, and while a
+   * listener that fails is left with credentials that have ended.
+   */
   readonly usable: boolean;
   /**
-   * The last error, if the last renewal or the last request for new credentials failed. An `ApprovalPendingError` has the
+   * The last error, if the last renewal, request for new credentials or call of a listener failed.
+   * An `ApprovalPendingError` has the
    * token to unwrap after the approval. The lease is then not requested again, since each request would need an approval
    * of its own: call `LeaseSet.issue` instead.
    */
   readonly problem: unknown;
   /**
-   * Calls `listener` with new credentials. If it returns a promise, the old credentials stay valid until that resolves, so
-   * that you can change to the new ones. Returns a function that unsubscribes the listener.
+   * Calls `listener` with new credentials. Calls never overlap, and the old credentials are not revoked until one has
+   * succeeded. A call that fails is reported as `listener-failed`, and repeated with the newest credentials.
+   * Returns a function that unsubscribes the listener.
    */
   onChange(listener: (data: Data) => void | Promise<void>): () => void;
   /** Revokes the credentials and stops renewing them. */
   revoke(): Promise<void>;
+}
+
+/** The {@link Lease} that `LeaseSet.issue` returns. */
+export interface RenewingLease<Data = SecretData> extends Lease<Data> {
+  /**
+   * Returns credentials that work: at once if there are some, or else when new ones have arrived. Await it for each new
+   * connection. It does not wait for listeners.
+   *
+   * @throws {@link VaultError} `TIMEOUT`; `SESSION_CLOSED` after `revoke()`; the server's error if it refuses new ones.
+   */
+  ready(options?: {
+    readonly signal?: AbortSignal | undefined;
+    /** The longest wait. Default 30 000. */
+    readonly timeoutMs?: number | undefined;
+    /** Asks the server first whether somebody has revoked them. Use it after they were rejected. */
+    readonly verify?: boolean | undefined;
+  }): Promise<Data>;
+  /** Keeps the credentials in `data` from being revoked when they are replaced, until you call the returned function. */
+  hold(): () => void;
 }
 
 /** What happens to a lease, for logs and metrics. Has the path of the credentials, never the credentials. */
@@ -55,6 +82,7 @@ export interface LeaseEvent {
     | 'renewed'
     | 'renewal-failed'
     | 'issue-failed'
+    | 'listener-failed'
     | 'expired'
     | 'lost'
     | 'revoked'

@@ -1,35 +1,33 @@
-import { dateOf } from '../../core/clock.ts';
-import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
+import { checkTimeLimit } from '../../core/check-number.ts';
+import { InvalidInputError, isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
+import { waitAtMost } from '../../core/wait.ts';
 import { approvalOf } from '../../http/approval-pending.ts';
+import { uncached } from '../../http/uncached.ts';
 import { classifyLogin, classifyRenewal } from '../../renewal/classify-failure.ts';
 import type { PlainRenewalEvent, RenewalEffect, RenewalEvent } from '../../renewal/event.ts';
 import { type Grant, initialRenewal, never, type RenewalState, stuck } from '../../renewal/state.ts';
 import { step } from '../../renewal/step.ts';
 import type { CallOptions } from '../../routes.ts';
-import type { Lease, LeaseIssue } from './lease.ts';
-import type { Issued, LeaseHost } from './lease-host.ts';
-import { leaseGrant, renewLease, revokeLease } from './lease-requests.ts';
-
-interface Credentials<Data> {
-  readonly data: Data;
-  readonly leaseId: string;
-  /** Stops keeping the token alive that they were made with. */
-  readonly release: () => void;
-  /** How many tokens the session had had when they were requested. */
-  readonly tokens: number;
-}
+import type { LeaseIssue, RenewingLease } from './lease.ts';
+import type { LeaseHost } from './lease-host.ts';
+import { hasEnded, isDeadLeaseError, leaseGrant, renewLease, revokeLease } from './lease-requests.ts';
+import { type LeaseVersion, LeaseVersions } from './lease-versions.ts';
 
 /** One lease. Runs the state machine of `renewal/` as a session does: a login means here to issue new credentials. */
-export class LiveLease<Data> implements Lease<Data> {
+export class LiveLease<Data> implements RenewingLease<Data> {
   readonly #host: LeaseHost;
   readonly #name: string;
   readonly #issue: LeaseIssue<Data>;
-  readonly #listeners = new Set<(data: Data) => void | Promise<void>>();
+  /** Wakes the callers of `ready`. */
+  readonly #waiting = new Set<() => void>();
   #state: RenewalState = initialRenewal;
-  #credentials: Credentials<Data> | undefined;
+  #issued: LeaseVersions<Data> | undefined;
   #controller: AbortController | undefined;
+  #verifying: Promise<void> | undefined;
   #problem: unknown;
   #ended = false;
+  /** What was not revoked yet when the lease was stopped. */
+  #left: readonly LeaseVersion<Data>[] = [];
 
   constructor(host: LeaseHost, name: string, issue: LeaseIssue<Data>) {
     this.#host = host;
@@ -38,55 +36,82 @@ export class LiveLease<Data> implements Lease<Data> {
   }
 
   get data(): Data {
-    return (this.#credentials as Credentials<Data>).data;
+    this.#host.catchUp();
+    return this.#versions.newest.data;
   }
 
   get leaseId(): string {
-    return this.#credentials?.leaseId ?? '';
+    return this.#versions.newest.leaseId;
   }
 
   get expiresAt(): Date | undefined {
-    return dateOf(this.#host.vault.clock, this.#expiresMs);
+    this.#host.catchUp();
+    return this.#host.dateOf(Math.min(this.#expiresMs, this.#tokenEndsMs));
   }
 
   get usable(): boolean {
-    const { token } = this.#state;
-    return !this.#ended && token !== undefined && this.#host.vault.clock.monotonicMs() < token.expiresMs;
+    this.#host.catchUp();
+    const { newest, failing } = this.#versions;
+    return this.#works(newest) && failing.every(({ taken }) => this.#works(taken));
   }
 
   get problem(): unknown {
-    return this.#problem;
+    return this.#problem ?? this.#versions.failing[0]?.failure?.error;
   }
 
   onChange(listener: (data: Data) => void | Promise<void>): () => void {
-    this.#listeners.add(listener);
-    return () => this.#listeners.delete(listener);
+    if (typeof listener !== 'function') throw new InvalidInputError('listener', 'must be a function');
+    return this.#versions.listen(listener);
+  }
+
+  hold(): () => void {
+    return this.#versions.hold();
+  }
+
+  async ready({
+    signal,
+    timeoutMs = 30_000,
+    verify,
+  }: Parameters<RenewingLease['ready']>[0] = {}): Promise<Data> {
+    const { clock } = this.#host.vault;
+    const wait = { clock, signal, where: this.#name };
+    let leftMs = checkTimeLimit('timeoutMs', timeoutMs);
+    if (verify && !this.#ended) this.#verifying ??= this.#verify();
+    for (;;) {
+      this.#host.catchUp();
+      const { newest } = this.#versions;
+      const works = this.#works(newest);
+      if (works && !(verify && this.#verifying)) return newest.data;
+      if (this.#ended)
+        throw new VaultError('SESSION_CLOSED', `${this.#name}: closed or revoked; issue a new lease`);
+      if (leftMs <= 0) throw notReadyError(this.#name, timeoutMs, this.#problem);
+      if (this.#waiting.size === 0) this.#step({ type: 'wanted' });
+      if (!works && this.#state.refused && this.#state.work === undefined) throw this.#problem;
+      // In short pieces, so that a freeze does not use up the time.
+      const pieceMs = Math.min(leftMs, 1000);
+      const fromMs = clock.monotonicMs();
+      let wake = (): void => {};
+      const changed = new Promise<void>(resolve => {
+        wake = resolve;
+      });
+      this.#waiting.add(wake);
+      await waitAtMost(pieceMs, changed, wait).finally(() => this.#waiting.delete(wake));
+      leftMs -= Math.min(pieceMs, clock.monotonicMs() - fromMs);
+    }
   }
 
   async revoke(): Promise<void> {
     this.stop();
     this.#host.remove(this as LiveLease<unknown>);
-    await this.revokeCurrent();
+    await this.revokeLeft();
     this.release();
   }
 
   /** Issues credentials for the first time, for a caller who waits for them. */
   async first(options: CallOptions): Promise<void> {
-    const { tokens, vault } = this.#host;
-    const sentMs = vault.clock.monotonicMs();
-    this.step({ type: 'open' });
-    try {
-      const issued = await this.#host.ask(this.#issue, options);
-      const { credentials, grant } = this.#accept(issued, tokens, sentMs);
-      this.step({ type: 'loginDone', work: this.#state.lastWork, grant }, credentials);
-    } catch (error) {
-      this.stop();
-      throw error;
-    }
-  }
-
-  begin(): void {
-    this.#host.plan(this as LiveLease<unknown>, this.#state.wakeMs);
+    this.#step({ type: 'open' });
+    const { version, grant } = await this.#request(options);
+    this.#step({ type: 'loginDone', work: this.#state.lastWork, grant }, version);
   }
 
   /** Ends all renewals. */
@@ -94,42 +119,76 @@ export class LiveLease<Data> implements Lease<Data> {
     if (this.#ended) return;
     this.#ended = true;
     this.#controller?.abort();
+    this.#left = this.#versions.close();
+    this.#wakeWaiting();
   }
 
-  /** Stops keeping the token alive that the lease was made with. */
+  /** After `stop`: returns whether the server revoked everything. */
+  async revokeLeft(signal?: AbortSignal): Promise<boolean> {
+    let all = true;
+    for (const { leaseId } of this.#left) all = (await this.#revoke(leaseId, signal)) && all;
+    return all;
+  }
+
+  /** After `stop`: stops keeping the tokens alive that the credentials were made with. */
   release(): void {
-    this.#credentials?.release();
+    for (const { tie } of this.#left) tie.release();
   }
 
-  /** Returns whether the server revoked the lease. */
-  async revokeCurrent(signal?: AbortSignal): Promise<boolean> {
-    return this.#credentials !== undefined && (await this.#revoke(this.#credentials.leaseId, signal));
+  wake(): void {
+    if (this.#versions.newest.tie.leftMs() === 0) this.#lose();
+    this.#step({ type: 'tick' });
   }
 
-  /** The session's token died, and this lease with it. */
-  tokenDied(): void {
+  /** Issues new credentials if the token that made these has died or was replaced. */
+  followToken(): void {
+    const { tie } = this.#versions.newest;
+    if (tie.leftMs() === 0) this.#lose();
+    if (!tie.outdated()) return;
+    // If it is stuck, asking would create another request that people have to approve.
+    this.#step(stuck(this.#state) ? { type: 'tick' } : { type: 'ask', reason: 'changed' });
+  }
+
+  get #versions(): LeaseVersions<Data> {
+    // Nobody gets the lease before `first` has ended.
+    return this.#issued as LeaseVersions<Data>;
+  }
+
+  get #tokenEndsMs(): number {
+    return this.#state.token === undefined
+      ? never
+      : this.#host.nowMs() + Math.ceil(this.#versions.newest.tie.leftMs());
+  }
+
+  #works(version: LeaseVersion<Data>): boolean {
+    return !this.#ended && version.tie.works() && this.#host.nowMs() < version.expiresMs;
+  }
+
+  #lose(): void {
     const { token } = this.#state;
-    if (token !== undefined) this.step({ type: 'lost', serial: token.serial });
+    if (token !== undefined) this.#step({ type: 'lost', serial: token.serial });
   }
 
-  /** The session has a new token. If this lease was made with an older one, it is issued anew. */
-  tokenReplaced(tokens: number): void {
-    if (stuck(this.#state)) return; // it would create another request that people have to approve
-    if (this.#credentials !== undefined && this.#credentials.tokens < tokens)
-      this.step({ type: 'ask', reason: 'changed' });
+  #wakeWaiting(): void {
+    for (const wake of this.#waiting) wake();
   }
 
-  step(event: PlainRenewalEvent, arrived?: Credentials<Data>): void {
+  #step(event: PlainRenewalEvent, arrived?: LeaseVersion<Data>): void {
     if (this.#ended) return;
-    const { clock, random } = this.#host.vault;
-    const full = { ...event, atMs: clock.monotonicMs(), jitter: random(), waiting: false } as RenewalEvent;
-    const { state, effects } = step(this.#state, full, this.#host.config);
+    const host = this.#host;
+    const waiting = this.#waiting.size > 0;
+    const full = { ...event, atMs: host.nowMs(), jitter: host.vault.random(), waiting } as RenewalEvent;
+    const { state, effects } = step(this.#state, full, host.config);
+    const newest = state.lastSerial === this.#state.lastSerial ? this.#issued?.newest : arrived;
+    if (newest !== undefined) newest.expiresMs = state.token?.expiresMs ?? -never;
     this.#state = state;
     for (const effect of effects) this.#carryOut(effect, arrived);
-    if (this.#credentials !== undefined) this.begin();
+    if (this.#issued === undefined || this.#ended) return;
+    host.plan(this as LiveLease<unknown>, Math.min(this.#state.wakeMs, this.#tokenEndsMs));
+    this.#wakeWaiting();
   }
 
-  #carryOut(effect: RenewalEffect, arrived: Credentials<Data> | undefined): void {
+  #carryOut(effect: RenewalEffect, arrived: LeaseVersion<Data> | undefined): void {
     switch (effect.type) {
       case 'login':
         // The first time, the caller of `first` does it.
@@ -142,10 +201,10 @@ export class LiveLease<Data> implements Lease<Data> {
         this.#controller?.abort();
         break;
       case 'adopt':
-        this.#adopt(arrived as Credentials<Data>);
+        this.#adopt(arrived as LeaseVersion<Data>);
         break;
       case 'discard':
-        if (arrived !== undefined) void this.#revoke(arrived.leaseId).then(arrived.release);
+        if (arrived !== undefined) void this.#discard(arrived);
         break;
       case 'timedOut':
         this.#failed(
@@ -161,19 +220,20 @@ export class LiveLease<Data> implements Lease<Data> {
     }
   }
 
-  /** Ignores `retire`: the old lease is revoked when all listeners have changed to the new credentials. */
-  #adopt(arrived: Credentials<Data>): void {
-    const old = this.#credentials;
-    this.#credentials = arrived;
+  /** The effect `retire` is ignored: old credentials are revoked when nobody uses them any more. */
+  #adopt(arrived: LeaseVersion<Data>): void {
+    const host = this.#host;
     this.#problem = undefined;
-    this.#host.emit('issued', this.#name, this.#expiresMs);
-    if (old === undefined) return;
-    const done = [...this.#listeners].map(async listener => await listener(arrived.data));
-    const revokeOld = async (): Promise<void> => {
-      await this.#revoke(old.leaseId);
-      old.release();
-    };
-    void Promise.allSettled(done).then(() => this.#host.run(revokeOld));
+    this.#issued?.add(arrived);
+    this.#issued ??= new LeaseVersions(arrived, {
+      clock: host.vault.clock,
+      revokeAfterMs: host.revokeAfterMs,
+      onListenerError: () => host.emit('listener-failed', this.#name, this.#expiresMs),
+      onUnused: version => host.run(() => this.#discard(version)),
+    });
+    host.emit('issued', this.#name, this.#expiresMs);
+    // They may have ended on their way here, if the process was frozen.
+    if (this.#state.token !== undefined && arrived.tie.leftMs() > 0) this.#issued.handOver();
   }
 
   #failed(type: 'issue-failed' | 'renewal-failed', error: unknown, code: VaultErrorCode): void {
@@ -190,23 +250,15 @@ export class LiveLease<Data> implements Lease<Data> {
     if (this.#ended || this.#state.work?.id !== work) return;
     this.#controller = new AbortController();
     const { signal } = this.#controller;
-    const { tokens, vault } = this.#host;
-    const sentMs = vault.clock.monotonicMs();
     try {
-      const issued = await this.#host.ask(this.#issue, { signal });
-      const { credentials, grant } = this.#accept(issued, tokens, sentMs);
-      if (this.#ended) {
-        await this.#revoke(credentials.leaseId);
-        credentials.release();
-        return;
-      }
-      this.step({ type: 'loginDone', work, grant }, credentials);
-      // If the token was replaced meanwhile, they may have been made with the old one.
-      if (tokens < this.#host.tokens) this.tokenReplaced(this.#host.tokens);
+      const { version, grant } = await this.#request({ signal });
+      if (this.#ended) return await this.#discard(version);
+      this.#step({ type: 'loginDone', work, grant }, version);
+      this.followToken(); // it may have changed during the request
     } catch (error) {
       if (this.#ended || signal.aborted) return;
       const failure = classifyLogin(error);
-      this.step({ type: 'loginFailed', work, failure });
+      this.#step({ type: 'loginFailed', work, failure });
       this.#failed('issue-failed', error, failure.code);
     }
   }
@@ -216,39 +268,68 @@ export class LiveLease<Data> implements Lease<Data> {
     this.#controller = new AbortController();
     const { signal } = this.#controller;
     const { config, vault } = this.#host;
-    const sentMs = vault.clock.monotonicMs();
+    const sentMs = this.#host.nowMs();
     try {
       const answer = await renewLease(vault, this.leaseId, config.incrementMs, signal);
       // The answer to an aborted renewal is ignored: the next renewal is planned already.
       if (this.#ended || this.#state.work?.id !== work) return;
-      this.step({ type: 'renewDone', work, grant: leaseGrant(this.#name, answer, sentMs) });
+      this.#step({ type: 'renewDone', work, grant: leaseGrant(this.#name, answer, sentMs) });
       if (this.#state.trouble === undefined) this.#problem = undefined;
       this.#host.emit('renewed', this.#name, this.#expiresMs);
+      if (this.#state.plan.reason !== 'changed') this.followToken();
     } catch (error) {
       if (this.#ended || signal.aborted) return;
       const failure = classifyRenewal(error);
-      this.step({ type: 'renewFailed', work, failure });
+      this.#step({ type: 'renewFailed', work, failure });
       this.#failed('renewal-failed', error, failure.code);
+      if (isDeadLeaseError(error)) this.#lose();
     }
   }
 
-  #accept(
-    { answer, release }: Issued<Data>,
-    tokens: number,
-    sentMs: number,
-  ): { credentials: Credentials<Data>; grant: Grant } {
-    const leaseId = answer?.lease_id;
-    if (typeof leaseId !== 'string' || leaseId === '') {
-      release();
-      throw new VaultError('PROTOCOL', `${this.#name}: the answer has no lease; this secret does not expire`);
-    }
+  async #verify(): Promise<void> {
+    const { leaseId } = this;
+    if ((await hasEnded(this.#host.vault, leaseId)) && leaseId === this.leaseId) this.#lose();
+    this.#verifying = undefined;
+    this.#wakeWaiting();
+  }
+
+  async #request(call: CallOptions): Promise<{ version: LeaseVersion<Data>; grant: Grant }> {
+    const issue = this.#issue;
+    const tie = this.#host.tie(issue);
+    const sentMs = this.#host.nowMs();
+    let version: LeaseVersion<Data> | undefined;
     try {
-      const grant = leaseGrant(this.#name, answer, sentMs);
-      return { credentials: { data: answer.data, leaseId, release, tokens }, grant };
+      const answer = await issue(uncached(call));
+      tie.answered();
+      version = {
+        leaseId: this.#newLeaseId(answer?.lease_id),
+        data: answer.data,
+        tie,
+        expiresMs: 0,
+        holds: 0,
+      };
+      return { version, grant: leaseGrant(this.#name, answer, sentMs) };
     } catch (error) {
-      void this.#revoke(leaseId).then(release);
+      if (version === undefined) tie.release();
+      else void this.#discard(version);
       throw error;
     }
+  }
+
+  #newLeaseId(leaseId: unknown): string {
+    if (typeof leaseId !== 'string' || leaseId === '') {
+      throw new VaultError('PROTOCOL', `${this.#name}: the answer has no lease; this secret does not expire`);
+    }
+    if (!this.#issued?.has(leaseId)) return leaseId;
+    throw new VaultError(
+      'PROTOCOL',
+      `${this.#name}: the answer repeats an earlier lease, as a cache does; pass the argument of "issue" on to its request`,
+    );
+  }
+
+  async #discard({ leaseId, tie }: LeaseVersion<Data>): Promise<void> {
+    await this.#revoke(leaseId);
+    tie.release();
   }
 
   async #revoke(leaseId: string, signal?: AbortSignal): Promise<boolean> {
@@ -262,4 +343,10 @@ export class LiveLease<Data> implements Lease<Data> {
       return false;
     }
   }
+}
+
+function notReadyError(name: string, timeoutMs: number, cause: unknown): VaultError {
+  const why = isVaultError(cause) ? `: ${cause.message}` : '';
+  const message = `${name}: no working credentials within ${timeoutMs} ms, still trying${why}`;
+  return new VaultError('TIMEOUT', message, { cause, retryable: true });
 }

@@ -1,0 +1,119 @@
+import type { Clock } from '../core/clock.ts';
+import { ElapsedTime } from './elapsed-time.ts';
+import { never } from './state.ts';
+
+export interface FollowedEvent {
+  readonly type: string;
+  readonly byMs?: number;
+  readonly expiresAt?: Date | undefined;
+}
+
+/** `Session` satisfies it. A program's own stand-in may lack the optional members. */
+export interface FollowedSession {
+  readonly expiresAt?: Date | undefined;
+  health?(): { readonly ready: boolean };
+  hold(): () => void;
+  onEvent(listener: (event: FollowedEvent) => void): () => void;
+}
+
+/** Ties a lease to the token that made it, which it dies with. The session does not revoke a token that has a tie. */
+export interface TokenTie {
+  /** Whether the token works now. */
+  works(): boolean;
+  /** Whether the session no longer renews the token. */
+  outdated(): boolean;
+  /** The time until the token ends: 0 if it has, `Infinity` while the session renews it. */
+  leftMs(): number;
+  /** Call it when the request has ended. Until then each new token may be the one that it is sent with. */
+  answered(): void;
+  release(): void;
+}
+
+/** For a client without a session: nothing is known about its token. */
+export const noTie: TokenTie = {
+  works: () => true,
+  outdated: () => false,
+  leftMs: () => never,
+  answered() {},
+  release() {},
+};
+
+/** Follows the tokens of a session, for what dies with them. */
+export class TokenFollower {
+  readonly close: () => void;
+  readonly #session: FollowedSession;
+  readonly #clock: Clock;
+  readonly #time: ElapsedTime;
+  /** For each request that is running, what ties it to one more token. */
+  readonly #requests = new Set<() => void>();
+  /** The token in use, or the next one while there is none. */
+  #token: { endsMs: number };
+  #tokenless: boolean;
+  /** When a token dies, those that it replaced count as dead too. */
+  #deaths = 0;
+
+  /** @param onEvent - Called for each event of the session, when the ties know of it. */
+  constructor(session: FollowedSession, clock: Clock, onEvent: (event: FollowedEvent) => void) {
+    this.#session = session;
+    this.#clock = clock;
+    this.#time = new ElapsedTime(clock);
+    this.#tokenless = !this.check() && session.expiresAt === undefined;
+    this.#token = { endsMs: this.#timeOf(session.expiresAt) };
+    this.close = session.onEvent(event => {
+      this.#note(event);
+      onEvent(event);
+    });
+  }
+
+  /** Returns whether the session has a token. This also makes it notice a freeze or a suspend. */
+  check(): boolean {
+    return this.#session.health?.().ready !== false;
+  }
+
+  /** Call it before the request that makes a lease. */
+  tie(): TokenTie {
+    this.check();
+    const deaths = this.#deaths;
+    const tokens = new Set<{ readonly endsMs: number }>();
+    const holds: (() => void)[] = [];
+    const add = (): void => {
+      tokens.add(this.#token);
+      holds.push(this.#session.hold());
+    };
+    const replaced = () => [...tokens].filter(token => token !== this.#token);
+    add();
+    this.#requests.add(add);
+    const tie: TokenTie = {
+      works: () => (this.check() || tie.outdated()) && tie.leftMs() > 0,
+      outdated: () => replaced().length > 0,
+      leftMs: () => {
+        if (deaths !== this.#deaths) return 0;
+        return Math.max(0, Math.min(...replaced().map(token => token.endsMs)) - this.#time.nowMs());
+      },
+      answered: () => this.#requests.delete(add),
+      release() {
+        tie.answered();
+        for (const release of holds.splice(0)) release();
+      },
+    };
+    return tie;
+  }
+
+  #note({ type, expiresAt }: FollowedEvent): void {
+    if (type === 'token-lost' || type === 'token-expired' || type === 'closed') {
+      this.#deaths++;
+      this.#tokenless = true;
+      this.#token = { endsMs: never };
+    }
+    if (type === 'login') {
+      if (!this.#tokenless) this.#token = { endsMs: never };
+      this.#tokenless = false;
+      for (const add of this.#requests) add();
+    }
+    if (type === 'login' || type === 'renewed') this.#token.endsMs = this.#timeOf(expiresAt);
+  }
+
+  #timeOf(date: Date | undefined): number {
+    return date === undefined ? never : this.#time.nowMs() + date.getTime() - this.#clock.nowMs();
+  }
+}

@@ -1,0 +1,106 @@
+import type { Clock } from '../../core/clock.ts';
+import { Handover } from '../../core/handover.ts';
+import type { TokenTie } from '../../renewal/token-follower.ts';
+
+/** One set of credentials. */
+export interface LeaseVersion<Data> {
+  readonly data: Data;
+  readonly leaseId: string;
+  readonly tie: TokenTie;
+  /** When the lease ends, or ended. */
+  expiresMs: number;
+  holds: number;
+}
+
+interface LeaseVersionsOptions<Data> {
+  readonly clock: Clock;
+  readonly revokeAfterMs: number;
+  readonly onListenerError: (error: unknown) => void;
+  /** Called once for each replaced version, when nobody uses it any more. */
+  readonly onUnused: (version: LeaseVersion<Data>) => void;
+}
+
+/** The newest credentials of a lease, the replaced ones that are still in use, and who uses them. */
+export class LeaseVersions<Data> {
+  newest: LeaseVersion<Data>;
+  readonly #options: LeaseVersionsOptions<Data>;
+  /** With each, what cancels its `revokeAfterMs` once that has begun. */
+  readonly #replaced = new Map<LeaseVersion<Data>, (() => void) | undefined>();
+  readonly #listeners = new Map<unknown, Handover<LeaseVersion<Data>>>();
+  /** Also has those that were unsubscribed during a call, until it ends. */
+  readonly #handovers = new Set<Handover<LeaseVersion<Data>>>();
+
+  constructor(first: LeaseVersion<Data>, options: LeaseVersionsOptions<Data>) {
+    this.newest = first;
+    this.#options = options;
+  }
+
+  /** The listeners whose last call failed. */
+  get failing(): readonly Handover<LeaseVersion<Data>>[] {
+    return [...this.#listeners.values()].filter(({ failure }) => failure !== undefined);
+  }
+
+  has(leaseId: string): boolean {
+    return [this.newest, ...this.#replaced.keys()].some(version => version.leaseId === leaseId);
+  }
+
+  add(version: LeaseVersion<Data>): void {
+    this.#replaced.set(this.newest, undefined);
+    this.newest = version;
+    this.#dropUnused();
+  }
+
+  /** Passes the newest version to the listeners. */
+  handOver(): void {
+    for (const handover of [...this.#handovers]) handover.offer(this.newest);
+  }
+
+  listen(listener: (data: Data) => unknown): () => void {
+    const { clock, onListenerError: onError } = this.#options;
+    const options = { clock, onError, onSettled: () => this.#dropUnused() };
+    const handover =
+      this.#listeners.get(listener) ?? new Handover(this.newest, ({ data }) => listener(data), options);
+    this.#listeners.set(listener, handover);
+    this.#handovers.add(handover);
+    return () => {
+      if (this.#listeners.get(listener) === handover) this.#listeners.delete(listener);
+      void handover.close().then(() => {
+        this.#handovers.delete(handover);
+        this.#dropUnused();
+      });
+    };
+  }
+
+  hold(): () => void {
+    const version = this.newest;
+    let held = true;
+    version.holds++;
+    return () => {
+      if (held) version.holds--;
+      held = false;
+      this.#dropUnused();
+    };
+  }
+
+  /** Stops all listeners and timers. Returns the versions that are left. */
+  close(): LeaseVersion<Data>[] {
+    for (const handover of this.#handovers) void handover.close();
+    for (const cancel of this.#replaced.values()) cancel?.();
+    const left = [...this.#replaced.keys(), this.newest];
+    this.#replaced.clear();
+    return left;
+  }
+
+  #dropUnused(): void {
+    const { clock, revokeAfterMs, onUnused } = this.#options;
+    for (const [version, delayed] of this.#replaced) {
+      if (delayed || version.holds > 0 || [...this.#handovers].some(each => each.uses(version))) continue;
+      const drop = (): void => {
+        this.#replaced.delete(version);
+        onUnused(version);
+      };
+      if (revokeAfterMs === 0) drop();
+      else this.#replaced.set(version, clock.schedule(revokeAfterMs, drop));
+    }
+  }
+}
