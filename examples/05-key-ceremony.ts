@@ -179,7 +179,7 @@ function fake(): Servers {
 
 async function real(): Promise<Servers> {
   const { flavorIdOf, startCluster } = await import('../test/servers/index.ts');
-  const names: Record<string, string> = { openbao: 'openbao-2.7.2', vault: 'vault-1.21.0' };
+  const names: Record<string, string> = { openbao: 'openbao-2.7.2', vault: 'vault-1.21.4' };
   const flavor = flavorIdOf(names[values.server] ?? values.server);
   const cluster = await startCluster({ flavor, nodes: 3 });
   const addresses = cluster.nodes.map(node => node.address);

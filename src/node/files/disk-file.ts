@@ -88,8 +88,8 @@ export async function findTaken(where: string, path: string): Promise<Stats | un
   });
 }
 
-/** How file systems (exFAT, many shares, Windows) say that they do not know a thing at all. */
-const unknownThere = new Set(['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EINVAL']);
+/** How file systems (exFAT, many shares, Windows) report a call that they do not support. */
+const unknownThere = new Set(['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EINVAL', 'EISDIR']);
 
 /**
  * Gives a finished file its own name. Unlike a rename, a link never takes the place of a file that came in between;

@@ -4,6 +4,7 @@ import { dirname, join, resolve } from 'node:path';
 import { InvalidInputError } from '../../core/errors.ts';
 import { KeysExistError } from '../../lifecycle/index.ts';
 import { syncFile, syncFolder, unlessMissing } from '../files/disk-file.ts';
+import { replaceFile } from '../files/replace-file.ts';
 import { isPartialOf } from './partial-name.ts';
 
 /** The texts to write, by the names of their files. */
@@ -11,6 +12,14 @@ export type Envelopes = ReadonlyMap<string, string>;
 
 /** How a file ends that is whole: an envelope, or the list of the holders. */
 const lastLine = /(?:-----END [A-Z ]+-----|\})\s*$/;
+
+/** More than a letter needs. */
+const trialBytes = 8192;
+
+const advice: Readonly<Record<string, string>> = {
+  EBUSY: '; name a new folder inside it',
+  ENAMETOOLONG: '; shorten the name of the folder, or the longest name of a holder',
+};
 
 /**
  * A folder that gets all its files at once: they are written into a folder beside it, which then gets its name.
@@ -28,24 +37,31 @@ export class EnvelopeFolder {
    * Proves that the files can be written. Finishes a run that was killed when all of them were there already.
    *
    * @param names - of the files that there will be.
+   * @param optional - of those that there may be.
    */
-  async prepare(names: readonly string[]): Promise<void> {
+  async prepare(names: readonly string[], optional: readonly string[]): Promise<void> {
     await this.#refuseTaken();
     for (const partial of await this.#leftOvers()) await this.#finish(partial, names);
-    const trial = this.#partial(randomUUID());
+    // As long as the name of a real attempt, but never mistaken for one.
+    const trial = `${this.path}.${randomUUID()}.testing`;
+    const files = new Map([...names, ...optional].map(name => [name, name.padEnd(trialBytes)]));
     try {
       await mkdir(dirname(this.path), { recursive: true });
-      await writeFiles(trial, new Map([['room', ' '.repeat(1 << 16)]]));
+      await writeFiles(trial, files);
+      for (const name of files.keys()) await rm(join(trial, name));
       // An empty folder makes room for the new one; a disk that is mounted there cannot.
       await rmdir(this.path).catch(unlessMissing);
       await rename(trial, this.path);
       await rename(this.path, trial);
     } catch (cause) {
       const { code = (cause as Error).message } = cause as { code?: string };
-      const advice = code === 'EBUSY' ? '; name a new folder inside it' : '';
-      throw new InvalidInputError('holderFiles', `${this.path} cannot be made: ${code}${advice}`, { cause });
+      throw new InvalidInputError(
+        'holderFiles',
+        `${this.path} cannot be made: ${code}${advice[code] ?? ''}`,
+        { cause },
+      );
     } finally {
-      await rm(trial, { recursive: true, force: true });
+      await rm(trial, { recursive: true, force: true }).catch(() => {});
     }
   }
 
@@ -77,6 +93,13 @@ export class EnvelopeFolder {
       if (!lastLine.test(text) || !text.endsWith(ending)) return false;
     }
     return true;
+  }
+
+  /** Changes the text of a file, unless it was handed out already. */
+  async edit(name: string, change: (text: string) => string): Promise<void> {
+    const path = join(this.path, name);
+    const text = await readFile(path, 'utf8').catch(unlessMissing);
+    if (text !== undefined && change(text) !== text) await replaceFile(path, change(text));
   }
 
   #partial(attempt: string): string {

@@ -75,6 +75,8 @@ export class HiddenLines {
   };
 
   #take(byte: number): void {
+    // A share is ASCII, so UTF-16 adds only zeros and its byte order mark. UTF-8 has none of these bytes.
+    if (byte === 0 || byte >= 0xfe) return;
     const afterReturn = this.#afterReturn;
     this.#afterReturn = byte === carriageReturn;
     if (this.#inEscape) {
@@ -103,7 +105,7 @@ export class HiddenLines {
   }
 
   #endLine(): void {
-    const line = this.#line.toString('latin1', 0, this.#length);
+    const line = this.#line.toString('utf8', 0, this.#length);
     this.#line.fill(0, 0, this.#length);
     this.#length = 0;
     if (this.#answer === undefined) this.#lines.push(line);

@@ -1,12 +1,21 @@
 import { createHash, randomUUID } from 'node:crypto';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { checkInteger } from '../../core/check-number.ts';
 import { type Clock, systemClock } from '../../core/clock.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import type { ClusterKeys, KeyStore, KeyStoreScheme } from '../../lifecycle/index.ts';
 import { sealAge } from './age/age-file.ts';
 import { EnvelopeFolder } from './envelope-folder.ts';
-import { type LetterFacts, writeShareLetter, writeTokenLetter } from './holder-letter.ts';
-import { listName, writeHolderList } from './holder-list.ts';
+import { type LetterFacts, markLetter, writeShareLetter, writeTokenLetter } from './holder-letter.ts';
+import {
+  type HolderList,
+  hasSameHolders,
+  listName,
+  readHolderList,
+  withChecks,
+  writeHolderList,
+} from './holder-list.ts';
 import {
   type AgeHolder,
   type CheckedHolder,
@@ -15,14 +24,14 @@ import {
   checkLine,
   type Holder,
 } from './holders.ts';
-import { writePgpMessage } from './pgp-text.ts';
+import { primaryPgpKey, writePgpMessage } from './pgp-text.ts';
 
 export interface HolderFilesOptions {
   /** So many holders must come together to open the cluster. */
   readonly threshold: number;
   /**
    * Who gets the root token: the name of a holder, somebody else with an age key, or `'nobody'`. Without it the holders
-   * can make a new one.
+   * can make a new one; on OpenBao and Vault 2 they also need a login for that.
    */
   readonly rootTokenTo: AgeHolder | string;
   /** The name of the cluster, for the files. */
@@ -38,7 +47,7 @@ export interface HolderFiles extends KeyStore {
 
 /**
  * Writes every key share into a file for its holder, encrypted so that only that holder can open it. Give each their
- * files, and delete the folder.
+ * files, and keep only `holders.json`.
  *
  * With age there are two files for a holder: `key-share-alice.txt` explains what it is and how to open it, and has the
  * encrypted share at its end; `key-share-alice.age` has the encrypted share alone, because age opens no file with other
@@ -82,7 +91,8 @@ export function holderFiles(
   const pgpKeys = checked.flatMap(({ pgp }) => pgp ?? []);
   let last = { digest: '', attempt: '', saved: false };
 
-  const factsOf = (holder: CheckedHolder, index: number, file: string): LetterFacts => ({
+  const factsOf = (holder: CheckedHolder, index: number, file: string, set: string): LetterFacts => ({
+    set,
     holder: holder.name,
     cluster,
     number: index + 1,
@@ -99,9 +109,10 @@ export function holderFiles(
     index: number,
     secret: string,
     what: 'key-share' | 'root-token',
+    set: string,
   ): [string, string][] => {
     const [letter, file = letter] = fileNames(holder, what) as [string, string?];
-    const facts = factsOf(holder, index, file);
+    const facts = factsOf(holder, index, file, set);
     const text = what === 'key-share' ? writeShareLetter(facts) : writeTokenLetter(facts);
     if (holder.age === undefined) return [[letter, text + writePgpMessage(Buffer.from(secret, 'hex'))]];
     const content = Buffer.from(`${secret}\n`);
@@ -114,6 +125,14 @@ export function holderFiles(
   };
 
   const names = [...checked.flatMap(holder => fileNames(holder, 'key-share')), listName];
+  const planned: HolderList = {
+    cluster,
+    threshold,
+    holders: checked.map(({ name }) => name),
+    publicKeys: checked.map(({ age, pgp = '' }) => shortHash(age ?? primaryPgpKey(pgp))),
+  };
+  const savedList = (): Promise<HolderList | undefined> =>
+    readHolderList(join(place.path, listName)).catch(() => undefined);
 
   return {
     name: place.path,
@@ -124,22 +143,30 @@ export function holderFiles(
       ...(pgpKeys.length > 0 && { pgp_keys: pgpKeys }),
     },
     async prepare() {
-      await place.prepare(names);
+      await place.prepare(names, tokenHolder === undefined ? [] : fileNames(tokenHolder, 'root-token'));
     },
     async save(keys) {
       const digest = createHash('sha256').update(JSON.stringify(keys)).digest('hex');
       if (digest === last.digest && last.saved) return;
       if (digest !== last.digest) last = { digest, attempt: randomUUID(), saved: false };
       const shares = sharesOf(keys, checked);
-      const people = checked.map(({ name }) => name);
+      const set = shortHash(shares.join());
+      const list = await withChecks({ ...planned, set }, shares);
       const token = tokenHolder === undefined ? undefined : keys.root_token;
       // In this order: when the last share is there, after a run that was killed, the root token is there too.
       const files = [
-        ...(token === undefined ? [] : envelope(tokenHolder as CheckedHolder, 0, token, 'root-token')),
-        [listName, await writeHolderList({ cluster, threshold, holders: people }, shares)] as const,
-        ...checked.flatMap((holder, index) => envelope(holder, index, shares[index] as string, 'key-share')),
+        ...(token === undefined ? [] : envelope(tokenHolder as CheckedHolder, 0, token, 'root-token', set)),
+        [listName, writeHolderList(list)] as const,
+        ...checked.flatMap((holder, index) =>
+          envelope(holder, index, shares[index] as string, 'key-share', set),
+        ),
       ];
-      const isSaved = await place.has(new Map(files.map(([name, text]) => [name, fixedEnd(name, text)])));
+      const saved = await savedList();
+      const isSaved =
+        saved !== undefined &&
+        hasSameHolders(saved, list) &&
+        isDeepStrictEqual(saved.checks, list.checks) &&
+        (await place.has(new Map(files.map(([name, text]) => [name, fixedEnd(name, text)]))));
       if (!isSaved) await place.publish(new Map(files), last.attempt);
       last.saved = true;
     },
@@ -147,7 +174,26 @@ export function holderFiles(
       await place.nameLeftOver(names);
       return undefined;
     },
+    async saveMark(mark) {
+      const saved = await savedList();
+      if (saved === undefined) return;
+      for (const name of names)
+        await place.edit(name, text =>
+          name === listName ? writeHolderList({ ...saved, mark }) : markLetter(text, mark),
+        );
+    },
+    async loadMark() {
+      return (await savedList())?.mark;
+    },
+    async hasOtherHolders() {
+      const saved = await savedList();
+      return saved !== undefined && !hasSameHolders(saved, planned);
+    },
   };
+}
+
+function shortHash(data: string | Uint8Array): string {
+  return createHash('sha256').update(data).digest('hex').slice(0, 12);
 }
 
 /**
@@ -155,7 +201,6 @@ export function holderFiles(
  * codes in the list identify the shares.
  */
 function fixedEnd(name: string, text: string): string {
-  if (name === listName) return text;
   return name.endsWith('.asc') ? text.slice(text.lastIndexOf('-----BEGIN')) : '';
 }
 

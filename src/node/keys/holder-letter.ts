@@ -1,3 +1,5 @@
+import type { KeyMark } from '../../seal/marks/key-mark.ts';
+
 /** What a letter says. Nothing of it is secret. */
 export interface LetterFacts {
   readonly holder: string;
@@ -7,6 +9,8 @@ export interface LetterFacts {
   readonly shares: number;
   readonly threshold: number;
   readonly date: string;
+  /** As in `holders.json`. */
+  readonly set: string;
   readonly tool: 'age' | 'pgp';
   /** The file that the tool opens. */
   readonly file: string;
@@ -16,7 +20,8 @@ const closing = [
   'Never',
   '  - send the opened share to anyone, by mail, chat or phone. Only type it where it is asked for.',
   '  - keep this file and your secret key in the same place.',
-  '  - delete either of them before you have a new share and it was tested.',
+  '  - delete either of them until the operator says that no backup and no node needs this set any more.',
+  '    A new share does not replace this one: older backups open only with the shares of their time.',
 ];
 
 /** The text that explains a key share to its holder. The encrypted share follows it. */
@@ -27,9 +32,10 @@ export function writeShareLetter(facts: LetterFacts): string {
     '',
     `Holder:  ${holder}`,
     `Made on: ${date}`,
+    `Set:     ${facts.set}`,
     '',
-    `This file has your part of the key that opens the cluster after a restart. ${threshold} of the ${shares} holders`,
-    'must come together to open it. The share is encrypted: only your own secret key opens this file.',
+    `This file has your part of the key of the cluster. ${threshold} of the ${shares} holders must come together to unseal it or,`,
+    'with auto-unseal, to recover access. The share is encrypted: only your own secret key opens this file.',
     '',
     ...howToOpen(facts),
     'The result is your share: one line of letters and digits.',
@@ -38,6 +44,19 @@ export function writeShareLetter(facts: LetterFacts): string {
     '',
     '',
   ].join('\n');
+}
+
+/** Returns the letter with this mark below its line "Set", in place of an earlier one. */
+export function markLetter(letter: string, { clusterId, seal, generation }: KeyMark): string {
+  const lines = [
+    `Cluster: ${clusterId ?? 'unknown'}`,
+    `Seal:    ${seal}`,
+    ...(generation === undefined ? [] : [`Generation: ${generation}`]),
+  ];
+  return letter.replace(
+    /^(Set: .*\n)(?:(?:Cluster|Seal|Generation): .*\n)*/m,
+    (_, set) => `${set}${lines.join('\n')}\n`,
+  );
 }
 
 /** The text that explains a root token to whoever got it. */
@@ -50,7 +69,7 @@ export function writeTokenLetter(facts: LetterFacts): string {
     `Made on: ${date}`,
     '',
     'This token may do everything in the cluster, without a limit in time. Revoke it as soon as the cluster is set up;',
-    'the holders of the key shares can make a new one at any time.',
+    'the holders of the key shares can make a new one. On OpenBao and Vault 2 they also need a login for that.',
     '',
     ...howToOpen(facts),
     'The result is the token: one line.',

@@ -1,5 +1,6 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { shareCheck } from '../../lifecycle/index.ts';
+import { type KeyMark, parseMark } from '../../seal/marks/key-mark.ts';
 import { decodeText } from '../files/decode-text.ts';
 import { readSmallFile } from '../files/read-small-file.ts';
 
@@ -15,17 +16,27 @@ export interface HolderList {
   readonly holders: readonly string[];
   /** The check code of each share, by the name of its holder. None when the server encrypted them with PGP. */
   readonly checks?: Readonly<Record<string, string>> | undefined;
+  /** A short hash of each holder's public key, in the order of `holders`. */
+  readonly publicKeys?: readonly string[] | undefined;
+  /** Identifies this set of shares. Every letter has it, also one that was handed out before `mark` was complete. */
+  readonly set?: string | undefined;
+  /** The cluster, seal and generation of the shares. */
+  readonly mark?: KeyMark | undefined;
 }
 
 /** @param shares - in the order of the holders; clear ones get a check code. */
-export async function writeHolderList(list: HolderList, shares: readonly string[]): Promise<string> {
+export async function withChecks(list: HolderList, shares: readonly string[]): Promise<HolderList> {
   const checks: Record<string, string> = {};
   for (const [at, holder] of list.holders.entries()) {
     const share = Buffer.from(shares[at] as string, 'hex');
     if (share.length === 33) checks[holder] = await shareCheck(share);
     share.fill(0);
   }
-  return `${JSON.stringify({ ...list, checks }, undefined, 2)}\n`;
+  return { ...list, checks };
+}
+
+export function writeHolderList(list: HolderList): string {
+  return `${JSON.stringify(list, undefined, 2)}\n`;
 }
 
 /**
@@ -43,7 +54,7 @@ export async function readHolderList(path: string): Promise<HolderList> {
   try {
     list = JSON.parse(text);
   } catch {
-    // told below
+    // reported below
   }
   const { threshold, holders, checks = {} } = list ?? {};
   const isWhole =
@@ -51,5 +62,16 @@ export async function readHolderList(path: string): Promise<HolderList> {
     Array.isArray(holders) &&
     [...holders, ...Object.values(checks)].every(item => typeof item === 'string');
   if (!isWhole) throw new InvalidInputError(path, 'is not a list of holders, or is damaged');
-  return list as HolderList;
+  return { ...(list as HolderList), ...(list?.mark !== undefined && { mark: parseMark(list.mark) }) };
+}
+
+/** Returns whether two lists name the same people, in any order. Older lists have no public keys. */
+export function hasSameHolders(one: HolderList, other: HolderList): boolean {
+  const hasKeys = one.publicKeys !== undefined && other.publicKeys !== undefined;
+  const people = ({ holders, publicKeys }: HolderList): string =>
+    holders
+      .map((name, at) => `${name} ${hasKeys ? publicKeys?.[at] : ''}`)
+      .sort()
+      .join('\n');
+  return one.threshold === other.threshold && people(one) === people(other);
 }

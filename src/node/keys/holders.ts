@@ -60,7 +60,11 @@ export function checkHolders(holders: readonly Holder[]): CheckedHolder[] {
 
 export function checkHolder(holder: Holder, where: string): CheckedHolder {
   const name = checkLine(holder?.name, `${where}.name`);
-  const fileName = name.replaceAll(/[^\p{L}\p{N}]+/gu, '-').replaceAll(/^-|-$/g, '');
+  // Many scripts write vowels or tones as combining marks.
+  const fileName = name
+    .normalize()
+    .replaceAll(/[^\p{L}\p{M}\p{N}]+/gu, '-')
+    .replaceAll(/^-|-$/g, '');
   if (fileName === '') throw new InvalidInputError(`${where}.name`, 'must have a letter or a digit');
   if ('age' in holder) return { name, fileName, age: readRecipient(holder.age, `${name}.age`) };
   if ('pgp' in holder)
@@ -74,7 +78,8 @@ export function checkLine(text: unknown, where: string): string {
     typeof text === 'string' &&
     text.trim() !== '' &&
     text.length <= 100 &&
-    !/[\p{C}\u2028\u2029]/u.test(text)
+    // Persian and Indic names need the two joiners.
+    !/(?!\p{Join_Control})[\p{C}\u2028\u2029]/u.test(text)
   )
     return text.trim();
   throw new InvalidInputError(where, 'must be one line of at most 100 characters');

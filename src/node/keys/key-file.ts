@@ -8,9 +8,11 @@ import {
   KeysExistError,
   parseClusterKeys,
 } from '../../lifecycle/index.ts';
+import { type KeyMark, parseMark } from '../../seal/marks/key-mark.ts';
 import { decodeText } from '../files/decode-text.ts';
 import { findTaken } from '../files/disk-file.ts';
 import { readSmallFile } from '../files/read-small-file.ts';
+import { replaceFile } from '../files/replace-file.ts';
 import { nameLeftOver, publishKeys, reservePartial } from './partial-key-file.ts';
 
 /** 255 shares as PGP messages, each of them twice. */
@@ -27,7 +29,7 @@ export interface KeyFile extends KeyStore {
  *
  * When the file does not exist, this proves at once that it can be written. Keys are never written over other keys:
  * `prepare()` and `save()` refuse a file that exists. The file holds the whole answer of `init` as JSON, and gets its
- * name only when every byte is on the disk.
+ * name only when every byte is on the disk. `load()` also reads what `operator init` prints, as text or JSON.
  *
  * Everything that opens the cluster is in this one file. Use it for laboratories, or on an encrypted disk that goes
  * into a safe. Elsewhere use `holderFiles`, so that only its holder can read each share.
@@ -64,17 +66,45 @@ export async function keyFile(path: string): Promise<KeyFile> {
     };
     if (!(await isSaved())) await publishKeys(text, { partial, path, isSaved });
   };
+  const loadMark = async (): Promise<KeyMark | undefined> => parseMark((await readOwnFields(path))?.['mark']);
+  const saveMark = async (mark: KeyMark): Promise<void> => {
+    const fields = await readOwnFields(path);
+    if (fields !== undefined)
+      await replaceFile(path, `${JSON.stringify({ ...fields, mark }, undefined, 2)}\n`);
+  };
 
   await nameLeftOver(path, readKeys);
   if (!(await isThere(path))) await prepare();
-  const file = Object.assign((keys: ClusterKeys): Promise<void> => save(keys), { prepare, save, load });
+  const file = Object.assign((keys: ClusterKeys): Promise<void> => save(keys), {
+    prepare,
+    save,
+    load,
+    saveMark,
+    loadMark,
+  });
   return Object.defineProperty(file, 'name', { value: path });
 }
 
 async function readKeys(path: string): Promise<ClusterKeys> {
+  return parseClusterKeys(await readText(path), path);
+}
+
+/** Returns the JSON that `save` wrote. The output of `operator init` is another format, and is never rewritten. */
+async function readOwnFields(path: string): Promise<Record<string, unknown> | undefined> {
+  if (!(await isThere(path))) return undefined;
+  const text = await readText(path);
+  try {
+    const fields = JSON.parse(text);
+    return 'keys' in fields || 'recovery_keys' in fields ? fields : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+async function readText(path: string): Promise<string> {
   const bytes = await readSmallFile(path, path, largestBytes);
   try {
-    return parseClusterKeys(decodeText(bytes, path), path);
+    return decodeText(bytes, path);
   } finally {
     bytes.fill(0);
   }

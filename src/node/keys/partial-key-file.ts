@@ -9,18 +9,31 @@ import { isPartialOf } from './partial-name.ts';
 const reservation = ' '.repeat(1 << 16);
 
 /**
- * Proves that keys can be written beside their file and read back, and keeps the room for them.
+ * Proves that keys can be written beside their file, read back and named, and keeps the room for them.
  *
  * @throws {@link InvalidInputError} when that fails.
  */
 export async function reservePartial(partial: string): Promise<void> {
   try {
+    await tryNaming(partial);
     await writeWhole(partial, reservation);
   } catch (cause) {
     await unlink(partial).catch(() => {});
     const { code } = cause as { code?: string };
     const reason = code === undefined ? (cause as Error).message : code;
     throw new InvalidInputError('keyFile', `${partial} cannot be written: ${reason}`, { cause });
+  }
+}
+
+/** Names an empty file in the way that {@link publishKeys} will. */
+async function tryNaming(partial: string): Promise<void> {
+  const [from, to] = ['x', 'y'].map(letter => partial.replace(/.(?=\.partial$)/, letter)) as [string, string];
+  try {
+    await writeWhole(from, ' ');
+    // A run that starts at the same time may have deleted it.
+    await giveName(from, to, refuseTaken).catch(unlessMissing);
+  } finally {
+    for (const name of [from, to]) await unlink(name).catch(() => {});
   }
 }
 

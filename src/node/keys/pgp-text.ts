@@ -18,7 +18,8 @@ export function readPgpKey(text: string, where: string): Buffer {
   const lines = (armored ?? text)
     .replaceAll('\r', '')
     .replace(/^[\s\S]*?\n[ \t]*\n/, '')
-    .split('\n');
+    .split('\n')
+    .map(line => line.trim());
   const base64 = lines
     .filter(line => armored === undefined || !line.startsWith('='))
     .join('')

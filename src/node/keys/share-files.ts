@@ -5,8 +5,8 @@ import type { HeldShare } from '../../lifecycle/index.ts';
 import { decodeText } from '../files/decode-text.ts';
 import { readSmallFile } from '../files/read-small-file.ts';
 
-/** A share as text has 67 bytes; this leaves room for spaces and UTF-16. */
-const largestBytes = 4096;
+/** A share as text has 67 bytes; this leaves room for a letter that is passed by mistake. */
+const largestBytes = 1 << 14;
 
 /**
  * Supplies key shares that their holders have opened, one from each file, to procedures that take shares from a source.
@@ -19,13 +19,17 @@ export async function* shareFiles(paths: Iterable<string>): AsyncGenerator<HeldS
     const bytes = await readSmallFile(path, path, largestBytes);
     const text = decodeText(bytes, path).trim();
     bytes.fill(0);
-    if (/^age-encryption|-----BEGIN/.test(text)) {
-      const command = path.endsWith('.asc') ? 'gpg -d' : 'age -d -i key.txt';
+    if (/^age-encryption|-----BEGIN/.test(text))
       throw new InvalidInputError(
         path,
-        `is still encrypted; its holder opens it with "${command} ${basename(path)}"`,
+        `is still encrypted; its holder opens it with "${commandFor(text, path)}"`,
       );
-    }
     yield { holder: basename(path), share: new Secret(text) };
   }
+}
+
+function commandFor(text: string, path: string): string {
+  if (text.includes('-----BEGIN PGP')) return `gpg -d ${basename(path)}`;
+  // age refuses a letter, which names the file to open instead.
+  return /age -d -i key\.txt \S+\.age/.exec(text)?.[0] ?? `age -d -i key.txt ${basename(path)}`;
 }

@@ -1,7 +1,7 @@
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { reveal, type Secret } from '../../core/secret.ts';
 import { waitFor } from '../../core/wait.ts';
-import { parseShare } from '../../shamir/share-text.ts';
+import { parsePastedShare } from './pasted-share.ts';
 import type { KeyShare, ShareSource } from './share-source.ts';
 
 /** A share that was read and can be one of this cluster. */
@@ -157,7 +157,7 @@ export class ShareIntake {
 
 function readShare(share: string | Secret, name: string): Uint8Array {
   try {
-    return parseShare(reveal(share));
+    return parsePastedShare(reveal(share));
   } catch (cause) {
     const reason = isVaultError(cause) ? cause.message.replace(/^\w+: /, '') : 'must be a string';
     throw new InvalidInputError(name, reason);

@@ -1,5 +1,6 @@
 import { Secret } from '../../core/secret.ts';
-import { formatShare, parseShare } from '../../shamir/share-text.ts';
+import { formatShare } from '../../shamir/share-text.ts';
+import { parsePastedShare } from '../shares/pasted-share.ts';
 import { ShareIntake } from '../shares/share-intake.ts';
 import type { HeldShare, KeyShare } from '../shares/share-source.ts';
 import { shareCheck } from './share-check.ts';
@@ -84,7 +85,7 @@ async function findMismatch(
   if (expected === undefined) return undefined;
   let share: Uint8Array;
   try {
-    share = parseShare(text);
+    share = parsePastedShare(text);
   } catch {
     return undefined; // whoever takes the share says what is wrong with it
   }

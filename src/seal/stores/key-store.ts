@@ -35,6 +35,10 @@ export interface KeyStore {
   saveMark?(mark: KeyMark): Promise<void>;
   /** The mark of the saved keys; `undefined` when it is unknown. */
   loadMark?(): Promise<KeyMark | undefined>;
+  /** Names the cluster that the keys will unseal. A store inside that cluster then refuses `prepare` and `save`. */
+  excludeCluster?(clusterId: string): Promise<void>;
+  /** Returns whether the keys that are there were saved for other people than those of this store. */
+  hasOtherHolders?(): Promise<boolean>;
 }
 
 /** The place holds keys already, so no others are written there. Nothing was changed. */

@@ -3,16 +3,15 @@ import { type Clock, systemClock } from '../../core/clock.ts';
 import { InvalidInputError, VaultError, type VaultErrorOptions } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { waitAtMost } from '../../core/wait.ts';
-import { compareKeys } from './compare-keys.ts';
+import { checkWait } from '../check-options.ts';
+import { compareShares } from '../marks/key-mark.ts';
+import { chooseKeys, type Found } from './choose-keys.ts';
 import { hideKeys } from './hide-keys.ts';
 import { type ClusterKeys, type KeyStore, KeysExistError } from './key-store.ts';
+import { type KeyStoreProblem, listProblems } from './store-problem.ts';
 import { checkStoreScheme } from './store-scheme.ts';
 
-/** What one of several stores did not do. Holds no secret. */
-export interface KeyStoreProblem {
-  readonly store: string;
-  readonly problem: string;
-}
+export type { KeyStoreProblem };
 
 export interface KeyStoresOptions {
   /** So many stores must have the keys. Default: all of them. */
@@ -81,6 +80,7 @@ export function keyStores(
   );
   if (stores.length === 0) throw new InvalidInputError('stores', 'must have at least one store');
   checkInteger('atLeast', atLeast, { min: 1, max: stores.length });
+  checkWait('timeoutMs', timeoutMs);
   refuseSamePlace(stores);
   refuseOtherSchemes(stores);
 
@@ -88,6 +88,17 @@ export function keyStores(
     Promise.all(stores.map(store => askOne(store, work, timeoutMs, clock)));
   const report = (problems: readonly KeyStoreProblem[]): void => {
     for (const problem of problems) notify(options.onProblem, problem);
+  };
+
+  /** Asks the stores that have the keys which `load` returns, or cannot be read. An outvoted store has another mark. */
+  const askAgreeing = async <Value>(work: (store: KeyStore) => Promise<Value> | undefined) => {
+    const found = foundIn(await ask(store => store.load()));
+    const { keys, others } = found.length > 0 ? chooseKeys(found, atLeast) : { keys: {}, others: [] };
+    const answers = await ask(async store =>
+      others.some(other => other.store === store.name) ? undefined : await work(store),
+    );
+    report(problemsOf(answers, keys));
+    return answers.flatMap(({ value }) => value ?? []);
   };
 
   return {
@@ -106,10 +117,11 @@ export function keyStores(
       refuseOtherSchemes(stores);
       const problems = problemsOf(answers, {});
       const taken = answers.find(({ error }) => (error as Error | undefined)?.name === 'KeysExistError');
-      if (taken !== undefined) throw new KeysExistError('keyStores', list(problems), { cause: taken.error });
+      if (taken !== undefined)
+        throw new KeysExistError('keyStores', listProblems(problems), { cause: taken.error });
       if (stores.length - problems.length < atLeast) {
         const ready = stores.length - problems.length;
-        const message = `${ready} of ${stores.length} stores can take keys and ${atLeast} are needed: ${list(problems)}`;
+        const message = `${ready} of ${stores.length} stores can take keys and ${atLeast} are needed: ${listProblems(problems)}`;
         throw new InvalidInputError('keyStores', message);
       }
       report(problems);
@@ -121,23 +133,21 @@ export function keyStores(
       if (stored.length >= atLeast) return report(problems);
       const have = stored.length === 0 ? 'no store has the keys' : `only ${stored.join(', ')} has the keys`;
       throw new KeysNotStoredError(
-        `keyStores: ${have}, and ${atLeast} must: ${list(problems)}. Keep the keys, repair the stores and save the same keys again`,
+        `keyStores: ${have}, and ${atLeast} must: ${listProblems(problems)}. Keep the keys, repair the stores and save the same keys again`,
         { stored, unknown: answers.filter(({ late }) => late).map(({ store }) => store) },
       );
     },
     async load() {
       const answers = await ask(store => store.load());
       const problems = problemsOf(answers, {});
-      const found = answers.flatMap(({ store, value }) =>
-        value === undefined ? [] : [{ store, keys: value }],
-      );
+      const found = foundIn(answers);
       if (found.length === 0) {
         // With fewer stores silent than that, no complete set can be hidden in them.
         if (problems.length < atLeast) {
           report(problems);
           return undefined;
         }
-        const message = `keyStores: too few stores answered to know whether there are keys: ${list(problems)}`;
+        const message = `keyStores: too few stores answered to know whether there are keys: ${listProblems(problems)}`;
         throw new VaultError('NOT_CONVERGED', message, { retryable: true });
       }
       const { keys, others } = chooseKeys(found, atLeast);
@@ -149,6 +159,20 @@ export function keyStores(
       ]);
       return keys;
     },
+    async saveMark(mark) {
+      await askAgreeing(store => store.saveMark?.(mark));
+    },
+    async loadMark() {
+      const marks = await askAgreeing(store => store.loadMark?.());
+      if (marks.some(one => marks.some(other => compareShares(one, other) === 'different'))) return undefined;
+      return marks.find(mark => mark.generation !== undefined) ?? marks[0];
+    },
+    async excludeCluster(clusterId) {
+      await ask(async store => await store.excludeCluster?.(clusterId));
+    },
+    async hasOtherHolders() {
+      return (await ask(async store => await store.hasOtherHolders?.())).some(({ value }) => value);
+    },
   };
 }
 
@@ -159,7 +183,7 @@ function opening(store: Promise<KeyStore>, at: number): KeyStore {
     opened => {
       open = opened;
     },
-    () => {}, // told by whatever is asked of it
+    () => {}, // each method throws it
   );
   return {
     get name() {
@@ -174,6 +198,10 @@ function opening(store: Promise<KeyStore>, at: number): KeyStore {
     prepare: async () => await (await store).prepare(),
     save: async keys => await (await store).save(keys),
     load: async () => await (await store).load(),
+    saveMark: async mark => await (await store).saveMark?.(mark),
+    loadMark: async () => await (await store).loadMark?.(),
+    excludeCluster: async clusterId => await (await store).excludeCluster?.(clusterId),
+    hasOtherHolders: async () => (await (await store).hasOtherHolders?.()) ?? false,
   };
 }
 
@@ -218,41 +246,6 @@ function problemsOf(answers: readonly Answer<unknown>[], keys: ClusterKeys): Key
     }));
 }
 
-function list(problems: readonly KeyStoreProblem[]): string {
-  return problems
-    .map(({ store, problem }) => (problem.includes(store) ? problem : `${store}: ${problem}`))
-    .join('; ');
-}
-
-interface Found {
-  readonly store: string;
-  readonly keys: ClusterKeys;
-}
-
-/** The keys that all, or else enough, stores agree on. */
-function chooseKeys(
-  found: readonly Found[],
-  atLeast: number,
-): { readonly keys: ClusterKeys; readonly others: readonly KeyStoreProblem[] } {
-  const groups: Found[][] = [];
-  for (const one of found) {
-    const group = groups.find(([first]) => compareKeys((first as Found).keys, one.keys) === undefined);
-    if (group === undefined) groups.push([one]);
-    else group.push(one);
-  }
-  groups.sort((one, other) => other.length - one.length);
-  const [best = [], second] = groups;
-  const [first] = best as [Found];
-  const others = found
-    .filter(one => !best.includes(one))
-    .map(({ store, keys }) => ({ store, problem: compareKeys(first.keys, keys) as string }));
-  if (second !== undefined && (best.length < atLeast || best.length === second.length)) {
-    throw new VaultError(
-      'SHARES_INCONSISTENT',
-      `keyStores: the stores hold different keys. Compared with ${first.store}: ${list(others)}. ` +
-        'Find out which set opens the cluster, and move the others away',
-    );
-  }
-  const token = best.find(({ keys }) => keys.root_token !== undefined)?.keys.root_token;
-  return { keys: { ...first.keys, ...(token !== undefined && { root_token: token }) }, others };
+function foundIn(answers: readonly Answer<ClusterKeys | undefined>[]): Found[] {
+  return answers.flatMap(({ store, value }) => (value === undefined ? [] : [{ store, keys: value }]));
 }

@@ -1,6 +1,8 @@
 import { fromBase64, toBase64, toHex } from '../../core/bytes.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { withoutColours } from '../shares/pasted-share.ts';
 import type { ClusterKeys } from './key-store.ts';
+import { findPrintedKeys } from './printed-keys.ts';
 
 /** How the command line tools (`operator init -format=json`) name what the API returns. */
 const otherNames = {
@@ -14,10 +16,10 @@ const otherNames = {
 const shareBytes = 33;
 
 /**
- * Reads the keys of a cluster from JSON: the answer of `init`, or what `bao operator init -format=json` and
- * `vault operator init -format=json` print.
+ * Reads the keys of a cluster from the answer of `init`, or from what `bao operator init` and `vault operator init`
+ * print, as text or as JSON.
  *
- * Every share stands there twice, in hex and in base64. Both are compared, so that a damaged share is found here and
+ * JSON has every share twice, in hex and in base64. Both are compared, so that a damaged share is found here and
  * not by the server.
  *
  * @param where - names the file or the place, for errors.
@@ -26,10 +28,11 @@ const shareBytes = 33;
 export function parseClusterKeys(text: string, where: string): ClusterKeys {
   let value: unknown;
   try {
-    value = JSON.parse(text);
+    value = JSON.parse(withoutColours(text).trim());
   } catch {
+    value = findPrintedKeys(text, where);
     // The parser's own message quotes the text.
-    throw new InvalidInputError(where, whyNotJson(text));
+    if (value === undefined) throw new InvalidInputError(where, whyNotJson(text));
   }
   return checkClusterKeys(value, where);
 }
@@ -55,9 +58,9 @@ export function checkClusterKeys(value: unknown, where: string): ClusterKeys {
 
 function whyNotJson(text: string): string {
   if (text.trim() === '') return 'is empty';
-  if (!text.trimStart().startsWith('{')) return 'is not JSON';
+  if (!text.trimStart().startsWith('{')) return 'is not JSON, and not what "operator init" prints';
   return text.trimEnd().endsWith('}')
-    ? 'is damaged: it is no valid JSON'
+    ? 'is damaged: it is not valid JSON'
     : 'is cut off: its end is missing. Look for another copy';
 }
 
@@ -112,7 +115,7 @@ function decode(
   try {
     bytes = decoder(text.trim());
   } catch {
-    // told below
+    // reported below
   }
   if (bytes === undefined || bytes.length === 0)
     throw new InvalidInputError(where, `${name} is damaged: it is not the text of a key share`);

@@ -1,6 +1,8 @@
 import type { VaultClient } from '../../client.ts';
+import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
+import { type KeyMark, parseMark } from '../marks/key-mark.ts';
 import { compareKeys } from './compare-keys.ts';
 import { type ClusterKeys, type KeyStore, KeysExistError } from './key-store.ts';
 import { checkClusterKeys } from './parse-cluster-keys.ts';
@@ -13,6 +15,7 @@ interface Content {
   /** For check-and-set; 0 when there never was anything. */
   readonly version: number;
   readonly keys: ClusterKeys | undefined;
+  readonly mark?: KeyMark | undefined;
 }
 
 /**
@@ -25,10 +28,11 @@ interface Content {
  * Wire: `POST /{kv2}/data/{path}`, `GET /{kv2}/data/{path}`. Token: create, update and read on that path. Retried: yes;
  * after a lost answer it reads first.
  *
- * @param vault - a client of the other cluster, with a token. The cluster that the keys open cannot keep them: when it
- *   is sealed, nobody can read them.
+ * @param source - A client or session of the other cluster, with a token. The cluster that the keys open cannot keep them: when it
+ *   is sealed, nobody can read them. `rekeyCluster` refuses that.
  */
-export function vaultKeyStore(vault: VaultClient, mount: string, path: string): KeyStore {
+export function vaultKeyStore(source: ClientOrSession<VaultClient>, mount: string, path: string): KeyStore {
+  const vault = clientOf(source);
   const kv = vault.kv(mount);
   const place = `${mount.replace(/\/+$/, '')}/${path.replace(/^\/+/, '')}`;
   const name = `${vault.nodes[0]} ${place}`;
@@ -45,7 +49,11 @@ export function vaultKeyStore(vault: VaultClient, mount: string, path: string): 
       throw new KeysExistError(name, problem);
     }
     const free = data['reserved_for'] === reserved.reserved_for;
-    return { version: metadata.version, keys: free ? undefined : checkClusterKeys(data, name) };
+    return {
+      version: metadata.version,
+      keys: free ? undefined : checkClusterKeys(data, name),
+      mark: parseMark(data['mark']),
+    };
   };
 
   /** Writes what may only take the place of a reservation, and returns when it can be read. */
@@ -77,18 +85,45 @@ export function vaultKeyStore(vault: VaultClient, mount: string, path: string): 
     });
   };
 
+  let excluded: string | undefined;
+  const refuseOwnCluster = async (): Promise<void> => {
+    if (excluded === undefined) return;
+    if ((await vault.withNamespace('').sys.sealStatus()).cluster_id !== excluded) return;
+    throw new InvalidInputError(
+      name,
+      'is inside the cluster that the keys unseal, so nobody could read them after a restart; use a client of another cluster',
+    );
+  };
+
   return {
     name,
+    async excludeCluster(clusterId) {
+      excluded = clusterId;
+    },
     async prepare() {
+      await refuseOwnCluster();
       const { keys, version } = await look();
       if (keys !== undefined) throw taken(name);
       await write(reserved, now => now.keys === undefined && now.version > version);
+      if (version > 0) return;
+      // That needed "create", and the keys will need "update". This write proves the right and changes nothing.
+      await kv.write(path, reserved, { cas: 0 }).catch((error: unknown) => {
+        if (!isVaultError(error, 'CHECK_AND_SET_FAILED')) throw error;
+      });
     },
     async save(keys) {
+      await refuseOwnCluster();
       await write(keys, now => now.keys !== undefined && compareKeys(keys, now.keys) === undefined);
     },
     async load() {
       return (await look()).keys;
+    },
+    async saveMark(mark) {
+      const { keys, version } = await look();
+      if (keys !== undefined) await kv.write(path, { ...keys, mark: parseMark(mark) }, { cas: version });
+    },
+    async loadMark() {
+      return (await look()).mark;
     },
   };
 }

@@ -14,13 +14,12 @@ import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
-import { openAge } from '../../../src/node/keys/age/age-file.ts';
-import { readIdentity } from '../../../src/node/keys/age/x25519.ts';
 import { holderFiles } from '../../../src/node/keys/holder-files.ts';
 import { readHolderList } from '../../../src/node/keys/holder-list.ts';
 import type { AgeHolder } from '../../../src/node/keys/holders.ts';
 import { failure } from '../../failure.ts';
 import { AgeKey, needsAge } from './age/age-tool.ts';
+import { openAge, readIdentity } from './age/open-age.ts';
 
 /** Pairs that the real age-keygen made. */
 const pairs = [

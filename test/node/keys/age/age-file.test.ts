@@ -1,8 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { expect, it } from 'vitest';
-import { openAge, sealAge } from '../../../../src/node/keys/age/age-file.ts';
-import { isSameRecipient, readIdentity, readRecipient } from '../../../../src/node/keys/age/x25519.ts';
+import { sealAge } from '../../../../src/node/keys/age/age-file.ts';
+import { isSameRecipient, readRecipient } from '../../../../src/node/keys/age/x25519.ts';
 import { AgeKey, needsAge } from './age-tool.ts';
+import { openAge, readIdentity } from './open-age.ts';
 
 // The pair that the specification of the format prints.
 const secret = 'AGE-SECRET-KEY-1GFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPQ4EGAEX';

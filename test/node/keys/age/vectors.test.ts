@@ -2,8 +2,7 @@ import { createHash } from 'node:crypto';
 import { inflateSync } from 'node:zlib';
 import * as published from 'cctv-age';
 import { expect, it } from 'vitest';
-import { openAge } from '../../../../src/node/keys/age/age-file.ts';
-import { readIdentity } from '../../../../src/node/keys/age/x25519.ts';
+import { openAge, readIdentity } from './open-age.ts';
 
 /** What the authors of the format call a failure, and how we call it. */
 const words: Readonly<Record<string, RegExp>> = {

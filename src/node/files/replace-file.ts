@@ -1,0 +1,30 @@
+import { randomBytes } from 'node:crypto';
+import { open, readFile, realpath, rename, stat, unlink } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { syncFile, syncFolder } from './disk-file.ts';
+
+/** Replaces the text of a file, and keeps its owner and mode. The old text stays until the new one was read back. */
+export async function replaceFile(path: string, text: string): Promise<void> {
+  const target = await realpath(path);
+  const { mode, uid, gid } = await stat(target);
+  const partial = `${target}.${randomBytes(4).toString('hex')}.partial`;
+  const file = await open(partial, 'wx', 0o600);
+  try {
+    try {
+      const made = await stat(partial);
+      if (made.uid !== uid || made.gid !== gid) await file.chown(uid, gid);
+      if (made.mode !== mode) await file.chmod(mode);
+      await file.writeFile(text);
+      await syncFile(file);
+    } finally {
+      await file.close();
+    }
+    if ((await readFile(partial, 'utf8')) !== text)
+      throw new Error(`${partial} does not read back as it was written`);
+    await rename(partial, target);
+  } catch (error) {
+    await unlink(partial).catch(() => {});
+    throw error;
+  }
+  await syncFolder(dirname(target)).catch(() => {});
+}

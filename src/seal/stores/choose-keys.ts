@@ -1,0 +1,37 @@
+import { VaultError } from '../../core/errors.ts';
+import { compareKeys } from './compare-keys.ts';
+import type { ClusterKeys } from './key-store.ts';
+import { type KeyStoreProblem, listProblems } from './store-problem.ts';
+
+export interface Found {
+  readonly store: string;
+  readonly keys: ClusterKeys;
+}
+
+/** The keys that all, or else enough, stores agree on. */
+export function chooseKeys(
+  found: readonly Found[],
+  atLeast: number,
+): { readonly keys: ClusterKeys; readonly others: readonly KeyStoreProblem[] } {
+  const groups: Found[][] = [];
+  for (const one of found) {
+    const group = groups.find(([first]) => compareKeys((first as Found).keys, one.keys) === undefined);
+    if (group === undefined) groups.push([one]);
+    else group.push(one);
+  }
+  groups.sort((one, other) => other.length - one.length);
+  const [best = [], second] = groups;
+  const [first] = best as [Found];
+  const others = found
+    .filter(one => !best.includes(one))
+    .map(({ store, keys }) => ({ store, problem: compareKeys(first.keys, keys) as string }));
+  if (second !== undefined && (best.length < atLeast || best.length === second.length)) {
+    throw new VaultError(
+      'SHARES_INCONSISTENT',
+      `keyStores: the stores hold different keys. Compared with ${first.store}: ${listProblems(others)}. ` +
+        'Find out which set opens the cluster, and move the others away',
+    );
+  }
+  const token = best.find(({ keys }) => keys.root_token !== undefined)?.keys.root_token;
+  return { keys: { ...first.keys, ...(token !== undefined && { root_token: token }) }, others };
+}

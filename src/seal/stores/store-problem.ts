@@ -1,0 +1,11 @@
+/** What one of several stores did not do. Holds no secret. */
+export interface KeyStoreProblem {
+  readonly store: string;
+  readonly problem: string;
+}
+
+export function listProblems(problems: readonly KeyStoreProblem[]): string {
+  return problems
+    .map(({ store, problem }) => (problem.includes(store) ? problem : `${store}: ${problem}`))
+    .join('; ');
+}
