@@ -1,11 +1,12 @@
 /** What happens while people supply their key shares. Holds no secret. */
-export type CeremonyEvent =
-  /** A share was taken. */
+export type CeremonyEvent = { readonly at?: Date } & /** A share was taken. */
+(
   | { readonly type: 'share'; readonly holder: string; readonly taken: number; readonly needed: number }
-  /** What was supplied can be no share of this cluster, and was not sent; the source is asked for another. */
+  /** The input cannot be a share of this cluster, and was not sent; the source is asked for another. */
   | { readonly type: 'unusable'; readonly problem: string; readonly taken: number; readonly needed: number }
   /** A step of the procedure was done. */
-  | { readonly type: 'step'; readonly step: CeremonyStep; readonly detail: string };
+  | { readonly type: 'step'; readonly step: CeremonyStep; readonly detail: string }
+);
 
 export type CeremonyStep =
   | 'leader-changed'

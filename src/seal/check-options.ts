@@ -8,7 +8,10 @@ export function checkWait(where: string, value: number | undefined): void {
 }
 
 /** Checks what all procedures with keys have in common. None has a dry run, and none wraps its result. */
-export function checkOptions(options: object & { readonly timeoutMs?: number | undefined }): void {
+export function checkOptions(options: {
+  readonly signal?: unknown;
+  readonly timeoutMs?: number | undefined;
+}): void {
   refuseOptions(options, 'planOnly', 'wrapTtl');
   checkWait('timeoutMs', options.timeoutMs);
 }

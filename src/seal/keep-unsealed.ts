@@ -1,20 +1,25 @@
 import type { VaultClient } from '../client.ts';
 import { eachNode } from '../cluster/ask-nodes.ts';
 import { oneNode } from '../cluster/one-node.ts';
+import { type ClientOrSession, clientOf } from '../core/client-of.ts';
+import { eitherSignal } from '../core/either-signal.ts';
 import { InvalidInputError, isVaultError } from '../core/errors.ts';
 import { isError } from '../core/is-error.ts';
 import { notify } from '../core/notify.ts';
 import { sleep } from '../core/wait.ts';
+import { checkOptions, checkWait } from './check-options.ts';
+import { RefusedSets } from './shares/refused-sets.ts';
 import type { ShareSource } from './shares/share-source.ts';
-import { unsealNode } from './unseal-node.ts';
+import { unsealOnce } from './unseal-node.ts';
 
 /** What happened to a node. Holds no secret. */
-export type KeepUnsealedEvent =
+export type KeepUnsealedEvent = { readonly at?: Date } & (
   | { readonly type: 'opened'; readonly node: string; readonly wrongShares: readonly string[] }
   /** It is sealed and stays so, until someone unseals it by hand. */
   | { readonly type: 'held'; readonly node: string; readonly reason: HoldReason }
-  /** It could not be opened; the next try is after the next look. */
-  | { readonly type: 'failed'; readonly node: string; readonly error: unknown };
+  /** It could not be opened; the shares are read again at the next poll. */
+  | { readonly type: 'failed'; readonly node: string; readonly error: unknown }
+);
 
 export type HoldReason =
   /** It was sealed while its process ran: by a person, or by the server itself for its protection. */
@@ -33,24 +38,27 @@ export interface KeepUnsealedOptions {
    * sealed on purpose before this began: keep the answer where it outlives both, such as a file or a flag in your alerting.
    */
   readonly hold: (node: string) => boolean | Promise<boolean>;
-  /** Ends it. */
+  /** Stops it, as `close()` does. */
   readonly signal?: AbortSignal | undefined;
-  /** Time between two looks. Default 1000; a restart that is shorter than that is taken for a seal on purpose. */
+  /** Time between two polls. Default 1000; a restart that is shorter than that is taken for a seal on purpose. */
   readonly intervalMs?: number | undefined;
   readonly onEvent?: ((event: KeepUnsealedEvent) => void) | undefined;
 }
 
 /**
- * Unseals nodes that were restarted, until it is aborted. Nodes that were sealed on purpose stay sealed.
+ * Unseals nodes that were restarted, until it is closed or aborted. Nodes that were sealed on purpose stay sealed.
  *
  * The server does not say whether a node was sealed or restarted. Its process shows the difference: a node that was open,
  * then was gone, and came back sealed was restarted. Gone means that its port, host or name was not there, or that it did
  * not answer for 10 s. One that answers all the time and is sealed was sealed on purpose; it is held until it was open
- * again. A node that is sealed at the first look, or while it is cut off from this process, is protected only by `hold`.
+ * again. A node that is sealed at the first poll, or while it is cut off from this process, is protected only by `hold`.
+ *
+ * Shares that a node has refused are sent again only after a restart, or after five minutes while nobody is unsealing it.
+ * The result is a promise that also has `close()`. It keeps the process alive.
  *
  * Whoever can run this can open the cluster: keep it, and the shares, away from the machines of the nodes.
  *
- * Wire: `GET /sys/seal-status` on each node, and what {@link unsealNode} sends. Token: none. Retried: at the next look.
+ * Wire: `GET /sys/seal-status` on each node, and what {@link unsealNode} sends. Token: none. Retried: at the next poll.
  *
  * @param nodes - one client for each node, or one that knows them all.
  *
@@ -69,10 +77,29 @@ export interface KeepUnsealedOptions {
  * await keepUnsealed(vault, { shares: () => storedShares(keyStore), hold: () => false });
  * ```
  */
-export async function keepUnsealed(
-  nodes: VaultClient | readonly VaultClient[],
+export function keepUnsealed(
+  nodes: Nodes,
   options: KeepUnsealedOptions,
+): Promise<void> & AsyncDisposable & { close(): Promise<void> } {
+  const closing = new AbortController();
+  const running = keepAllUnsealed(nodes, options, closing.signal);
+  const close = async (): Promise<void> => {
+    closing.abort();
+    await running;
+  };
+  return Object.assign(running, { close, [Symbol.asyncDispose]: close });
+}
+
+type Nodes = ClientOrSession<VaultClient> | readonly ClientOrSession<VaultClient>[];
+
+async function keepAllUnsealed(
+  nodes: Nodes,
+  options: KeepUnsealedOptions,
+  closed: AbortSignal,
 ): Promise<void> {
+  const clients = Array.isArray(nodes)
+    ? nodes.map((node, at) => clientOf<VaultClient>(node, `nodes[${at}]`))
+    : eachNode(clientOf(nodes as ClientOrSession<VaultClient>, 'nodes'));
   if (typeof options?.hold !== 'function') {
     throw new InvalidInputError(
       'hold',
@@ -85,44 +112,71 @@ export async function keepUnsealed(
       'can be read only once, and every restart needs them; pass a function, such as () => storedShares(keyStore)',
     );
   }
-  await Promise.all(eachNode(nodes).map(node => keepOneUnsealed(node, options)));
+  checkOptions(options);
+  checkWait('intervalMs', options.intervalMs);
+  const { signal, forget } = eitherSignal(closed, options.signal);
+  await Promise.all(clients.map(node => keepOneUnsealed(node, options, signal))).finally(forget);
 }
 
 /** A host that reboots may just drop packets. A shorter silence may be a node that is busy sealing itself. */
 const rebootMs = 10_000;
 
+/** Good shares are refused too when somebody enters a wrong one between them, so a refusal is not final. */
+const retryRefusedMs = 300_000;
+
 /** No process listens, the host is down, or its name is gone, as that of a deleted pod is. */
 const goneCodes: readonly unknown[] = ['ECONNREFUSED', 'EHOSTUNREACH', 'EHOSTDOWN', 'ENOTFOUND'];
 
-/** What is known of a node from earlier looks. */
+/** What is known of a node from earlier polls. */
 type Seen = 'nothing' | 'open' | 'away' | 'held';
 
-async function keepOneUnsealed(vault: VaultClient, options: KeepUnsealedOptions): Promise<void> {
-  const { signal, intervalMs = 1000, onEvent } = options;
+async function keepOneUnsealed(
+  vault: VaultClient,
+  options: KeepUnsealedOptions,
+  signal: AbortSignal,
+): Promise<void> {
+  const { intervalMs = 1000, onEvent } = options;
   const node = oneNode(vault, 'keepUnsealed');
+  const refused = new RefusedSets(vault.clock);
+  const report = (event: KeepUnsealedEvent): void =>
+    notify(onEvent, { ...event, at: new Date(vault.clock.nowMs()) });
   let seen: Seen = 'nothing';
   let heldFor: HoldReason | undefined;
   let silentSinceMs: number | undefined;
   const hold = (reason: HoldReason): void => {
-    if (heldFor !== reason) notify(onEvent, { type: 'held', node, reason });
+    if (heldFor !== reason) report({ type: 'held', node, reason });
     heldFor = reason;
   };
-  while (signal?.aborted !== true) {
+  const open = async (): Promise<boolean> => {
+    const { shares } = options;
+    try {
+      const source = typeof shares === 'function' ? await shares() : shares;
+      const { wrongShares } = await unsealOnce(vault, source, { signal }, refused);
+      report({ type: 'opened', node, wrongShares });
+      return true;
+    } catch (error) {
+      if (!isVaultError(error, 'ABORTED')) report({ type: 'failed', node, error });
+      return false;
+    }
+  };
+  while (!signal.aborted) {
     const askedMs = vault.clock.monotonicMs();
     const state = await lookAt(vault, signal);
     silentSinceMs = state === 'silent' ? (silentSinceMs ?? askedMs) : undefined;
     const silentMs = silentSinceMs === undefined ? 0 : vault.clock.monotonicMs() - silentSinceMs;
+    if (state === 'open' || state === 'away') refused.forget();
+    if (state === 'sealed') refused.forget(retryRefusedMs);
     if (state === 'open') {
       seen = 'open';
       heldFor = undefined;
     } else if (state === 'away' || silentMs >= rebootMs) {
       // A restart does not undo a seal on purpose.
       if (seen === 'open') seen = 'away';
-    } else if (state === 'sealed') {
+    } else if (state === 'sealed' || state === 'unsealing') {
       if (seen === 'open') seen = 'held';
       if (seen === 'held') hold('sealed-while-running');
       else if (await mustHold(options, node)) hold('hold');
-      else if (await open(vault, node, options)) seen = 'open';
+      else if (await open()) seen = 'open';
     }
     try {
       await sleep(vault.clock, intervalMs, { signal, where: 'keepUnsealed' });
@@ -137,12 +191,16 @@ async function keepOneUnsealed(vault: VaultClient, options: KeepUnsealedOptions)
 async function lookAt(
   vault: VaultClient,
   signal: AbortSignal | undefined,
-): Promise<'open' | 'sealed' | 'away' | 'silent' | 'unclear'> {
+): Promise<'open' | 'sealed' | 'unsealing' | 'away' | 'silent' | 'unclear'> {
   try {
     const call = { signal, timeoutMs: 3000, repeat: 'never' } as const;
-    const { initialized, sealed, removed_from_cluster } = await vault.request('GET /sys/seal-status', call);
+    const { initialized, sealed, progress, removed_from_cluster } = await vault.request(
+      'GET /sys/seal-status',
+      call,
+    );
     if (!sealed) return 'open';
-    return initialized && removed_from_cluster !== true ? 'sealed' : 'unclear';
+    if (!initialized || removed_from_cluster === true) return 'unclear';
+    return progress > 0 ? 'unsealing' : 'sealed';
   } catch (error) {
     if (!isVaultError(error)) throw error;
     if (isGone(error)) return 'away';
@@ -163,18 +221,5 @@ async function mustHold({ hold }: KeepUnsealedOptions, node: string): Promise<bo
     return (await hold(node)) !== false;
   } catch {
     return true;
-  }
-}
-
-async function open(vault: VaultClient, node: string, options: KeepUnsealedOptions): Promise<boolean> {
-  const { shares, signal, onEvent } = options;
-  try {
-    const source = typeof shares === 'function' ? await shares() : shares;
-    const { wrongShares } = await unsealNode(vault, source, { signal });
-    notify(onEvent, { type: 'opened', node, wrongShares });
-    return true;
-  } catch (error) {
-    if (!isVaultError(error, 'ABORTED')) notify(onEvent, { type: 'failed', node, error });
-    return false;
   }
 }

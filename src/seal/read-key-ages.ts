@@ -1,5 +1,6 @@
 import type { VaultClient } from '../client.ts';
 import { onActiveNode } from '../cluster/active-node.ts';
+import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import {
   type FindRootTokensOptions,
   findRootTokens,
@@ -32,7 +33,11 @@ export interface KeyAges {
  * Wire: `GET /sys/key-status`, `GET /sys/policies/acl/{name}`, and what {@link findRootTokens} sends. Token: read, and
  * what that one needs. Retried: yes.
  */
-export async function readKeyAges(vault: VaultClient, options: ReadKeyAgesOptions = {}): Promise<KeyAges> {
+export async function readKeyAges(
+  source: ClientOrSession<VaultClient>,
+  options: ReadKeyAgesOptions = {},
+): Promise<KeyAges> {
+  const vault = clientOf(source);
   const { signal, datePolicy } = options;
   return await onActiveNode(vault, { where: 'readKeyAges', signal }, async leader => {
     const { term, install_time, encryptions } = await leader.sys.keyStatus({ signal });

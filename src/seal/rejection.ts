@@ -8,10 +8,10 @@ export function explainRejection(
   { ofAnotherKey, ofThreshold }: NoWorkingShares,
 ): string {
   if (ofAnotherKey) {
-    return `all ${given} shares belong together, but not to this cluster: they are of another one, or older than the last rekey`;
+    return `all ${given} shares belong together, but not to this cluster: they are from another one, older than the last rekey, or newer than a restored backup`;
   }
   if (ofThreshold !== undefined) {
-    return `the ${given} shares belong together with a threshold of ${ofThreshold}, and the node counts to ${threshold}. It was running during the last rekey and has not read the new threshold: restart its process, then unseal it. If it was restarted already, it was killed in the middle of the rekey: delete its data directory and join it again`;
+    return `the ${given} shares belong together with a threshold of ${ofThreshold}, and the node counts to ${threshold}: they are from another rekey or another cluster`;
   }
   const which = `at least one of the ${given} is mistyped, of another cluster, or older than the last rekey`;
   if (threshold === 1) return which;
@@ -19,6 +19,10 @@ export function explainRejection(
     ? `${which}; given ${threshold + 1} or more, this finds one that is wrong and leaves it out`
     : `${which}, and no ${threshold} of them work together; add shares`;
 }
+
+/** A sealed node knows only its own disk, which may be behind the cluster. */
+export const missedRekeyAdvice =
+  'A node that missed a rekey or a restore needs the previous shares once. If it was running during a rekey to another threshold, restart its process first. Keep its data and all shares';
 
 /** Whether the server itself looked at the shares: OpenBao refuses them by 400, Vault by 500, and proxies fail by others. */
 export function isJudgement(error: VaultError & { readonly status?: number }): boolean {

@@ -1,8 +1,10 @@
 import type { VaultClient } from '../client.ts';
 import { activeNode } from '../cluster/active-node.ts';
+import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import { pollUntil } from '../core/poll.ts';
 import type { KeyStatus } from '../sys/routes.ts';
 import { sysKeys } from '../sys/sys-keys.ts';
+import { checkOptions } from './check-options.ts';
 
 export interface RotateKeyringOptions {
   readonly signal?: AbortSignal | undefined;
@@ -18,9 +20,11 @@ export interface RotateKeyringOptions {
  * Retried: the rotation only if nothing was sent.
  */
 export async function rotateKeyring(
-  vault: VaultClient,
+  source: ClientOrSession<VaultClient>,
   options: RotateKeyringOptions = {},
 ): Promise<KeyStatus> {
+  const vault = clientOf(source);
+  checkOptions(options);
   const { signal, timeoutMs = 60_000 } = options;
   const where = 'rotateKeyring';
   const node = await activeNode(vault, { where, signal, timeoutMs });

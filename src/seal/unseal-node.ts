@@ -1,14 +1,17 @@
 import type { VaultClient } from '../client.ts';
 import { oneNode } from '../cluster/one-node.ts';
+import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import { isVaultError, VaultError } from '../core/errors.ts';
 import { isError } from '../core/is-error.ts';
 import { notify } from '../core/notify.ts';
 import { pollUntil } from '../core/poll.ts';
 import { formatShare } from '../shamir/share-text.ts';
 import type { SealStatus } from '../sys/routes.ts';
+import { checkOptions } from './check-options.ts';
 import { SharesRejectedError } from './errors.ts';
-import { explainRejection } from './rejection.ts';
+import { explainRejection, missedRekeyAdvice } from './rejection.ts';
 import { findWorkingShares, type Tried } from './shares/find-working-shares.ts';
+import type { RefusedSets } from './shares/refused-sets.ts';
 import { ShareIntake, type TakenShare } from './shares/share-intake.ts';
 import type { ShareSource } from './shares/share-source.ts';
 
@@ -17,6 +20,10 @@ export interface UnsealProgress {
   /** Shares that count so far: those the node holds, or those taken from a source that supplies them one by one. */
   readonly progress: number;
   readonly threshold: number;
+  /** The shares that count; `total` once the node is unsealed. */
+  readonly done?: number;
+  /** The threshold. */
+  readonly total?: number;
   readonly sealed: boolean;
   /** Why the last share from the source could not be used. It was not sent; the source is asked for another. */
   readonly refused?: string | undefined;
@@ -50,7 +57,7 @@ export interface UnsealedNode extends SealStatus {
  *
  * Wire: `GET /sys/seal-status`, `PUT /sys/unseal`. Token: none. Retried: a share only if nothing was sent.
  *
- * @param vault - speaks to exactly one node.
+ * @param source - speaks to exactly one node.
  * @param shares - hex or base64, at least as many as the threshold.
  * @throws {@link InvalidInputError} before anything is sent: a share that cannot be one, the same holder twice,
  *   too few.
@@ -69,9 +76,21 @@ export interface UnsealedNode extends SealStatus {
  * ```
  */
 export async function unsealNode(
-  vault: VaultClient,
+  source: ClientOrSession<VaultClient>,
   shares: ShareSource,
   options: UnsealNodeOptions = {},
+): Promise<UnsealedNode> {
+  const vault = clientOf(source);
+  checkOptions(options);
+  return await unsealOnce(vault, shares, options);
+}
+
+/** Does the work of {@link unsealNode}. It sends no set of shares that is `known` to be refused. */
+export async function unsealOnce(
+  vault: VaultClient,
+  shares: ShareSource,
+  options: UnsealNodeOptions,
+  known?: RefusedSets,
 ): Promise<UnsealedNode> {
   const { signal, onProgress, timeoutMs = 60_000 } = options;
   const node = oneNode(vault, 'unsealNode');
@@ -87,6 +106,8 @@ export async function unsealNode(
       node,
       progress,
       threshold,
+      done: progress,
+      total: threshold,
       sealed: true,
       ...(refused !== undefined && { refused }),
     });
@@ -109,12 +130,16 @@ export async function unsealNode(
       // Shares from a source were counted when they came.
       onProgress: progress => (fromSource && progress.sealed ? undefined : onProgress?.(progress)),
     });
-    const found = await findWorkingShares(intake, threshold, chosen => attempt.submit(chosen));
+    const found = await findWorkingShares(
+      intake,
+      threshold,
+      chosen => known?.unlessKnown(chosen, () => attempt.submit(chosen)) ?? attempt.submit(chosen),
+    );
     if (found.good === undefined) {
       const why = explainRejection(intake.taken.length, threshold, found);
       throw new SharesRejectedError(
         node,
-        `unsealNode: ${node} refused the key that the shares make: ${why}`,
+        `unsealNode: ${node} refused the key that the shares make: ${why}. ${missedRekeyAdvice}`,
         {
           cause: attempt.refusal,
         },
@@ -196,7 +221,14 @@ class UnsealAttempt {
       const earlier = this.status.progress;
       this.status = await this.#vault.sys.unseal({ key: formatShare(bytes, 'hex'), migrate }, { signal });
       const { progress, t: threshold, sealed } = this.status;
-      notify(onProgress, { node, progress, threshold, sealed });
+      notify(onProgress, {
+        node,
+        progress,
+        threshold,
+        sealed,
+        done: sealed ? progress : threshold,
+        total: threshold,
+      });
       if (!sealed || progress < earlier) return;
     }
     const { progress, t: threshold } = this.status;

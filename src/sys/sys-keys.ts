@@ -1,3 +1,4 @@
+import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import type { Requester } from '../routes.ts';
 import { GenerateRootApi } from './generate-root.ts';
 import { RekeyApi } from './rekey.ts';
@@ -28,7 +29,8 @@ export interface SysKeys {
  * const { max_operations } = await sysKeys(vault).rotate.readConfig();
  * ```
  */
-export function sysKeys(vault: Requester): SysKeys {
+export function sysKeys(source: ClientOrSession<Requester>): SysKeys {
+  const vault = clientOf(source);
   return {
     rekey: new RekeyApi(vault, '/sys/rekey'),
     rekeyRecoveryKey: new RekeyApi(vault, '/sys/rekey-recovery-key'),

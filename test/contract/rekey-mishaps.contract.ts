@@ -37,7 +37,7 @@ describe('a rekey that goes wrong', () => {
     expect((await rekeyCluster(root, plan)).valid).toBe('new');
     shares = store.keys?.keys ?? [];
     const changed = { ...plan, ...scheme };
-    expect((await rekeyCluster(root, changed)).valid).toBe('new');
+    expect((await failure(rekeyCluster(root, changed))).message).toContain('has the current shares');
     expect(await proven()).toBe(7);
   });
 

@@ -74,7 +74,11 @@ describeOnServers('migrateSeal on a single node', flavor => {
       restart: ({ id }, { keepPreviousSeal }) =>
         cluster.restartWith(id, { previousSeal: keepPreviousSeal ? kms.seal : undefined }),
     });
-    expect(await migrateSeal([node], back)).toEqual({ shares: 'unseal', wrongShares: ['shares[0]'] });
+    expect(await migrateSeal([node], back)).toEqual({
+      shares: 'unseal',
+      wrongShares: ['shares[0]'],
+      nextSteps: expect.arrayContaining([expect.stringContaining('Take a backup now')]),
+    });
     expect(await node.vault.sys.sealStatus()).toMatchObject({
       type: 'shamir',
       sealed: false,

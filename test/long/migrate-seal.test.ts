@@ -107,11 +107,13 @@ describeOnServers('migrateSeal on three nodes', flavor => {
     expect(await migrateSeal(nodes, { ...plan(shamir, kms.seal), shares: oneWrong })).toEqual({
       shares: 'recovery',
       wrongShares: ['shares[0]'],
+      nextSteps: expect.arrayContaining([expect.stringContaining('Take a backup now')]),
     });
     await expectToOpenAfterPowerCut(kms.seal);
     expect(await migrateSeal(nodes, { ...plan(kms.seal, shamir), shares: oneWrong })).toEqual({
       shares: 'unseal',
       wrongShares: ['shares[0]'],
+      nextSteps: expect.arrayContaining([expect.stringContaining('Take a backup now')]),
     });
     await writer.expectNothingLost();
   });

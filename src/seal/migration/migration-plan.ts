@@ -32,6 +32,8 @@ export interface SealMigrationProgress {
   readonly step: 'shares-proven' | 'stepping-down' | 'restarting' | 'unsealed' | 'migrated';
   /** The id of the node. For `shares-proven` and `migrated`, that of the leader. */
   readonly node: string;
+  /** How many steps were reported so far. The total depends on the state of the nodes. */
+  readonly done?: number;
 }
 
 export interface MigrateSealOptions {
@@ -48,6 +50,8 @@ export interface SealMigrationReport {
   readonly shares: 'unseal' | 'recovery';
   /** Holders whose share is wrong, or positions such as `shares[0]`. */
   readonly wrongShares: readonly string[];
+  /** What is left to do, in order. */
+  readonly nextSteps?: readonly string[];
 }
 
 export function checkMigrationPlan(plan: SealMigrationPlan): void {

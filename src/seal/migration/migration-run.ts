@@ -39,6 +39,7 @@ export class MigrationRun {
   readonly #options: RunOptions;
   /** Nodes that this run has seen start and open with the new seal alone. */
   readonly #proven = new Set<ClusterNode>();
+  #steps = 0;
 
   constructor(nodes: readonly ClusterNode[], plan: SealMigrationPlan, options: RunOptions) {
     this.#nodes = nodes;
@@ -71,7 +72,11 @@ export class MigrationRun {
     await this.#untilInStep();
     await this.#round(({ node }) => !this.#proven.has(node), { keepPreviousSeal: false, voters });
     await this.#untilInStep();
-    return { shares: to === 'shamir' ? 'unseal' : 'recovery', wrongShares: wrong };
+    return {
+      shares: to === 'shamir' ? 'unseal' : 'recovery',
+      wrongShares: wrong,
+      nextSteps: stepsAfter(this.#plan),
+    };
   }
 
   /** Unseals the nodes that an earlier run restarted and left waiting for shares. */
@@ -211,9 +216,20 @@ export class MigrationRun {
   }
 
   #report(step: SealMigrationProgress['step'], { id }: ClusterNode): void {
-    notify(this.#options.onProgress, { step, node: id });
+    notify(this.#options.onProgress, { step, node: id, done: ++this.#steps });
   }
 }
 
 const sealOf = (seen: Seen, node: ClusterNode): NodeSeal | undefined =>
   seen.find(one => one.node === node)?.seal;
+
+function stepsAfter({ from, to }: SealMigrationPlan): string[] {
+  const needs = from === 'shamir' ? 'these shares' : 'its KMS key';
+  return [
+    `Take a backup now. Older backups open only with the seal "${from}" and ${needs}: keep ${needs} as long as you keep them.`,
+    ...(to === 'shamir'
+      ? []
+      : ['Never delete the KMS key: recovery shares cannot unseal the cluster or open a new backup.']),
+    `The migration did not rotate the keyring. Whoever can open an older backup has the encryption key of newer ones too.`,
+  ];
+}

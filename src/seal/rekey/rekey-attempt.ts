@@ -6,6 +6,7 @@ import { notify } from '../../core/notify.ts';
 import { formatShare } from '../../shamir/share-text.ts';
 import type { RekeyRequest, RekeyResult, RekeyStatus } from '../../sys/key-routes.ts';
 import type { RekeyApi } from '../../sys/rekey.ts';
+import { isDenied } from '../ceremony.ts';
 import type { CeremonyListener } from '../ceremony-event.ts';
 import { isJudgement } from '../rejection.ts';
 import type { TakenShare } from '../shares/share-intake.ts';
@@ -72,7 +73,7 @@ export class RekeyAttempt {
           { retryable: true },
         );
       } catch (error) {
-        if (!isVaultError(error) || error.code === 'NOT_CONVERGED') throw error;
+        if (!isVaultError(error) || error.code === 'NOT_CONVERGED' || isDenied(error)) throw error;
         if (sent === shares.length && (await this.#isRefusal(error))) {
           this.refusal = error;
           return 'refused';
@@ -93,6 +94,7 @@ export class RekeyAttempt {
    * @throws {@link VaultError} `NOT_CONVERGED` when the active node still has it open.
    */
   async cancel(): Promise<void> {
+    this.#open = undefined;
     if (this.#nonces.size === 0 && !this.#startIsUnclear) return;
     const { where } = this.#call;
     for (let round = 0; round < 5; round++) {
@@ -104,7 +106,7 @@ export class RekeyAttempt {
     }
     throw new VaultError(
       'NOT_CONVERGED',
-      `${where}: the server still has the rekey open that was begun here. It changes no share. Cancel it with "bao operator rotate-keys -cancel" or "vault operator rekey -cancel"`,
+      `${where}: the rekey that this call started could not be cancelled; the token may have expired. It changes no share. Cancel it with "bao operator rotate-keys -cancel" or "vault operator rekey -cancel"`,
     );
   }
 
@@ -213,7 +215,7 @@ export class RekeyAttempt {
     notify(onEvent, {
       type: 'step',
       step: 'leader-changed',
-      detail: 'starting again with the shares at hand',
+      detail: 'starting again with the same shares',
     });
   }
 }

@@ -1,4 +1,5 @@
 import { InvalidInputError } from '../../core/errors.ts';
+import { refuseOptions } from '../../http/protective-options.ts';
 import { checkInit } from '../../sys/check-init.ts';
 import { checkPgpKey } from '../check-pgp-key.ts';
 import type { ShareSource } from '../shares/share-source.ts';
@@ -25,15 +26,25 @@ export interface RekeyPlan {
   readonly newShares?: ShareSource | undefined;
   /**
    * The name of a policy that is written at the end to keep the date of the new shares. It grants nothing; `readKeyAges`
-   * reads it. Needs a token that may write policies.
+   * reads it. Needs a token that may read and write it. A policy with other content is never changed.
    */
   readonly datePolicy?: string | undefined;
+  /**
+   * Set this if the current shares may be in the wrong hands. It first rotates the keyring and waits about two minutes, so
+   * that the old shares and an old backup do not open later backups. Needs the rights of `rotateKeyring`.
+   */
+  readonly compromised?: boolean | undefined;
   /** Allows a scheme of a single share. If it is lost, nobody can ever open the cluster again. */
   readonly allowSingleShare?: boolean | undefined;
 }
 
 /** Finds whatever would make a rekey fail or lose keys, before anything is sent. */
-export function checkRekeyPlan(plan: RekeyPlan): void {
+export function checkRekeyPlan(plan: RekeyPlan, options: object): void {
+  refuseOptions(plan, 'planOnly', 'wrapTtl');
+  for (const name of ['compromised', 'newShares', 'pgp_keys'] as const) {
+    if ((options as Partial<RekeyPlan>)[name] && !plan[name])
+      throw new InvalidInputError(`options.${name}`, 'has no effect here; pass it with the plan');
+  }
   checkInit(plan);
   for (const [index, key] of (plan.pgp_keys ?? []).entries()) checkPgpKey(key, `pgp_keys[${index}]`);
   checkStoreScheme(plan.keyStore, plan);

@@ -1,6 +1,8 @@
 import type { VaultClient } from '../../client.ts';
+import { type CeremonyCall, onActiveNode } from '../../cluster/active-node.ts';
 import type { RekeyApi } from '../../sys/rekey.ts';
 import { sysKeys } from '../../sys/sys-keys.ts';
+import { explainEndedToken } from '../ceremony.ts';
 import { offeredRoutes } from '../offered-routes.ts';
 
 /** New unseal keys, or new recovery keys where a KMS unseals; by the routes that the server offers. */
@@ -33,4 +35,25 @@ export async function rekeyRoutes(
     },
     call,
   );
+}
+
+/**
+ * Proves that the client may rekey before `work` asks anybody for a share, and explains a token that ends later.
+ *
+ * @param state - Says which shares are valid at that moment, and what to do.
+ */
+export async function withRekeyRights<Result>(
+  vault: VaultClient,
+  call: CeremonyCall,
+  state: () => string,
+  work: () => Promise<Result>,
+): Promise<Result> {
+  const { where, signal } = call;
+  const findRoutes = (leader: VaultClient) => rekeyRoutes(leader, where, { signal });
+  await onActiveNode(vault, call, findRoutes);
+  try {
+    return await work();
+  } catch (error) {
+    throw await explainEndedToken(error, vault, { where, findRoutes, state: state() });
+  }
 }

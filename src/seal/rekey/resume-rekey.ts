@@ -2,33 +2,33 @@ import type { VaultClient } from '../../client.ts';
 import { onActiveNode } from '../../cluster/active-node.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { reveal } from '../../core/secret.ts';
-import { parseShare } from '../../shamir/share-text.ts';
 import { currentScheme } from '../current-scheme.ts';
 import { belongsTo, findWorkingShares, thresholdOf } from '../shares/find-working-shares.ts';
+import { parsePastedShare } from '../shares/pasted-share.ts';
 import type { ShareIntake, TakenShare } from '../shares/share-intake.ts';
 import type { KeyShare, ShareSource } from '../shares/share-source.ts';
 import { openIntake, takeShares } from '../shares/take-shares.ts';
 import { checkAllCame, saveAgain } from './new-shares.ts';
-import { RekeyAttempt, type RekeyCall } from './rekey-attempt.ts';
+import { RekeyAttempt, type RekeyCall, type Scheme } from './rekey-attempt.ts';
 import type { RekeyPlan } from './rekey-plan.ts';
-import { newSharesAreValid, type RekeyReport } from './rekey-report.ts';
+import { newSharesAreValid, type RekeyOutcome } from './rekey-report.ts';
 import { rekeyRoutes } from './rekey-routes.ts';
 import { stopIfAborted, type Verification, verifyNewShares } from './verify-new-shares.ts';
 
-/** Goes on after a run that ended when the new shares were stored, with those shares. */
+/** Resumes after a run that ended when the new shares were stored, with those shares. */
 export async function resumeRekey(
   vault: VaultClient,
   plan: RekeyPlan,
   newShares: ShareSource,
   call: RekeyCall,
-): Promise<RekeyReport> {
+): Promise<RekeyOutcome> {
   const place = plan.keyStore?.name ?? '';
   const fresh = openIntake(newShares, plan.secret_threshold, call);
   try {
     const outcome = await finishRekey(vault, plan, fresh, call);
     if (outcome === 'valid') {
       const detail = `finished the rekey that an earlier run began; its shares are in ${place}`;
-      return newSharesAreValid(call, detail);
+      return newSharesAreValid(call, detail, 'stored');
     }
     await takeShares(fresh, plan.secret_threshold, call.onEvent);
     // The new shares may just have become valid: it is too late to abort.
@@ -36,10 +36,16 @@ export async function resumeRekey(
     const verdict = await judge(vault, plan, fresh, { ...call, signal });
     await fresh.closeSource();
     // What holders supply says nothing about the store: they may have opened the wrong envelopes.
-    if (verdict === 'of another key' && newShares !== plan.newShares) return brokenOff(place);
+    if (verdict === 'of another key' && newShares !== plan.newShares) return ofAnotherKey(place);
     if (typeof verdict === 'string') return await judgeByOldShares(vault, plan, call);
+    await refuseOtherPlan(plan, await currentScheme(vault, { ...call, signal }));
     await refuseCurrentShares(plan, verdict);
-    return newSharesAreValid(call, `an earlier run had finished the rekey; its shares are in ${place}`);
+    const earlier = outcome === 'unknown' ? 'stored' : 'finished';
+    return newSharesAreValid(
+      call,
+      `an earlier run had finished the rekey; its shares are in ${place}`,
+      earlier,
+    );
   } finally {
     await fresh.close();
   }
@@ -58,6 +64,7 @@ async function finishRekey(
     return { ...routes, status: await routes.api.status({ signal: call.signal }) };
   });
   if (!status.verification_nonce || status.n !== shares || status.t !== threshold) return 'none waits';
+  await refuseOtherPlan(plan, plan);
   await takeShares(fresh, shares, call.onEvent);
   checkAllCame(fresh.taken, plan, 'nothing was changed, and the rekey still waits for all of them');
   await saveAgain(plan);
@@ -94,7 +101,7 @@ export async function judgeByOldShares(
   vault: VaultClient,
   plan: RekeyPlan,
   call: RekeyCall,
-): Promise<RekeyReport> {
+): Promise<RekeyOutcome> {
   const place = plan.keyStore?.name ?? '';
   const { secret_threshold: threshold, secret_shares } = await currentScheme(vault, call);
   const old = openIntake(plan.shares, threshold, call);
@@ -115,35 +122,55 @@ export async function judgeByOldShares(
   }
 }
 
-function notEmpty(place: string): RekeyReport {
+function notEmpty(place: string): RekeyOutcome {
   return {
     valid: 'old',
     detail: `the current shares still open the cluster. ${place} is not empty and may hold those very shares: keep it, and start again with an empty place`,
   };
 }
 
-function brokenOff(place: string): RekeyReport {
+function ofAnotherKey(place: string): RekeyOutcome {
   return {
     valid: 'old',
     detail: `the shares in ${place} do not open the cluster: they are of a rekey that was interrupted, of an older one, or of another cluster. Keep them, and start again with an empty place`,
   };
 }
 
-/** A place with the current shares is the wrong one: they would be taken for the new ones, and proven valid. */
-async function refuseCurrentShares(plan: RekeyPlan, set: readonly TakenShare[]): Promise<void> {
-  const share = await firstOf(plan.shares);
-  if (share === undefined) return;
-  const bytes = parseShare(reveal(typeof share === 'object' && 'holder' in share ? share.share : share));
-  const isCurrent = belongsTo(set, { name: '', bytes });
-  bytes.fill(0);
-  if (!isCurrent) return;
-  throw new InvalidInputError(
-    'keyStore',
-    `${plan.keyStore?.name} has the current shares; give an empty place for the new ones, and keep this one until they are valid`,
-  );
+/** The shares of an earlier rekey do not fulfil a plan that has changed since. */
+async function refuseOtherPlan(plan: RekeyPlan, { secret_shares, secret_threshold }: Scheme): Promise<void> {
+  if (secret_shares !== plan.secret_shares || secret_threshold !== plan.secret_threshold)
+    throw hasCurrentShares(plan);
+  if (await plan.keyStore?.hasOtherHolders?.())
+    throw new InvalidInputError(
+      'keyStore',
+      `${plan.keyStore?.name} has shares for other holders than those of this plan. Nothing was changed; keep it, and give an empty place for the new ones`,
+    );
 }
 
-async function firstOf(source: ShareSource): Promise<KeyShare | undefined> {
-  for await (const share of source) return share;
-  return undefined;
+/** A place with the current shares is the wrong one: they would be taken for the new ones, and proven valid. */
+async function refuseCurrentShares(plan: RekeyPlan, set: readonly TakenShare[]): Promise<void> {
+  // One share is not enough to tell, because it may be mistyped. A source may be people, so it is not asked for all.
+  let left = Array.isArray(plan.shares) ? plan.shares.length : set.length;
+  for await (const share of plan.shares) {
+    if (isOfSet(share, set)) throw hasCurrentShares(plan);
+    if (--left === 0) return;
+  }
+}
+
+function isOfSet(share: KeyShare, set: readonly TakenShare[]): boolean {
+  const bytes = parsePastedShare(
+    reveal(typeof share === 'object' && 'holder' in share ? share.share : share),
+  );
+  try {
+    return belongsTo(set, { name: '', bytes });
+  } finally {
+    bytes.fill(0);
+  }
+}
+
+function hasCurrentShares({ keyStore }: RekeyPlan): InvalidInputError {
+  return new InvalidInputError(
+    'keyStore',
+    `${keyStore?.name} has the current shares; give an empty place for the new ones, and keep this one as long as backups need it`,
+  );
 }

@@ -2,6 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { formatShare } from '../../shamir/share-text.ts';
 import type { RekeyApi } from '../../sys/rekey.ts';
+import { isDenied } from '../ceremony.ts';
 import type { TakenShare } from '../shares/share-intake.ts';
 import { RekeyAttempt, type RekeyCall } from './rekey-attempt.ts';
 
@@ -15,10 +16,11 @@ export function stopIfAborted({ signal, where }: RekeyCall): void {
 }
 
 /**
- * Sends the new shares that put a rekey in force: `threshold` of them. `unknown` when an answer was lost or the leader
- * changed: they may be valid or not, and {@link opensCluster} tells.
+ * Sends the new shares that complete a rekey: `threshold` of them. `unknown` when an answer was lost or the leader
+ * changed: they may be valid or not, and {@link opensCluster} tells. If it throws, they are not valid.
  */
 export async function verifyNewShares(api: RekeyApi, shares: readonly TakenShare[]): Promise<Verification> {
+  let mayBeValid = false;
   for (let round = 1; round <= 3; round++) {
     let sent = 0;
     try {
@@ -35,6 +37,8 @@ export async function verifyNewShares(api: RekeyApi, shares: readonly TakenShare
       return 'refused';
     } catch (error) {
       if (!isVaultError(error)) throw error;
+      if (isDenied(error) && !mayBeValid) throw error;
+      mayBeValid ||= sent === shares.length;
       const judged = error.code === 'INVALID_REQUEST' && sent === shares.length;
       if (judged && (await isPending(api))) return 'refused';
     }

@@ -1,5 +1,6 @@
 import type { TokenInfo } from '../../auth/routes.ts';
 import type { VaultClient } from '../../client.ts';
+import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 
@@ -17,7 +18,12 @@ export interface RootTokenInfo {
 export interface FindRootTokensOptions {
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?:
-    | ((progress: { readonly looked: number; readonly tokens: number }) => void)
+    | ((progress: {
+        readonly looked: number;
+        readonly tokens: number;
+        readonly done?: number;
+        readonly total?: number;
+      }) => void)
     | undefined;
 }
 
@@ -32,9 +38,10 @@ const lanes = 8;
  * Retried: yes.
  */
 export async function findRootTokens(
-  client: VaultClient,
+  source: ClientOrSession<VaultClient>,
   options: FindRootTokensOptions = {},
 ): Promise<readonly RootTokenInfo[]> {
+  const client = clientOf(source);
   const { signal, onProgress } = options;
   // A standby of OpenBao does not know yet what others have just made, and refuses to look it up.
   const vault = client.withReads('leader');
@@ -49,7 +56,8 @@ export async function findRootTokens(
       const accessor = accessors[next++] as string;
       const info = await lookupIfAlive(vault, accessor, signal);
       if (info?.policies?.includes('root')) found.push(describe(accessor, info));
-      notify(onProgress, { looked: ++looked, tokens: accessors.length });
+      looked++;
+      notify(onProgress, { done: looked, total: accessors.length, looked, tokens: accessors.length });
     }
   };
   await Promise.all(Array.from({ length: lanes }, lane));

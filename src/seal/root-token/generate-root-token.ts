@@ -1,8 +1,10 @@
 import type { VaultClient } from '../../client.ts';
 import { askNodes } from '../../cluster/ask-nodes.ts';
+import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { notify } from '../../core/notify.ts';
 import { pollUntil } from '../../core/poll.ts';
 import type { Secret } from '../../core/secret.ts';
+import { ceremonyCall, explainEndedToken } from '../ceremony.ts';
 import { SharesRejectedError } from '../errors.ts';
 import { explainRejection } from '../rejection.ts';
 import { findWorkingShares } from '../shares/find-working-shares.ts';
@@ -43,16 +45,18 @@ const where = 'generateRootToken';
  * ```
  */
 export async function generateRootToken(
-  vault: VaultClient,
+  source: ClientOrSession<VaultClient>,
   shares: ShareSource,
   options: GenerateRootOptions = {},
 ): Promise<Secret> {
-  const { signal, onEvent } = options;
-  const attempt = new RootAttempt(vault, options);
+  const vault = clientOf(source);
+  const call = ceremonyCall(vault, where, options);
+  const { signal, onEvent } = call;
+  const attempt = new RootAttempt(vault, call);
   const threshold = await attempt.threshold();
   let intake: ShareIntake | undefined;
   try {
-    intake = openIntake(shares, threshold, { ...options, where });
+    intake = openIntake(shares, threshold, call);
     await takeShares(intake, threshold, onEvent);
     if (intake.taken.length < threshold) throw intake.tooFew();
     const found = await findWorkingShares(intake, threshold, chosen => attempt.submit(chosen));
@@ -64,6 +68,14 @@ export async function generateRootToken(
         { cause: attempt.refusal },
       );
     }
+  } catch (error) {
+    const state =
+      'No root token was made, and the shares are still valid. Log in again, and repeat it with "takeOver"';
+    throw await explainEndedToken(error, vault, {
+      where,
+      state,
+      findRoutes: leader => attempt.routes(leader),
+    });
   } finally {
     await attempt.cancel();
     await intake?.close();

@@ -1,5 +1,7 @@
 import type { VaultClient } from '../../client.ts';
+import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
+import { checkOptions } from '../check-options.ts';
 import { revokeSurely } from './with-root-token.ts';
 
 export interface RevokeRootTokenOptions {
@@ -19,11 +21,17 @@ export interface RevokeRootTokenOptions {
  * `POST /auth/token/lookup-accessor` and `POST /auth/token/revoke-self` as root. Token: root; the successor needs the
  * policy `default`. Retried: yes.
  *
- * @param root - a client with the root token.
+ * @param source - a client with the root token.
  * @throws {@link InvalidInputError} when the successor cannot prove it. The root token is still valid then.
  */
-export async function revokeRootToken(root: VaultClient, options: RevokeRootTokenOptions): Promise<void> {
-  const { successor, signal } = options;
+export async function revokeRootToken(
+  source: ClientOrSession<VaultClient>,
+  options: Omit<RevokeRootTokenOptions, 'successor'> & { readonly successor: ClientOrSession<VaultClient> },
+): Promise<void> {
+  const root = clientOf(source, 'root');
+  checkOptions(options);
+  const { signal } = options;
+  const successor = clientOf(options.successor, 'successor');
   const own = await root.auth.token.lookupSelf({ signal });
   if (!own.policies.includes('root'))
     throw new InvalidInputError('root', 'has no root token; nothing was revoked');

@@ -7,6 +7,7 @@ import { formatShare } from '../../shamir/share-text.ts';
 import type { GenerateRootApi } from '../../sys/generate-root.ts';
 import type { GenerateRootStatus } from '../../sys/key-routes.ts';
 import { sysKeys } from '../../sys/sys-keys.ts';
+import { isDenied } from '../ceremony.ts';
 import type { CeremonyListener } from '../ceremony-event.ts';
 import { offeredRoutes } from '../offered-routes.ts';
 import { isJudgement } from '../rejection.ts';
@@ -57,7 +58,7 @@ export class RootAttempt {
   async threshold(): Promise<number> {
     const { signal, timeoutMs } = this.#options;
     const { required } = await onActiveNode(this.#vault, { where, signal, timeoutMs }, async leader => {
-      const api = await this.#routes(leader);
+      const api = await this.routes(leader);
       const status = await api.status({ signal });
       this.#refuseOthers(status);
       return status;
@@ -72,7 +73,7 @@ export class RootAttempt {
   async #start(): Promise<OpenGeneration> {
     const { signal, timeoutMs } = this.#options;
     return await onActiveNode(this.#vault, { where, signal, timeoutMs }, async leader => {
-      const api = await this.#routes(leader);
+      const api = await this.routes(leader);
       const before = await api.status({ signal });
       if (before.started) {
         this.#refuseOthers(before);
@@ -92,7 +93,7 @@ export class RootAttempt {
     });
   }
 
-  async #routes(node: VaultClient): Promise<GenerateRootApi> {
+  async routes(node: VaultClient): Promise<GenerateRootApi> {
     const keys = sysKeys(node);
     const families = {
       withToken: keys.generateRootToken,
@@ -130,6 +131,7 @@ export class RootAttempt {
         });
       } catch (error) {
         if (!isVaultError(error) || error.code === 'NOT_CONVERGED' || error.code === 'PROTOCOL') throw error;
+        if (isDenied(error)) throw error;
         const isLast = sent === shares.length;
         const status = await api.status().catch(() => undefined);
         if (isLast && isJudgement(error) && status?.nonce === nonce && status.progress === 0) {
@@ -142,7 +144,7 @@ export class RootAttempt {
         notify(this.#options.onEvent, {
           type: 'step',
           step: 'leader-changed',
-          detail: 'starting again with the shares at hand',
+          detail: 'starting again with the same shares',
         });
       }
     }
@@ -176,11 +178,11 @@ export class RootAttempt {
   }
 }
 
-export function isUnsent(error: VaultError & { readonly unsent?: boolean }): boolean {
+function isUnsent(error: VaultError & { readonly unsent?: boolean }): boolean {
   return error.unsent === true;
 }
 
-export function lost(cause: VaultError): VaultError {
+function lost(cause: VaultError): VaultError {
   return new VaultError(
     'NOT_CONVERGED',
     `${where}: the answer to the last share was lost (${cause.code}). There may be a root token now that nobody has: run this again, then find it with findRootTokens and revoke it`,
@@ -188,7 +190,7 @@ export function lost(cause: VaultError): VaultError {
   );
 }
 
-export function inProgress(progress: number, required: number): VaultError {
+function inProgress(progress: number, required: number): VaultError {
   return new VaultError(
     'INVALID_REQUEST',
     `${where}: another generation of a root token is in progress, with ${progress} of ${required} shares. If nobody is working on it, set "takeOver" to cancel it`,

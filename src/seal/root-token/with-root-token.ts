@@ -1,4 +1,5 @@
 import type { VaultClient } from '../../client.ts';
+import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { sleep } from '../../core/wait.ts';
@@ -31,11 +32,12 @@ import type { GenerateRootOptions } from './root-attempt.ts';
  * ```
  */
 export async function withRootToken<Result>(
-  vault: VaultClient,
+  source: ClientOrSession<VaultClient>,
   shares: ShareSource,
   work: (root: VaultClient) => Promise<Result>,
   options: GenerateRootOptions = {},
 ): Promise<Result> {
+  const vault = clientOf(source);
   const root = vault.withToken(await generateRootToken(vault, shares, options));
   let result: Result;
   try {
@@ -45,7 +47,12 @@ export async function withRootToken<Result>(
     throw error;
   }
   await revokeSurely(root, 'withRootToken');
-  notify(options.onEvent, { type: 'step', step: 'root-token-revoked', detail: 'the job is done' });
+  notify(options.onEvent, {
+    type: 'step',
+    at: new Date(vault.clock.nowMs()),
+    step: 'root-token-revoked',
+    detail: 'the job is done',
+  });
   return result;
 }
 

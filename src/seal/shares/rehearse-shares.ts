@@ -1,9 +1,12 @@
 import type { VaultClient } from '../../client.ts';
+import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
+import { ceremonyCall } from '../ceremony.ts';
 import type { CeremonyListener } from '../ceremony-event.ts';
 import { currentScheme } from '../current-scheme.ts';
 import { SharesRejectedError } from '../errors.ts';
 import { explainRejection } from '../rejection.ts';
-import { RekeyAttempt } from '../rekey/rekey-attempt.ts';
+import { RekeyAttempt, type RekeyCall } from '../rekey/rekey-attempt.ts';
+import { withRekeyRights } from '../rekey/rekey-routes.ts';
 import { findWorkingShares } from './find-working-shares.ts';
 import type { ShareSource } from './share-source.ts';
 import { openIntake, takeShares } from './take-shares.ts';
@@ -55,18 +58,26 @@ export interface Rehearsal {
  * ```
  */
 export async function rehearseShares(
-  vault: VaultClient,
+  source: ClientOrSession<VaultClient>,
   shares: ShareSource,
   options: RehearseOptions = {},
 ): Promise<Rehearsal> {
-  const call = { ...options, where: 'rehearseShares' };
+  const vault = clientOf(source);
+  const call = ceremonyCall(vault, 'rehearseShares', options);
+  const state = (): string =>
+    'The current shares are still valid. Log in again, and repeat it with "takeOver"';
+  return await withRekeyRights(vault, call, state, () => rehearse(vault, shares, call));
+}
+
+async function rehearse(vault: VaultClient, shares: ShareSource, call: RekeyCall): Promise<Rehearsal> {
   const seal = await currentScheme(vault, call);
   const intake = openIntake(shares, seal.secret_threshold, call);
   const attempt = new RekeyAttempt(vault, seal, call);
   try {
-    await takeShares(intake, seal.secret_shares, options.onEvent);
+    await takeShares(intake, seal.secret_shares, call.onEvent);
     if (intake.taken.length < seal.secret_threshold) throw intake.tooFew();
     const found = await findWorkingShares(intake, seal.secret_threshold, chosen => attempt.submit(chosen));
+    await attempt.cancel();
     if (found.good !== undefined)
       return { proven: found.good.map(nameOf), wrong: [...found.wrong.map(nameOf), ...intake.refused] };
     if (found.ofAnotherKey) return { proven: [], wrong: [...intake.taken.map(nameOf), ...intake.refused] };
@@ -79,12 +90,11 @@ export async function rehearseShares(
         cause: attempt.refusal,
       },
     );
+  } catch (error) {
+    await attempt.tryToCancel();
+    throw error;
   } finally {
-    try {
-      await attempt.cancel();
-    } finally {
-      await intake.close();
-    }
+    await intake.close();
   }
 }
 

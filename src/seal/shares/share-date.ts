@@ -1,18 +1,37 @@
 import type { VaultClient } from '../../client.ts';
-import { isVaultError } from '../../core/errors.ts';
+import { InvalidInputError, isVaultError } from '../../core/errors.ts';
+import { compareShares, type KeyMark, parseMark } from '../marks/key-mark.ts';
 
 /**
  * Servers do not keep when key shares were made. A policy does: every cluster has them, they are in each backup, and this
  * one grants nothing.
  */
 const datePattern = /^# The key shares of this cluster were made at (\S+)\. This policy grants nothing\.$/m;
+const markPattern = /^# Their mark: (\{.*\})$/m;
 
-export async function writeShareDate(vault: VaultClient, policy: string): Promise<void> {
+/**
+ * Records today as the date of the shares.
+ *
+ * @param areNew - `false` if an earlier run made them valid. Then a date is replaced only if it is that of other shares.
+ * @throws {@link InvalidInputError} if the policy has anything that was not written here.
+ */
+export async function writeShareDate(
+  vault: VaultClient,
+  policy: string,
+  mark: KeyMark | undefined,
+  areNew: boolean,
+): Promise<void> {
+  const before = await readPolicy(vault.withReads('leader'), policy, undefined);
+  if (before.replace(datePattern, '').replace(markPattern, '').trim() !== '')
+    throw new InvalidInputError(
+      'datePolicy',
+      `the policy "${policy}" has other content, and was not changed; choose an unused name`,
+    );
+  const dated = parseMark(JSON.parse(markPattern.exec(before)?.[1] ?? '{}'));
+  if (!areNew && before !== '' && compareShares(dated, mark) !== 'different') return;
   const at = new Date(vault.clock.nowMs()).toISOString();
-  await vault.sys.policies.write(
-    policy,
-    `# The key shares of this cluster were made at ${at}. This policy grants nothing.\n`,
-  );
+  const date = `# The key shares of this cluster were made at ${at}. This policy grants nothing.\n`;
+  await vault.sys.policies.write(policy, `${date}# Their mark: ${JSON.stringify(mark ?? {})}\n`);
 }
 
 export async function readShareDate(
@@ -20,12 +39,19 @@ export async function readShareDate(
   policy: string,
   signal: AbortSignal | undefined,
 ): Promise<Date | undefined> {
+  const at = Date.parse(datePattern.exec(await readPolicy(vault, policy, signal))?.[1] ?? '');
+  return Number.isNaN(at) ? undefined : new Date(at);
+}
+
+async function readPolicy(
+  vault: VaultClient,
+  name: string,
+  signal: AbortSignal | undefined,
+): Promise<string> {
   try {
-    const { policy: text } = await vault.sys.policies.read(policy, { signal });
-    const at = Date.parse(datePattern.exec(text)?.[1] ?? '');
-    return Number.isNaN(at) ? undefined : new Date(at);
+    return (await vault.sys.policies.read(name, { signal })).policy;
   } catch (error) {
-    if (isVaultError(error, 'NOT_FOUND')) return undefined;
+    if (isVaultError(error, 'NOT_FOUND')) return '';
     throw error;
   }
 }

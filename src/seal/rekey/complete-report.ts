@@ -1,0 +1,67 @@
+import { activeNode } from '../../cluster/active-node.ts';
+import { messageOf } from '../../core/is-error.ts';
+import { notify } from '../../core/notify.ts';
+import type { KeyMark } from '../marks/key-mark.ts';
+import { readClusterMark } from '../marks/read-cluster-mark.ts';
+import { writeShareDate } from '../shares/share-date.ts';
+import type { KeyStore } from '../stores/key-store.ts';
+import { stepsAfterRekey } from './next-steps.ts';
+import type { RekeyOutcome, RekeyReport } from './rekey-report.ts';
+import type { RekeyRun } from './rekey-run.ts';
+import { untilReplicated } from './until-replicated.ts';
+
+/** Records what a rekey has changed, and says what is left. Failures become next steps: they must not hide `valid`. */
+export async function completeReport(
+  run: RekeyRun,
+  { valid, detail, earlier }: RekeyOutcome,
+): Promise<RekeyReport> {
+  const { vault, plan, before, call } = run;
+  if (valid === 'old') {
+    const nextSteps = ['Keep all shares, and run the rekey again with an empty key store.'];
+    return { valid, detail, mark: before, missedNodes: [], nextSteps };
+  }
+  const replication = run.isRaft ? await untilReplicated(vault) : undefined;
+  // Nodes that share their storage, or unseal themselves, need nothing.
+  const { missed = [], isComplete = true } = (before.seal === 'shamir' && replication) || {};
+  const areNew = earlier !== 'finished';
+  const mark = areNew
+    ? await activeNode(vault, { where: call.where })
+        .then(readClusterMark)
+        .catch(() => undefined)
+    : before;
+  const nextSteps = [
+    ...stepsAfterRekey({ before, earlier, missed, isComplete, compromised: Boolean(plan.compromised) }),
+    ...(await recordMark(plan.keyStore, mark)),
+    ...(await recordDate(run, mark, areNew)),
+  ];
+  return { valid, detail, mark, previousMark: areNew ? before : undefined, missedNodes: missed, nextSteps };
+}
+
+async function recordMark(store: KeyStore | undefined, mark: KeyMark | undefined): Promise<string[]> {
+  if (store?.saveMark === undefined || mark === undefined) return [];
+  try {
+    if ((await store.loadMark?.())?.generation === undefined) await store.saveMark(mark);
+    return [];
+  } catch {
+    // The error of a store may quote the keys.
+    return [
+      `${store.name} has the new shares, but could not save their mark. Keep "mark" of this report with it.`,
+    ];
+  }
+}
+
+async function recordDate(
+  { vault, plan, call }: RekeyRun,
+  mark: KeyMark | undefined,
+  areNew: boolean,
+): Promise<string[]> {
+  if (plan.datePolicy === undefined) return [];
+  try {
+    await writeShareDate(vault, plan.datePolicy, mark, areNew);
+    return [];
+  } catch (error) {
+    const detail = messageOf(error);
+    notify(call.onEvent, { type: 'step', step: 'date-not-recorded', detail });
+    return [`The date of the new shares was not recorded: ${detail}.`];
+  }
+}

@@ -1,0 +1,137 @@
+import type { VaultClient } from '../../client.ts';
+import { isVaultError } from '../../core/errors.ts';
+import { notify } from '../../core/notify.ts';
+import type { RekeyResult } from '../../sys/key-routes.ts';
+import { currentScheme } from '../current-scheme.ts';
+import { SharesRejectedError } from '../errors.ts';
+import type { KeyMark } from '../marks/key-mark.ts';
+import { explainRejection } from '../rejection.ts';
+import { findWorkingShares } from '../shares/find-working-shares.ts';
+import type { ShareSource } from '../shares/share-source.ts';
+import { openIntake, takeShares } from '../shares/take-shares.ts';
+import { checkStoreScheme } from '../stores/store-scheme.ts';
+import { checkAllCame, handOver, readBack } from './new-shares.ts';
+import { RekeyAttempt, type RekeyCall } from './rekey-attempt.ts';
+import type { RekeyPlan } from './rekey-plan.ts';
+import { newSharesAreValid, type RekeyOutcome } from './rekey-report.ts';
+import { judgeByOldShares, resumeRekey } from './resume-rekey.ts';
+import { retireKeyring } from './retire-keyring.ts';
+import { opensCluster, stopIfAborted, verifyNewShares } from './verify-new-shares.ts';
+
+export interface RekeyProgress {
+  readonly step: 'started' | 'waiting' | 'new-shares-stored' | 'finished';
+  readonly done: number;
+  readonly total: number;
+  /** With `compromised`: how much longer the wait after the rotation of the keyring should take. */
+  readonly remainingMs?: number;
+}
+
+/** What the steps of one `rekeyCluster` share. */
+export interface RekeyRun {
+  readonly vault: VaultClient;
+  readonly plan: RekeyPlan;
+  readonly call: RekeyCall;
+  /** The mark that the cluster had when this run began. */
+  readonly before: KeyMark;
+  readonly isRaft: boolean;
+  readonly report: (progress: Omit<RekeyProgress, 'total'>) => void;
+  /** Set as soon as the new shares may be valid. */
+  mayBeValid: boolean;
+}
+
+/** Makes new shares valid, or resumes the run whose shares are in the key store. */
+export async function replaceShares(run: RekeyRun, stored: readonly string[]): Promise<RekeyOutcome> {
+  const { vault, plan, call, before } = run;
+  if (before.clusterId) await plan.keyStore?.excludeCluster?.(before.clusterId);
+  if (stored.length === 0 && (await prepareStore(plan))) return await makeShares(run);
+  run.mayBeValid = true;
+  // Without stored shares, only their holders can read what is there.
+  const fresh = stored.length > 0 ? stored : plan.newShares;
+  return fresh === undefined
+    ? await judgeByOldShares(vault, plan, call)
+    : await resumeRekey(vault, plan, fresh, call);
+}
+
+/** Returns `false` if the store holds keys already. */
+async function prepareStore(plan: RekeyPlan): Promise<boolean> {
+  try {
+    await plan.keyStore?.prepare();
+  } catch (error) {
+    if (isVaultError(error) && error.name === 'KeysExistError') return false;
+    throw error;
+  }
+  checkStoreScheme(plan.keyStore, plan); // stores that were still opening have their scheme now
+  return true;
+}
+
+async function makeShares(run: RekeyRun): Promise<RekeyOutcome> {
+  const { vault, plan, call, before } = run;
+  const { secret_threshold: threshold, byKms } = await currentScheme(vault, call);
+  const old = openIntake(plan.shares, threshold, call);
+  const { secret_shares, secret_threshold, pgp_keys } = plan;
+  const attempt = new RekeyAttempt(vault, { secret_shares, secret_threshold, pgp_keys }, call);
+  const submitOld = async (): Promise<RekeyResult> => {
+    const found = await findWorkingShares(old, threshold, set => attempt.submit(set));
+    if (found.good !== undefined) return attempt.result as RekeyResult;
+    const why = explainRejection(old.taken.length, threshold, found);
+    const message = `${call.where}: the server refused the key that the current shares make: ${why}; nothing has changed`;
+    throw new SharesRejectedError(vault.nodes[0] as string, message, { cause: attempt.refusal });
+  };
+  try {
+    await takeShares(old, threshold, call.onEvent);
+    if (old.taken.length < threshold) throw old.tooFew();
+    if (plan.compromised) {
+      // A rehearsal first: nobody should wait two minutes to learn that a share is wrong.
+      await submitOld();
+      await attempt.cancel();
+      await old.closeSource();
+      await retireKeyring(vault, call, remainingMs => run.report({ step: 'waiting', done: 0, remainingMs }));
+    }
+    const made = await submitOld();
+    await old.close();
+    await handOver(plan, made, byKms);
+    // Letters leave before the generation exists. If this fails, the complete mark is tried and reported at the end.
+    const { clusterId, seal } = before;
+    await plan.keyStore
+      ?.saveMark?.({ clusterId, seal, shares: secret_shares, threshold: secret_threshold })
+      .catch(() => {});
+    const detail = `${made.keys.length} new shares; the old ones are still valid`;
+    notify(call.onEvent, { type: 'step', step: 'new-shares-stored', detail });
+    run.report({ step: 'new-shares-stored', done: 1 });
+    return await makeValid(run, plan.newShares ?? (await readBack(plan, made)), attempt);
+  } finally {
+    await old.close();
+    await attempt.tryToCancel();
+  }
+}
+
+/** Proves the new shares to the server, which makes them valid, and finds out what is true when the answer is lost. */
+async function makeValid(run: RekeyRun, source: ShareSource, attempt: RekeyAttempt): Promise<RekeyOutcome> {
+  const { vault, plan, call } = run;
+  const fresh = openIntake(source, plan.secret_threshold, call);
+  try {
+    await takeShares(fresh, plan.secret_shares, call.onEvent);
+    checkAllCame(fresh.taken, plan);
+    const set = fresh.taken.slice(0, plan.secret_threshold);
+    stopIfAborted(call);
+    const outcome = await verifyNewShares(attempt.api, set);
+    const done = 'the new shares were proven and are valid';
+    if (outcome === 'valid') return newSharesAreValid(call, done);
+    if (outcome === 'refused') {
+      throw new SharesRejectedError(
+        vault.nodes[0] as string,
+        `${call.where}: the server did not accept the new shares that were read back: one is mistyped, or the leader changed. The old shares are still valid`,
+      );
+    }
+    run.mayBeValid = true;
+    await attempt.tryToCancel();
+    // The new shares may be valid by now: it is too late to abort.
+    if (await opensCluster(vault, set, { ...call, signal: undefined })) return newSharesAreValid(call, done);
+    return {
+      valid: 'old',
+      detail: 'the leader changed before the new shares became valid; start again with an empty place',
+    };
+  } finally {
+    await fresh.close();
+  }
+}

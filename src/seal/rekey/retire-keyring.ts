@@ -1,0 +1,44 @@
+import type { VaultClient } from '../../client.ts';
+import { onActiveNode } from '../../cluster/active-node.ts';
+import { pollUntil } from '../../core/poll.ts';
+import { readCoreRecords } from '../marks/read-cluster-mark.ts';
+import { rotateKeyring } from '../rotate-keyring.ts';
+import type { RekeyCall } from './rekey-attempt.ts';
+
+/** Servers keep the record for two minutes, and each new leader counts from the start. */
+const upgradeRecordMs = 130_000;
+
+/**
+ * Rotates the keyring, and waits until the old encryption key no longer leads to the new one. For their standbys, servers
+ * keep the new key in `core/upgrade/<term>`, encrypted with the old one. A snapshot confirms that it is gone, where one
+ * can be read.
+ */
+export async function retireKeyring(
+  vault: VaultClient,
+  call: RekeyCall,
+  onWait: (remainingMs: number) => void,
+): Promise<void> {
+  const { where, signal, timeoutMs } = call;
+  const { clock } = vault;
+  await rotateKeyring(vault, { signal, timeoutMs });
+  let leading = { id: '', sinceMs: 0 };
+  const isGone = async (leader: VaultClient): Promise<boolean> => {
+    const { leader_address, active_time } = await leader.sys.leader({ signal });
+    const id = `${leader_address} ${active_time}`;
+    if (id !== leading.id) leading = { id, sinceMs: clock.monotonicMs() };
+    const remainingMs = Math.max(leading.sinceMs + upgradeRecordMs - clock.monotonicMs(), 0);
+    onWait(remainingMs);
+    if (remainingMs > 0) return false;
+    const names = (await readCoreRecords(leader, signal))?.keys() ?? [];
+    return ![...names].some(name => name.startsWith('core/upgrade/'));
+  };
+  await pollUntil(() => onActiveNode(vault, call, isGone), Boolean, {
+    clock,
+    where,
+    signal,
+    timeoutMs: 600_000,
+    intervalMs: 10_000,
+    missing: () =>
+      'the old encryption key still opens the new one. The old shares are still valid; run this again when the leader is stable',
+  });
+}

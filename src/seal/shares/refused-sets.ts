@@ -1,0 +1,35 @@
+import { toHex } from '../../core/bytes.ts';
+import type { Clock } from '../../core/clock.ts';
+import { sha256 } from '../../raft/archive/sha256.ts';
+import type { Tried } from './find-working-shares.ts';
+import type { TakenShare } from './share-intake.ts';
+
+/**
+ * Remembers hashes of the sets of shares that one node has refused. Each refusal also discards the shares that people have
+ * entered there, so a set that is sent again and again keeps the node sealed.
+ */
+export class RefusedSets {
+  readonly #clock: Clock;
+  readonly #refusedAtMs = new Map<string, number>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Calls `submit`, unless this set was refused before. */
+  async unlessKnown(shares: readonly TakenShare[], submit: () => Promise<Tried>): Promise<Tried> {
+    const hash = sha256();
+    for (const { bytes } of shares) hash.update(bytes);
+    const id = toHex(hash.digest());
+    if (this.#refusedAtMs.has(id)) return 'refused';
+    const tried = await submit();
+    if (tried === 'refused') this.#refusedAtMs.set(id, this.#clock.monotonicMs());
+    return tried;
+  }
+
+  /** Forgets the refusals that are at least this old. */
+  forget(ageMs = 0): void {
+    for (const [id, atMs] of this.#refusedAtMs)
+      if (this.#clock.monotonicMs() - atMs >= ageMs) this.#refusedAtMs.delete(id);
+  }
+}
