@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { findLeader, restoreSnapshot, saveSnapshot, streamSink } from '../../src/lifecycle/index.ts';
 import { fileSink } from '../../src/node/index.ts';
-import { untilReplicated } from '../../src/seal/until-replicated.ts';
+import { untilReplicated } from '../../src/seal/rekey/until-replicated.ts';
 import { plainRequest, type ServerNode, waitUntil } from '../servers/index.ts';
 import { describeOnServers, showLogsOfFailedTests } from '../servers/vitest/index.ts';
 import { type FaultyCluster, startFaultyCluster } from './faulty-cluster.ts';
@@ -55,7 +55,7 @@ describeOnServers('for a client with a round trip of 2 s', flavor => {
       (to === standby.id && performance.now() < heldUntilMs ? Number.POSITIVE_INFINITY : 0);
     await root.withNode(address).write('cubbyhole/a', { written: true });
     const written = await applied(leader);
-    await untilReplicated(root, 'test');
+    await untilReplicated(root);
     expect(await applied(standby)).toBeGreaterThanOrEqual(written);
   });
 

@@ -22,6 +22,7 @@ import { fileSink, fileSource } from '../../src/node/files/snapshot-file.ts';
 import { spool } from '../../src/node/files/spool.ts';
 import { failure } from '../failure.ts';
 import { archive, pieces, reusing, ScriptedCluster } from '../lifecycle/scripted-cluster.ts';
+import { notRun } from '../needs-program.ts';
 import { withoutLinks } from './without-links.ts';
 
 let folder: string;
@@ -127,7 +128,7 @@ describe('a file as a sink', () => {
 
   it('on a disk that fills up says so, and gives the room back', async context => {
     const disk = tinyDisk();
-    if (disk === undefined) return context.skip('needs to mount a tmpfs');
+    if (disk === undefined) return notRun(context, 'the right to mount a tmpfs');
     const writing = await fileSink(join(disk, 'raft.snap')).open();
     const error = await failure(
       (async () => {
@@ -146,7 +147,7 @@ describe('a file as a sink', () => {
 
   it('on a full disk stops the saving of a snapshot, with nothing left', async context => {
     const disk = tinyDisk();
-    if (disk === undefined) return context.skip('needs to mount a tmpfs');
+    if (disk === undefined) return notRun(context, 'the right to mount a tmpfs');
     writeFileSync(join(disk, 'ballast'), new Uint8Array(500_000));
     const path = join(disk, 'raft.snap');
     const error = await failure(saveSnapshot(new ScriptedCluster('leader').client(), fileSink(path)));
@@ -351,7 +352,7 @@ describe('spool', () => {
 
   it('on a full disk says so', async context => {
     const disk = tinyDisk();
-    if (disk === undefined) return context.skip('needs to mount a tmpfs');
+    if (disk === undefined) return notRun(context, 'the right to mount a tmpfs');
     const endless = async function* () {
       for (;;) yield new Uint8Array(100_000);
     };

@@ -28,10 +28,8 @@ export async function untilReplicated(vault: VaultClient): Promise<Replication> 
       answer ? [{ address, index: BigInt(answer[field] ?? 0) }] : [],
     );
   };
-  const written = (await indexes('raft_committed_index')).reduce(
-    (most, { index }) => (index > most ? index : most),
-    0n,
-  );
+  let written = 0n;
+  for (const { index } of await indexes('raft_committed_index')) if (index > written) written = index;
   const applied = await pollBriefly(
     vault,
     () => indexes('raft_applied_index'),
@@ -53,7 +51,9 @@ async function unknownMembersBehind(vault: VaultClient, written: bigint): Promis
       if (servers.length <= vault.nodes.length) return [];
       const state = await vault.raft.autopilot.state({ signal });
       return servers
-        .filter(({ node_id, leader }) => !leader && BigInt(state.servers[node_id]?.last_index ?? 0) < written)
+        .filter(
+          ({ node_id, leader }) => !leader && BigInt(state?.servers[node_id]?.last_index ?? 0) < written,
+        )
         .map(({ node_id }) => node_id);
     },
     behind => behind.length === 0,

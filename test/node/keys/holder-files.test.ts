@@ -18,7 +18,8 @@ import { holderFiles } from '../../../src/node/keys/holder-files.ts';
 import { readHolderList } from '../../../src/node/keys/holder-list.ts';
 import type { AgeHolder } from '../../../src/node/keys/holders.ts';
 import { failure } from '../../failure.ts';
-import { AgeKey, needsAge } from './age/age-tool.ts';
+import { needsProgram } from '../../needs-program.ts';
+import { AgeKey } from './age/age-tool.ts';
 import { openAge, readIdentity } from './age/open-age.ts';
 
 /** Pairs that the real age-keygen made. */
@@ -100,7 +101,7 @@ it('gives every holder a share that only they can open, and a text that explains
 });
 
 it('are opened by the command that the text names', async context => {
-  needsAge(context);
+  needsProgram(context, 'age', 'age-keygen');
   const people = [new AgeKey(), new AgeKey()];
   try {
     const two = people.map((person, at) => ({ name: `holder ${at}`, age: person.recipient }));

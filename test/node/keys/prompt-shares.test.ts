@@ -1,10 +1,11 @@
-import { execFile, spawnSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { PassThrough } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { expect, it, type TestContext } from 'vitest';
 import { promptShares } from '../../../src/node/keys/prompt-shares.ts';
 import { failure } from '../../failure.ts';
+import { needsProgram } from '../../needs-program.ts';
 
 const share = (at: number): string => `${createHash('sha256').update(`${at}`).digest('hex')}0${at}`;
 const mark = (at: number): string => createHash('sha256').update(share(at)).digest('hex').slice(0, 8);
@@ -19,14 +20,11 @@ interface Session {
 
 /** Runs the program on a pseudo-terminal: waits for a text to show, then types. */
 async function onTerminal(
-  { skip }: TestContext,
+  context: TestContext,
   args: readonly string[],
   ...steps: readonly (readonly [string, string])[]
 ): Promise<Session> {
-  if (process.platform === 'win32' || spawnSync('python3', ['--version']).status !== 0) {
-    console.log('NOT RUN: python3 is missing, or this system has no pseudo-terminals');
-    skip('needs python3 and a pseudo-terminal');
-  }
+  needsProgram(context, 'python3');
   const command = [process.execPath, '--import', 'tsx', here('prompt-program.ts'), ...args];
   return await new Promise((resolve, reject) => {
     const running = execFile('python3', [here('terminal.py')], (error, text) =>

@@ -36,7 +36,7 @@ it.each([
   ['', 'is empty'],
   ['canary', 'is not JSON'],
   [text.slice(0, -40), 'is cut off: its end is missing'],
-  [text.replace('"root_token"', 'canary'), 'is damaged: it is no valid JSON'],
+  [text.replace('"root_token"', 'canary'), 'is damaged: it is not valid JSON'],
   ['[]', 'does not hold the keys of a cluster'],
   ['{}', 'does not hold the keys of a cluster'],
   [JSON.stringify({ keys: 'canary' }), 'keys is not a list of key shares'],

@@ -2,7 +2,8 @@ import { randomBytes } from 'node:crypto';
 import { expect, it } from 'vitest';
 import { sealAge } from '../../../../src/node/keys/age/age-file.ts';
 import { isSameRecipient, readRecipient } from '../../../../src/node/keys/age/x25519.ts';
-import { AgeKey, needsAge } from './age-tool.ts';
+import { needsProgram } from '../../../needs-program.ts';
+import { AgeKey } from './age-tool.ts';
 import { openAge, readIdentity } from './open-age.ts';
 
 // The pair that the specification of the format prints.
@@ -11,7 +12,7 @@ const recipient = 'age1zvkyg2lqzraa2lnjvqej32nkuu0ues2s82hzrye869xeexvn73equnujw
 const [identity, key] = [readIdentity(secret, 'identity'), readRecipient(recipient, 'recipient')];
 
 it('opens what the real age sealed, and the real age opens its files', context => {
-  needsAge(context);
+  needsProgram(context, 'age', 'age-keygen');
   const tool = new AgeKey();
   try {
     const mine = readIdentity(tool.secret, 'tool');

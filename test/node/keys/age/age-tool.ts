@@ -1,17 +1,7 @@
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { TestContext } from 'vitest';
-
-/** Skips a test where the command `age` is missing, and says so. */
-export function needsAge({ skip }: TestContext): void {
-  if (spawnSync('age', ['--version'], { stdio: 'ignore' }).status === 0) return;
-  console.log(
-    'NOT RUN: the command age is missing; install it to see that it opens our files, and we its files',
-  );
-  skip('needs the command age');
-}
 
 /** A key pair of `age-keygen` in a file of its own. */
 export class AgeKey {

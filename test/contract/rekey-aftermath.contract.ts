@@ -1,0 +1,195 @@
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import type { VaultClient } from '../../src/client.ts';
+import { keepUnsealed } from '../../src/seal/keep-unsealed.ts';
+import { compareShares } from '../../src/seal/marks/key-mark.ts';
+import { readClusterMark } from '../../src/seal/marks/read-cluster-mark.ts';
+import { type RekeyPlan, rekeyCluster } from '../../src/seal/rekey/rekey-cluster.ts';
+import { generateRootToken } from '../../src/seal/root-token/generate-root-token.ts';
+import { rotateKeyring } from '../../src/seal/rotate-keyring.ts';
+import { rehearseShares } from '../../src/seal/shares/rehearse-shares.ts';
+import { keyStores } from '../../src/seal/stores/key-stores.ts';
+import { vaultKeyStore } from '../../src/seal/stores/vault-key-store.ts';
+import { unsealNode } from '../../src/seal/unseal-node.ts';
+import { memoryStore } from '../seal/memory-store.ts';
+import { wrongShare } from '../wrong-share.ts';
+import { failure } from './refusal.ts';
+import { type ReadySubject, startReady, unique } from './shared.ts';
+import type { SubjectNode } from './target.ts';
+
+const scheme = { secret_shares: 5, secret_threshold: 3 };
+
+describe('what a rekey leaves behind', () => {
+  let subject: ReadySubject;
+  let root: VaultClient;
+  /** The shares that are valid now. */
+  let shares: readonly string[];
+  beforeAll(async () => {
+    subject = await startReady({ shares: 5, threshold: 3 });
+    root = subject.connect({ clock: subject.clock, token: subject.rootToken });
+    shares = subject.unsealKeys;
+    await root.sys.mounts.enable('safe', { type: 'kv', options: { version: '2' } });
+    await subject.eventually('the engine is ready', () => root.kv('safe').write('ready', {}));
+  });
+  afterAll(async () => await subject.stop());
+
+  async function rekey(more: Partial<RekeyPlan> = {}, vault = root) {
+    const keyStore = memoryStore();
+    const plan = { ...scheme, shares, keyStore, ...more };
+    const report = await rekeyCluster(vault, plan);
+    shares = keyStore.keys?.keys ?? [];
+    return { ...report, plan };
+  }
+
+  async function allowed(paths: readonly string[], capabilities = ['create', 'read', 'update', 'delete']) {
+    const name = unique('rights');
+    await root.sys.policies.write(
+      name,
+      paths.map(path => `path "${path}" { capabilities = ${JSON.stringify(capabilities)} }`).join('\n'),
+    );
+    return root.withToken((await root.auth.token.create({ policies: [name] })).client_token);
+  }
+  const operator = () => allowed(['sys/rotate/root/*', 'sys/rekey/*', 'sys/generate-root*']);
+
+  it('is a new generation, which a rotation and a rehearsal are not', async () => {
+    const first = await readClusterMark(root);
+    await rotateKeyring(root);
+    await rehearseShares(root, shares);
+    const { mark, previousMark, nextSteps, missedNodes } = await rekey();
+    expect([compareShares(first, previousMark), compareShares(first, mark)]).toEqual(['same', 'different']);
+    expect(missedNodes).toEqual([]);
+    expect(nextSteps?.[0]).toMatch(
+      new RegExp(`^Take a backup now. Keep the old shares.*${first.generation}`),
+    );
+    expect(nextSteps?.at(-1)).toContain('The keyring was not rotated');
+  });
+
+  it('has an unknown generation for a token that may not take a snapshot', async () => {
+    const { mark, previousMark, nextSteps } = await rekey({}, await operator());
+    expect(mark).toEqual({ clusterId: expect.any(String), seal: 'shamir', shares: 5, threshold: 3 });
+    expect(compareShares(mark, previousMark)).toBe('unknown');
+    expect(nextSteps?.[0]).toContain('Check that every member');
+  });
+
+  it('is not taken for a second rekey, and keeps its date', async () => {
+    const { plan } = await rekey({ datePolicy: 'date' });
+    const date = await root.sys.policies.read('date');
+    await subject.passTime(20);
+    expect((await rekeyCluster(root, plan)).nextSteps?.[0]).toContain('This run made no new shares');
+    expect(await root.sys.policies.read('date')).toEqual(date);
+    const mistyped = [wrongShare(shares[0] ?? ''), ...shares.slice(1)];
+    expect((await failure(rekeyCluster(root, { ...plan, shares: mistyped }))).message).toContain(
+      'has the current shares',
+    );
+    const keyStore = { ...plan.keyStore, hasOtherHolders: async () => true } as RekeyPlan['keyStore'];
+    expect((await failure(rekeyCluster(root, { ...plan, keyStore }))).message).toContain('other holders');
+
+    const undated = await rekey();
+    await rekeyCluster(root, { ...undated.plan, datePolicy: 'date' });
+    expect((await root.sys.policies.read('date')).policy).toContain(undated.mark?.generation);
+  });
+
+  it('never replaces a policy that has rules', async () => {
+    const rules = 'path "a" { capabilities = ["read"] }';
+    await root.sys.policies.write('in-use', rules);
+    expect((await rekey({ datePolicy: 'in-use' })).nextSteps?.at(-1)).toContain('has other content');
+    expect((await root.sys.policies.read('in-use')).policy).toBe(rules);
+  });
+
+  it('is never stored inside the cluster, also among other stores', async () => {
+    const inside = () => vaultKeyStore(root, 'safe', 'own');
+    for (const keyStore of [inside(), keyStores([memoryStore(), Promise.resolve(inside())])])
+      expect((await failure(rekey({ keyStore }))).message).toContain('is inside the cluster');
+    const failing = Object.assign(memoryStore(), { fails: 'before' });
+    const keyStore = keyStores([failing, inside()], { atLeast: 1 });
+    expect((await failure(rekey({ keyStore }))).code).toBe('KEYS_NOT_HANDED_OVER');
+    expect(await inside().load()).toBeUndefined();
+  });
+
+  it('needs a store in Vault that may be updated, which then keeps the mark', async () => {
+    const weak = await allowed(['safe/*'], ['create', 'read']);
+    const path = unique('keys');
+    expect((await failure(vaultKeyStore(weak, 'safe', path).prepare())).code).toBe('PERMISSION_DENIED');
+    const store = vaultKeyStore(root, 'safe', path);
+    const mark = await readClusterMark(root);
+    await store.save({ keys: shares });
+    await store.saveMark?.(mark);
+    expect([await store.loadMark?.(), (await store.load())?.keys]).toEqual([mark, shares]);
+  });
+
+  it.each(['rehearsal', 'root token', 'old shares', 'new shares'])(
+    'is named when the token ends while people type: %s',
+    async moment => {
+      const vault = await operator();
+      const keyStore = memoryStore();
+      const late = (async function* () {
+        await vault.auth.token.revokeSelf();
+        yield* keyStore.keys?.keys ?? shares;
+      })();
+      const plan = { ...scheme, shares, keyStore };
+      const run = (): Promise<unknown> => {
+        if (moment === 'rehearsal') return rehearseShares(vault, late);
+        if (moment === 'root token') return generateRootToken(vault, late);
+        return rekeyCluster(vault, { ...plan, [moment === 'old shares' ? 'shares' : 'newShares']: late });
+      };
+      const needsNoToken = (await root.sys.sealStatus()).version.startsWith('1.');
+      if (needsNoToken) await run();
+      else
+        expect((await failure(run())).message).toMatch(
+          /the token expired.* shares are still valid\. Log in again/,
+        );
+      expect((await rekeyCluster(root, plan, { takeOver: true })).valid).toBe('new');
+      shares = keyStore.keys?.keys ?? [];
+    },
+  );
+
+  it('does not let keepUnsealed block the holders with the old shares', async () => {
+    const { plan } = await rekey();
+    await root.sys.seal();
+    const waiting = shares.slice(0, 3);
+    const progress: number[] = [];
+    let polls = 0;
+    const hold = async (): Promise<boolean> => {
+      const key = polls++ > 0 ? waiting.shift() : undefined;
+      if (key !== undefined) progress.push((await root.sys.unseal({ key })).progress);
+      if (waiting.length === 0) void keeper.close();
+      return false;
+    };
+    const keeper = keepUnsealed(root, { shares: plan.shares, hold, intervalMs: 10 });
+    await keeper;
+    expect(progress).toEqual([1, 2, 0]);
+    expect((await root.sys.sealStatus()).sealed).toBe(false);
+  });
+});
+
+it('a rekey names the node that missed it, which needs the old shares once', {
+  timeout: 180_000,
+}, async () => {
+  const subject = await startReady({ nodes: 3, shares: 5, threshold: 3 });
+  onTestFinished(() => subject.stop());
+  const root = subject.connect({ clock: subject.clock, token: subject.rootToken });
+  const away = (await subject.standbys())[0] as SubjectNode;
+  await away.kill();
+  const keyStore = memoryStore();
+  const plan = { ...scheme, secret_threshold: 4, shares: subject.unsealKeys, keyStore };
+  expect((await rekeyCluster(root, plan)).missedNodes).toEqual([away.address]);
+  const leader = root.withNode((await subject.active()).address);
+  expect((await rekeyCluster(leader, plan)).missedNodes).toEqual([away.id]);
+
+  await away.start();
+  const node = root.withNode(away.address);
+  const { message } = await failure(unsealNode(node, keyStore.keys?.keys ?? []));
+  expect(message).toContain('needs the previous shares once');
+  expect(message).not.toMatch(/delete|wipe/);
+  expect((await unsealNode(node, plan.shares)).sealed).toBe(false);
+});
+
+it('a rekey works without raft', async () => {
+  const subject = await startReady({ storage: 'inmem', shares: 5, threshold: 3 });
+  onTestFinished(() => subject.stop());
+  const root = subject.connect({ clock: subject.clock, token: subject.rootToken });
+  const keyStore = memoryStore();
+  const report = await rekeyCluster(root, { ...scheme, shares: subject.unsealKeys, keyStore });
+  expect(report).toMatchObject({ valid: 'new', missedNodes: [], mark: { seal: 'shamir' } });
+  await root.sys.seal();
+  expect((await unsealNode(root, keyStore.keys?.keys ?? [])).sealed).toBe(false);
+});
