@@ -38,6 +38,7 @@ export {
   type DatabaseStaticRole,
   type DatabaseStaticRoleInput,
   database,
+  pgPool,
 } from './database/index.ts';
 export {
   type AliasName,
