@@ -48,6 +48,8 @@ export class ScriptedCluster {
   /** Of a KV engine of version 2 at `kv`. */
   readonly secrets: Map<string, { data: unknown; version: number }> = new Map();
   readonly cubbyhole: Set<string> = new Set();
+  /** The body for any other path. */
+  readonly answers: Map<string, unknown> = new Map();
 
   constructor(...states: ScriptedNode['state'][]) {
     this.nodes = states.map((state, index) => ({
@@ -103,7 +105,8 @@ export class ScriptedCluster {
     if (path.startsWith('sys/storage/raft/snapshot')) return await this.#upload(node, path, request);
     if (path.startsWith('cubbyhole/')) return this.#cubby(method, path);
     if (path.startsWith('kv/data/')) return this.#secret(method, path, request);
-    return json(404, { errors: [] });
+    const answer = this.answers.get(path.replace(/\/?\?.*|\/$/, ''));
+    return answer === undefined ? json(404, { errors: [] }) : json(200, answer);
   }
 
   #leaderSeenBy(node: ScriptedNode): unknown {

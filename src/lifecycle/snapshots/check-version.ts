@@ -49,7 +49,7 @@ async function hasRun(
   signal: AbortSignal | undefined,
 ): Promise<boolean> {
   const history = await leader.list('sys/version-history', { signal }).catch(unknownIfRefused);
-  return history?.data.keys.includes(version) === true;
+  return history?.data.keys?.includes(version) === true;
 }
 
 /** Compares the first `parts` numbers. What follows them, such as `+ent`, is ignored. */
