@@ -7,6 +7,7 @@ import { keyStores } from '../../src/seal/stores/key-stores.ts';
 import { checkStoreScheme } from '../../src/seal/stores/store-scheme.ts';
 import { sysKeys } from '../../src/sys/sys-keys.ts';
 import { failure } from '../failure.ts';
+import { wrongShare } from '../wrong-share.ts';
 import { memoryStore } from './memory-store.ts';
 import { openCluster } from './open-cluster.ts';
 
@@ -99,4 +100,65 @@ describe('a store that is made for one scheme', () => {
     checkStoreScheme(store, { recovery_shares: 5, recovery_threshold: 2 }, 'recovery');
     expect(() => checkStoreScheme(store, store.init, 'recovery')).toThrow('recovery_shares: is missing');
   });
+});
+
+describe('compromised shares', () => {
+  it.each([false, true])(
+    'are replaced two minutes after the rotation or a later election (election: %s)',
+    async elects => {
+      const { vault, keys, fake } = openCluster();
+      let sinceMs = fake.clock.now();
+      let polls = 0;
+      const onProgress = (): void => {
+        if (!elects || ++polls !== 8) return;
+        fake.stepDown();
+        sinceMs = fake.clock.now();
+      };
+      const onKeys = async (): Promise<void> => {
+        expect((await vault.sys.keyStatus()).term).toBe(2);
+        expect(fake.clock.now() - sinceMs).toBeGreaterThan(120_000);
+      };
+      const report = await rekeyCluster(
+        vault,
+        { ...scheme, shares: keys, onKeys, compromised: true },
+        { onProgress },
+      );
+      expect(report.nextSteps?.join()).toContain('The keyring was rotated first');
+    },
+  );
+
+  it('are proven before the keyring is rotated', async () => {
+    const { vault, keys } = openCluster();
+    const shares = [...keys.slice(0, 2), wrongShare(...keys.slice(0, 2))];
+    const plan = { ...scheme, shares, keyStore: memoryStore(), compromised: true };
+    expect((await failure(rekeyCluster(vault, plan))).code).toBe('SHARES_REJECTED');
+    expect((await vault.sys.keyStatus()).term).toBe(1);
+  });
+
+  it('are not overlooked among the options', async () => {
+    const { vault, keys } = openCluster();
+    const rekey = rekeyCluster(vault, { ...scheme, shares: keys, keyStore: memoryStore() }, {
+      compromised: true,
+    } as object);
+    expect((await failure(rekey)).message).toMatch(/^options.compromised: has no effect/);
+  });
+});
+
+it('says to keep both sets when the last answer is lost and the token has ended', async () => {
+  let verified = 0;
+  const { vault, keys } = openCluster(send => async request => {
+    const answer = await send(request);
+    if (request.method !== 'POST' || !request.path.endsWith('/verify') || ++verified !== 3) return answer;
+    await vault.auth.token.revokeSelf();
+    throw Object.assign(new Error('socket hang up'), { code: 'ECONNRESET' });
+  });
+  const error = await failure(rekeyCluster(vault, { ...scheme, shares: keys, keyStore: memoryStore() }));
+  expect(error.message).toMatch(/the token expired.*keep both/);
+});
+
+it('reports a mark that cannot be saved, and still says that the new shares are valid', async () => {
+  const { vault, keys } = openCluster();
+  const keyStore = { ...memoryStore(), saveMark: () => Promise.reject(new Error('disk full')) };
+  const { valid, nextSteps } = await rekeyCluster(vault, { ...scheme, shares: keys, keyStore });
+  expect([valid, nextSteps?.at(-1)]).toEqual(['new', expect.stringContaining('could not save their mark')]);
 });

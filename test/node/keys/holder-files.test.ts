@@ -17,6 +17,7 @@ import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { holderFiles } from '../../../src/node/keys/holder-files.ts';
 import { readHolderList } from '../../../src/node/keys/holder-list.ts';
 import type { AgeHolder } from '../../../src/node/keys/holders.ts';
+import { shareFiles } from '../../../src/node/keys/share-files.ts';
 import { failure } from '../../failure.ts';
 import { needsProgram } from '../../needs-program.ts';
 import { AgeKey } from './age/age-tool.ts';
@@ -219,4 +220,53 @@ it('takes the same keys again in a later run, and no others', async () => {
   expect(readdirSync(parent)).toHaveLength(1);
   const others = { ...keys, keys: [...keys.keys].reverse() };
   await expect(holderFiles(folder, holders, options).save(others)).rejects.toThrow('cannot be made');
+});
+
+it('marks the list and the letters that are still there, and links the others by their set', async () => {
+  const store = holderFiles(folder, holders, options);
+  await store.save(keys);
+  const early = { clusterId: 'c1', seal: 'shamir', shares: 3, threshold: 2 };
+  await store.saveMark?.(early);
+  await holderFiles(folder, holders, options).save(keys);
+  const handedOut = read('key-share-carol.txt');
+  rmSync(join(folder, 'key-share-carol.txt'));
+  await store.saveMark?.({ ...early, generation: 'g1' });
+  const { set, mark } = await readHolderList(join(folder, 'holders.json'));
+  expect(mark).toEqual({ ...early, generation: 'g1' });
+  expect(handedOut).toContain(`Set:     ${set}\nCluster: c1\nSeal:    shamir\n\n`);
+  expect(handedOut).toContain('older backups open only with the shares of their time');
+  expect(read('key-share-Alice.txt')).toContain('shamir\nGeneration: g1\n\n');
+  expect(read('key-share-Alice.txt').endsWith(read('key-share-Alice.age'))).toBe(true);
+  await expect(shareFiles([join(folder, 'key-share-Alice.txt')]).next()).rejects.toThrow(
+    'key.txt key-share-Alice.age"',
+  );
+});
+
+it('notices that a folder was written for another name or another key', async () => {
+  await holderFiles(folder, holders, options).save(keys);
+  const [alice, ...others] = holders as [AgeHolder, ...AgeHolder[]];
+  const differs = (last: AgeHolder) => holderFiles(folder, [...others, last], options).hasOtherHolders?.();
+  expect(await differs(alice)).toBe(false);
+  expect(await differs({ ...alice, name: 'Dora' })).toBe(true);
+  expect(await differs({ ...alice, age: pairs[3]?.[1] ?? '' })).toBe(true);
+});
+
+const named = (...given: string[]): AgeHolder[] =>
+  holders.map((holder, at) => ({ ...holder, name: given[at] ?? holder.name }));
+
+it('keeps names apart that differ in a vowel sign, and not those that differ in their encoding', async () => {
+  await holderFiles(folder, named('मीना', 'मोना', 'علی\u200cرضا'), options).save(keys);
+  expect(openWith(1, read('key-share-मोना.age'))).toBe(`${share(1)}\n`);
+  expect(() => holderFiles(folder, named('Zo\u00eb', 'Zoe\u0308'), options)).toThrow('has the same name');
+});
+
+it('finds a name that is too long for the disk before there are keys', async () => {
+  const name = '長'.repeat(90);
+  const rootTokenTo = { name, age: pairs[3]?.[1] ?? '' };
+  for (const store of [
+    holderFiles(folder, named(name), options),
+    holderFiles(folder, holders, { ...options, rootTokenTo }),
+  ])
+    await expect(store.prepare()).rejects.toThrow('ENAMETOOLONG; shorten');
+  expect(readdirSync(parent)).toEqual([]);
 });
