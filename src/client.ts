@@ -22,6 +22,7 @@ import type {
   RouteOutsideContract,
 } from './routes.ts';
 import { AnyKv } from './secrets/kv/any-kv.ts';
+import { shareKvVersions } from './secrets/kv/known-versions.ts';
 import { Kv1 } from './secrets/kv/kv1.ts';
 import { Kv2 } from './secrets/kv/kv2.ts';
 import { Sys } from './sys/sys.ts';
@@ -60,6 +61,7 @@ export class VaultClient implements Requester {
   constructor(options: VaultClientOptions);
   constructor(options: VaultClientOptions | Derived) {
     this.#scope = options instanceof Derived ? options.scope : openScope(options);
+    shareKvVersions(this, this.#scope);
   }
 
   /** The addresses that requests go to, in this order. */
@@ -109,11 +111,12 @@ export class VaultClient implements Requester {
   }
 
   /**
-   * Returns the methods of a KV version 1 engine, which keeps only the newest data of a secret.
+   * Returns the methods of a KV version 1 engine, which keeps only the newest data of a secret. To read one,
+   * prefer `get` of {@link secrets}, which returns `{ data }` and survives an upgrade of the engine.
    *
    * @example
    * ```ts
-   * const { password } = await vault.kv1('old').read<{ password: string }>('app/db');
+   * await vault.kv1('old').write('app/db', { password: 'hunter2' });
    * ```
    */
   kv1(mount: string): Kv1 {
@@ -189,7 +192,7 @@ export class VaultClient implements Requester {
     return this.#derive({ authority });
   }
 
-  /** Returns a client whose requests go to a namespace. `''` is the root namespace. */
+  /** Returns a client whose requests go to a namespace. `''` and `'root'` are the root namespace. */
   withNamespace(namespace: string): VaultClient {
     return this.#derive({ namespace: checkNamespace(namespace) });
   }

@@ -1,20 +1,5 @@
 import { RequestFailedError } from './failures.ts';
-
-/** The fields of `GET /sys/leader` that are used here. */
-interface LeaderBody {
-  readonly ha_enabled?: boolean;
-  readonly is_self?: boolean;
-  readonly leader_address?: string;
-  /** Only Vault sends this field. */
-  readonly performance_standby?: boolean;
-}
-
-interface Answer extends LeaderBody {
-  readonly origin: string;
-}
-
-/** Asks one node about itself or its cluster, without a token. */
-export type AskNode = (route: 'GET /sys/leader' | 'GET /sys/health', origin: string) => Promise<unknown>;
+import type { NodeQuestions } from './node-questions.ts';
 
 export type ActiveNode =
   /** The active node. */
@@ -30,28 +15,29 @@ export type ActiveNode =
  */
 export async function findActiveNode(
   origins: readonly string[],
-  ask: AskNode,
+  questions: NodeQuestions,
   where: { readonly route: string; readonly attempts: number },
 ): Promise<ActiveNode> {
-  const asked = origins.map(
-    async (origin): Promise<Answer> => ({ ...((await ask('GET /sys/leader', origin)) as object), origin }),
-  );
+  const asked = origins.map(async origin => ({ origin, view: await questions.leader(origin) }));
   const leading = asked.map(async answer => {
-    const view = await answer;
+    const { origin, view } = await answer;
     // A server without high availability is always active.
-    if (view.is_self === true || view.ha_enabled === false) return view;
-    throw new Error('a standby');
+    if (typeof view === 'object' && (view.is_self === true || view.ha_enabled === false))
+      return { origin, isVault: 'performance_standby' in view };
+    throw new Error('not active');
   });
   const active = await Promise.any(leading).catch(() => undefined);
-  if (active !== undefined) return { origin: active.origin, isVault: 'performance_standby' in active };
-  const views = (await Promise.allSettled(asked)).flatMap(one =>
-    one.status === 'fulfilled' ? [one.value] : [],
-  );
-  const elsewhere = views.some(
-    ({ leader_address = '' }) => leader_address !== '' && !origins.includes(leader_address),
-  );
-  if (views.length === 0 || (elsewhere && views.length === origins.length)) return undefined;
-  const { origin } = views[0] as Answer;
+  if (active !== undefined) return active;
+  const answers = await Promise.all(asked);
+  const named = answers.flatMap(({ view }) => (typeof view === 'object' ? [view.leader_address ?? ''] : []));
+  const blocked = answers.filter(({ view }) => view === 'blocked');
+  // A node that cannot be asked will never say that it is active, so the word of a standby has to do.
+  const hidden = blocked.find(({ origin }) => named.includes(origin));
+  if (hidden !== undefined) return { origin: hidden.origin, isVault: false };
+  const elsewhere = named.some(address => address !== '' && !origins.includes(address));
+  const origin = answers.find(({ view }) => typeof view === 'object')?.origin;
+  if (origin === undefined || (elsewhere && named.length + blocked.length === origins.length))
+    return undefined;
   const message = `${where.route}: none of ${origins.join(', ')} is active; an election is probably under way`;
   throw new RequestFailedError('NO_ACTIVE_NODE', message, {
     ...where,

@@ -15,7 +15,10 @@ export interface TokenAuthority {
 }
 
 /** An event of a request. It contains no secrets: no headers, no body, and no path with its parameters. */
-export type HttpEvent =
+export type HttpEvent = {
+  /** When it happened. A client always sets it. */
+  readonly at?: Date;
+} & (
   | {
       readonly type: 'response';
       readonly route: string;
@@ -40,7 +43,8 @@ export type HttpEvent =
       readonly delayMs: number;
       readonly code: string;
     }
-  | { readonly type: 'redirect'; readonly route: string; readonly from: string; readonly to: string };
+  | { readonly type: 'redirect'; readonly route: string; readonly from: string; readonly to: string }
+);
 
 /** A request for {@link VaultClient.send}. */
 export interface Call {

@@ -2,19 +2,19 @@ import type { Clock, Random } from '../core/clock.ts';
 import { isVaultError, type VaultError } from '../core/errors.ts';
 import { notify } from '../core/notify.ts';
 import { sleep } from '../core/wait.ts';
-import type { AskNode } from './active-node.ts';
 import type { Call, HttpEvent, Reply, TokenAuthority } from './call.ts';
-import type { Reads, Way } from './consistency.ts';
+import { Consistency, type Reads, type Way } from './consistency.ts';
 import type { ResponseError } from './error-from-response.ts';
 import { calledOffUnsent, failureFromTransport, RequestFailedError } from './failures.ts';
 import { asksToWrap, checkNamespace, mergeHeaders } from './headers.ts';
 import { failsNode, leaderOutOfReach, notPassedOn } from './node-failures.ts';
+import type { AskNode } from './node-questions.ts';
 import { NodeSelector } from './node-selector.ts';
 import { bodyOf, headersOf, type Outgoing, prepare } from './outgoing.ts';
 import { type Answer, readAnswer } from './read-answer.ts';
 import { followRedirect, isRedirect, maxRedirects, RedirectRefusedError } from './redirects.ts';
 import type { RetryOptions } from './retry-policy.ts';
-import { changes, type ParsedRoute, parseRoute } from './route.ts';
+import { changes, parseRoute } from './route.ts';
 import type { Transport, TransportRequest, TransportResponse } from './transport.ts';
 import { type FailedTry, Tries } from './tries.ts';
 
@@ -73,12 +73,14 @@ export class Carrier {
   #preferred = 0;
   /** True after the first answer: at least one address is right. */
   #reached = false;
+  /** True from a successful request until one ends with `SEALED`. */
+  #serving = false;
 
   constructor(options: CarrierOptions, selector?: NodeSelector) {
     this.options = options;
     this.#allowed = new Set(options.origins);
     const ask: AskNode = async (route, origin) => await this.#askNode(route, origin);
-    this.#selector = selector?.withNodes(ask) ?? new NodeSelector(ask);
+    this.#selector = selector?.withNodes(ask) ?? new NodeSelector(ask, new Consistency(options.clock));
   }
 
   /** Returns a carrier for other nodes, with the same settings and connections. */
@@ -107,6 +109,7 @@ export class Carrier {
     const reads = ownNodes !== undefined || outgoing.ofNode ? 'any' : ownReads;
     let tries: Tries | undefined;
     let askedAuthority = false;
+    let droppedHeader = false;
     let lost = false;
 
     for (let attempt = 1, extra = 0; ; attempt++) {
@@ -124,15 +127,20 @@ export class Carrier {
       if (error.code === 'PERMISSION_DENIED' && token !== undefined && !askedAuthority) {
         askedAuthority = true;
         if (await authority?.refused?.(token, error as ResponseError, call.signal)) {
-          extra = 1;
+          extra++;
           continue;
         }
       }
-      tries ??= this.#tries(call, parsed, origins.length, ownNodes === undefined);
+      if (!droppedHeader && this.#selector.dropsRefusedHeader(error)) {
+        droppedHeader = true;
+        extra++;
+        continue;
+      }
+      tries ??= this.#tries(call, outgoing, ownNodes === undefined);
       // If a retry is refused, the earlier attempt may have been carried out: a standby does not always know.
       lost ||= call.findLost !== undefined && (error.retryable ? error.unsent !== true : attempt - extra > 1);
       if (error.retryable || !lost) {
-        const delayMs = tries.delayAfter(error, attempt - extra, lost);
+        const delayMs = this.#delayAfter(tries, error, attempt - extra, lost);
         this.#tell({ type: 'retry', route: call.route, attempt, delayMs, code: error.code });
         if (delayMs > 0) await sleep(this.options.clock, delayMs, { signal: call.signal, where: call.route });
       }
@@ -144,11 +152,27 @@ export class Carrier {
     }
   }
 
-  #tries(call: Call, { method }: ParsedRoute, nodes: number, ofCluster: boolean): Tries {
+  #tries(call: Call, outgoing: Outgoing, ofCluster: boolean): Tries {
     const { retry, clock, random } = this.options;
-    const repeat = call.repeat ?? (changes(method) ? 'unsent' : 'safe');
+    const repeat = call.repeat ?? (changes(outgoing.method) ? 'unsent' : 'safe');
     const patient = ofCluster && (this.#reached || retry.beforeContact === true);
-    return new Tries({ retry, repeat, nodes, patient, waits: call.retryWaits !== false, clock, random });
+    const [nodes, waits] = [outgoing.origins.length, call.retryWaits !== false];
+    const mayBeBalancer = this.#mayBeBalancer(outgoing);
+    return new Tries({ retry, repeat, nodes, patient, mayBeBalancer, waits, clock, random });
+  }
+
+  #delayAfter(tries: Tries, error: FailedTry, attempt: number, lost: boolean): number {
+    try {
+      return tries.delayAfter(error, attempt, lost);
+    } catch (last) {
+      if (error.code === 'SEALED') this.#serving = false;
+      throw last;
+    }
+  }
+
+  /** Returns whether another attempt at the same address may reach another node, which can serve it. */
+  #mayBeBalancer({ origins, ofNode }: Outgoing): boolean {
+    return this.#serving && !ofNode && origins.length === 1 && origins === this.options.origins;
   }
 
   /** Makes one attempt, and follows its redirects. */
@@ -168,6 +192,7 @@ export class Carrier {
       const startedMs = this.#now();
       const exchange = { route: call.route, node: place.origin, attempts: attempt };
       let carried = false;
+      let ofStandby = false;
       try {
         if (call.signal?.aborted) throw calledOffUnsent(call.signal, exchange);
         const request: TransportRequest = {
@@ -193,12 +218,13 @@ export class Carrier {
           return this.#conclude(call, { response, text, exchange, outgoing, token }, way, startedMs);
         }
         if (way?.search !== undefined) this.#selector.activeNodeLeft();
+        ofStandby = way?.headers !== undefined || (response.status === 307 && this.#mayBeBalancer(outgoing));
         place = this.#redirected(call, response, place, hops);
       } catch (thrown) {
         const failure = carried ? failureFromTransport(thrown, { ...exchange, signal: call.signal }) : thrown;
         if (!isVaultError(failure)) throw failure;
         const error =
-          way?.headers !== undefined && failure instanceof RedirectRefusedError
+          ofStandby && failure instanceof RedirectRefusedError
             ? notPassedOn(failure, exchange)
             : hops > 0
               ? leaderOutOfReach(failure, call.route, start, place.origin)
@@ -210,8 +236,8 @@ export class Carrier {
         }
         this.#selector.failed(outgoing, error, place.origin);
         if (failsNode(error)) {
-          if (way?.search !== undefined) this.#selector.activeNodeLeft();
-          else this.#moveOn(turn, origins.length);
+          this.#selector.nodeFailed(place.origin);
+          if (way?.search === undefined) this.#moveOn(turn, origins.length);
         }
         throw error;
       }
@@ -245,7 +271,10 @@ export class Carrier {
   #conclude(call: Call, answer: Answer, way: Way | undefined, startedMs: number): Reply {
     const { body, warnings, result } = readAnswer(call, answer, this.options.clock);
     const { status } = answer.response;
-    if (status >= 200 && status < 300) this.#selector.succeeded(answer, way, body);
+    if (status >= 200 && status < 300) {
+      this.#serving ||= !answer.outgoing.ofNode;
+      this.#selector.succeeded(answer, way, body);
+    }
     const { route, node, attempts: attempt } = answer.exchange;
     const durationMs = this.#now() - startedMs;
     this.#tell({ type: 'response', route, node, attempt, durationMs, status, warnings });
@@ -257,7 +286,7 @@ export class Carrier {
   async #askNode(route: string, origin: string): Promise<unknown> {
     const options = { ...this.options, onEvent: undefined };
     const timeoutMs = Math.min(longestAskMs, options.timeoutMs);
-    const accept = route === 'GET /sys/health' ? () => true : undefined;
+    const accept = route === 'GET /sys/health' ? isStandbyStatus : undefined;
     const call = { route, origins: [origin], repeat: 'never', timeoutMs, accept } as const;
     return (await new Carrier(options).carry(call)).body;
   }
@@ -269,13 +298,18 @@ export class Carrier {
 
   #tell(event: HttpEvent): void {
     const { onEvent } = this.options;
-    if (onEvent !== undefined) notify(onEvent, event);
+    if (onEvent !== undefined) notify(onEvent, { ...event, at: new Date(this.options.clock.nowMs()) });
   }
 
   /** Sends the following requests to the next node, unless another request already did that. */
   #moveOn(from: number, count: number): void {
     if (count > 1 && this.#preferred === from) this.#preferred = from + 1;
   }
+}
+
+/** The statuses of `sys/health` for the kinds of standby. */
+function isStandbyStatus(status: number): boolean {
+  return status === 429 || (status >= 472 && status <= 474);
 }
 
 /** Returns the lost answer of a request that was carried out. Throws the failure if that cannot be found out. */

@@ -1,4 +1,7 @@
-import { type ActiveNode, type AskNode, findActiveNode } from './active-node.ts';
+import type { Clock } from '../core/clock.ts';
+import { type ActiveNode, findActiveNode } from './active-node.ts';
+import { EnterpriseIndex } from './enterprise-index.ts';
+import type { NodeFacts, NodeQuestions } from './node-questions.ts';
 import { beyondAll, headersForIndex, parseRaftIndex, type RaftIndex } from './raft-index.ts';
 
 /**
@@ -32,7 +35,7 @@ interface Request {
   readonly reads: Reads;
   readonly route: string;
   readonly attempts: number;
-  readonly ask: AskNode;
+  readonly questions: NodeQuestions;
 }
 
 interface Known extends RaftIndex {
@@ -45,12 +48,16 @@ const mostNodes = 1000;
 /** Keeps a node that has just lost the leadership from forwarding the request. It answers with a redirect instead. */
 const stay: Readonly<Record<string, string>> = { 'X-Vault-No-Request-Forwarding': 'true' };
 
+/** Makes a performance standby of Vault Enterprise forward the request, if the server's configuration allows it. */
+const forward: Readonly<Record<string, string>> = { 'X-Vault-Forward': 'active-node' };
+
 /**
  * Makes sure that requests see earlier writes of the same client and of those derived from it.
  *
  * OpenBao 2.7 and later returns the position in the log with each write. The next requests send it, and a standby
  * that is behind forwards them to the active node. For older OpenBao the active node is found once: it has every
- * write that went through it, even after it steps down. Standbys of Vault forward every request.
+ * write that went through it, even after it steps down. Standbys of Vault's community edition forward every
+ * request. Vault Enterprise is treated like older OpenBao, and also gets its own kind of index.
  */
 export class Consistency {
   /** The highest index of a write in each cluster. 0 if the cluster sends indexes, but nothing was written yet. */
@@ -61,11 +68,18 @@ export class Consistency {
   remembers = false;
   /** True after a write whose answer had no index. */
   #untold = false;
-  /** True if a server sends an index in another format. Its standbys answer reads themselves. */
-  #foreignIndex = false;
+  /** True if a server is Vault Enterprise, whose standbys answer reads themselves. */
+  #enterprise = false;
+  readonly #enterpriseIndex: EnterpriseIndex;
+  /** False once a server has refused the header that asks for forwarding. */
+  mayAskToForward = true;
   /** Clusters whose standbys forward every request. */
   readonly #forwarding = new WeakSet<readonly string[]>();
   #search: Search | undefined;
+
+  constructor(clock: Clock) {
+    this.#enterpriseIndex = new EnterpriseIndex(clock);
+  }
 
   /**
    * Returns where an attempt must go; `origin` is the node whose turn it is. Throws if it needs the active node and
@@ -73,28 +87,29 @@ export class Consistency {
    */
   way(origin: string, request: Request): Way | Promise<Way> {
     const known = this.#written.get(this.#clusters.get(origin) ?? '');
-    if (known === undefined || request.reads === 'leader') return this.#ask(origin, request);
+    if (known === undefined || request.reads === 'leader' || !takesIndex(origin, request))
+      return this.#ask(origin, request);
     return { origin, headers: known.value > 0n ? known.headers : undefined, index: known, search: undefined };
   }
 
   /** Call this after a successful request that may have written something. */
   wrote(origin: string, header: string | undefined, way: Way | undefined): void {
+    // Only the node that was active during the write has it for certain.
+    if (way?.search === undefined || way.search !== this.#search || way.origin !== origin)
+      this.forgetActive();
     const index = parseRaftIndex(header);
     if (index !== undefined) {
       this.#learn(origin, index.cluster);
       const known = this.#written.get(index.cluster);
-      if (known === undefined || index.value > known.value || known.value === beyondAll) this.#keep(index);
+      if (known === undefined || index.value > known.value) this.#keep(index);
       else this.#restarted(index, way);
       return;
     }
-    if (header !== undefined) this.#foreignIndex = true;
-    if (!this.#written.has(this.#clusters.get(origin) ?? '')) {
-      this.#untold = true;
-      this.remembers = true;
-      // Only the node that was active during the write has it for certain.
-      if (way?.search === undefined || way.search !== this.#search || way.origin !== origin)
-        this.forgetActive();
+    if (header !== undefined) {
+      this.#enterprise = true;
+      this.#enterpriseIndex.wrote(origin, header);
     }
+    this.#wroteWithoutIndex(origin);
   }
 
   /** Call this after a successful read that sent an index or went to the active node. */
@@ -108,10 +123,7 @@ export class Consistency {
 
   /** Call this if a write may or may not have been carried out. Only the active node knows. */
   unsure(origin: string): void {
-    const cluster = this.#clusters.get(origin);
-    if (cluster !== undefined && this.#written.has(cluster)) this.#keep({ cluster, value: beyondAll });
-    else this.#untold = true;
-    this.remembers = true;
+    this.#wroteWithoutIndex(origin);
     this.forgetActive();
   }
 
@@ -120,28 +132,40 @@ export class Consistency {
     this.#search = undefined;
   }
 
+  /** An earlier index does not cover this write. The leader may be of an older version than the node that sent it. */
+  #wroteWithoutIndex(origin: string): void {
+    const cluster = this.#clusters.get(origin);
+    if (cluster !== undefined && this.#written.has(cluster)) this.#keep({ cluster, value: beyondAll });
+    else this.#untold = true;
+    this.remembers = true;
+  }
+
   async #ask(origin: string, request: Request): Promise<Way> {
-    const { origins, reads } = request;
+    const { origins, reads, questions } = request;
     const needsLeader = reads === 'leader';
-    const mayHaveIndex = needsLeader || this.#written.size > 0;
-    const cluster = mayHaveIndex ? await this.#clusterOf(origin, request) : undefined;
+    const isKnown = this.#clusters.has(origin) && takesIndex(origin, request);
+    const answer =
+      !isKnown && (needsLeader || this.#written.size > 0) ? await questions.facts(origin) : undefined;
+    const facts = typeof answer === 'object' ? answer : undefined;
+    if (facts?.edition === 'enterprise') this.#enterprise = true;
+    const cluster = this.#clusterOf(origin, origins, facts);
     const known = cluster === undefined ? undefined : this.#written.get(cluster);
-    let index: RaftIndex | undefined = known;
-    if (needsLeader && cluster !== undefined) index = { cluster, value: beyondAll };
-    const headers = index === undefined || index.value === 0n ? undefined : headersForIndex(index);
-    if (
-      known === undefined &&
-      (needsLeader || this.#untold) &&
-      origins.length > 1 &&
-      !this.#forwarding.has(origins)
-    ) {
+    const index = needsLeader && cluster !== undefined ? { cluster, value: beyondAll } : known;
+    const headers = index?.value ? headersForIndex(index) : this.#enterpriseIndex.headers(origins);
+    const needsActive = known === undefined ? needsLeader || this.#untold : !takesIndex(origin, request);
+    // Without the edition, only a missing index of an own write shows that this Vault is not Enterprise.
+    const mayForward = !this.#enterprise && (!needsLeader || facts !== undefined);
+    if (needsActive && origins.length > 1 && !(mayForward && this.#forwarding.has(origins))) {
       const search = needsLeader ? this.#begin(request) : this.#shared(request);
       const active = await search.found;
-      if (active?.isVault && !this.#foreignIndex) this.#forwarding.add(origins);
-      else if (active !== undefined)
+      if (active?.isVault && mayForward) this.#forwarding.add(origins);
+      else if (active !== undefined) {
+        if (cluster !== undefined) this.#learn(active.origin, cluster);
         return { origin: active.origin, headers: { ...headers, ...stay }, index, search };
+      }
     }
-    return { origin, headers, index, search: undefined };
+    const forwards = needsLeader && this.#enterprise && this.mayAskToForward;
+    return { origin, headers: forwards ? { ...headers, ...forward } : headers, index, search: undefined };
   }
 
   #shared(request: Request): Search {
@@ -156,24 +180,16 @@ export class Consistency {
   }
 
   #begin(request: Request): Search {
-    const { origins, ask, route, attempts } = request;
-    return { origins, found: findActiveNode(origins, ask, { route, attempts }) };
+    const { origins, questions, route, attempts } = request;
+    return { origins, found: findActiveNode(origins, questions, { route, attempts }) };
   }
 
   /** All nodes of a client belong to one cluster, so one answer is enough. */
-  async #clusterOf(origin: string, { origins, ask }: Request): Promise<string | undefined> {
+  #clusterOf(origin: string, origins: readonly string[], facts: NodeFacts | undefined): string | undefined {
     const other = [origin, ...origins].find(one => this.#clusters.has(one));
-    let cluster = other === undefined ? undefined : this.#clusters.get(other);
-    if (cluster === undefined) {
-      const health = (await ask('GET /sys/health', origin).catch(() => undefined)) as
-        | { readonly cluster_id?: unknown; readonly performance_standby?: unknown }
-        | undefined;
-      // Only Vault has `performance_standby`. It does not use this index.
-      if (typeof health?.cluster_id !== 'string' || health.performance_standby !== undefined)
-        return undefined;
-      cluster = health.cluster_id;
-    }
-    this.#learn(origin, cluster);
+    const cluster =
+      this.#clusters.get(other ?? '') ?? (facts?.edition === 'openbao' ? facts.cluster : undefined);
+    if (cluster !== undefined) this.#learn(origin, cluster);
     return cluster;
   }
 
@@ -197,4 +213,9 @@ export class Consistency {
     if (sent === undefined || sent !== this.#written.get(index.cluster)) return;
     if (index.value < sent.value) this.#keep(index);
   }
+}
+
+/** Returns whether an index is the way to recent data at this node. With one address, there is no other way. */
+function takesIndex(origin: string, { origins, questions }: Request): boolean {
+  return origins.length === 1 || questions.obeysIndex(origin);
 }

@@ -1,4 +1,5 @@
 import { VaultError, type VaultErrorCode } from '../core/errors.ts';
+import { isGatewayFailure } from './intermediary.ts';
 
 /** The fields of a {@link ResponseError}. None of them is secret. */
 export interface ResponseErrorFields {
@@ -133,9 +134,14 @@ export function errorFromResponse(
   const says = (part: string): boolean => words.includes(part);
 
   if (status === 413 || tooLarge.test(words)) {
-    const advice = 'nothing was stored; split it into smaller values';
-    return new InvalidRequestError('PAYLOAD_TOO_LARGE', fields, advice);
+    return new InvalidRequestError('PAYLOAD_TOO_LARGE', fields, adviceOnSize(fields));
   }
+  if (isGatewayFailure(fields) && status !== 503) {
+    const advice = 'a proxy got no answer from the server, which may have carried the request out';
+    return new ServerError('SERVER_ERROR', fields, advice, { retryable: true });
+  }
+  if (says('operation unavailable in namespaces') || says('operation only available in root namespace'))
+    return new InvalidRequestError('INVALID_REQUEST', fields, "send it with vault.withNamespace('')");
   if (says('Vault is sealed') || says('core is sealed')) {
     return new SealedError('SEALED', fields, 'unseal this node, or ask another');
   }
@@ -218,6 +224,16 @@ export function errorFromResponse(
         ? new ServerError('SERVER_ERROR', fields, undefined, { retryable: status !== 501 })
         : new InvalidRequestError('INVALID_REQUEST', fields, undefined);
   }
+}
+
+function adviceOnSize({ route, errors }: ResponseErrorFields): string {
+  const ofProxy = errors.length === 0;
+  const limit = ofProxy
+    ? "the proxy's limit for request bodies (client_max_body_size in nginx)"
+    : "max_request_size of the server's listener";
+  if (route.includes('/sys/storage/raft/snapshot'))
+    return `nothing was restored; raise ${limit}${ofProxy ? ', or use the address of the active node' : ''}`;
+  return `nothing was stored; split it into smaller values${ofProxy ? `, or raise ${limit}` : ''}`;
 }
 
 /** The advice for a write without `cas` where the server requires it. */

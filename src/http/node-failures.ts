@@ -1,11 +1,18 @@
 import type { VaultError } from '../core/errors.ts';
 import { RequestFailedError } from './failures.ts';
+import { isGatewayFailure } from './intermediary.ts';
 import type { Exchange } from './read-answer.ts';
 
 /** Whether the next request should go to another node. */
 export function failsNode(error: VaultError): boolean {
   const { code } = error;
-  return code === 'NETWORK' || code === 'TIMEOUT' || code === 'NO_ACTIVE_NODE' || code === 'SEALED';
+  return (
+    code === 'NETWORK' ||
+    code === 'TIMEOUT' ||
+    code === 'NO_ACTIVE_NODE' ||
+    code === 'SEALED' ||
+    isGatewayFailure(error)
+  );
 }
 
 /** A standby goes on naming a leader that has died until there is a new one. */

@@ -7,6 +7,14 @@ const ofNode =
 
 const status = /^\/v1\/sys\/(?:health|leader|seal-status|init|unseal|ha-status)(?:[/?]|$)/;
 
+const rootOnly =
+  /^\/v1\/sys\/(?:health|init|ha-status|host-info|in-flight-req|metrics|monitor|pprof|storage\/raft)(?:[/?]|$)/;
+
+/** Returns whether a path describes a node or the cluster, and so exists only in the root namespace. */
+export function isRootRoute(path: string): boolean {
+  return rootOnly.test(path);
+}
+
 /** Returns whether a path is about the node that is asked. */
 export function isNodeRoute(path: string): boolean {
   return ofNode.test(path);

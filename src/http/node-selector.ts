@@ -1,9 +1,9 @@
 import type { Envelope } from '../core/envelope.ts';
 import type { VaultError, VaultErrorCode } from '../core/errors.ts';
 import { waitFor } from '../core/wait.ts';
-import type { AskNode } from './active-node.ts';
-import { Consistency, type Reads, type Way } from './consistency.ts';
+import type { Consistency, Reads, Way } from './consistency.ts';
 import { NamespaceCheck } from './namespace-check.ts';
+import { type AskNode, NodeQuestions } from './node-questions.ts';
 import type { Outgoing } from './outgoing.ts';
 import { changes } from './route.ts';
 import type { TransportResponse } from './transport.ts';
@@ -29,12 +29,12 @@ interface GoodAnswer {
  * earlier answers said about that. Most requests do not need it.
  */
 export class NodeSelector {
-  readonly #ask: AskNode;
+  readonly #questions: NodeQuestions;
   readonly #consistency: Consistency;
   readonly #namespaces = new NamespaceCheck();
 
-  constructor(ask: AskNode, consistency: Consistency = new Consistency()) {
-    this.#ask = ask;
+  constructor(ask: AskNode, consistency: Consistency) {
+    this.#questions = new NodeQuestions(ask);
     this.#consistency = consistency;
   }
 
@@ -51,17 +51,18 @@ export class NodeSelector {
   /** @throws {@link VaultError} when there is no active node and one is needed, or no namespaces. Nothing was sent. */
   async find(outgoing: Outgoing, { reads, signal, ...exchange }: Departure): Promise<Way | undefined> {
     const { route, node } = exchange;
-    const ask = this.#ask;
+    const questions = this.#questions;
     if (this.#mustCheckNamespace(outgoing)) {
-      await waitFor(this.#namespaces.check(ask, exchange), { signal, where: route });
+      await waitFor(this.#namespaces.check(questions, outgoing.origins, exchange), { signal, where: route });
     }
     if (!this.#mustFindNode(reads)) return undefined;
-    const way = this.#consistency.way(node, { ...exchange, origins: outgoing.origins, reads, ask });
+    const way = this.#consistency.way(node, { ...exchange, origins: outgoing.origins, reads, questions });
     return 'then' in way ? await waitFor(way, { signal, where: route }) : way;
   }
 
   /** Call this after a successful request. Later requests must see what it wrote. */
   succeeded({ response, exchange, outgoing }: GoodAnswer, way: Way | undefined, body: unknown): void {
+    if (way !== undefined || outgoing.namespace !== '') this.#questions.served();
     if (changes(outgoing.method) ? !outgoing.ofNode : madeSomething(body)) {
       this.#consistency.wrote(exchange.node, response.header('x-vault-index'), way);
     } else if (way !== undefined) {
@@ -80,7 +81,20 @@ export class NodeSelector {
     }
   }
 
-  /** Call this when the active node does not answer or is not active any more. */
+  /** Call this when a node is out of service. */
+  nodeFailed(node: string): void {
+    this.#questions.forget(node);
+    this.#consistency.forgetActive();
+  }
+
+  /** Returns true if the server refused a header that was added here. The next attempt goes without it. */
+  dropsRefusedHeader({ code, message }: VaultError): boolean {
+    const refused = code === 'INVALID_REQUEST' && message.includes('header X-Vault-Forward disabled');
+    if (refused) this.#consistency.mayAskToForward = false;
+    return refused;
+  }
+
+  /** Call this when the active node is not active any more. */
   activeNodeLeft(): void {
     this.#consistency.forgetActive();
   }

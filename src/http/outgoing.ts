@@ -4,7 +4,7 @@ import { stringifyJson } from '../core/json.ts';
 import { buildPath } from './build-url.ts';
 import type { Call, RawBody } from './call.ts';
 import { checkCallHeaders, checkToken, mergeHeaders } from './headers.ts';
-import { isNodeRoute, isStatusRoute } from './node-routes.ts';
+import { isNodeRoute, isRootRoute, isStatusRoute } from './node-routes.ts';
 import { checkProtectiveOptions } from './protective-options.ts';
 import { changes, type ParsedRoute } from './route.ts';
 import type { TransportRequest } from './transport.ts';
@@ -49,7 +49,7 @@ export function prepare(
   return {
     method: parsed.method,
     path,
-    namespace: where.namespace,
+    namespace: namespaceFor(parsed.method, path, where.namespace),
     origins: where.origins,
     headers: wrapTtl === undefined ? headers : mergeHeaders(headers, { 'X-Vault-Wrap-TTL': String(wrapTtl) }),
     body: call.rawBody !== undefined || call.body === undefined ? undefined : encodeBody(call.body),
@@ -58,6 +58,12 @@ export function prepare(
     maxTextBytes: maxAnswerBytes ?? (isStatus ? statusBytes : answerBytes),
     totalTimeoutMs: answerTimeoutMs ?? (streams ? undefined : isStatus ? timeoutMs : 5 * timeoutMs),
   };
+}
+
+/** A client of a namespace may read the state of the cluster. What changes the cluster is left to the server to refuse. */
+function namespaceFor(method: string, path: string, namespace: string): string {
+  if (namespace === '' || namespace === 'root') return '';
+  return !changes(method) && isRootRoute(path) ? '' : namespace;
 }
 
 /** Returns the headers of one attempt. `more` are those that its node needs. */

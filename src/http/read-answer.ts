@@ -6,6 +6,7 @@ import { ApprovalPendingError, heldBack } from './approval-pending.ts';
 import type { Call, Reply } from './call.ts';
 import { errorFromResponse } from './error-from-response.ts';
 import { protocolError } from './failures.ts';
+import { checkRefusal, isGatewayFailure } from './intermediary.ts';
 import type { Outgoing } from './outgoing.ts';
 import { redact } from './redact.ts';
 import { parseRetryAfter } from './retry-policy.ts';
@@ -41,7 +42,10 @@ export function readAnswer(call: Call, answer: Answer, clock: Clock): Outcome {
   const { response, text, exchange, outgoing, token } = answer;
   const { status } = response;
   const good = status >= 200 && status < 300;
-  const accepted = good || call.accept?.(status) === true;
+  // 503 is a state to a health check, but not if it comes with the page of a proxy.
+  const isProxyPage =
+    !good && isGatewayFailure({ status }) && Boolean(text) && parseObject(text ?? '') === undefined;
+  const accepted = good || (!isProxyPage && call.accept?.(status) === true);
   const body = text === undefined ? undefined : readBody(text, response, accepted, exchange);
   const said = stringsOf(body, 'warnings');
   const warnings = said.length === 0 ? said : redact(said, token, call.body);
@@ -56,6 +60,7 @@ export function readAnswer(call: Call, answer: Answer, clock: Clock): Outcome {
     const header = (name: string): string | undefined => response.header(name);
     return { body, warnings, result: { status, body, stream, node: exchange.node, header } };
   }
+  if (outgoing.method !== 'HEAD') checkRefusal(response, body, exchange);
   const spoken = stringsOf(body, 'errors');
   const fields = {
     ...exchange,
@@ -84,7 +89,7 @@ function readBody(text: string, response: TransportResponse, accepted: boolean, 
   if (text === '') return undefined;
   const body = parseObject(text);
   if (body !== undefined) return body;
-  if (!accepted && (status >= 500 || status === 429 || status === 413)) return undefined;
+  if (!accepted && (status >= 500 || status === 429 || status === 413 || status === 408)) return undefined;
   if (text.startsWith('Client sent an HTTP request to an HTTPS server')) {
     throw protocolError('speaks TLS; its address must begin with https://', exchange);
   }

@@ -10,8 +10,9 @@ export interface RetryOptions {
    */
   readonly attempts: number;
   /**
-   * How many milliseconds after the first failure a request is retried that was certainly not carried out. Default 30
-   * 000, longer than an election takes; no limit if `attempts` is set.
+   * How many milliseconds after the first failure a request is retried that was certainly not carried out, or a read
+   * that a proxy answered with 408, 502, 503 or 504. Default 30 000,
+   * longer than an election takes; no limit if `attempts` is set.
    *
    * The limit is three retries for a request that may have been carried out, for all requests of `withNode`, and,
    * unless you set `forMs`, until a node has answered for the first time: the address may be wrong.

@@ -1,5 +1,6 @@
 import type { Clock, Random } from '../core/clock.ts';
 import type { VaultError } from '../core/errors.ts';
+import { isGatewayFailure } from './intermediary.ts';
 import { isOutOfService, mayRepeat, type RetryOptions, retryDelayMs } from './retry-policy.ts';
 import type { Repeat } from './route.ts';
 
@@ -16,6 +17,8 @@ export interface TriesOptions {
   readonly nodes: number;
   /** If false, the request is retried three times at most, whatever `retry.forMs` says. */
   readonly patient: boolean;
+  /** True if the only address has just served requests, and may be that of a load balancer. */
+  readonly mayBeBalancer?: boolean;
   /** If false, only another node is tried, immediately. */
   readonly waits: boolean;
   readonly clock: Clock;
@@ -25,9 +28,12 @@ export interface TriesOptions {
 /** The most attempts for a request that may have been carried out, or whose node may not exist. */
 export const usualAttempts = 4;
 
+/** A balancer goes on choosing a sealed node until its health check notices, but hardly this often in a row. */
+const sealedAttempts = 12;
+
 /** Returns whether no node can answer now, but one probably will soon. */
 function isOfElection(error: FailedTry): boolean {
-  return error.code === 'NO_ACTIVE_NODE' || isOutOfService(error);
+  return error.code === 'NO_ACTIVE_NODE' || isOutOfService(error) || isGatewayFailure(error);
 }
 
 /** Decides whether and when a failed request is sent again. */
@@ -49,17 +55,20 @@ export class Tries {
    * is no other attempt. `lost` means that the caller first finds out what the failed attempt did.
    */
   delayAfter(error: FailedTry, attempt: number, lost = false): number {
-    const { retry, repeat, nodes, random } = this.#options;
+    const { retry, repeat, nodes, mayBeBalancer, random } = this.#options;
     if (attempt >= retry.attempts) throw error;
-    if (repeat !== 'never' && isOutOfService(error)) {
+    const isBehindGateway = repeat === 'safe' && isGatewayFailure(error);
+    if (isBehindGateway || (repeat !== 'never' && isOutOfService(error))) {
       if (error.code === 'SEALED') this.#sealed ??= error;
-      if (++this.#down < nodes) return 0;
+      if (++this.#down < (mayBeBalancer && error.code === 'SEALED' ? sealedAttempts : nodes)) return 0;
       // A sealed node stays sealed, however long we wait.
-      if (this.#sealed !== undefined) throw this.#sealed;
+      if (this.#sealed !== undefined && (nodes > 1 || error.code === 'SEALED')) throw this.#sealed;
     }
     this.#down = 0;
     this.#sealed = undefined;
-    if (!this.#options.waits || !mayRepeat(lost ? 'safe' : repeat, error) || this.#isEnough(error))
+    // A standby checks the index before it looks at the request, so no answer can have been lost.
+    const repeats = error.code === 'STALE_INDEX' || mayRepeat(lost ? 'safe' : repeat, error);
+    if (!this.#options.waits || !repeats || this.#isEnough(error.unsent === true || isBehindGateway))
       throw error;
     const waits = ++this.#waits;
     // Longer waits would continue after the end of the election.
@@ -68,10 +77,11 @@ export class Tries {
     return this.#endsMs === undefined ? delayMs : Math.min(delayMs, this.#leftMs());
   }
 
-  #isEnough(error: FailedTry): boolean {
+  /** @param passes - Whether the failure is one of an outage, and costs the server nothing. Others are counted. */
+  #isEnough(passes: boolean): boolean {
     const { retry, patient, clock } = this.#options;
     if (retry.forMs === undefined) return false;
-    if ((!patient || error.unsent !== true) && ++this.#counted >= usualAttempts) return true;
+    if ((!patient || !passes) && ++this.#counted >= usualAttempts) return true;
     this.#endsMs ??= clock.monotonicMs() + retry.forMs;
     return this.#leftMs() <= 0;
   }

@@ -3,12 +3,12 @@ import type { Kv2VersionInfo, SecretData } from '../routes.ts';
 
 export interface CachedReadOptions<Data> extends CallOptions {
   /**
-   * Returns a stale secret at once instead of waiting, and reads it again in the background. While the server is away,
+   * Returns a stale secret at once instead of waiting, and reads it again in the background. While the server is unreachable,
    * the secret is returned until it is `maxAgeMs` old.
    */
   readonly stale?: boolean | undefined;
   /**
-   * What to return if the server is away and the cache has nothing younger than `maxAgeMs`: a value, a function, or a
+   * What to return if the server is unreachable and the cache has nothing younger than `maxAgeMs`: a value, a function, or a
    * file (`fallbackFile` of `./node`). It is not used if the server denies the read or has no such secret. If the
    * fallback fails too, the cache emits an event, and the read throws the server's error.
    */

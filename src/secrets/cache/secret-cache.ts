@@ -14,6 +14,7 @@ import { CachedKv1, CachedKv2, trim } from './cached-kv.ts';
 import type { CachedRequest, CachedSecret, CacheStore } from './cached-secret.ts';
 import { KeptSecrets } from './kept-secrets.ts';
 import { NewestVersions } from './newest-versions.ts';
+import { isOutage } from './outage.ts';
 
 /**
  * Returns a cache for secrets of the KV engine. Reads come from memory for `ttlMs`, and many reads of one secret at a
@@ -34,7 +35,7 @@ import { NewestVersions } from './newest-versions.ts';
  * const vault = new VaultClient({ address: 'https://vault.example:8200' });
  * const session = await openSession(vault, appRole({ roleId: 'my-role-id', secretId: 'my-secret-id' }));
  * const secrets = secretCache(session, { ttlMs: 60_000, maxAgeMs: 600_000 }).kv('secret');
- * // Up to 10 minutes old if the server is away.
+ * // Up to 10 minutes old if the server is unreachable.
  * const { data, from } = await secrets.read('app/db', { stale: true });
  * console.log(from, Object.keys(data ?? {}));
  * ```
@@ -149,7 +150,7 @@ export class SecretCache {
       return (await this.#share(key, request)) as CachedSecret<Data>;
     } catch (error) {
       const { fallback } = request.options ?? {};
-      if (!isAway(error)) throw error;
+      if (!isOutage(error)) throw error;
       this.#emit('refresh-failed', request, 0, error.code);
       if (fallback === undefined) throw error;
       const data = await this.#fallBack(fallback, request);
@@ -225,7 +226,7 @@ export class SecretCache {
     } catch (error) {
       if (this.#identity !== identity) flight.keeps = false;
       // Denied or not found: what is in the cache may not be read any more.
-      if (flight.keeps && !isAway(error)) this.#kept.delete(key);
+      if (flight.keeps && !isOutage(error)) this.#kept.delete(key);
       if (flight.keeps && isVaultError(error, 'APPROVAL_PENDING')) {
         entry.pending = error as unknown as ApprovalPendingError;
         this.#kept.set(key, entry);
@@ -254,23 +255,4 @@ interface Flight {
   /** False if a write has made the answer out of date before it arrived. */
   keeps: boolean;
   done: Promise<CachedSecret>;
-}
-
-const away: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
-  'NETWORK',
-  'TIMEOUT',
-  'SEALED',
-  'NAMESPACE_SEALED',
-  'NO_ACTIVE_NODE',
-  'SERVER_ERROR',
-  'RATE_LIMITED',
-  'STALE_INDEX',
-  'PROTOCOL',
-  'SESSION_EXPIRED',
-  'LOGIN_FAILED', // perhaps a lockout, which others may have caused
-]);
-
-/** Whether the server could not answer. "Denied" and "not found" are answers. */
-function isAway(error: unknown): error is { readonly code: VaultErrorCode } {
-  return isVaultError(error) && away.has(error.code);
 }

@@ -1,7 +1,9 @@
 import { isVaultError } from '../../core/errors.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import type { KvSecret, SecretData, SecretInput } from '../routes.ts';
-import { kvVersion } from './kv-version.ts';
+import { checkKvOptions } from './check-kv-options.ts';
+import { knownMount } from './known-versions.ts';
+import { askVersion, kvVersion } from './kv-version.ts';
 import { Kv1 } from './kv1.ts';
 import { Kv2, type Kv2WriteOptions } from './kv2.ts';
 
@@ -25,10 +27,26 @@ export class AnyKv {
   }
 
   /** Returns the newest data of a secret. Throws `NOT_FOUND` if there is no such secret, or if it is deleted. */
-  get<Data extends object = SecretData>(path: string, options?: CallOptions): Promise<AnyKvSecret<Data>> {
-    return this.#use(options, async kv =>
-      kv instanceof Kv2 ? await kv.get<Data>(path, options) : { data: await kv.read<Data>(path, options) },
-    );
+  async get<Data extends object = SecretData>(
+    path: string,
+    options?: CallOptions,
+  ): Promise<AnyKvSecret<Data>> {
+    checkKvOptions(options, 'wrapTtl');
+    const [requester, mount] = [this.#requester, this.#mount];
+    const read = async (kv: Kv1 | Kv2): Promise<AnyKvSecret<Data>> =>
+      kv instanceof Kv2 ? await kv.get<Data>(path, options) : { data: await kv.read<Data>(path, options) };
+    const version = await kvVersion(requester, mount, options);
+    if (typeof version === 'number') return await this.#use(options, read);
+    try {
+      const secret = await read(new Kv2(requester, mount));
+      knownMount(requester, mount).version = 2;
+      return secret;
+    } catch (error) {
+      // An engine of version 1 may have the secret all the same.
+      if (!isRefusal(error) && !isVaultError(error, 'NOT_FOUND')) throw error;
+      if (version === 'denied' && knownMount(requester, mount).version !== 1) throw error;
+      return await this.#use(options, read);
+    }
   }
 
   /** Writes a secret. All its old data is replaced; version 2 keeps that as an older version. Version 1 refuses `cas`. */
@@ -46,22 +64,28 @@ export class AnyKv {
     return this.#use(options, kv => kv.list(path, options));
   }
 
+  /** Waits for the version as for any answer: a guess could write to the wrong path, or miss a secret. */
   async #use<Result>(
     options: CallOptions | undefined,
     call: (kv: Kv1 | Kv2) => Promise<Result>,
   ): Promise<Result> {
     const [requester, mount] = [this.#requester, this.#mount];
-    if ((await kvVersion(requester, mount, options)) === 1) {
+    const ask = () =>
+      askVersion(requester, mount, { signal: options?.signal, timeoutMs: options?.timeoutMs });
+    const quick = await kvVersion(requester, mount, options);
+    if ((quick === 'unanswered' ? await ask() : quick) === 1) {
       try {
         return await call(new Kv1(requester, mount));
       } catch (error) {
         // After an upgrade the old paths are gone, or the policy no longer allows them.
-        const refused =
-          isVaultError(error, 'UNSUPPORTED_BY_SERVER') || isVaultError(error, 'PERMISSION_DENIED');
-        if (!refused || (await kvVersion(requester, mount, options, 2)) !== 2) throw error;
+        if (!isRefusal(error) || (await ask()) !== 2) throw error;
       }
     }
     // Also if the token may not know the version: the server's refusal then says why.
     return await call(new Kv2(requester, mount));
   }
+}
+
+function isRefusal(error: unknown): boolean {
+  return isVaultError(error, 'UNSUPPORTED_BY_SERVER') || isVaultError(error, 'PERMISSION_DENIED');
 }

@@ -4,21 +4,22 @@ import { buildPath } from '../../http/build-url.ts';
 import type { Call } from '../../http/call.ts';
 import { parseRoute } from '../../http/route.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
-
-type KvVersion = 1 | 2;
+import { type KnownMount, type KvVersion, knownMount } from './known-versions.ts';
 
 const route = 'GET /sys/internal/ui/mounts/{+mount}';
 
-/** The known versions of mounts, for each client. */
-const known = new WeakMap<Requester, Map<string, Promise<KvVersion | undefined>>>();
+/** The longest that the question delays a request which can do without the answer. */
+const longestWaitMs = 1000;
+/** After a timeout, such requests do not ask for this long. */
+const pauseMs = 60_000;
 
 /**
- * Makes sure that a mount has this version of the KV engine, before a request that the other version would
- * misunderstand. Each client asks once for each mount, and again before it throws, because the mount may have been
- * upgraded.
+ * Checks that a mount has this version of the KV engine, before a request that the other version would misunderstand.
+ * Asks once for each mount, and again before it throws, because the mount may have been upgraded. Returns false if the
+ * question got no answer: the request goes ahead all the same.
  *
  * Wire: `GET /sys/internal/ui/mounts/{mount}`. Token: any that has access to the mount; this does not count as a use.
- * Retried: yes.
+ * Retried: only on other nodes.
  *
  * @param next - The request that follows. If it is invalid, this throws and sends nothing.
  * @throws {@link VaultError} `UNSUPPORTED_BY_SERVER`.
@@ -28,58 +29,75 @@ export async function requireVersion(
   mount: string,
   version: KvVersion,
   next: Call,
-): Promise<void> {
+): Promise<boolean> {
   buildPath(parseRoute(next.route), next.params, undefined);
   const found = await kvVersion(client, mount, next, version);
-  if (found !== undefined && found !== version) throw wrongVersion(version);
+  if (typeof found === 'number' && found !== version) throw wrongVersion(version);
+  return found !== 'unanswered';
 }
 
 /**
- * Returns the version of a KV engine, or `undefined` if the token may not know it.
+ * Returns the version of a KV engine, if the server tells it at once.
  *
  * @param expected - Asks the server again if the version that the client remembers is another one.
  */
 export async function kvVersion(
   client: Requester,
   mount: string,
-  { signal, timeoutMs, route: where = route }: CallOptions & { readonly route?: string } = {},
+  { signal, timeoutMs = longestWaitMs, route: where = route }: CallOptions & { readonly route?: string } = {},
   expected?: KvVersion,
-): Promise<KvVersion | undefined> {
-  const mounts = known.get(client) ?? new Map<string, Promise<KvVersion | undefined>>();
-  known.set(client, mounts);
-  const before = mounts.get(mount);
-  const remembered = before && (await waitFor(before, { signal, where }));
-  if (remembered !== undefined && remembered === (expected ?? remembered)) return remembered;
-  const asking = askVersion(client, mount, timeoutMs);
-  mounts.set(mount, asking);
-  const forget = (found?: KvVersion): void => {
-    if (found === undefined && mounts.get(mount) === asking) mounts.delete(mount);
-  };
-  asking.then(forget, () => forget());
+): Promise<KvVersion | 'denied' | 'unanswered'> {
+  const known = knownMount(client, mount);
+  const { version, timedOutMs, clock } = known;
+  if (version !== undefined && version === (expected ?? version)) return version;
+  if (timedOutMs !== undefined && clock.monotonicMs() - timedOutMs < pauseMs) return version ?? 'unanswered';
+  let asking = known.asking.get(client);
+  if (asking === undefined) {
+    const limitMs = Math.min(timeoutMs, longestWaitMs);
+    asking = askVersion(client, mount, { timeoutMs: limitMs, answerTimeoutMs: limitMs, retryWaits: false })
+      .catch((error: unknown) => withoutAnswer(known, error))
+      .finally(() => known.asking.delete(client));
+    known.asking.set(client, asking);
+  }
   return await waitFor(asking, { signal, where });
 }
 
-/** Returns `undefined` if the token may not know. The next request then shows what it may do. */
-async function askVersion(
+/** Asks the server, with the usual retries. `denied` if the token may not know, or a gateway does not pass the path. */
+export async function askVersion(
   client: Requester,
   mount: string,
-  timeoutMs: number | undefined,
-): Promise<KvVersion | undefined> {
+  call: Omit<Call, 'route'>,
+): Promise<KvVersion | 'denied'> {
   try {
-    const { body } = await client.send({ route, params: { mount }, timeoutMs });
-    const { data } = (body ?? {}) as { data?: { options?: { version?: unknown } | null } | null };
-    return !data ? undefined : data.options?.version === '2' ? 2 : 1;
+    const { body } = await client.send({ ...call, route, params: { mount } });
+    const { data } = (body ?? {}) as {
+      data?: { type?: unknown; options?: { version?: unknown } | null } | null;
+    };
+    // A mock may answer every path with a secret.
+    if (data?.type === undefined && data?.options === undefined) return 'denied';
+    const version = data.options?.version === '2' ? 2 : 1;
+    knownMount(client, mount).version = version;
+    return version;
   } catch (error) {
-    if (isVaultError(error) && untold.has(error.code)) return undefined;
+    if (isVaultError(error) && denials.has(error.code)) return 'denied';
     throw error;
   }
 }
 
-const untold: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
+const denials: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
   'PERMISSION_DENIED',
   'NOT_FOUND',
   'UNSUPPORTED_BY_SERVER',
+  'PROTOCOL',
+  'REDIRECT_REFUSED',
 ]);
+
+function withoutAnswer(known: KnownMount, error: unknown): KvVersion | 'unanswered' {
+  // No request failed, but its input or its session did. The caller's request would fail alike.
+  if (!isVaultError(error) || !('route' in error)) throw error;
+  if (error.code === 'TIMEOUT') known.timedOutMs = known.clock.monotonicMs();
+  return known.version ?? 'unanswered';
+}
 
 /** Returns the error of a method for the other version. */
 export function wrongVersion(wanted: KvVersion, what = ''): VaultError {

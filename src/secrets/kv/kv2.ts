@@ -7,6 +7,7 @@ import {
   NotFoundError,
   type ResponseErrorFields,
 } from '../../http/error-from-response.ts';
+import { checkRefusal } from '../../http/intermediary.ts';
 import { type ListOptions, listPages, type PageQuery } from '../../http/list-keys.ts';
 import type { CallArguments, CallOf, CallOptions, KnownRoute, ReplyOf, Requester } from '../../routes.ts';
 import type {
@@ -21,6 +22,7 @@ import type {
   SecretInput,
 } from '../routes.ts';
 import { checkKvOptions } from './check-kv-options.ts';
+import { knownMount } from './known-versions.ts';
 import { requireVersion, wrongVersion } from './kv-version.ts';
 import { writeCall } from './kv2-write.ts';
 
@@ -231,18 +233,20 @@ export class Kv2 {
     const version = options?.version;
     const params = { kv2: this.#mount, path };
     // One literal: an object that is spread into another is slow to read, which doubled the time of a request.
-    const { status, body, node } = await this.#requester.send({
+    const reply = await this.#requester.send({
       ...options,
       route: readRoute,
       params,
       query: version === undefined ? undefined : { version: versionNumber('version', version) },
       accept: isNotFound, // a deleted version is a 404 with data
     });
+    const { status, body, node } = reply;
     const { data, errors, warnings } = (body ?? {}) as Partial<Envelope<Kv2Secret<Data>>> & {
       readonly errors?: readonly string[];
     };
     if (data?.metadata !== undefined) return { secret: data, node };
     if (status !== 404) throw wrongVersion(2);
+    checkRefusal(reply, body, { route: readRoute, node, attempts: 1 });
     const fields = answered(node, errors, warnings);
     if (fields.errors.length > 0) throw errorFromResponse(fields);
     await this.#check({ ...options, route: readRoute, params });
@@ -269,17 +273,22 @@ export class Kv2 {
       ...this.#at(path, rest),
       ...writeCall({ data, cas, kind }, () => this.read<object>(path, rest)),
     };
-    const answer = await this.#request(route, call);
-    // Only if the token was not allowed to know the version.
+    await this.#check({ ...call, route });
+    const answer = await this.#requester.request(route, call);
+    // Only if the server did not tell the version.
     if (answer?.data?.version === undefined)
       throw wrongVersion(2, '; the data was stored there below "data/"');
+    knownMount(this.#requester, this.#mount).version = 2;
     return answer.data;
   }
 
   /** Sends a request that an engine of version 1 would store as a secret, or answer with an empty list. */
   async #request<Route extends Kv2Route>(route: Route, call: CallOf<Route>): Promise<ReplyOf<Route>> {
-    await this.#check({ ...call, route });
-    return await this.#requester.request(route, ...([call] as unknown as CallArguments<Route>));
+    const checked = await this.#check({ ...call, route });
+    const reply = await this.#requester.request(route, ...([call] as unknown as CallArguments<Route>));
+    // The request may have outlasted an outage that the question did not.
+    if (!checked) await this.#check({ ...call, route });
+    return reply;
   }
 
   /** Checks the version of the engine only if nothing was found. */
@@ -292,7 +301,7 @@ export class Kv2 {
     }
   }
 
-  #check(next: Call): Promise<void> {
+  #check(next: Call): Promise<boolean> {
     return requireVersion(this.#requester, this.#mount, 2, next);
   }
 }

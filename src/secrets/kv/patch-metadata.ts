@@ -1,3 +1,4 @@
+import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import type { Kv2MetadataRequest } from '../routes.ts';
@@ -15,12 +16,13 @@ export interface Kv2MetadataPatch extends Omit<Kv2MetadataRequest, 'custom_metad
  * Wire: `PATCH /{kv2}/metadata/{path}`. Token: patch. Retried: yes; with `metadata_cas`, only if nothing was sent.
  */
 export async function patchMetadata(
-  vault: Requester,
+  source: ClientOrSession<Requester>,
   mount: string,
   path: string,
   patch: Kv2MetadataPatch,
   options?: CallOptions,
 ): Promise<void> {
+  const vault = clientOf(source);
   if (typeof patch !== 'object' || patch === null || Array.isArray(patch))
     throw new InvalidInputError('patch', 'must be an object of settings');
   const call = {

@@ -1,4 +1,5 @@
 import { checkInteger } from '../../core/check-number.ts';
+import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import type { Envelope } from '../../core/envelope.ts';
 import type { Requester } from '../../routes.ts';
 import type { Kv2VersionInfo } from '../routes.ts';
@@ -27,11 +28,12 @@ export interface SubkeysOptions extends Kv2ReadOptions {
  * Wire: `GET /{kv2}/subkeys/{path}`. Token: read on that path; none on `data/`. Retried: yes.
  */
 export async function readSubkeys(
-  vault: Requester,
+  source: ClientOrSession<Requester>,
   mount: string,
   path: string,
   { version = 0, depth = 0, ...options }: SubkeysOptions = {},
 ): Promise<SecretSubkeys> {
+  const vault = clientOf(source);
   const call = {
     ...options,
     route: 'GET /{+kv2}/subkeys/{+path}',

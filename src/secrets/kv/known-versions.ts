@@ -1,0 +1,42 @@
+import { type Clock, systemClock } from '../../core/clock.ts';
+import type { Requester } from '../../routes.ts';
+
+export type KvVersion = 1 | 2;
+
+/** What is known about one mount. */
+export interface KnownMount {
+  version?: KvVersion | undefined;
+  /** When the question for the version last timed out. */
+  timedOutMs?: number;
+  readonly clock: Clock;
+  /** Questions that are running. Clients do not share them: one token may be denied what another may know. */
+  readonly asking: WeakMap<Requester, Promise<KvVersion | 'denied' | 'unanswered'>>;
+}
+
+interface Place {
+  readonly carrier: { readonly options: { readonly clock: Clock } };
+  readonly namespace: string | undefined;
+}
+
+const places = new WeakMap<Requester, Place>();
+const known = new WeakMap<object, Map<string, KnownMount>>();
+
+/** A program that makes a mount or a namespace for each customer must not fill the memory. */
+const mostMounts = 10_000;
+
+/** Lets a client share the versions of mounts with all that have the same carrier and namespace. */
+export function shareKvVersions(client: Requester, place: Place): void {
+  places.set(client, place);
+}
+
+/** Returns the record of a mount, which the caller may change. */
+export function knownMount(client: Requester, mount: string): KnownMount {
+  const { carrier, namespace = '' } = places.get(client) ?? {};
+  const mounts = known.get(carrier ?? client) ?? new Map<string, KnownMount>();
+  known.set(carrier ?? client, mounts);
+  const key = `${namespace}\0${mount}`;
+  const record = mounts.get(key) ?? { clock: carrier?.options.clock ?? systemClock, asking: new WeakMap() };
+  if (mounts.size >= mostMounts) mounts.clear();
+  mounts.set(key, record);
+  return record;
+}
