@@ -7,6 +7,7 @@ import type { Clock, Random } from './core/clock.ts';
 import type { Envelope } from './core/envelope.ts';
 import { InvalidInputError } from './core/errors.ts';
 import type { Secret } from './core/secret.ts';
+import { linkedSession, linkSession } from './core/session-link.ts';
 import { parseAddress } from './http/build-url.ts';
 import type { Call, Reply, TokenAuthority } from './http/carrier.ts';
 import type { Reads } from './http/consistency.ts';
@@ -137,7 +138,7 @@ export class VaultClient implements Requester {
 
   /**
    * Reads any path, as `vault read` does. You say what `data` is; nothing checks it. A path that holds nothing is
-   * `NOT_FOUND`. Retried: yes.
+   * `NOT_FOUND`. Retried: yes; a read that creates something, such as `creds/`, only if nothing was sent.
    *
    * @param path - As the command line takes it, `secret/data/app`, or as a curl example has it, with `/v1/`.
    * @param fields - What the command line takes as `key=value`; it becomes the query.
@@ -150,7 +151,10 @@ export class VaultClient implements Requester {
     return callPath(this, 'read', path, fields, options);
   }
 
-  /** Lists any path, as `vault list` does. `data.keys` are the names, and empty if there are none. Retried: yes. */
+  /**
+   * Lists any path, as `vault list` does. `data.keys` has all names, also under a `pagination_limit`, unless you pass
+   * `limit`. It is empty if there are none. Retried: yes.
+   */
   list<Info = unknown>(path: string, fields?: object, options?: PathOptions): Promise<Envelope<Keys<Info>>> {
     return callPath(this, 'list', path, fields, options);
   }
@@ -277,5 +281,5 @@ export class VaultClient implements Requester {
 /** Not a method: bundlers rename a class that refers to itself, and stack traces would show the new name. */
 function clientWith(scope: Scope): VaultClient {
   const derived: unknown = new Derived(scope);
-  return new VaultClient(derived as VaultClientOptions);
+  return linkSession(new VaultClient(derived as VaultClientOptions), linkedSession(scope.authority));
 }

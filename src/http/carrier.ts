@@ -12,6 +12,7 @@ import type { AskNode } from './node-questions.ts';
 import { NodeSelector } from './node-selector.ts';
 import { bodyOf, headersOf, type Outgoing, prepare } from './outgoing.ts';
 import { type Answer, readAnswer } from './read-answer.ts';
+import { readCreates } from './read-creates.ts';
 import { followRedirect, isRedirect, maxRedirects, RedirectRefusedError } from './redirects.ts';
 import type { RetryOptions } from './retry-policy.ts';
 import { changes, parseRoute } from './route.ts';
@@ -154,7 +155,8 @@ export class Carrier {
 
   #tries(call: Call, outgoing: Outgoing, ofCluster: boolean): Tries {
     const { retry, clock, random } = this.options;
-    const repeat = call.repeat ?? (changes(outgoing.method) ? 'unsent' : 'safe');
+    const repeat =
+      call.repeat ?? (changes(outgoing.method) || readCreates(call.route, outgoing.path) ? 'unsent' : 'safe');
     const patient = ofCluster && (this.#reached || retry.beforeContact === true);
     const [nodes, waits] = [outgoing.origins.length, call.retryWaits !== false];
     const mayBeBalancer = this.#mayBeBalancer(outgoing);

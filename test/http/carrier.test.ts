@@ -624,9 +624,9 @@ describe('an observer', () => {
     expect(clock.delays).toEqual([125]);
     const shared = { route: 'GET /{+kv2}/data/{+path}', node: one, durationMs: 0 };
     expect(events).toEqual([
-      { type: 'failure', ...shared, attempt: 1, code: 'NETWORK' },
-      { type: 'retry', route: shared.route, attempt: 1, delayMs: 125, code: 'NETWORK' },
-      { type: 'response', ...shared, attempt: 2, status: 200, warnings: ['old'] },
+      { type: 'failure', ...shared, at: new Date(0), attempt: 1, code: 'NETWORK' },
+      { type: 'retry', route: shared.route, at: new Date(0), attempt: 1, delayMs: 125, code: 'NETWORK' },
+      { type: 'response', ...shared, at: new Date(125), attempt: 2, status: 200, warnings: ['old'] },
     ]);
   });
 });

@@ -65,7 +65,9 @@ describe.each<[string, () => Transport]>([
     });
     const error = await failure(client(origin).sys.sealStatus());
     expect(error).toMatchObject({ name: 'ServerError', code: 'SERVER_ERROR', status: 502, attempts: 2 });
-    expect(error.message).toBe('GET /sys/seal-status: 502 no reason given');
+    expect(error.message).toBe(
+      'GET /sys/seal-status: 502 a proxy got no answer from the server, which may have carried the request out',
+    );
     expect(asked).toBe(2);
   });
 

@@ -48,8 +48,25 @@ test.each([
   expect(paths()).toEqual(['/sys/health', '/kv/a', '/kv/a']);
 });
 
-test('a node that cannot be asked gets nothing', async () => {
-  const { team, paths } = open(networkError('ECONNRESET'));
-  await expect(team.kv1('kv').write('a', {})).rejects.toMatchObject({ code: 'NETWORK', unsent: true });
-  expect(new Set(paths())).toEqual(new Set(['/sys/health']));
+test('a question without an answer fails no request, and is asked again before the next', async () => {
+  const broken = networkError('ECONNRESET');
+  const transport = scriptedTransport(
+    broken,
+    { status: 502, body: '<html>' },
+    { status: 204 },
+    { body: community },
+  );
+  const kv = new VaultClient({ address: 'http://node1:8200', transport, namespace: 'team' }).kv1('kv');
+  await kv.write('a', {});
+  await expect(kv.write('a', {})).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_SERVER' });
+});
+
+test('the other nodes are asked when the first does not answer', async () => {
+  const [address, other] = ['http://node1:8200', 'http://node2:8200'];
+  const transport = scriptedTransport(({ origin }) =>
+    origin === other ? { body: community } : networkError('ECONNRESET'),
+  );
+  const kv = new VaultClient({ address, nodes: [other], transport, namespace: 'team' }).kv1('kv');
+  await expect(kv.write('a', {})).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_SERVER' });
+  expect(transport.sent.map(({ method }) => method)).not.toContain('POST');
 });

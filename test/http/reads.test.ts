@@ -42,8 +42,8 @@ function open(answer: Answering, options: Partial<VaultClientOptions> = {}) {
   return { vault, clock, sent };
 }
 
-const indexed = (value: number | string, cluster = 'a', body: object = { data: {} }): ScriptedAnswer => ({
-  body,
+const indexed = (value: number | string, cluster = 'a', body: object = {}): ScriptedAnswer => ({
+  body: { data: {}, version: '2.7.2', ...body }, // also stands for the node's health
   headers: { 'x-vault-index': btoa(JSON.stringify({ cluster, value: String(value) })) },
 });
 const furthest = String(2n ** 64n - 1n);
@@ -58,6 +58,7 @@ describe('a server that tells the index of a write', () => {
     expect(sent()).toEqual([
       [one, 'GET /kv/a'],
       [one, 'POST /kv/a'],
+      [one, 'GET /sys/health'],
       [one, 'GET /kv/a', 'a 7'],
       [one, 'POST /kv/b', 'a 7'],
     ]);
@@ -69,14 +70,17 @@ describe('a server that tells the index of a write', () => {
     await Promise.all(['a', 'b', 'c'].map(path => vault.kv1('kv').write(path, {})));
     sent();
     await vault.kv1('kv').read('a');
-    expect(sent()).toEqual([[one, 'GET /kv/a', 'a 10']]);
+    expect(sent()).toEqual([
+      [one, 'GET /sys/health'],
+      [one, 'GET /kv/a', 'a 10'],
+    ]);
   });
 
   test('counts a read that made a lease as a write', async () => {
     const { vault, sent } = open(() => indexed(5, 'a', { lease_id: 'database/creds/app/1', data: {} }));
     await vault.send({ route: 'GET /database/creds/app' });
     await vault.kv1('kv').read('a');
-    expect(sent()[1]).toEqual([one, 'GET /kv/a', 'a 5']);
+    expect(sent().at(-1)).toEqual([one, 'GET /kv/a', 'a 5']);
   });
 
   test('whose log begins anew after a restore is asked for the new index', async () => {
@@ -87,6 +91,7 @@ describe('a server that tells the index of a write', () => {
     await vault.kv1('kv').read('a');
     await vault.kv1('kv').read('a');
     expect(sent().slice(1)).toEqual([
+      [one, 'GET /sys/health'],
       [one, 'GET /kv/a', 'a 900'],
       [one, 'GET /kv/a', 'a 30'],
     ]);
@@ -100,6 +105,7 @@ describe('a server that tells the index of a write', () => {
     await vault.kv1('kv').read('a');
     await vault.kv1('kv').read('a');
     expect(sent().slice(1)).toEqual([
+      [one, 'GET /sys/health'],
       [one, 'GET /kv/a', 'old 5'],
       [one, 'GET /kv/a'],
     ]);
@@ -108,7 +114,9 @@ describe('a server that tells the index of a write', () => {
   test('of another cluster gets none: a node that is not known yet is asked for its cluster', async () => {
     const { vault, sent } = open(({ origin, path }) => {
       const cluster = origin === one ? 'a' : 'b';
-      return path === '/v1/sys/health' ? { body: { cluster_id: cluster } } : indexed(5, cluster);
+      return path === '/v1/sys/health'
+        ? { body: { cluster_id: cluster, version: '2.7.2' } }
+        : indexed(5, cluster);
     });
     await vault.kv1('kv').write('a', {});
     const other = vault.withNodes([three]);
@@ -119,6 +127,7 @@ describe('a server that tells the index of a write', () => {
       [three, 'GET /sys/health'],
       [three, 'GET /kv/a'],
       [three, 'GET /kv/a'],
+      [two, 'GET /sys/health'],
       [two, 'GET /kv/a', 'a 5'],
     ]);
   });
@@ -159,6 +168,7 @@ describe('a server that tells the index of a write', () => {
       [one, 'GET /kv/a'],
       [one, 'GET /sys/seal-status'],
       [one, expect.stringMatching(/ \/sys\/step-down$/)],
+      [one, 'GET /sys/health'],
       [one, 'GET /kv/a', 'a 7'],
     ]);
   });
@@ -254,6 +264,43 @@ describe('a server that tells no index', () => {
     await vault.kv1('kv').read('a');
     expect(sent().slice(1)).toEqual([...leaderAsked, [one, 'GET /kv/a'], [one, 'GET /kv/a']]);
   });
+});
+
+describe('in a cluster of mixed versions', () => {
+  test('an older standby is not read, though it passes on the index of a newer leader', async () => {
+    const leader = older({ active: two });
+    const { vault, sent } = open(request =>
+      request.path === '/v1/sys/leader'
+        ? leader(request)
+        : indexed(7, 'a', request.origin === one ? { version: '2.6.2' } : {}),
+    );
+    await vault.kv1('kv').write('a', {});
+    await vault.kv1('kv').read('a');
+    await vault.withReads('leader').kv1('kv').read('a');
+    expect(
+      sent()
+        .filter(([, what]) => what === 'GET /kv/a')
+        .map(([node]) => node),
+    ).toEqual([two, two]);
+  });
+
+  test('a newer standby forwards the read after a write that an older leader answered', async () => {
+    const { vault, sent } = open(({ path }) => (path === '/v1/kv/b' ? { body: { data: {} } } : indexed(7)));
+    await vault.kv1('kv').write('a', {});
+    await vault.kv1('kv').write('b', {});
+    await vault.kv1('kv').read('b');
+    expect(sent().at(-1)).toEqual([one, 'GET /kv/b', `a ${furthest}`]);
+  });
+});
+
+test('an active node whose gateway does not pass sys/leader is found through the standbys', async () => {
+  const answer = older({ active: two });
+  const { vault, sent } = open(request =>
+    request.origin === two && request.path === '/v1/sys/leader' ? { status: 404 } : answer(request),
+  );
+  await vault.kv1('kv').write('a', {});
+  await vault.kv1('kv').read('a');
+  expect(sent().at(-1)).toEqual([two, 'GET /kv/a', 'stays']);
 });
 
 test('Vault, whose standbys send everything on, is asked once and goes on as before', async () => {

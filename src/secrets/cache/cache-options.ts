@@ -33,6 +33,8 @@ export interface SecretCacheOptions {
    * overwritten with zeros when they are removed, and parses them again for each read. Strings cannot be overwritten.
    */
   readonly keep?: CacheKeeping | undefined;
+  /** Closes the cache. */
+  readonly signal?: AbortSignal | undefined;
   readonly onEvent?: ((event: CacheEvent) => void) | undefined;
 }
 

@@ -1,4 +1,5 @@
 import type { CallOptions, Requester } from '../../routes.ts';
+import { checkKvOptions } from '../kv/check-kv-options.ts';
 import { Kv1 } from '../kv/kv1.ts';
 import { Kv2, type Kv2WriteOptions } from '../kv/kv2.ts';
 import type { Kv2VersionInfo, SecretData, SecretInput } from '../routes.ts';
@@ -39,12 +40,13 @@ export class CachedKv2 {
    * Returns a secret from the cache or the server, also if its version is deleted: `data` is `null` then. Use {@link get}
    * if you need the data.
    */
-  read<Data extends object = SecretData>(
+  async read<Data extends object = SecretData>(
     path: string,
     options?: CachedReadOptions<Data> & { readonly version?: number | undefined },
   ): Promise<CachedSecret<Data>> {
+    checkKvOptions(options, 'wrapTtl');
     const version = options?.version;
-    return this.#cache.give<Data>({
+    return await this.#cache.give<Data>({
       secret: this.#prefix + trim(path),
       mount: this.#mount,
       path,
@@ -107,12 +109,21 @@ export class CachedKv1 {
     this.#prefix = `${namespace}\0kv1\0${mount}\0`;
   }
 
-  /** Returns a secret from the cache or the server. */
-  read<Data extends object = SecretData>(
+  /** Returns a secret from the cache or the server. Throws `NOT_FOUND` if there is none. */
+  get<Data extends object = SecretData>(
+    path: string,
+    options?: CachedReadOptions<Data>,
+  ): Promise<CachedSecret<Data> & { readonly data: Data }> {
+    return this.read(path, options) as Promise<CachedSecret<Data> & { readonly data: Data }>;
+  }
+
+  /** The same as {@link get}, whose type says that `data` is never `null`. */
+  async read<Data extends object = SecretData>(
     path: string,
     options?: CachedReadOptions<Data>,
   ): Promise<CachedSecret<Data>> {
-    return this.#cache.give<Data>({
+    checkKvOptions(options, 'wrapTtl', 'version');
+    return await this.#cache.give<Data>({
       secret: this.#prefix + trim(path),
       mount: this.#mount,
       path,

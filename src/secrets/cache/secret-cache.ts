@@ -1,10 +1,12 @@
 import { publish } from '#platform';
 import { checkNumber } from '../../core/check-number.ts';
+import { clientOf } from '../../core/client-of.ts';
 import type { Clock } from '../../core/clock.ts';
-import { isVaultError, type VaultErrorCode } from '../../core/errors.ts';
+import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { EventFeed } from '../../core/event-feed.ts';
 import { onAbort } from '../../core/on-abort.ts';
-import { waitFor } from '../../core/wait.ts';
+import { sessionOf } from '../../core/session-link.ts';
+import { waitAtMost, waitFor } from '../../core/wait.ts';
 import { type ApprovalPendingError, approvalOf, type PendingApproval } from '../../http/approval-pending.ts';
 import type { Requester } from '../../routes.ts';
 import type { SecretData } from '../routes.ts';
@@ -14,7 +16,7 @@ import { CachedKv1, CachedKv2, trim } from './cached-kv.ts';
 import type { CachedRequest, CachedSecret, CacheStore } from './cached-secret.ts';
 import { KeptSecrets } from './kept-secrets.ts';
 import { NewestVersions } from './newest-versions.ts';
-import { isOutage } from './outage.ts';
+import { isOutage, Outage } from './outage.ts';
 
 /**
  * Returns a cache for secrets of the KV engine. Reads come from memory for `ttlMs`, and many reads of one secret at a
@@ -26,6 +28,7 @@ import { isOutage } from './outage.ts';
  *   wrapping token in it expires, or `forget` is called.
  * - Secrets are kept apart by identity, namespace, path and version. The cache of a session is cleared when the session
  *   closes.
+ * - Only a request that is running keeps the process alive. `close()` ends those.
  *
  * @example
  * ```ts
@@ -36,8 +39,8 @@ import { isOutage } from './outage.ts';
  * const session = await openSession(vault, appRole({ roleId: 'my-role-id', secretId: 'my-secret-id' }));
  * const secrets = secretCache(session, { ttlMs: 60_000, maxAgeMs: 600_000 }).kv('secret');
  * // Up to 10 minutes old if the server is unreachable.
- * const { data, from } = await secrets.read('app/db', { stale: true });
- * console.log(from, Object.keys(data ?? {}));
+ * const { data, from } = await secrets.get('app/db', { stale: true });
+ * console.log(from, Object.keys(data));
  * ```
  */
 export function secretCache(
@@ -49,7 +52,10 @@ export function secretCache(
 
 /** A cache for secrets of the KV engine. See {@link secretCache}. */
 export class SecretCache {
-  readonly #source: CacheClient | CacheHolder;
+  readonly #session: CacheHolder | undefined;
+  readonly #closed = new AbortController();
+  readonly #unsubscribe: (() => void)[] = [];
+  readonly #outage: Outage;
   readonly #vault: CacheClient;
   readonly #clock: Clock;
   readonly #ttlMs: number;
@@ -65,10 +71,18 @@ export class SecretCache {
   };
 
   constructor(source: CacheClient | CacheHolder, options: SecretCacheOptions = {}) {
-    const { ttlMs = 60_000, maxAgeMs = ttlMs, maxEntries = 1000, keep = 'objects', onEvent } = options;
-    this.#source = source;
-    this.#vault = 'vault' in source ? source.vault : source;
+    const {
+      ttlMs = 60_000,
+      maxAgeMs = ttlMs,
+      maxEntries = 1000,
+      keep = 'objects',
+      onEvent,
+      signal,
+    } = options;
+    this.#vault = clientOf<CacheClient>(source);
+    this.#session = 'vault' in source ? source : sessionOf<CacheHolder>(source);
     this.#clock = this.#vault.clock;
+    this.#outage = new Outage(this.#clock);
     this.#ttlMs = checkNumber('ttlMs', ttlMs, { min: 0, max: Number.POSITIVE_INFINITY });
     this.#keep = keep;
     this.#kept = new KeptSecrets(this.#clock, {
@@ -78,7 +92,9 @@ export class SecretCache {
     });
     this.#newest = new NewestVersions(this.#clock, maxEntries);
     if (onEvent !== undefined) this.#feed.listen(onEvent);
-    if ('signal' in source) onAbort(source.signal, () => this.clear());
+    if (this.#session?.signal) this.#unsubscribe.push(onAbort(this.#session.signal, () => this.clear()));
+    if (signal?.aborted) this.close();
+    else if (signal) this.#unsubscribe.push(onAbort(signal, () => this.close()));
   }
 
   /** The number of secrets in the cache, and of reads that wait for approval. */
@@ -109,6 +125,19 @@ export class SecretCache {
     this.#flights.clear();
   }
 
+  /** Removes all secrets, aborts the reads that are running and ends {@link events}. Later reads throw `ABORTED`. */
+  close(): void {
+    this.clear();
+    this.#closed.abort();
+    this.#feed.close();
+    for (const unsubscribe of this.#unsubscribe.splice(0)) unsubscribe();
+  }
+
+  /** Closes the cache at the end of an `await using` block. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.close();
+  }
+
   #read<Data>(request: CachedRequest<Data>): Promise<CachedSecret<Data>> {
     const key = `${request.secret}\0${request.version ?? ''}\0${this.#identity}`;
     const entry = this.#kept.get(key);
@@ -122,7 +151,7 @@ export class SecretCache {
     if (entry.pending !== undefined) return Promise.reject(entry.pending);
     if (ageMs <= this.#ttlMs) return Promise.resolve(entry.read<Data>('cache', ageMs));
     if (request.options?.stale !== true) return this.#fetch(key, request);
-    this.#refresh(key, request);
+    this.#leaveRunning(this.#flight(key, request), request);
     this.#emit('stale', request, ageMs);
     return Promise.resolve(entry.read<Data>('stale', ageMs));
   }
@@ -138,7 +167,7 @@ export class SecretCache {
   }
 
   get #identity(): string {
-    return 'identity' in this.#source ? this.#source.identity : '';
+    return this.#session?.identity ?? '';
   }
 
   #at(namespace: string | undefined): Requester {
@@ -146,18 +175,34 @@ export class SecretCache {
   }
 
   async #fetch<Data>(key: string, request: CachedRequest<Data>): Promise<CachedSecret<Data>> {
+    if (this.#closed.signal.aborted)
+      throw new VaultError('ABORTED', 'secretCache: this cache is closed; create a new one');
+    const { fallback, signal } = request.options ?? {};
+    const flight = this.#flight(key, request);
+    const answer = (): Promise<CachedSecret<Data>> =>
+      waitFor(flight.done as Promise<CachedSecret<Data>>, { signal, where: 'secretCache' });
+    let code: VaultErrorCode = 'TIMEOUT';
     try {
-      return (await this.#share(key, request)) as CachedSecret<Data>;
+      if (fallback === undefined || (await this.#endsInTime(flight, signal))) return await answer();
+      this.#leaveRunning(flight, request);
     } catch (error) {
-      const { fallback } = request.options ?? {};
       if (!isOutage(error)) throw error;
-      this.#emit('refresh-failed', request, 0, error.code);
+      code = error.code;
+      this.#emit('refresh-failed', request, 0, code);
       if (fallback === undefined) throw error;
-      const data = await this.#fallBack(fallback, request);
-      if (data === undefined) throw error;
-      this.#emit('fallback', request, 0, error.code);
-      return { data, metadata: undefined, from: 'fallback', ageMs: 0 };
     }
+    const data = await this.#fallBack(fallback, request);
+    if (data === undefined) return await answer();
+    this.#emit('fallback', request, 0, code);
+    return { data, metadata: undefined, from: 'fallback', ageMs: 0 };
+  }
+
+  async #endsInTime({ done, startedMs }: Flight, signal: AbortSignal | undefined): Promise<boolean> {
+    const waitMs = this.#outage.waitMs(startedMs);
+    const options = { clock: this.#clock, signal, where: 'secretCache' };
+    if ((waitMs > 0 || signal?.aborted) && (await waitAtMost(waitMs, done, options))) return true;
+    this.#outage.overdue();
+    return false;
   }
 
   /** Returns `undefined` if the fallback failed too. */
@@ -178,37 +223,41 @@ export class SecretCache {
     return undefined;
   }
 
-  /** Reads a stale secret again, while its reader has the old one already. */
-  #refresh<Data>(key: string, request: CachedRequest<Data>): void {
-    if (this.#flights.has(key)) return;
-    this.#share(key, request).catch((error: unknown) => {
+  /** Lets a request go on after its reader got something else. Its failure becomes an event. */
+  #leaveRunning<Data>(flight: Flight, request: CachedRequest<Data>): void {
+    if (flight.inBackground) return;
+    flight.inBackground = true;
+    flight.done.catch((error: unknown) => {
       const code = isVaultError(error) ? error.code : undefined;
       this.#emit('refresh-failed', request, 0, code, approvalOf(error));
     });
   }
 
   /** Sends one request for all who ask meanwhile. A reader who aborts leaves it running for the others. */
-  #share<Data>(key: string, request: CachedRequest<Data>): Promise<CachedSecret> {
-    const { signal, timeoutMs } = request.options ?? {};
+  #flight<Data>(key: string, request: CachedRequest<Data>): Flight {
     let flight = this.#flights.get(key);
     if (flight === undefined) {
-      flight = { keeps: true, done: undefined as never };
-      flight.done = this.#load(key, request, flight, timeoutMs);
+      flight = {
+        keeps: true,
+        inBackground: false,
+        startedMs: this.#clock.monotonicMs(),
+        done: undefined as never,
+      };
+      flight.done = this.#load(key, request, flight);
       this.#flights.set(key, flight);
     }
-    return waitFor(flight.done, { signal, where: 'secretCache' });
+    return flight;
   }
 
-  async #load<Data>(
-    key: string,
-    request: CachedRequest<Data>,
-    flight: Flight,
-    timeoutMs: number | undefined,
-  ): Promise<CachedSecret> {
+  async #load<Data>(key: string, request: CachedRequest<Data>, flight: Flight): Promise<CachedSecret> {
     const entry = new CacheEntry(this.#clock, this.#keep, request);
     const identity = this.#identity;
     try {
-      const { data, metadata } = await request.load({ timeoutMs });
+      const { data, metadata } = await request.load({
+        timeoutMs: request.options?.timeoutMs,
+        signal: this.#closed.signal,
+      });
+      this.#outage.ended(flight.startedMs);
       // The session logged in as someone else meanwhile: the answer may belong to either.
       if (this.#identity !== identity) flight.keeps = false;
       // A standby that lags may answer with an older version than the one in the cache.
@@ -224,6 +273,7 @@ export class SecretCache {
       if (data === null) return { data, metadata, from: 'server', ageMs: 0 };
       return entry.read('server', 0);
     } catch (error) {
+      this.#outage.ended(flight.startedMs, error);
       if (this.#identity !== identity) flight.keeps = false;
       // Denied or not found: what is in the cache may not be read any more.
       if (flight.keeps && !isOutage(error)) this.#kept.delete(key);
@@ -254,5 +304,7 @@ export class SecretCache {
 interface Flight {
   /** False if a write has made the answer out of date before it arrived. */
   keeps: boolean;
+  inBackground: boolean;
+  readonly startedMs: number;
   done: Promise<CachedSecret>;
 }

@@ -11,9 +11,9 @@ export interface WalkOptions extends CallOptions {
   readonly concurrency?: number | undefined;
   /** Is called for a path that is denied or has an unusable name, which is then skipped. Without it, the error is thrown. */
   readonly onError?: ((error: VaultError, path: string) => void) | undefined;
-  /** Is called after each folder, with the number of folders listed and of entries found in them. */
+  /** Is called after each folder, with the number of folders listed (also as `done`) and of entries found in them. */
   readonly onProgress?:
-    | ((progress: { readonly folders: number; readonly found: number }) => void)
+    | ((progress: { readonly folders: number; readonly found: number; readonly done?: number }) => void)
     | undefined;
 }
 
@@ -78,7 +78,8 @@ export async function* walkFolders(
           yield path;
         }
       }
-      notify(onProgress, { folders: ++folders, found });
+      folders++;
+      notify(onProgress, { folders, found, done: folders });
     }
   }
 }
