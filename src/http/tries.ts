@@ -62,7 +62,8 @@ export class Tries {
       if (error.code === 'SEALED') this.#sealed ??= error;
       if (++this.#down < (mayBeBalancer && error.code === 'SEALED' ? sealedAttempts : nodes)) return 0;
       // A sealed node stays sealed, however long we wait.
-      if (this.#sealed !== undefined && (nodes > 1 || error.code === 'SEALED')) throw this.#sealed;
+      if (this.#sealed !== undefined && nodes > 1) throw this.#sealed;
+      if (error.code === 'SEALED') throw error;
     }
     this.#down = 0;
     this.#sealed = undefined;

@@ -44,3 +44,40 @@ it('vault.secrets is denied with a token that has no access to the mount', async
   );
   expect(await root.kv1(mount).list()).toEqual([]);
 });
+
+it('an option that a KV call cannot obey is refused, and the secret stays', async () => {
+  const [one, two] = [await engine('1'), await engine('2')];
+  const kv = two.root.kv(two.mount);
+  for (const { secrets } of [one, two]) await secrets.write('app', { user: 'ada' });
+  for (const call of [
+    () => one.secrets.write('app', { user: 'bob' }, { cas: 0 }),
+    () => one.secrets.delete('app', { versions: [1] } as never),
+    () => one.secrets.get('app', { version: 1 } as never),
+    () => one.secrets.get('app', { wrapTtl: '5m' } as never),
+    () => kv.get('app', { wrapTtl: '5m' } as never),
+    () => kv.write('app', { user: 'bob' }, 0 as never),
+    () => kv.write('app', { user: 'bob' }, { planOnly: true } as never),
+    () => kv.delete('app', [7] as never),
+    () => kv.delete('app', { version: 7 } as never),
+    () => kv.deleteMetadata('app', { versions: [7] } as never),
+    () => one.root.write(`${one.mount}/app`, { user: 'bob' }, { cas: 0 } as never),
+  ]) {
+    await expect(call()).rejects.toMatchObject({ code: 'INVALID_INPUT' });
+  }
+  for (const { secrets } of [one, two]) expect((await secrets.get('app')).data).toEqual({ user: 'ada' });
+});
+
+it('wrapTtl wraps the answer on every way to a request, and is refused in the wrong argument', async () => {
+  const { root, mount, secrets } = await engine('1');
+  const wrap = { wrapTtl: '5m' };
+  await secrets.write('app', wrap); // a secret's own fields can have any name
+  const wrapped = { data: null, auth: null, wrap_info: { ttl: 300 } };
+  expect(await root.read(`${mount}/app`, {}, wrap)).toMatchObject(wrapped);
+  expect(await root.write('auth/token/create', {}, wrap)).toMatchObject(wrapped);
+  expect((await root.send({ route: `GET /${mount}/app`, ...wrap })).body).toMatchObject(wrapped);
+  await expect(root.read(`${mount}/app`, wrap)).rejects.toMatchObject({ code: 'INVALID_INPUT' });
+  await expect(root.write('auth/token/create', wrap)).rejects.toMatchObject({ code: 'INVALID_INPUT' });
+  await expect(root.read(`${mount}/app`, {}, { wrapTtl: '0s' })).rejects.toMatchObject({
+    code: 'INVALID_INPUT',
+  });
+});

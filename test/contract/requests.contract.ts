@@ -165,6 +165,7 @@ describe('a request', () => {
     expect(events).toEqual([
       {
         type: 'response',
+        at: expect.any(Date),
         route: 'GET /{+kv1}/{+path}',
         node: subject.nodes[0]?.address,
         status: 404,
@@ -226,6 +227,17 @@ describe('a request', () => {
     expect(error).toMatchObject({ attempts: 4, retryable: true, status: 500 });
     expect(events.filter(type => type === 'response')).toHaveLength(4);
     expect(events.filter(type => type === 'retry')).toHaveLength(3);
+  });
+
+  it("in the namespace 'root' works on every server", async () => {
+    expect(await root.withNamespace('root').sys.mounts.list()).toHaveProperty([`${mount}/`]);
+  });
+
+  it('about the node is answered whatever namespace the client has', async () => {
+    const team = root.withNamespace('team');
+    expect((await team.sys.health()).state).toBe('active');
+    expect((await team.read('sys/init')).data).toEqual({ initialized: true });
+    expect((await team.read('sys/metrics')).data).toHaveProperty('Gauges');
   });
 
   it('in a namespace that is not there is refused, also by a client of a server without namespaces', async () => {

@@ -142,7 +142,13 @@ describe('a redirect', () => {
       headers: stayHere,
     });
     expect(events.filter(event => event.type === 'redirect')).toEqual([
-      { type: 'redirect', route: 'POST /{+kv1}/{+path}', from: standby.address, to: active.address },
+      {
+        type: 'redirect',
+        at: expect.any(Date),
+        route: 'POST /{+kv1}/{+path}',
+        from: standby.address,
+        to: active.address,
+      },
     ]);
     const written = await subject.root.withNode(active.address).kv1(mount).read(path);
     expect(written).toEqual({ word: 'canary-redirected' });

@@ -21,6 +21,7 @@ import type {
   SecretData,
   SecretInput,
 } from '../routes.ts';
+import { unlessMissing } from '../unless-missing.ts';
 import { checkKvOptions } from './check-kv-options.ts';
 import { knownMount } from './known-versions.ts';
 import { requireVersion, wrongVersion } from './kv-version.ts';
@@ -285,10 +286,12 @@ export class Kv2 {
   /** Sends a request that an engine of version 1 would store as a secret, or answer with an empty list. */
   async #request<Route extends Kv2Route>(route: Route, call: CallOf<Route>): Promise<ReplyOf<Route>> {
     const checked = await this.#check({ ...call, route });
-    const reply = await this.#requester.request(route, ...([call] as unknown as CallArguments<Route>));
-    // The request may have outlasted an outage that the question did not.
-    if (!checked) await this.#check({ ...call, route });
-    return reply;
+    const answer = this.#requester.request(route, ...([call] as unknown as CallArguments<Route>));
+    if (checked) return await answer;
+    // The request may outlast an outage that the question did not.
+    await unlessMissing(answer);
+    await this.#check({ ...call, route });
+    return await answer;
   }
 
   /** Checks the version of the engine only if nothing was found. */
