@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { bytesField, delimited, readBlob, readVarint, writeBlob } from '../storage/protobuf.ts';
 import { openBytes, sealBytes } from '../storage/seal-bytes.ts';
 import type { Facts } from '../wire/flavor.ts';
 import { refuse, refuseMulti } from '../wire/refusal.ts';
@@ -11,18 +12,13 @@ export interface ArchiveMeta {
   readonly servers: readonly { readonly id: string; readonly address: string; readonly voter: boolean }[];
 }
 
-export interface ArchiveSeal {
-  readonly unsealKey: Uint8Array;
-  readonly nonce: Uint8Array;
-}
-
 const small = 8192;
 
 /** A snapshot file in the real format: a gzipped tar with meta.json, state.bin, SHA256SUMS and SHA256SUMS.sealed. */
 export function writeArchive(
   meta: ArchiveMeta,
   entries: readonly RawEntry[],
-  seal: ArchiveSeal,
+  unsealKey: Uint8Array,
   modifiedMs: number,
   facts: Facts,
 ): Uint8Array {
@@ -45,15 +41,12 @@ export function writeArchive(
   })}\n`;
   const metaBytes = Buffer.from(metaText);
   const sums = Buffer.from(`${sha256(metaBytes)}  meta.json\n${sha256(state)}  state.bin\n`);
-  const sealed = sealBytes(seal.unsealKey, sums, seal.nonce);
-  const blob = [Buffer.from([0x0a]), varint(sealed.length), sealed];
-  if (!facts.openbao) blob.push(Buffer.from([0x20, 0x01]));
-  blob.push(Buffer.from([0x2a, 0x00]));
+  const blob = writeBlob(sealBytes(unsealKey, sums), { wrapped: !facts.openbao });
   const tar = Buffer.concat([
     tarMember('meta.json', metaBytes, modifiedMs),
     tarMember('state.bin', state, modifiedMs),
     tarMember('SHA256SUMS', sums, modifiedMs),
-    tarMember('SHA256SUMS.sealed', Buffer.concat(blob), modifiedMs),
+    tarMember('SHA256SUMS.sealed', blob, modifiedMs),
     Buffer.alloc(1024),
   ]);
   const file = process.getBuiltinModule('node:zlib').gzipSync(tar, { level: facts.openbao ? 0 : 6 });
@@ -65,14 +58,19 @@ export function writeArchive(
 /** Reads an uploaded snapshot for a restore. Throws the server's refusal if it is not valid. */
 export function readArchive(
   file: Uint8Array,
-  options: { readonly unsealKey: Uint8Array; readonly force: boolean; readonly facts: Facts },
+  options: {
+    readonly unsealKey: Uint8Array;
+    readonly byKms: boolean;
+    readonly force: boolean;
+    readonly facts: Facts;
+  },
 ): RawEntry[] {
   const members = tarMembers(unzip(file), options.facts);
   const sums = members.get('SHA256SUMS');
   if (sums !== undefined) checkSums(members, sums);
   if (!options.force && !sealedSumsFit(members.get('SHA256SUMS.sealed'), sums, options.unsealKey)) {
     throw refuse(
-      'could not verify hash file, possibly the snapshot is using a different set of unseal keys; use the snapshot-force API to bypass this check',
+      `could not verify hash file, possibly the snapshot is using a different ${options.byKms ? 'autoseal key' : 'set of unseal keys'}; use the snapshot-force API to bypass this check`,
     );
   }
   return readEntries(members.get('state.bin') ?? Buffer.alloc(0));
@@ -151,10 +149,9 @@ function tarMembers(tar: Buffer, facts: Facts): Map<string, Buffer> {
 }
 
 function sealedSumsFit(blob: Buffer | undefined, sums: Buffer | undefined, unsealKey: Uint8Array): boolean {
-  if (blob === undefined || sums === undefined || blob[0] !== 0x0a) return false;
-  const [length, start] = readVarint(blob, 1);
-  const plain = openBytes(unsealKey, blob.subarray(start, start + length));
-  return plain !== undefined && sums.equals(plain);
+  const sealed = blob && readBlob(blob);
+  const plain = sealed && openBytes(unsealKey, sealed);
+  return plain !== undefined && sums?.equals(plain) === true;
 }
 
 function readEntries(state: Buffer): RawEntry[] {
@@ -179,16 +176,7 @@ function readEntries(state: Buffer): RawEntry[] {
 }
 
 function entryRecord({ key, value }: RawEntry): Buffer {
-  const name = Buffer.from(key);
-  const entry = Buffer.concat([
-    Buffer.from([0x0a]),
-    varint(name.length),
-    name,
-    Buffer.from([0x12]),
-    varint(value.length),
-    value,
-  ]);
-  return Buffer.concat([varint(entry.length), entry]);
+  return delimited(Buffer.concat([bytesField(1, Buffer.from(key)), bytesField(2, value)]));
 }
 
 function tarMember(name: string, content: Uint8Array, modifiedMs: number): Buffer {
@@ -203,30 +191,6 @@ function tarMember(name: string, content: Uint8Array, modifiedMs: number): Buffe
   for (const byte of header) sum += byte;
   header.write(`${octal(sum, 6)}\0 `, 148);
   return Buffer.concat([header, content, Buffer.alloc((512 - (content.length % 512)) % 512)]);
-}
-
-function varint(value: number): Buffer {
-  const bytes: number[] = [];
-  let left = value;
-  while (left >= 0x80) {
-    bytes.push((left % 128) + 128);
-    left = Math.floor(left / 128);
-  }
-  bytes.push(left);
-  return Buffer.from(bytes);
-}
-
-function readVarint(bytes: Uint8Array, from: number): readonly [value: number, next: number] {
-  let value = 0;
-  let scale = 1;
-  let at = from;
-  for (; at < bytes.length; at++) {
-    const byte = bytes[at] as number;
-    value += (byte & 0x7f) * scale;
-    if (byte < 0x80) break;
-    scale *= 128;
-  }
-  return [value, at + 1];
 }
 
 function sha256(bytes: Uint8Array): string {

@@ -12,7 +12,7 @@ export function bringUp(first: FakeNode, others: readonly FakeNode[], config: Se
   const now = first.world.clock.now();
   for (const node of others) {
     join(node, { leader: first.url, retry: false, nonVoter: false });
-    finishJoin(node, made.unsealKey);
+    if (node.state.pendingJoin) finishJoin(node, made.unsealKey);
     const peer = first.group?.peer(node.id);
     if (peer) Object.assign(peer, { voter: true, stableSinceMs: now, reportsMs: now });
     unsealWith(node, made.unsealKey, made.rootKey);

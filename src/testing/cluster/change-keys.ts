@@ -5,13 +5,16 @@ import {
   type Keyring,
   openKeyring,
   putKeyring,
+  putRecoveryKey,
   putRootKey,
   putSealConfig,
+  putUnsealKeyCopy,
   type SealConfig,
 } from '../storage/barrier.ts';
 import type { Storage } from '../storage/storage.ts';
 import type { FakeNode } from './fake-node.ts';
 import { namespaceKeys } from './namespace-seals.ts';
+import { leaveBehind } from './own-disk.ts';
 
 /** The keys of an unsealed node's cluster, or of an open namespace with its own seal. */
 export interface KeysInUse {
@@ -37,13 +40,20 @@ export function keysInUse(node: FakeNode, core?: ServerCore): KeysInUse | undefi
   return keyring && newest && { store, writes: group.store.writes, keyring, newest, unsealKey, rootKey };
 }
 
-/** Replaces the unseal key: from now on only its new shares open the seal. The root key changes too. */
-export function changeUnsealKey(node: FakeNode, config: SealConfig, unsealKey: Uint8Array): void {
+/** Replaces the key that the shares make: the recovery key, or the unseal key and with it the root key. */
+export function changeSharedKey(node: FakeNode, config: SealConfig, key: Uint8Array): void {
+  const { group, state, world } = node;
   const keys = keysInUse(node);
-  if (keys === undefined) return;
-  putSealConfig(keys.store, config);
-  node.state.seal = config;
-  putKeys(node, keys, unsealKey);
+  if (keys === undefined || group === undefined) return;
+  leaveBehind(world, group);
+  state.seal = { ...config, type: state.configured.seal.type };
+  putSealConfig(keys.store, state.seal);
+  if (node.unsealsItself) {
+    putRecoveryKey(keys.store, keys.unsealKey, key, world.random);
+    return;
+  }
+  putUnsealKeyCopy(keys.store, key, keys.newest.term);
+  putKeys(node, keys, key);
 }
 
 /** Replaces the root key. The unseal key and its shares stay valid. */
@@ -85,7 +95,9 @@ function putKeys(node: FakeNode, keys: KeysInUse, unsealKey: Uint8Array): void {
   const rootKey = putNewRootKey(node, keys, unsealKey);
   const { group, world } = node;
   // unsealed standbys learn the new keys at once
-  for (const { state } of world.nodes.filter(one => one.group === group && !one.state.sealed)) {
+  for (const { state } of world.nodes.filter(
+    one => one.group === group && !one.state.sealed && !one.state.oldRecords,
+  )) {
     state.unsealKey = unsealKey;
     state.rootKey = rootKey;
   }

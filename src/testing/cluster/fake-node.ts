@@ -6,9 +6,13 @@ import { appliedWrite } from './applied-write.ts';
 import { elect } from './election.ts';
 import { closureOf, reloadNamespaces } from './namespace-seals.ts';
 import { freshState, type NodeState } from './node-state.ts';
+import { ownDisk } from './own-disk.ts';
 import { PastStore } from './past-store.ts';
 import type { RaftGroup } from './raft-group.ts';
+import { reloadUnsealKey } from './reload-keys.ts';
+import { canStart, hasOtherSeal, migrateKeys } from './seal-migration.ts';
 import { statusChanged } from './status-changed.ts';
+import { unsealItself } from './unseal.ts';
 import type { World } from './world.ts';
 
 /** One server process with its data directory: what it holds in memory, and which nodes it reaches. */
@@ -84,6 +88,11 @@ export class FakeNode {
     return !this.state.sealed && this.state.alive && this.group?.state.activeId === this.id;
   }
 
+  /** Whether its configuration has an auto-unseal. */
+  get unsealsItself(): boolean {
+    return this.state.configured.seal.type !== 'shamir';
+  }
+
   get running(): boolean {
     return this.state.alive && !this.state.paused;
   }
@@ -122,6 +131,8 @@ export class FakeNode {
 
   /** Called when it has become the active node. Applies its configuration. */
   activated(): void {
+    reloadUnsealKey(this);
+    migrateKeys(this);
     // a rekey may have changed it; standbys still report the old one
     this.state.seal = this.group && sealConfig(this.group.store);
     reloadNamespaces(this);
@@ -182,23 +193,27 @@ export class FakeNode {
     this.#copy = undefined;
   }
 
-  /** Starts the process again, sealed, on the same data. */
-  restart(): void {
-    const { world, group } = this;
+  /** Starts the process again on the same data. It ends at once if its configuration lacks the seal of the data. */
+  restart(configured: NodeState['configured'] = this.state.configured): void {
+    const { world } = this;
     if (this.state.alive) this.kill();
-    const { partition, cloggedUntilMs, group: index, raftBegun, removed, appliedAt } = this.state;
-    this.state = { ...freshState(), partition, cloggedUntilMs, group: index, raftBegun, removed, appliedAt };
-    this.state.seal = group && sealConfig(group.store);
+    const { partition, cloggedUntilMs, group, raftBegun, removed, appliedAt, oldRecords } = this.state;
+    const disk = { group, raftBegun, removed, appliedAt, oldRecords, configured };
+    this.state = { ...freshState(), partition, cloggedUntilMs, ...disk };
+    this.state.seal = sealConfig(ownDisk(this));
+    if (hasOtherSeal(this)) this.state.migration = {};
     world.onEvent({ atMs: world.clock.now(), kind: 'restarted', node: this.id });
     statusChanged(world);
+    if (canStart(this)) unsealItself(this);
+    else this.kill();
   }
 
   /** Deletes the data directory and starts the process again, uninitialized. */
   wipe(): void {
     const { world } = this;
-    const { partition, cloggedUntilMs } = this.state;
+    const { partition, cloggedUntilMs, configured } = this.state;
     this.kill();
-    this.state = { ...freshState(), partition, cloggedUntilMs };
+    this.state = { ...freshState(), partition, cloggedUntilMs, configured };
     world.onEvent({ atMs: world.clock.now(), kind: 'restarted', node: this.id });
     statusChanged(world);
   }

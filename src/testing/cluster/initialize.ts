@@ -2,6 +2,7 @@ import { PolicyStore } from '../server/policy-store.ts';
 import { TokenStore } from '../server/token-store.ts';
 import { initializeBarrier, type SealConfig } from '../storage/barrier.ts';
 import type { FakeNode } from './fake-node.ts';
+import { kmsKey } from './kms.ts';
 import { RaftGroup } from './raft-group.ts';
 
 export interface Initialized {
@@ -18,8 +19,9 @@ export function initialize(node: FakeNode, config: SealConfig): Initialized {
   const group = new RaftGroup();
   const { store } = group;
   node.state.group = world.addGroup(group);
-  node.state.seal = { shares: config.shares, threshold: config.threshold };
-  const keys = initializeBarrier(store, node.state.seal, random, clock.now());
+  const { seal } = node.state.configured;
+  node.state.seal = { type: seal.type, shares: config.shares, threshold: config.threshold };
+  const keys = initializeBarrier(store, node.state.seal, random, clock.now(), kmsKey(seal));
   store.put('core/cluster/local/info', { name: `vault-cluster-${random.hex(8)}`, id: random.uuid() });
   TokenStore.setUp(store, random);
   PolicyStore.setUp(store, facts, clock.now());

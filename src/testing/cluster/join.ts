@@ -1,6 +1,8 @@
-import { openRootKey, sealConfig } from '../storage/barrier.ts';
+import { sealConfig, sealType } from '../storage/barrier.ts';
 import { Refusal, refuse } from '../wire/refusal.ts';
 import type { FakeNode } from './fake-node.ts';
+import { sameBytes } from './key-ceremony.ts';
+import { kmsKey } from './kms.ts';
 import type { PendingJoin } from './node-state.ts';
 import { hasQuorum } from './quorum.ts';
 import { statusChanged } from './status-changed.ts';
@@ -28,7 +30,8 @@ export function join(node: FakeNode, asked: JoinAsked): { readonly joined: boole
   }
   const pending = challenge(node, asked.leader, false);
   if (pending === undefined) throw refuse('failed to join raft cluster: failed to get raft challenge', 500);
-  state.pendingJoin = pending;
+  if (!takeChallenge(node, pending))
+    throw refuse('failed to join raft cluster: failed to send answer to raft leader node', 500);
   return { joined: true };
 }
 
@@ -42,13 +45,26 @@ export function tryRetryJoin(node: FakeNode): void {
     return;
   }
   const pending = challenge(node, retryJoin.leader, retryJoin.nonVoter);
-  if (pending === undefined) {
+  if (pending === undefined || !takeChallenge(node, pending)) {
     retryJoin.nextMs =
       Math.max(retryJoin.nextMs, world.clock.now() - world.timing.joinRetryMs) + world.timing.joinRetryMs;
     return;
   }
-  state.pendingJoin = pending;
   state.retryJoin = undefined;
+}
+
+/** A node waits for shares to answer a challenge. With auto-unseal it answers at once, and returns whether it could. */
+function takeChallenge(node: FakeNode, pending: PendingJoin): boolean {
+  const serviceKey = kmsKey(node.state.configured.seal);
+  node.state.pendingJoin = pending;
+  try {
+    if (serviceKey) finishJoin(node, serviceKey);
+    return true;
+  } catch (refusal) {
+    if (!(refusal instanceof Refusal)) throw refusal;
+    node.state.pendingJoin = undefined;
+    return false;
+  }
 }
 
 /** Asks a member for its challenge. The seal configuration comes with it. */
@@ -64,9 +80,11 @@ function challenge(node: FakeNode, leader: string, nonVoter: boolean): PendingJo
   if (member === undefined || member === node || !node.reaches(member)) return undefined;
   const { group } = member;
   if (group === undefined || member.state.sealed) return undefined;
-  if (!member.isActive && member.reachableActive() === undefined) return undefined;
+  const key = (member.isActive ? member : member.reachableActive())?.state.unsealKey;
+  if (key === undefined) return undefined;
+  if (sealType(group.store) !== node.state.configured.seal.type) return undefined;
   node.state.seal = sealConfig(group.store);
-  return { group: world.groups.indexOf(group), leader: origin, nonVoter, spent: false };
+  return { group: world.groups.indexOf(group), leader: origin, key, nonVoter, spent: false };
 }
 
 /** Answers the challenge with the cluster's unseal key. The node becomes a member. */
@@ -74,8 +92,7 @@ export function finishJoin(node: FakeNode, key: Uint8Array): void {
   const { state, world } = node;
   const pending = state.pendingJoin as PendingJoin;
   const group = world.groups[pending.group];
-  const rootKey = group && openRootKey(group.store, key);
-  if (group === undefined || rootKey === undefined) {
+  if (group === undefined || !sameBytes(key, pending.key)) {
     throw refuse(
       world.facts.openbao
         ? 'error decrypting challenge: cipher: message authentication failed'

@@ -1,6 +1,7 @@
 import type { SealConfig } from '../storage/barrier.ts';
 import type { Json } from '../wire/json.ts';
 import type { GenerateRootAttempt, RekeyAttempt } from './key-ceremony.ts';
+import { type FakeSeal, shamir } from './kms.ts';
 import type { NamespaceSeal } from './namespace-seals.ts';
 
 /** What belongs to one node: its process, its seal, its view of the cluster. Plain data. */
@@ -16,6 +17,14 @@ export interface NodeState {
   sealed: boolean;
   /** The seal configuration in memory. A join copies it from the leader. */
   seal: SealConfig | undefined;
+  /** The `seal` blocks of its configuration: the enabled one, and one with `disabled = "true"`. */
+  configured: { readonly seal: FakeSeal; readonly previousSeal?: FakeSeal };
+  /** Set if it started on the data of another seal. `sharedKey` is what the shares made. */
+  migration: { readonly sharedKey?: Uint8Array } | undefined;
+  /** Whether this process has restored the data of another seal. */
+  restoredOtherSeal: boolean;
+  /** The records of the seal on its disk, if it has missed a rekey, a restore or a migration. */
+  oldRecords: Readonly<Record<string, Json | undefined>> | undefined;
   parts: Uint8Array[];
   nonce: string;
   unsealKey: Uint8Array | undefined;
@@ -68,6 +77,8 @@ export interface PendingJoin {
   readonly group: number;
   readonly leader: string;
   readonly nonVoter: boolean;
+  /** The key that opens the leader's challenge. */
+  readonly key: Uint8Array;
   /** Whether the leader's challenge was used (Vault: it can be answered once). */
   readonly spent: boolean;
 }
@@ -81,6 +92,10 @@ export function freshState(): NodeState {
     raftBegun: false,
     sealed: true,
     seal: undefined,
+    configured: { seal: shamir },
+    migration: undefined,
+    restoredOtherSeal: false,
+    oldRecords: undefined,
     parts: [],
     nonce: '',
     unsealKey: undefined,

@@ -1,13 +1,15 @@
 import { openRootKey, sealConfig } from '../storage/barrier.ts';
 import { appliedWrite } from './applied-write.ts';
 import { duePeerChange } from './autopilot.ts';
-import { keysInUse } from './change-keys.ts';
 import { elect, startActive } from './election.ts';
 import type { FakeNode } from './fake-node.ts';
 import { tryRetryJoin } from './join.ts';
+import { leaveBehind } from './own-disk.ts';
 import type { RaftGroup } from './raft-group.ts';
+import { keyringOf, reloadKeys } from './reload-keys.ts';
+import { hasOtherSeal } from './seal-migration.ts';
 import { setBack } from './set-back.ts';
-import { keysOfRestored, openSealedEntries, putRestored } from './snapshot-entries.ts';
+import { openSealedEntries, putRestored } from './snapshot-entries.ts';
 import { statusChanged } from './status-changed.ts';
 import { unsealWith } from './unseal.ts';
 import type { World } from './world.ts';
@@ -138,9 +140,11 @@ function applyRestore(world: World, group: RaftGroup): void {
   group.state.restore = undefined;
   if (restore === undefined || group.state.activeId === undefined || restore.term !== group.state.term)
     return;
-  const members = world.nodes.filter(node => node.group === group && !node.state.sealed);
-  // a member can read what its own cluster wrote, even if the unseal key was another one then
-  const keyring = members[0] && keysInUse(members[0])?.keyring;
+  leaveBehind(world, group);
+  const members = world.nodes.filter(
+    node => node.group === group && !node.state.sealed && !node.state.oldRecords,
+  );
+  const keyring = members[0] && keyringOf(members[0]);
   putRestored(group.store, restore.entries);
   group.changes.spread();
   for (const { group: its, state } of world.nodes) {
@@ -148,15 +152,13 @@ function applyRestore(world: World, group: RaftGroup): void {
   }
   for (const node of members) {
     node.core.forget();
-    const { unsealKey } = node.state;
-    const rootKey = unsealKey && openRootKey(group.store, unsealKey);
-    const keys = rootKey ? { unsealKey, rootKey } : keyring && keysOfRestored(group.store, keyring);
-    if (keys === undefined) node.sealNow(restore.atMs);
-    else Object.assign(node.state, keys);
+    // standbys go on reporting the recovery scheme that they started with
+    if (node.isActive || !node.unsealsItself) node.state.seal = sealConfig(group.store);
+    node.state.restoredOtherSeal = hasOtherSeal(node);
+    if (!reloadKeys(node, keyring)) node.sealNow(restore.atMs);
   }
   const { rootKey } = members.find(node => !node.state.sealed)?.state ?? {};
   if (rootKey) openSealedEntries(group.store, rootKey);
-  for (const node of world.nodes) if (node.group === group) node.state.seal = sealConfig(group.store);
   const { activeId } = group.state;
   if (activeId !== undefined) startActive(world, group, activeId, restore.atMs);
   world.onEvent({ atMs: restore.atMs, kind: 'restored', node: activeId ?? '' });

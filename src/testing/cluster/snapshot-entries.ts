@@ -1,10 +1,18 @@
 import { fromBase64, toBase64 } from '../../core/bytes.ts';
 import { parseJson, stringifyJson } from '../../core/json.ts';
-import type { Random } from '../controls/seeded-random.ts';
-import { isPlainEntry, type Keyring, keyCopies, openKeyring } from '../storage/barrier.ts';
+import {
+  copyOf,
+  type Keyring,
+  type KeyringTerm,
+  keyCopies,
+  openKeyring,
+  type UnsealKeyCopy,
+} from '../storage/barrier.ts';
 import { openBytes, sealBytes } from '../storage/seal-bytes.ts';
 import type { Store } from '../storage/store.ts';
 import type { Json } from '../wire/json.ts';
+import { putSealRecords, sealRecordNames, writeSealRecords } from './seal-records.ts';
+import type { World } from './world.ts';
 
 /** A storage entry as a snapshot holds it. */
 export interface RawEntry {
@@ -15,51 +23,70 @@ export interface RawEntry {
 /** Entries of a restored snapshot that cannot be decrypted yet. */
 const sealedKey = 'core/sealed-entries';
 
-/** All entries of the storage, each encrypted with the newest key. */
-export function snapshotEntries(store: Store, rootKey: Uint8Array, random: Random): RawEntry[] {
-  const newest = openKeyring(store, rootKey)?.terms.at(-1);
-  if (newest === undefined) throw new Error('the keyring does not open with the root key in use');
-  const key = fromBase64(newest.key);
-  const made: RawEntry[] = [];
+/** Vault's name for the copy of the root key. */
+const masterKey = 'core/master';
+/** Records that a snapshot gets from the server's state. They are not stored. */
+const derived = /^core\/(versions\/|upgrade\/|cluster\/local\/name$)/;
+/** How long standbys can read a new key of the keyring with the one before. */
+const upgradeMs = 120_000;
+
+/** All entries of the storage, sorted by name. It draws no random bytes, so that seeded ids do not depend on backups. */
+export function snapshotEntries(store: Store, rootKey: Uint8Array, { facts, clock }: World): RawEntry[] {
+  const terms = openKeyring(store, rootKey)?.terms;
+  if (terms === undefined) throw new Error('the keyring does not open with the root key in use');
+  const keys = terms.map(({ key }) => fromBase64(key));
+  const made = writeSealRecords(store, facts);
+  const add = (name: string, value: Json, term = terms.length): void => {
+    const head = Buffer.from([0, 0, 0, 0, 2]);
+    head.writeUInt32BE(term);
+    const sealed = sealBytes(keys[term - 1] as Uint8Array, Buffer.from(stringifyJson(value)));
+    made.set(name, Buffer.concat([head, sealed]));
+  };
   for (const [name, value] of store.entries()) {
-    const plain = Buffer.from(stringifyJson(value));
-    if (isPlainEntry(name)) {
-      made.push({ key: name, value: plain });
-      continue;
-    }
-    const head = Buffer.alloc(5);
-    head.writeUInt32BE(newest.term);
-    head[4] = 2;
-    made.push({ key: name, value: Buffer.concat([head, sealBytes(key, plain, random.bytes(12))]) });
+    if (name === keyCopies.unsealKey) add(name, value, copyOf(value as UnsealKeyCopy).term);
+    else if (name === keyCopies.rootKey && !facts.openbao) add(masterKey, value);
+    else if (!made.has(name)) add(name, value);
   }
-  return made;
+  add(`core/versions/${facts.version}`, { Version: facts.version }, 1);
+  for (const next of terms.slice(1))
+    if (clock.now() < next.installMs + upgradeMs) add(`core/upgrade/${next.term - 1}`, next, next.term - 1);
+  const name = store.get<{ readonly name: string }>('core/cluster/local/info')?.name;
+  if (!facts.openbao) made.set('core/cluster/local/name', Buffer.from(JSON.stringify({ name, id: '' })));
+  return [...made].map(([key, value]) => ({ key, value })).sort((a, b) => (a.key < b.key ? -1 : 1));
 }
 
 /** Replaces the storage by the entries of a snapshot. Encrypted ones stay encrypted until `openSealedEntries`. */
 export function putRestored(store: Store, entries: readonly (readonly [key: string, value: string])[]): void {
   for (const [key] of [...store.entries()]) store.delete(key);
+  const ofSeal = new Map<string, Buffer>();
   const sealed: Json[] = [];
   for (const [key, value] of entries) {
-    if (isPlainEntry(key)) store.put(key, parseJson(Buffer.from(value, 'base64').toString()) as Json);
-    else sealed.push([key, value]);
+    if (sealRecordNames.includes(key)) ofSeal.set(key, Buffer.from(value, 'base64'));
+    else sealed.push([key === masterKey ? keyCopies.rootKey : key, value]);
   }
+  putSealRecords(store, ofSeal);
   store.put(sealedKey, sealed);
 }
 
-/** The keys of a restored storage, if the keyring from before can open them. */
-export function keysOfRestored(
+/** The keys of a restored storage, as far as the keyring from before opens their copies. */
+export function copiesOfKeys(
   store: Store,
   keyring: Keyring,
-): { readonly unsealKey: Uint8Array; readonly rootKey: Uint8Array } | undefined {
+): Readonly<Record<keyof typeof keyCopies, Uint8Array | undefined>> {
   const sealed = store.get<readonly (readonly [string, string])[]>(sealedKey) ?? [];
-  const open = (name: string): Uint8Array | undefined => {
+  const terms = [...keyring.terms];
+  const read = (name: string): unknown => {
     const value = sealed.find(([key]) => key === name)?.[1];
-    const plain = value === undefined ? undefined : openEntry(Buffer.from(value, 'base64'), keyring);
-    return plain === undefined ? undefined : fromBase64(parseJson(plain) as string);
+    const plain = value && openEntry(Buffer.from(value, 'base64'), { ...keyring, terms });
+    return plain ? parseJson(plain) : undefined;
   };
-  const unsealKey = open(keyCopies.unsealKey);
-  const rootKey = open(keyCopies.rootKey);
-  return unsealKey && rootKey && { unsealKey, rootKey };
+  const nextTerm = () => read(`core/upgrade/${terms.length}`) as KeyringTerm | undefined;
+  for (let next = nextTerm(); next !== undefined; next = nextTerm()) terms.push(next);
+  const [unsealKey, rootKey] = [keyCopies.unsealKey, keyCopies.rootKey].map(name => {
+    const copy = read(name) as UnsealKeyCopy | undefined;
+    return copy === undefined ? undefined : fromBase64(copyOf(copy).key);
+  });
+  return { unsealKey, rootKey };
 }
 
 /** Decrypts the entries of a restored snapshot with its root key. */
@@ -70,7 +97,7 @@ export function openSealedEntries(store: Store, rootKey: Uint8Array): void {
   store.delete(sealedKey);
   for (const [key, value] of sealed) {
     const plain = keyring && openEntry(Buffer.from(value, 'base64'), keyring);
-    if (plain !== undefined) store.put(key, parseJson(plain) as Json);
+    if (plain !== undefined && !derived.test(key)) store.put(key, parseJson(plain) as Json);
   }
 }
 

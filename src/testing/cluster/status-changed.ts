@@ -2,6 +2,7 @@ import { appliedWrite } from './applied-write.ts';
 import type { FakeNode } from './fake-node.ts';
 import { electable, hasQuorum } from './quorum.ts';
 import type { RaftGroup } from './raft-group.ts';
+import { catchUp } from './reload-keys.ts';
 import type { World } from './world.ts';
 
 /** Works out who is active after a node came, went, or was cut off. */
@@ -46,6 +47,7 @@ function reconsider(world: World, group: RaftGroup, atMs: number): void {
     const applied = appliedWrite(node);
     own.fed =
       takesWrites && touch === true && node.running && !own.sealed && group.peer(node.id) !== undefined;
+    if (own.fed && own.oldRecords && active) catchUp(node, active);
     const isLate = node !== active && (own.lag > 0 || own.lagMs > 0);
     own.appliedAt = own.fed && !isLate ? undefined : applied;
   }

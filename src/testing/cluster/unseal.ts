@@ -1,8 +1,11 @@
-import { combineParts, openRootKey } from '../storage/barrier.ts';
+import { combineParts, isRecoveryKey, openRootKey } from '../storage/barrier.ts';
+import { wrongRecoveryKey } from '../storage/open-by-shares.ts';
 import { refuse } from '../wire/refusal.ts';
 import type { FakeNode } from './fake-node.ts';
 import { finishJoin } from './join.ts';
 import { sameBytes } from './key-ceremony.ts';
+import { ownDisk } from './own-disk.ts';
+import { kmsKeyOfData } from './seal-migration.ts';
 import { openSealedEntries } from './snapshot-entries.ts';
 import { statusChanged } from './status-changed.ts';
 
@@ -30,9 +33,12 @@ export function dropUnsealParts({ state }: FakeNode): void {
 function openSeal(node: FakeNode, key: Uint8Array): void {
   const { group, world } = node;
   if (group === undefined) throw refuse('Vault is not initialized');
+  const serviceKey = kmsKeyOfData(node);
+  if (serviceKey && !isRecoveryKey(ownDisk(node), serviceKey, key))
+    throw refuse(`invalid key: failed to verify recovery key: ${wrongRecoveryKey}`);
   if (![16, 24, 32].includes(key.length))
     throw refuse(`invalid key: failed to setup unseal key: crypto/aes: invalid key size ${key.length}`);
-  const rootKey = openRootKey(group.store, key);
+  const rootKey = openRootKey(ownDisk(node), serviceKey ?? key);
   if (rootKey === undefined) {
     throw refuse(
       world.facts.openbao
@@ -40,7 +46,17 @@ function openSeal(node: FakeNode, key: Uint8Array): void {
         : 'unable to retrieve stored keys: invalid key: failed to decrypt keys from storage: error decrypting seal wrapped value\nerror decrypting using seal shamir: cipher: message authentication failed',
     );
   }
-  unsealWith(node, key, rootKey);
+  if (node.state.migration) node.state.migration = { sharedKey: key };
+  unsealWith(node, serviceKey ?? key, rootKey);
+}
+
+/** Unseals a node that was just started or initialized, if its key service opens its data. */
+export function unsealItself(node: FakeNode): void {
+  const { migration, removed, configured } = node.state;
+  if (migration || removed || (configured.previousSeal && node.world.facts.openbao)) return;
+  const serviceKey = kmsKeyOfData(node);
+  const rootKey = serviceKey && openRootKey(ownDisk(node), serviceKey);
+  if (serviceKey && rootKey) unsealWith(node, serviceKey, rootKey);
 }
 
 export function unsealWith(
@@ -56,7 +72,7 @@ export function unsealWith(
   state.unsealAtMs = undefined;
   state.heardFromActiveMs = undefined;
   world.onEvent({ atMs, kind: 'unsealed', node: node.id });
-  if (group) openSealedEntries(group.store, rootKey);
+  if (group && state.oldRecords === undefined) openSealedEntries(group.store, rootKey);
   node.core.forget();
   statusChanged(world, atMs);
 }

@@ -3,6 +3,7 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { bringUp } from '../cluster/bring-up.ts';
 import { elect, stepDown } from '../cluster/election.ts';
 import type { FakeNode } from '../cluster/fake-node.ts';
+import { type FakeSeal, shamir } from '../cluster/kms.ts';
 import { electable } from '../cluster/quorum.ts';
 import { settle } from '../cluster/settle.ts';
 import { statusChanged } from '../cluster/status-changed.ts';
@@ -21,13 +22,15 @@ import { clusterNode, type FakeClusterNode } from './cluster-node.ts';
 import { Fake, type FakeOptions } from './fake.ts';
 import { checkShares } from './fake-vault.ts';
 import { type LoadBalancing, loadBalancer } from './load-balancer.ts';
-import { clusterRules } from './option-rules.ts';
+import { aSeal, clusterRules } from './option-rules.ts';
 
 export interface FakeClusterOptions extends FakeOptions {
   /** How many nodes to create, all uninitialized. Default 3. */
   readonly nodes?: number;
   /** The port of the first node on 127.0.0.1. Each further node has the tenth port after it. Default 8200. No port is opened. */
   readonly basePort?: number;
+  /** The seal of all nodes. With any type but `shamir` they unseal themselves, and the shares are recovery shares. */
+  readonly seal?: FakeSeal;
 }
 
 /** The keys of a cluster that `initAndUnseal` initialized. */
@@ -41,6 +44,7 @@ export interface FakeInitResult {
 export class FakeCluster extends Fake {
   readonly #handles = new WeakMap<FakeNode, FakeClusterNode>();
   readonly #basePort: number;
+  readonly #seal: FakeSeal;
 
   constructor(options: FakeClusterOptions = {}) {
     checkMembers('createFakeCluster', options, clusterRules());
@@ -48,6 +52,8 @@ export class FakeCluster extends Fake {
     const places = Array.from({ length: nodes }, (_, index) => placeOf(index, basePort));
     super(options, 'raft', places);
     this.#basePort = basePort;
+    this.#seal = { ...(options.seal ?? shamir) };
+    for (const { state } of this.harness.nodes) state.configured = { seal: this.#seal };
     this.made();
   }
 
@@ -71,7 +77,9 @@ export class FakeCluster extends Fake {
   add(): FakeClusterNode {
     this.harness.life.check('add');
     const { id, url } = placeOf(this.harness.nodes.length, this.#basePort);
-    return this.#handle(this.harness.addNode(id, url));
+    const node = this.harness.addNode(id, url);
+    node.state.configured = { seal: this.#seal };
+    return this.#handle(node);
   }
 
   /** Initializes the first node, joins and unseals the others, and makes them voters. Default: 5 shares, threshold 3. */
@@ -96,9 +104,25 @@ export class FakeCluster extends Fake {
     this.#changeNode('kill', id, node => node.kill());
   }
 
-  /** Starts a node on its data. It is sealed. */
-  restart(id: string): void {
-    this.#changeNode('restart', id, node => node.restart());
+  /**
+   * Starts a node on its data. It is sealed, unless it has an auto-unseal.
+   *
+   * @param seals - Replaces the seals of its configuration, for a migration. `seal` is Shamir by default. A node whose
+   *   data is of an auto-unseal that is neither of the two does not start.
+   */
+  restart(
+    id: string,
+    seals?: { readonly seal?: FakeSeal | undefined; readonly previousSeal?: FakeSeal | undefined },
+  ): void {
+    // `ids.forEach(cluster.restart, cluster)` passes an index
+    if (typeof seals !== 'object') {
+      this.#changeNode('restart', id, node => node.restart());
+      return;
+    }
+    checkMembers('restart', seals, { seal: aSeal, previousSeal: aSeal });
+    const { seal = shamir, previousSeal = shamir } = structuredClone(seals);
+    const configured = previousSeal.type === 'shamir' ? { seal } : { seal, previousSeal };
+    this.#changeNode('restart', id, node => node.restart(configured));
   }
 
   /** Ends a node, deletes its data and starts it as a new one. */

@@ -1,3 +1,4 @@
+import type { FakeSeal } from '../cluster/kms.ts';
 import { type DeclaredAudit, type Diagnostics, defaultTiming, type Timing } from '../cluster/world.ts';
 import {
   aBoolean,
@@ -11,6 +12,7 @@ import {
   notNegative,
   objectOf,
   oneOf,
+  type Rule,
   type Rules,
   wholeNumber,
 } from '../controls/check-argument.ts';
@@ -34,8 +36,16 @@ export function vaultRules(): Rules<FakeVaultOptions> {
 
 /** Rules for the options of `createFakeCluster`. */
 export function clusterRules(): Rules<FakeClusterOptions> {
-  return { ...fakeRules(), nodes: wholeNumber(1, 99), basePort: wholeNumber(1, 65_535) };
+  return { ...fakeRules(), nodes: wholeNumber(1, 99), basePort: wholeNumber(1, 65_535), seal: aSeal };
 }
+
+const sealMembers = objectOf<FakeSeal>({ type: aString, key: aString });
+
+export const aSeal: Rule = {
+  ...sealMembers,
+  must: 'a seal such as { type: "transit" }',
+  accepts: value => sealMembers.accepts(value) && aString.accepts((value as FakeSeal).type),
+};
 
 function fakeRules(): Rules<FakeOptions> {
   return {

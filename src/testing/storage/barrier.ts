@@ -5,8 +5,12 @@ import type { Random } from '../controls/seeded-random.ts';
 import { openBytes, sealBytes } from './seal-bytes.ts';
 import type { Storage } from './storage.ts';
 
-/** How the unseal key is split, as it is stored. */
+export type Readable = Pick<Storage, 'get'>;
+
+/** How the unseal key is split, or with auto-unseal the recovery key. */
 export type SealConfig = {
+  /** The type of the seal. Default `shamir`. */
+  readonly type?: string;
   readonly shares: number;
   readonly threshold: number;
 };
@@ -28,71 +32,101 @@ export type Keyring = {
   };
 };
 
-const configKey = 'core/seal-config';
-const rootKeyKey = 'core/hsm/barrier-unseal-keys';
-const keyringKey = 'core/keyring';
-const rootCopyKey = 'core/root-key';
-const unsealKeyCopyKey = 'core/shamir-kek';
+/** The names of the entries that unseal a storage. */
+export const records = {
+  config: 'core/seal-config',
+  rootKey: 'core/hsm/barrier-unseal-keys',
+  recoveryKey: 'core/recovery-key',
+  keyring: 'core/keyring',
+} as const;
 /** Copies of the keys that the keyring encrypts. They open a restored storage. */
-export const keyCopies: { readonly rootKey: string; readonly unsealKey: string } = {
-  rootKey: rootCopyKey,
-  unsealKey: unsealKeyCopyKey,
-};
+export const keyCopies = { rootKey: 'core/root-key', unsealKey: 'core/shamir-kek' } as const;
+/** The copy of the unseal key stays under the term in which it was written. Earlier releases stored the key alone. */
+export type UnsealKeyCopy = { readonly key: string; readonly term: number } | string;
 export const defaultRotation = { max_operations: 3_865_470_566, interval: 0, enabled: true } as const;
 
-/** Entries that are readable without the keyring. All others are encrypted in a snapshot. */
-export function isPlainEntry(key: string): boolean {
-  return key === configKey || key === rootKeyKey || key === keyringKey;
-}
-
-/** Creates unseal key, root key and keyring. Returns the shares of the unseal key. */
+/** Creates unseal key, root key and keyring. With a key service's key, the shares are those of a recovery key. */
 export function initializeBarrier(
   store: Storage,
   config: SealConfig,
   random: Random,
   nowMs: number,
+  serviceKey?: Uint8Array,
 ): { readonly shares: readonly Uint8Array[]; readonly unsealKey: Uint8Array; readonly rootKey: Uint8Array } {
-  const unsealKey = random.bytes(32);
+  const sharedKey = random.bytes(32);
+  const unsealKey = serviceKey ?? sharedKey;
   const rootKey = random.bytes(32);
-  store.put(configKey, config);
+  store.put(records.config, config);
   putRootKey(store, unsealKey, rootKey, random);
+  if (serviceKey) putRecoveryKey(store, serviceKey, sharedKey, random);
+  else putUnsealKeyCopy(store, unsealKey, 1);
   putKeyring(store, rootKey, random, {
     terms: [{ term: 1, key: toBase64(random.bytes(32)), installMs: nowMs }],
     rotation: defaultRotation,
   });
-  return { shares: splitKey(unsealKey, config, random), unsealKey, rootKey };
+  return { shares: splitKey(sharedKey, config, random), unsealKey, rootKey };
 }
 
-export function sealConfig(store: Storage): SealConfig | undefined {
-  return store.get<SealConfig>(configKey);
+export function sealConfig(store: Readable): SealConfig | undefined {
+  return store.get<SealConfig>(records.config);
+}
+
+export function sealType(store: Readable): string {
+  return sealConfig(store)?.type ?? 'shamir';
 }
 
 export function putSealConfig(store: Storage, config: SealConfig): void {
-  store.put(configKey, config);
+  store.put(records.config, config);
 }
 
 export function putRootKey(store: Storage, unsealKey: Uint8Array, rootKey: Uint8Array, random: Random): void {
-  store.put(rootKeyKey, toBase64(sealBytes(unsealKey, rootKey, random.bytes(12))));
-  store.put(unsealKeyCopyKey, toBase64(unsealKey));
+  const plain = Buffer.from(JSON.stringify([toBase64(rootKey)]));
+  store.put(records.rootKey, toBase64(sealBytes(unsealKey, plain, random.bytes(12))));
 }
 
 /** The root key, or `undefined` if this is not the unseal key. */
-export function openRootKey(store: Storage, unsealKey: Uint8Array): Uint8Array | undefined {
-  const sealed = store.get<string>(rootKeyKey);
-  return sealed === undefined || unsealKey.length !== 32
-    ? undefined
-    : openBytes(unsealKey, fromBase64(sealed));
+export function openRootKey(store: Readable, unsealKey: Uint8Array): Uint8Array | undefined {
+  const plain = openRecord(store, records.rootKey, unsealKey);
+  // snapshots of earlier releases hold the bare key
+  if (plain === undefined || plain.length === 32) return plain;
+  return fromBase64(JSON.parse(Buffer.from(plain).toString())[0]);
+}
+
+export function putUnsealKeyCopy(store: Storage, unsealKey: Uint8Array, term: number): void {
+  store.put(keyCopies.unsealKey, { key: toBase64(unsealKey), term } satisfies UnsealKeyCopy);
+}
+
+export function copyOf(copy: UnsealKeyCopy): Exclude<UnsealKeyCopy, string> {
+  return typeof copy === 'string' ? { key: copy, term: 1 } : copy;
+}
+
+export function putRecoveryKey(
+  store: Storage,
+  serviceKey: Uint8Array,
+  key: Uint8Array,
+  random: Random,
+): void {
+  store.put(records.recoveryKey, toBase64(sealBytes(serviceKey, key, random.bytes(12))));
+}
+
+export function isRecoveryKey(store: Readable, serviceKey: Uint8Array, key: Uint8Array): boolean {
+  const stored = openRecord(store, records.recoveryKey, serviceKey);
+  return stored !== undefined && Buffer.compare(stored, key) === 0;
+}
+
+function openRecord(store: Readable, name: string, key: Uint8Array): Uint8Array | undefined {
+  const sealed = store.get<string>(name);
+  return sealed === undefined || key.length !== 32 ? undefined : openBytes(key, fromBase64(sealed));
 }
 
 export function putKeyring(store: Storage, rootKey: Uint8Array, random: Random, keyring: Keyring): void {
   const plain = Buffer.from(stringifyJson(keyring));
-  store.put(keyringKey, toBase64(sealBytes(rootKey, plain, random.bytes(12))));
-  store.put(rootCopyKey, toBase64(rootKey));
+  store.put(records.keyring, toBase64(sealBytes(rootKey, plain, random.bytes(12))));
+  store.put(keyCopies.rootKey, toBase64(rootKey));
 }
 
-export function openKeyring(store: Storage, rootKey: Uint8Array): Keyring | undefined {
-  const sealed = store.get<string>(keyringKey);
-  const plain = sealed === undefined ? undefined : openBytes(rootKey, fromBase64(sealed));
+export function openKeyring(store: Readable, rootKey: Uint8Array): Keyring | undefined {
+  const plain = openRecord(store, records.keyring, rootKey);
   return plain && (parseJson(Buffer.from(plain).toString()) as Keyring);
 }
 

@@ -1,10 +1,14 @@
-import { createCipheriv, createDecipheriv } from 'node:crypto';
+import { createCipheriv, createDecipheriv, createHmac } from 'node:crypto';
 
 const nonceBytes = 12;
 const tagBytes = 16;
 
-/** AES-256-GCM: nonce, ciphertext, tag. */
-export function sealBytes(key: Uint8Array, plain: Uint8Array, nonce: Uint8Array): Uint8Array {
+/** AES-256-GCM: nonce, ciphertext, tag. Without a nonce, the same key and content give the same bytes. */
+export function sealBytes(
+  key: Uint8Array,
+  plain: Uint8Array,
+  nonce: Uint8Array = createHmac('sha256', key).update(plain).digest().subarray(0, nonceBytes),
+): Uint8Array {
   const cipher = createCipheriv('aes-256-gcm', key, nonce);
   return Buffer.concat([nonce, cipher.update(plain), cipher.final(), cipher.getAuthTag()]);
 }

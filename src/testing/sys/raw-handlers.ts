@@ -7,7 +7,7 @@ import { generateRootHandlers } from './keys/generate-root.ts';
 import { getInit, putInit } from './keys/init.ts';
 import { rekeyHandlers } from './keys/rekey.ts';
 import { seal, stepDown } from './keys/seal.ts';
-import { sealStatusReply, unseal } from './keys/unseal.ts';
+import { getSealStatus, unseal } from './keys/unseal.ts';
 import { raftBootstrap, raftJoin } from './raft/raft-join.ts';
 import { featureFlags } from './status/feature-flags.ts';
 import { health } from './status/health.ts';
@@ -31,7 +31,7 @@ export type RawRoutes =
 const routes = {
   'GET /sys/init': getInit,
   'PUT /sys/init': putInit,
-  'GET /sys/seal-status': sealStatusReply,
+  'GET /sys/seal-status': getSealStatus,
   'PUT /sys/unseal': unseal,
   'PUT /sys/seal': seal,
   'GET /sys/health': health,

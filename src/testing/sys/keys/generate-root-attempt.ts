@@ -1,8 +1,9 @@
 import { toBase64 } from '../../../core/bytes.ts';
 import type { FakeNode } from '../../cluster/fake-node.ts';
 import { type GenerateRootAttempt, sameBytes } from '../../cluster/key-ceremony.ts';
+import { kmsKeyOfData } from '../../cluster/seal-migration.ts';
 import { pgp } from '../../pgp/pgp.ts';
-import { openByShares } from '../../storage/open-by-shares.ts';
+import { openByShares, wrongRecoveryKey } from '../../storage/open-by-shares.ts';
 import { DroppedConnection } from '../../wire/dropped-connection.ts';
 import { refuse } from '../../wire/refusal.ts';
 import { keyLengthProblem, readKeyPart } from './key-part.ts';
@@ -76,11 +77,13 @@ export function addGenerateRootPart(node: FakeNode, key: string, nonce: string):
 function checkShares(node: FakeNode, parts: readonly Uint8Array[], threshold: number): void {
   const { group, world } = node;
   if (group === undefined) throw refuse('Vault is sealed', 503);
-  const opened = openByShares(group.store, parts, threshold);
+  const opened = openByShares(group.store, parts, threshold, kmsKeyOfData(node));
   if (!('problem' in opened)) return;
   const { problem } = opened;
   if (problem.kind === 'combine') throw refuse(`failed to compute root key: ${problem.text}`);
   const start = 'root generation aborted: unable to authenticate: ';
+  if (problem.kind === 'wrong-recovery-key')
+    throw refuse(`${start}recovery key verification failed: ${wrongRecoveryKey}`);
   if (problem.kind === 'key-size') {
     throw refuse(
       `${start}invalid key: failed to setup unseal key: crypto/aes: invalid key size ${problem.bytes}`,

@@ -1,14 +1,19 @@
 import { toBase64, toHex } from '../../../core/bytes.ts';
 import type { FakeNode } from '../../cluster/fake-node.ts';
 import { initialize } from '../../cluster/initialize.ts';
+import { unsealItself } from '../../cluster/unseal.ts';
 import { pgp } from '../../pgp/pgp.ts';
 import { struct } from '../../wire/go-json-write.ts';
 import type { WireRequest, WireResponse } from '../../wire/message.ts';
 import { parseRawBody } from '../../wire/parse-body.ts';
 import { refuse } from '../../wire/refusal.ts';
 import { jsonReply } from '../../wire/reply.ts';
+import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { checkShareConfig } from './check-share-config.ts';
 import { encryptTexts, giveOut, readPgpKeys } from './pgp-shares.ts';
+
+const unsealFields = ['secret_shares', 'secret_threshold', 'pgp_keys'] as const;
+const recoveryFields = ['recovery_shares', 'recovery_threshold', 'recovery_pgp_keys'] as const;
 
 export function getInit(node: FakeNode): WireResponse {
   return jsonReply(200, { initialized: node.initialized });
@@ -31,22 +36,27 @@ export function putInit(node: FakeNode, wire: WireRequest): WireResponse {
     },
     facts,
   );
-  const misplaced = ['recovery_shares', 'recovery_threshold', 'recovery_pgp_keys'].filter(name =>
-    given(body[name]),
-  );
+  const { unsealsItself } = node;
+  const [sharesField, thresholdField, pgpField] = unsealsItself ? recoveryFields : unsealFields;
+  const misplaced = (unsealsItself ? unsealFields : recoveryFields).filter(name => given(body[name]));
   if (misplaced.length > 0) {
-    throw refuse(`parameters ${misplaced.join(',')} not applicable to seal type shamir`);
+    throw refuse(
+      `parameters ${misplaced.join(',')} not applicable to seal type ${node.state.configured.seal.type}`,
+    );
   }
   const config = {
-    shares: Number(body['secret_shares'] ?? 0),
-    threshold: Number(body['secret_threshold'] ?? 0),
-    pgpKeys: (body['pgp_keys'] ?? []) as readonly string[],
+    shares: Number(body[sharesField] ?? 0),
+    threshold: Number(body[thresholdField] ?? 0),
+    pgpKeys: (body[pgpField] ?? []) as readonly string[],
   };
   if (!facts.openbao && config.pgpKeys.length > 0 && config.pgpKeys.length !== config.shares) {
     throw refuse('incorrect number of PGP keys');
   }
+  if (unsealsItself && facts.openbao && config.shares === 0)
+    throw new UnsupportedByFake('PUT /sys/init without recovery shares');
   const problem = checkShareConfig(config);
-  if (problem !== undefined) throw refuse(`invalid seal configuration: ${problem}`);
+  if (problem !== undefined)
+    throw refuse(`invalid ${unsealsItself ? 'recovery' : 'seal'} configuration: ${problem}`);
   if (node.initialized) throw refuse('Vault is already initialized');
   const rootKey = (body['root_token_pgp_key'] ?? '') as string;
   // loaded before anything is written
@@ -57,11 +67,14 @@ export function putInit(node: FakeNode, wire: WireRequest): WireResponse {
   const shownToken = rootKey === '' ? rootToken : encryptedToken(node, rootToken, rootKey);
   const out = giveOut(node, shares, readPgpKeys(config.pgpKeys));
   if ('problem' in out) throw refuse(out.problem);
+  unsealItself(node);
+  const [hex, base64] = [out.shares.map(toHex), out.shares.map(toBase64)];
   return jsonReply(
     200,
     struct({
-      keys: out.shares.map(toHex),
-      keys_base64: out.shares.map(toBase64),
+      ...(unsealsItself
+        ? { keys: [], keys_base64: [], recovery_keys: hex, recovery_keys_base64: base64 }
+        : { keys: hex, keys_base64: base64 }),
       root_token: shownToken,
     }),
   );

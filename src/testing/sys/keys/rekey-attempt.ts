@@ -1,6 +1,7 @@
-import { changeUnsealKey } from '../../cluster/change-keys.ts';
+import { changeSharedKey } from '../../cluster/change-keys.ts';
 import type { FakeNode } from '../../cluster/fake-node.ts';
 import { type RekeyAttempt, type RekeyVerification, sameBytes } from '../../cluster/key-ceremony.ts';
+import { kmsKeyOfData } from '../../cluster/seal-migration.ts';
 import { combineParts, type SealConfig, splitKey } from '../../storage/barrier.ts';
 import { openByShares, type ShareProblem } from '../../storage/open-by-shares.ts';
 import { giveOut, readPgpKeys } from './pgp-shares.ts';
@@ -56,7 +57,7 @@ export function addRekeyPart(node: FakeNode, attempt: RekeyAttempt, part: Uint8A
     state.rekey = { ...attempt, parts };
     return { kind: 'more' };
   }
-  const opened = openByShares(group.store, parts, state.seal?.threshold ?? 0);
+  const opened = openByShares(group.store, parts, state.seal?.threshold ?? 0, kmsKeyOfData(node));
   if ('problem' in opened) {
     state.rekey = { ...attempt, parts: [] };
     return { kind: 'problem', problem: opened.problem };
@@ -70,14 +71,15 @@ export function addRekeyPart(node: FakeNode, attempt: RekeyAttempt, part: Uint8A
   }
   const { shares } = made;
   // saved before the new shares are valid, and even if they never will be
-  if (attempt.pgp && attempt.backup) putBackup(group.store, attempt.nonce, attempt.pgp, shares);
+  if (attempt.pgp && attempt.backup)
+    putBackup(group.store, node.unsealsItself ? 'recovery' : 'unseal', attempt.nonce, attempt.pgp, shares);
   if (attempt.verificationRequired) {
     const verification = { nonce: random.uuid(), parts: [], unsealKey };
     state.rekey = { ...attempt, parts: [], verification };
     return { kind: 'shares', shares, verification };
   }
   state.rekey = undefined;
-  changeUnsealKey(node, attempt.config, unsealKey);
+  changeSharedKey(node, attempt.config, unsealKey);
   return { kind: 'shares', shares, verification: undefined };
 }
 
@@ -108,7 +110,7 @@ export function addVerificationPart(
     return 'problem' in combined ? { kind: 'combine', text: combined.problem } : { kind: 'wrong-key' };
   }
   state.rekey = undefined;
-  changeUnsealKey(node, attempt.config, verification.unsealKey);
+  changeSharedKey(node, attempt.config, verification.unsealKey);
   return { kind: 'done' };
 }
 

@@ -11,11 +11,14 @@ type Backup = {
   readonly keys: Readonly<Record<string, readonly string[]>>;
 };
 
-const backupKey = 'core/unseal-keys-backup';
+type Kind = 'unseal' | 'recovery';
+
+const backupKey = (kind: Kind): string => `core/${kind}-keys-backup`;
 
 /** Stores the encrypted shares until they are deleted or replaced. */
 export function putBackup(
   store: Storage,
+  kind: Kind,
   nonce: string,
   { fingerprints }: PgpKeys,
   messages: readonly Uint8Array[],
@@ -24,12 +27,12 @@ export function putBackup(
   for (const [index, fingerprint] of fingerprints.entries()) {
     keys[fingerprint] = [...(keys[fingerprint] ?? []), toHex(messages[index] as Uint8Array)];
   }
-  store.put(backupKey, { nonce, keys } satisfies Backup);
+  store.put(backupKey(kind), { nonce, keys } satisfies Backup);
 }
 
-export function readBackup(store: Storage): Answer {
-  const backup = store.get<Backup>(backupKey);
-  if (backup === undefined) throw noBackup();
+export function readBackup(store: Storage, kind: Kind = 'unseal'): Answer {
+  const backup = store.get<Backup>(backupKey(kind));
+  if (backup === undefined) throw refuse('no backed-up keys found');
   const { nonce, keys } = backup;
   const inBase64 = Object.entries(keys).map(([name, own]) => [
     name,
@@ -38,11 +41,6 @@ export function readBackup(store: Storage): Answer {
   return { data: { nonce, keys, keys_base64: Object.fromEntries(inBase64) as JsonObject }, onTop: true };
 }
 
-export function deleteBackup(store: Storage): undefined {
-  store.delete(backupKey);
-}
-
-/** There are no shares of recovery keys, because the seal is Shamir's. */
-export function noBackup(): unknown {
-  return refuse('no backed-up keys found');
+export function deleteBackup(store: Storage, kind: Kind = 'unseal'): undefined {
+  store.delete(backupKey(kind));
 }

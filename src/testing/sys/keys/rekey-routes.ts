@@ -4,7 +4,7 @@ import type { Covering } from '../../endpoint/covering.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Endpoint, RouteTable } from '../../endpoint/engine.ts';
 import { refuse, refuseMulti } from '../../wire/refusal.ts';
-import { deleteBackup, noBackup, readBackup } from './rekey-backup.ts';
+import { deleteBackup, readBackup } from './rekey-backup.ts';
 
 const onlyOpenbao = ['openbao-2.7', 'openbao-2.6'] as const;
 
@@ -14,8 +14,14 @@ export type RekeyBackupRoutes = `${string} /sys/rekey/backup`;
 const backupRoutes = endpoints({
   'GET /sys/rekey/backup': { fields: {}, run: readBackupAsBefore },
   'DELETE /sys/rekey/backup': { fields: {}, run: call => deleteBackup(coreOf(call).store) },
-  'GET /sys/rekey/recovery-key-backup': { fields: {}, run: noRecoveryBackup },
-  'DELETE /sys/rekey/recovery-key-backup': { fields: {}, run: () => undefined },
+  'GET /sys/rekey/recovery-key-backup': {
+    fields: {},
+    run: call => readBackup(coreOf(call).store, 'recovery'),
+  },
+  'DELETE /sys/rekey/recovery-key-backup': {
+    fields: {},
+    run: call => deleteBackup(coreOf(call).store, 'recovery'),
+  },
   'GET /sys/generate-root': { fields: {}, run: noOperation },
   'POST /sys/generate-root': { fields: {}, run: noOperation },
 }) satisfies Covering<RekeyBackupRoutes>;
@@ -59,10 +65,6 @@ function readBackupAsBefore(call: Pick<Call, 'core'>): Answer {
   throw refuseMulti(
     "unable to look up backed-up keys: error decoding backup keys: invalid character '\\x00' looking for beginning of value",
   );
-}
-
-function noRecoveryBackup(): never {
-  throw noBackup();
 }
 
 function noOperation(): never {

@@ -3,13 +3,14 @@ import type { FakeNode } from '../../cluster/fake-node.ts';
 import type { RekeyAttempt } from '../../cluster/key-ceremony.ts';
 import { onActive } from '../../cluster/on-active.ts';
 import type { CoveringPaths } from '../../endpoint/covering.ts';
-import type { ShareProblem } from '../../storage/open-by-shares.ts';
+import { type ShareProblem, wrongRecoveryKey } from '../../storage/open-by-shares.ts';
 import { struct } from '../../wire/go-json-write.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import type { WireRequest, WireResponse } from '../../wire/message.ts';
 import { parseRawBody } from '../../wire/parse-body.ts';
 import { refuse } from '../../wire/refusal.ts';
 import { emptyReply, jsonReply } from '../../wire/reply.ts';
+import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { checkShareConfig } from './check-share-config.ts';
 import { keyLengthProblem, readKeyPart } from './key-part.ts';
 import { addRekeyPart, addVerificationPart, restartVerification, startRekey } from './rekey-attempt.ts';
@@ -20,7 +21,7 @@ type Handler = (node: FakeNode, wire: WireRequest) => WireResponse;
 const nonceNeededMs = 10 * 60 * 1000;
 
 /** Rekeying on Vault. Needs no token, answers plain JSON, runs on the active node. OpenBao has disabled it. */
-const getRekey: Handler = node => jsonReply(200, rekeyStatus(node));
+const getRekey: Handler = node => jsonReply(200, rekeyStatus(node.state));
 
 const putRekey: Handler = (node, wire) => {
   const body = parseRawBody(
@@ -66,7 +67,8 @@ const deleteRekey: Handler = (node, wire) => {
 const updateRekey: Handler = (node, wire) => {
   const { part, nonce } = readPart(node, wire, 'RekeyUpdateRequest');
   const attempt = node.state.rekey;
-  if (attempt === undefined) throw refuse('no barrier rekey in progress');
+  if (attempt === undefined)
+    throw refuse(`no ${node.unsealsItself ? 'recovery' : 'barrier'} rekey in progress`);
   if (attempt.verification !== undefined) {
     throw refuse(
       `rekey operation already finished; verification must be performed; nonce for the verification operation is ${JSON.stringify(attempt.verification.nonce)}`,
@@ -82,7 +84,7 @@ const updateRekey: Handler = (node, wire) => {
     case 'duplicate':
       throw refuse('given key has already been provided during this generation operation');
     case 'problem':
-      throw refuse(problemText(step.problem), 500);
+      throw refuse(problemText(step.problem), step.problem.kind === 'wrong-recovery-key' ? 400 : 500);
     case 'pgp-problem':
       throw refuse(`failed to encrypt shares: ${step.text}`, 500);
     case 'more':
@@ -156,7 +158,7 @@ export type RekeyRoutes = `${string} /sys/${'rekey' | 'rekey-recovery-key'}/${'i
 
 const handlers = {
   'sys/rekey/init': {
-    GET: active(getRekey),
+    GET: active(getRekey, node => jsonReply(200, rekeyStatus({ seal: node.state.seal, rekey: undefined }))),
     PUT: active(putRekey),
     POST: active(putRekey),
     DELETE: active(deleteRekey),
@@ -169,29 +171,33 @@ const handlers = {
     DELETE: active(deleteVerify),
   },
   'sys/rekey-recovery-key/init': {
-    GET: active(noRecoveryKeys),
-    PUT: active(noRecoveryKeys),
-    POST: active(noRecoveryKeys),
-    DELETE: active(noRecoveryKeys),
+    GET: active(noRecoveryKeys, getRekey),
+    PUT: active(noRecoveryKeys, putRekey),
+    POST: active(noRecoveryKeys, putRekey),
+    DELETE: active(noRecoveryKeys, deleteRekey),
   },
-  'sys/rekey-recovery-key/update': { '*': active(updateRecoveryRekey) },
+  'sys/rekey-recovery-key/update': { '*': active(updateRecoveryRekey, updateRekey) },
   'sys/rekey-recovery-key/verify': {
-    GET: active(noRecoveryKeys),
-    PUT: active(noRecoveryKeys),
-    POST: active(noRecoveryKeys),
-    DELETE: active(noRecoveryKeys),
+    GET: active(noRecoveryKeys, getVerify),
+    PUT: active(noRecoveryKeys, putVerify),
+    POST: active(noRecoveryKeys, putVerify),
+    DELETE: active(noRecoveryKeys, deleteVerify),
   },
 } satisfies CoveringPaths<RekeyRoutes>;
 
 /** `*` stands for every method that is not listed. */
 export const rekeyHandlers: Readonly<Record<string, Readonly<Record<string, Handler>>>> = handlers;
 
-function active(handler: Handler): Handler {
+function unsupported(): never {
+  throw new UnsupportedByFake('sys/rekey with auto-unseal');
+}
+
+function active(withShamir: Handler, withAutoUnseal: Handler = unsupported): Handler {
   return (node, wire) => {
     if (!node.initialized || node.state.sealed) {
       throw refuse(node.world.storageType === 'raft' ? 'Vault is sealed' : 'node is not active', 503);
     }
-    return onActive(node, wire, handler);
+    return onActive(node, wire, node.unsealsItself ? withAutoUnseal : withShamir);
   };
 }
 
@@ -209,8 +215,7 @@ function readPart(
   return { part, nonce: (body['nonce'] ?? '') as string };
 }
 
-function rekeyStatus({ state }: FakeNode): JsonObject {
-  const { rekey, seal } = state;
+function rekeyStatus({ rekey, seal }: Pick<FakeNode['state'], 'rekey' | 'seal'>): JsonObject {
   return struct({
     nonce: rekey?.nonce ?? '',
     started: rekey !== undefined,
@@ -239,6 +244,8 @@ function problemText(problem: ShareProblem): string {
   switch (problem.kind) {
     case 'combine':
       return `failed to compute root key: ${problem.text}`;
+    case 'wrong-recovery-key':
+      return `recovery key verification failed: ${wrongRecoveryKey}`;
     case 'key-size':
       return `failed to setup unseal key: crypto/aes: invalid key size ${problem.bytes}`;
     case 'wrong-key':

@@ -7,7 +7,7 @@ import { PassOnToActive } from '../../cluster/pass-on-to-active.ts';
 import type { Covering } from '../../endpoint/covering.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
-import type { ShareProblem } from '../../storage/open-by-shares.ts';
+import { type ShareProblem, wrongRecoveryKey } from '../../storage/open-by-shares.ts';
 import type { Facts, Flavor } from '../../wire/flavor.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { refuse } from '../../wire/refusal.ts';
@@ -21,7 +21,7 @@ import {
   restartVerification,
   startRekey,
 } from './rekey-attempt.ts';
-import { deleteBackup, noBackup, readBackup } from './rekey-backup.ts';
+import { deleteBackup, readBackup } from './rekey-backup.ts';
 
 const only = ['openbao-2.7', 'openbao-2.6'] as const;
 const initFields = {
@@ -144,12 +144,37 @@ const routes = endpoints({
     },
   },
   'DELETE /sys/rotate/recovery/verify': { fields: {}, only, run: noConfiguration },
-  'GET /sys/rotate/recovery/backup': { fields: {}, only, run: noRecoveryBackup },
-  'DELETE /sys/rotate/recovery/backup': { fields: {}, only, run: () => undefined },
+  'GET /sys/rotate/recovery/backup': {
+    fields: {},
+    only,
+    run: call => readBackup(coreOf(call).store, 'recovery'),
+  },
+  'DELETE /sys/rotate/recovery/backup': {
+    fields: {},
+    only,
+    run: call => deleteBackup(coreOf(call).store, 'recovery'),
+  },
 }) satisfies Covering<RotateRootRoutes>;
 
 /** OpenBao's rekey with a token. The attempt belongs to one node, its result to the cluster. */
-export const rotateRootRoutes: RouteTable = routes;
+export const rotateRootRoutes: RouteTable = bySeal(routes);
+
+/** With auto-unseal, the ceremony of `rotate/root` is that of `rotate/recovery`. */
+function bySeal(withShamir: RouteTable): RouteTable {
+  const entries = Object.entries(withShamir).map(([route, endpoint]) => {
+    const ceremony = withShamir[route.replace('/recovery/', '/root/')];
+    if (!ceremony || !/\/(init|update|verify)$/.test(route)) return [route, endpoint];
+    const run: typeof endpoint.run = call => {
+      const node = nodeOf(call);
+      if (!node.unsealsItself) return endpoint.run(call);
+      if (route.includes('/recovery/')) return ceremony.run(call);
+      if (route === 'GET /sys/rotate/root/init') return { data: idleStatus(node) };
+      throw new UnsupportedByFake(`${route} with auto-unseal`);
+    };
+    return [route, { ...endpoint, run }];
+  });
+  return Object.fromEntries(entries);
+}
 
 interface Part {
   readonly part: Uint8Array;
@@ -227,15 +252,18 @@ function attemptOf({ state }: FakeNode): RekeyAttempt {
   return state.rekey ?? noConfiguration();
 }
 
-function status({ state }: FakeNode): JsonObject {
-  const { rekey, seal } = state;
-  const required = seal?.threshold ?? 0;
-  if (rekey === undefined) return { started: false, t: 0, n: 0, required };
+function idleStatus({ state }: FakeNode): JsonObject {
+  return { started: false, t: 0, n: 0, required: state.seal?.threshold ?? 0 };
+}
+
+function status(node: FakeNode): JsonObject {
+  const { rekey } = node.state;
+  if (rekey === undefined) return idleStatus(node);
   return {
+    ...idleStatus(node),
     started: true,
     t: rekey.config.threshold,
     n: rekey.config.shares,
-    required,
     nonce: rekey.nonce,
     progress: rekey.parts.length,
     verification_required: rekey.verificationRequired,
@@ -279,15 +307,13 @@ function problemText(problem: ShareProblem): string {
   switch (problem.kind) {
     case 'combine':
       return `failed to compute key: %!w(*errors.errorString=&{${problem.text}})`;
+    case 'wrong-recovery-key':
+      return `recovery key verification failed: ${wrongRecoveryKey}`;
     case 'key-size':
       return `failed to setup unseal key: %!w(aes.KeySizeError=${problem.bytes})`;
     case 'wrong-key':
       return 'failed to read root key: %!w(*vault.ErrInvalidKey=&{failed to decrypt keys from storage: cipher: message authentication failed})';
   }
-}
-
-function noRecoveryBackup(): never {
-  throw noBackup();
 }
 
 function noConfiguration(): never {

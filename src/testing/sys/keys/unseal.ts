@@ -1,4 +1,5 @@
 import type { FakeNode } from '../../cluster/fake-node.ts';
+import { hasOtherSeal, otherSealText } from '../../cluster/seal-migration.ts';
 import { addUnsealPart, dropUnsealParts } from '../../cluster/unseal.ts';
 import type { WireRequest, WireResponse } from '../../wire/message.ts';
 import { parseRawBody } from '../../wire/parse-body.ts';
@@ -6,7 +7,15 @@ import { refuse } from '../../wire/refusal.ts';
 import { jsonReply } from '../../wire/reply.ts';
 import { sealStatus } from '../status/seal-status.ts';
 
-export function sealStatusReply(node: FakeNode): WireResponse {
+export function getSealStatus(node: FakeNode): WireResponse {
+  // Vault reads the stored seal again only after a restore, OpenBao's standbys also during a migration
+  const { state, world } = node;
+  const readsStored = state.restoredOtherSeal || (world.facts.openbao && !state.sealed);
+  if (readsStored && hasOtherSeal(node)) throw refuse(otherSealText(node), 500);
+  return sealStatusReply(node);
+}
+
+function sealStatusReply(node: FakeNode): WireResponse {
   return jsonReply(200, sealStatus(node));
 }
 
@@ -29,7 +38,10 @@ export function unseal(node: FakeNode, wire: WireRequest): WireResponse {
   if (part === undefined) throw refuse("'key' must be a valid hex or base64 string");
   if (state.removed) throw refuse('node was removed from a HA cluster', 500);
   if (!node.initialized) throw refuse('Vault is not initialized');
-  if (body['migrate'] === true) throw refuse("can't perform a seal migration, no migration seal found", 500);
+  if (body['migrate'] === true && !state.migration)
+    throw refuse("can't perform a seal migration, no migration seal found", 500);
+  if (body['migrate'] !== true && state.migration)
+    throw refuse('migrate option not provided and seal migration is pending', 500);
   if (!state.sealed) return sealStatusReply(node);
   if (part.length < 16) throw refuse('invalid key: key is shorter than minimum 16 bytes');
   if (part.length > 33) throw refuse('invalid key: key is longer than maximum 33 bytes');

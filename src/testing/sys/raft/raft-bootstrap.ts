@@ -5,6 +5,7 @@ import type { Covering } from '../../endpoint/covering.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import { sealConfig } from '../../storage/barrier.ts';
+import { writeBlob } from '../../storage/protobuf.ts';
 import { sealBytes } from '../../storage/seal-bytes.ts';
 import { struct } from '../../wire/go-json-write.ts';
 import { refuse } from '../../wire/refusal.ts';
@@ -33,7 +34,7 @@ const routes = endpoints({
         data: {
           challenge,
           seal_config: struct({
-            type: 'shamir',
+            type: config.type ?? 'shamir',
             secret_shares: config.shares,
             secret_threshold: config.threshold,
             pgp_keys: null,
@@ -72,8 +73,7 @@ export const raftBootstrapRoutes: RouteTable = routes;
 
 function makeChallenge(random: Random, key: Uint8Array, openbao: boolean): string {
   const sealed = sealBytes(key, random.bytes(openbao ? 24 : 16), random.bytes(12));
-  const tail = openbao ? [0x2a, 0] : [0x20, 1, 0x2a, 0];
-  return toBase64(Buffer.concat([Buffer.from([0x0a, sealed.length]), sealed, Buffer.from(tail)]));
+  return toBase64(writeBlob(sealed, { wrapped: !openbao }));
 }
 
 function raftOf(call: Pick<Call, 'node'>) {

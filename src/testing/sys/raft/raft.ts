@@ -205,8 +205,8 @@ function takeSnapshot(call: AnyCall): Answer {
       configurationIndex: 1,
       servers: group.state.peers.map(({ id, address, voter }) => ({ id, address, voter })),
     },
-    snapshotEntries(group.store, rootKey, world.random),
-    { unsealKey, nonce: world.random.bytes(12) },
+    snapshotEntries(group.store, rootKey, world),
+    unsealKey,
     world.clock.now(),
     world.facts,
   );
@@ -225,6 +225,7 @@ function restore(call: AnyCall, force: boolean): Answer {
   const { world, state } = node;
   const entries = readArchive(bodyOf(call), {
     unsealKey: state.unsealKey ?? new Uint8Array(32),
+    byKms: node.unsealsItself,
     force,
     facts: world.facts,
   });

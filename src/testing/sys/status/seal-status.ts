@@ -10,24 +10,25 @@ export function sealStatus(node: FakeNode): JsonObject {
   // written out, because copying objects takes longer than the rest of the answer
   if (facts.openbao) {
     return struct({
-      type: 'shamir',
+      type: state.configured.seal.type,
       initialized: node.initialized,
       sealed: state.sealed,
       t: state.seal?.threshold ?? 0,
       n: state.seal?.shares ?? 0,
       progress: state.parts.length,
       nonce: state.nonce,
-      recovery_seal: false,
+      recovery_seal: node.unsealsItself,
+      recovery_seal_type: node.unsealsItself ? 'shamir' : undefined,
       version: facts.version,
       commit_date: facts.date,
-      migration: false,
+      migration: state.migration !== undefined,
       cluster_name: opened?.name,
       cluster_id: opened?.id,
       storage_type: storageType,
     });
   }
   return struct({
-    type: 'shamir',
+    type: state.configured.seal.type,
     initialized: node.initialized,
     sealed: state.sealed,
     t: state.seal?.threshold ?? 0,
@@ -36,10 +37,10 @@ export function sealStatus(node: FakeNode): JsonObject {
     nonce: state.nonce,
     version: facts.version,
     build_date: facts.date,
-    migration: false,
+    migration: state.migration !== undefined,
     cluster_name: opened?.name,
     cluster_id: opened?.id,
-    recovery_seal: false,
+    recovery_seal: node.unsealsItself,
     storage_type: storageType,
     removed_from_cluster: storageType === 'raft' ? state.removed : undefined,
   });

@@ -1,0 +1,25 @@
+import { type Readable, records } from '../storage/barrier.ts';
+import type { Json } from '../wire/json.ts';
+import type { FakeNode } from './fake-node.ts';
+import type { RaftGroup } from './raft-group.ts';
+import type { World } from './world.ts';
+
+/** Call it before a cluster's keys change: members that get no writes keep the present ones on their disks. */
+export function leaveBehind(world: World, group: RaftGroup): void {
+  const active = world.nodes.find(node => node.group === group && node.isActive);
+  for (const node of world.nodes) {
+    const { state } = node;
+    const takesWrites = (!state.sealed || state.unsealAtMs !== undefined) && active?.reaches(node);
+    if (node.group !== group || takesWrites) continue;
+    state.oldRecords ??= Object.fromEntries(
+      Object.values(records).map(name => [name, group.store.get(name)]),
+    );
+  }
+}
+
+/** The records of the seal as this node's disk has them. */
+export function ownDisk({ state: { oldRecords }, group }: FakeNode): Readable {
+  return {
+    get: <T extends Json>(name: string) => (oldRecords ? (oldRecords[name] as T) : group?.store.get<T>(name)),
+  };
+}

@@ -1,0 +1,51 @@
+import { fromBase64 } from '../../core/bytes.ts';
+import {
+  copyOf,
+  type Keyring,
+  keyCopies,
+  openKeyring,
+  openRootKey,
+  type UnsealKeyCopy,
+} from '../storage/barrier.ts';
+import type { FakeNode } from './fake-node.ts';
+import { ownDisk } from './own-disk.ts';
+import { endMigration } from './seal-migration.ts';
+import { copiesOfKeys } from './snapshot-entries.ts';
+
+/**
+ * An unsealed node reads the keys of a storage that has changed under it. Returns false if it cannot.
+ *
+ * @param keyring - The one it had. It opens the copies that the same cluster stored, whatever the unseal key was then.
+ */
+export function reloadKeys(node: FakeNode, keyring: Keyring | undefined): boolean {
+  const { state, group } = node;
+  if (group === undefined) return false;
+  const copies = keyring && copiesOfKeys(group.store, keyring);
+  const rootKey = copies?.rootKey ?? (state.unsealKey && openRootKey(group.store, state.unsealKey));
+  if (rootKey === undefined) return false;
+  state.rootKey = rootKey;
+  if (!node.unsealsItself) state.unsealKey = copies?.unsealKey ?? state.unsealKey;
+  return true;
+}
+
+/** A node that missed a change of keys gets it from the active node. */
+export function catchUp(node: FakeNode, active: FakeNode): void {
+  const { state } = node;
+  state.oldRecords = undefined;
+  state.rootKey = active.state.rootKey;
+  if (!node.unsealsItself) state.unsealKey = active.state.unsealKey;
+  endMigration(node);
+}
+
+export function keyringOf(node: FakeNode): Keyring | undefined {
+  return node.state.rootKey && openKeyring(ownDisk(node), node.state.rootKey);
+}
+
+/**
+ * A node that becomes active takes the unseal key from its stored copy. No migration renews that copy: after Shamir,
+ * auto-unseal, a rekey and Shamir again, joins and snapshots use the key of the void shares until the next rekey.
+ */
+export function reloadUnsealKey({ state, group, unsealsItself }: FakeNode): void {
+  const copy = group?.store.get<UnsealKeyCopy>(keyCopies.unsealKey);
+  if (copy !== undefined && !unsealsItself) state.unsealKey = fromBase64(copyOf(copy).key);
+}

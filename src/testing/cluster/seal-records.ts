@@ -1,0 +1,56 @@
+import { fromBase64, toBase64 } from '../../core/bytes.ts';
+import { records, type SealConfig, sealConfig, sealType } from '../storage/barrier.ts';
+import { readBlob, writeBlob } from '../storage/protobuf.ts';
+import type { Storage } from '../storage/storage.ts';
+import type { Facts } from '../wire/flavor.ts';
+
+const recoveryConfig = 'core/recovery-config';
+/** Term 1, format 2. */
+const keyringHead = Buffer.from([0, 0, 0, 1, 2]);
+const blobs = [records.rootKey, records.recoveryKey];
+
+/** The records of a snapshot that the keyring does not encrypt. */
+export const sealRecordNames: readonly string[] = [records.config, recoveryConfig, records.keyring, ...blobs];
+
+/** Those records as servers write them. */
+export function writeSealRecords(store: Storage, { openbao }: Facts): Map<string, Uint8Array> {
+  const type = sealType(store);
+  const scheme = sealConfig(store) as SealConfig;
+  const config = (type: string, { shares, threshold }: SealConfig, stored_shares: number): Buffer =>
+    Buffer.from(
+      JSON.stringify({
+        type,
+        secret_shares: shares,
+        secret_threshold: threshold,
+        pgp_keys: null,
+        nonce: '',
+        backup: false,
+        ...(!openbao && { stored_shares, name: '' }),
+      }),
+    );
+  const made = new Map<string, Uint8Array>();
+  made.set(records.config, config(type, type === 'shamir' ? scheme : { shares: 1, threshold: 1 }, 1));
+  if (type !== 'shamir') made.set(recoveryConfig, config('shamir', scheme, 0));
+  made.set(records.keyring, Buffer.concat([keyringHead, fromBase64(store.get(records.keyring) as string)]));
+  for (const name of blobs) {
+    const sealed = store.get<string>(name);
+    const byKms = type !== 'shamir' || name === records.recoveryKey;
+    if (sealed !== undefined) made.set(name, writeBlob(fromBase64(sealed), { keyId: byKms ? 'v1' : '' }));
+  }
+  return made;
+}
+
+/** Stores those records of a snapshot. Earlier releases of the fake wrote them as JSON, as they are stored. */
+export function putSealRecords(store: Storage, snapshot: ReadonlyMap<string, Buffer>): void {
+  const json = (name: string) => JSON.parse(snapshot.get(name)?.toString() ?? '{}');
+  const { type } = json(records.config);
+  const scheme = json(type === 'shamir' ? records.config : recoveryConfig);
+  for (const name of [records.config, records.keyring, ...blobs]) {
+    const value = snapshot.get(name);
+    if (value === undefined) continue;
+    if (type === undefined) store.put(name, json(name));
+    else if (name === records.config)
+      store.put(name, { type, shares: scheme.secret_shares, threshold: scheme.secret_threshold });
+    else store.put(name, toBase64(readBlob(value) ?? value.subarray(keyringHead.length)));
+  }
+}
