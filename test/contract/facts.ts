@@ -27,6 +27,10 @@ interface Facts {
   readonly wrapOnStandby: string;
   readonly restoreOnStandby: { readonly standby: HealthState; readonly valueOnLeader: number };
   readonly tooLarge: { readonly fields: number; readonly length: number };
+  readonly impossibleUserName: readonly [status: number, error: string];
+  readonly nameWithFinalDot: string;
+  readonly intermediateBeyondRoot: { readonly outlives: boolean; readonly warning: string };
+  readonly renewalOfDroppedAccount: 'refused' | 'allowed';
   readonly unknownNamespace: 'NOT_FOUND' | 'UNSUPPORTED_BY_SERVER';
 }
 
@@ -150,6 +154,30 @@ const facts: Table = {
     'openbao-2.6': { fields: 10_100, length: 1 },
     'vault-1.21': { fields: 10_100, length: 1 },
     except: { 'vault-1.19.0': { fields: 1, length: 32 * 1024 * 1024 } },
+  },
+  impossibleUserName: {
+    why: 'no route matches the name, and Vault looks for a lockout first',
+    'openbao-2.7': [404, 'unsupported path'],
+    'openbao-2.6': [404, 'unsupported path'],
+    'vault-1.21': [500, 'failed to determine alias name from login request'],
+  },
+  nameWithFinalDot: {
+    why: 'OpenBao 2.7 takes the end for an empty label',
+    'openbao-2.7': '400 idna: invalid label "b.example.com."',
+    'openbao-2.6': 'DNS:b.example.com.',
+    'vault-1.21': 'DNS:b.example.com.',
+  },
+  intermediateBeyondRoot: {
+    why: 'Vault shortens it, and OpenBao only warns',
+    'openbao-2.7': { outlives: true, warning: "is after the CA's expiration time" },
+    'openbao-2.6': { outlives: true, warning: "is after the CA's expiration time" },
+    'vault-1.21': { outlives: false, warning: "was truncated to the issuer's notAfter" },
+  },
+  renewalOfDroppedAccount: {
+    why: 'OpenBao 2.7 checks the bindings of a Kubernetes role again at each renewal',
+    'openbao-2.7': 'refused',
+    'openbao-2.6': 'allowed',
+    'vault-1.21': 'allowed',
   },
   unknownNamespace: {
     why: 'namespaces are an Enterprise feature of Vault, whose Community edition ignores the header',

@@ -52,13 +52,14 @@ async function send(
   const outcome = await untilLeft(harness.exchange(node, toWire(asked), signal), signal);
   if (outcome.kind === 'cut') {
     const { partial, code, chance } = outcome;
-    if (partial) return toResponse(partial.response, asked, redirects, { bytes: partial.bytes, chance });
+    if (partial)
+      return toResponse(harness, partial.response, asked, redirects, { bytes: partial.bytes, chance });
     throw failed(networkError(code, url, chance));
   }
   const { response } = outcome;
   const location = response.headers.find(([name]) => name.toLowerCase() === 'location')?.[1];
   const moves = [301, 302, 303, 307, 308].includes(response.status) && location !== undefined;
-  if (!moves || asked.redirect === 'manual') return toResponse(response, asked, redirects);
+  if (!moves || asked.redirect === 'manual') return toResponse(harness, response, asked, redirects);
   if (asked.redirect === 'error') throw failed(new Error('unexpected redirect'));
   if (redirects >= most) throw failed(new Error('redirect count exceeded'));
   return await send(
@@ -177,9 +178,15 @@ interface BreaksOff {
   readonly chance: string | undefined;
 }
 
-function toResponse(wire: WireResponse, asked: Asked, redirects: number, upTo?: BreaksOff): Response {
+function toResponse(
+  { clock }: Harness,
+  wire: WireResponse,
+  asked: Asked,
+  redirects: number,
+  upTo?: BreaksOff,
+): Response {
   const headers = new Headers(wire.headers as [string, string][]);
-  headers.set('Date', new Date().toUTCString());
+  headers.set('Date', new Date(clock.now()).toUTCString());
   const unsized = asked.method === 'HEAD' && wire.body.length === 0;
   if (!wire.chunked && !bodiless.has(wire.status) && !unsized)
     headers.set('Content-Length', String(wire.body.length));

@@ -34,6 +34,7 @@ const limits: RequestLimits = {
 export function serveHttp(harness: Harness, node: FakeNode, socket: Duplex, line: Line): Connection {
   return serveConnection(socket, {
     limits,
+    nowMs: () => harness.clock.now(),
     lingerMs: line.lingerMs,
     reset: line.reset,
     brokenBody: text => brokenBodyReply(harness, text),

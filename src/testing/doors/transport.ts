@@ -36,11 +36,11 @@ export function fakeTransport(harness: Harness): Transport {
       if (outcome.kind === 'response') {
         return new FakeResponse(
           method === 'HEAD' ? withoutBody(outcome.response) : outcome.response,
-          undefined,
+          harness.clock.now(),
         );
       }
       const { partial, code, chance } = outcome;
-      if (partial) return new FakeResponse(partial.response, partial.bytes, chance);
+      if (partial) return new FakeResponse(partial.response, harness.clock.now(), partial.bytes, chance);
       throw networkError(code, new URL(origin), chance);
     } finally {
       limit?.stop();
@@ -58,13 +58,15 @@ function withoutBody(response: WireResponse): WireResponse {
 class FakeResponse implements TransportResponse {
   readonly status: number;
   readonly #response: WireResponse;
+  readonly #atMs: number;
   /** The connection breaks after this many bytes of the body. */
   readonly #upTo: number | undefined;
   readonly #chance: string | undefined;
 
-  constructor(response: WireResponse, upTo: number | undefined, chance?: string) {
+  constructor(response: WireResponse, atMs: number, upTo?: number, chance?: string) {
     this.status = response.status;
     this.#response = response;
+    this.#atMs = atMs;
     this.#upTo = upTo;
     this.#chance = chance;
   }
@@ -72,6 +74,7 @@ class FakeResponse implements TransportResponse {
   header(name: string): string | undefined {
     const { headers, chunked, body } = this.#response;
     const given = headers.find(([one]) => one.toLowerCase() === name)?.[1];
+    if (name === 'date') return given ?? new Date(this.#atMs).toUTCString();
     return given === undefined && name === 'content-length' && !chunked ? String(body.length) : given;
   }
 

@@ -26,6 +26,8 @@ export interface ConnectionOptions {
   readonly reset: (error: unknown) => void;
   /** How long to wait before closing, so that the client can read the last answer. */
   readonly lingerMs: number;
+  /** The time for the `Date` header. Default: the machine's. */
+  readonly nowMs?: () => number;
 }
 
 /** The connection of one client. */
@@ -195,7 +197,7 @@ class ServedConnection implements Connection {
   /** Writes an answer. Reads no further request until the client has taken it. */
   #send({ head, complete }: ReadRequest, outcome: ConnectionOutcome): void {
     const keepAlive = head.keepAlive && complete;
-    const answered = { method: head.method, version: head.version, keepAlive };
+    const answered = { method: head.method, version: head.version, keepAlive, atMs: this.#options.nowMs?.() };
     if (outcome.kind === 'cut') {
       const { partial } = outcome;
       if (partial)

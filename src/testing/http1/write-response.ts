@@ -10,6 +10,8 @@ export interface WrittenResponse {
 }
 
 export interface AnsweredRequest {
+  /** When it is answered. Default: now. */
+  readonly atMs?: number | undefined;
   readonly method: string;
   readonly version: '1.0' | '1.1';
   /** Whether the client allows keep-alive, and its body was read completely. */
@@ -37,7 +39,7 @@ export function writeResponse(
   const chunked = !headOnly && response.chunked === true && !sized;
   const closes = !request.keepAlive || connection === 'close' || (chunked && request.version === '1.0');
   let head = `HTTP/${request.version} ${status} ${statusText(status)}\r\n${lines}`;
-  if (!given.includes('date')) head += `Date: ${dateText()}\r\n`;
+  if (!given.includes('date')) head += `Date: ${dateText(request.atMs)}\r\n`;
   if (!bare && !chunked && !sized && !(headOnly && body.length === 0)) {
     head += `Content-Length: ${body.length}\r\n`;
   }
@@ -125,8 +127,8 @@ let dateSecond = 0;
 let date = '';
 
 /** The `Date` header. Cached for a second. */
-function dateText(): string {
-  const second = Math.floor(Date.now() / 1000);
+function dateText(atMs = Date.now()): string {
+  const second = Math.floor(atMs / 1000);
   if (second !== dateSecond) {
     dateSecond = second;
     date = new Date(second * 1000).toUTCString();

@@ -1,6 +1,7 @@
 import { factsOf } from '../wire/flavor.ts';
 import { calledAs } from './flavor-of-name.ts';
 import { type LauncherIo, LauncherProblem } from './launcher-io.ts';
+import { asksToDecode, runDecode } from './run-decode.ts';
 import { runLink } from './run-link.ts';
 import { runServer } from './run-server.ts';
 import { runStatus } from './run-status.ts';
@@ -24,6 +25,7 @@ export async function launch(path: string, args: readonly string[], io: Launcher
         'To choose, set VAULT_FAKE_FLAVOR or use the commands that "npx @org/vault-lifecycle link FOLDER" writes.\n',
     );
   }
+  if (asksToDecode(args)) return await runDecode(rest.slice(1), facts, io);
   try {
     switch (command) {
       case 'version':
@@ -66,6 +68,7 @@ A fake Vault or OpenBao server for tests.
 
 Commands:
     link       Write the commands "vault" and "bao" into a folder
+    operator   Decode a root token: generate-root -decode=TOKEN -otp=OTP
     server     Start a server: -dev, -dev-three-node, or -config=FILE
     status     Print seal and HA status
     version    Print the version

@@ -3,6 +3,8 @@ export type LauncherSignal = 'SIGINT' | 'SIGTERM' | 'SIGHUP' | 'SIGUSR1' | 'SIGU
 /** What the launcher needs of its process, so that tests can replace it. */
 export interface LauncherIo {
   readonly env: NodeJS.ProcessEnv;
+  /** Resolves with all of the standard input. */
+  readonly input: () => Promise<string>;
   readonly out: (text: string) => void;
   readonly err: (text: string) => void;
   /** Resolves with the next of these signals. */

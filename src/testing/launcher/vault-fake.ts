@@ -1,4 +1,5 @@
 #!/usr/bin/env node
+import { text as readText } from 'node:stream/consumers';
 import { endWithRunner } from './end-with-runner.ts';
 import { launch } from './launch.ts';
 import type { LauncherSignal } from './launcher-io.ts';
@@ -22,6 +23,7 @@ if (args[0] === 'server') {
 }
 process.exitCode = await launch(path, args, {
   env: process.env,
+  input: () => readText(process.stdin),
   out: text => process.stdout.write(text),
   err: text => process.stderr.write(text),
   signal: () => {

@@ -11,7 +11,13 @@ it('writes audit lines and keeps no requests, so that a server can run for days'
     written += text;
   };
   const signal = () => new Promise<never>(() => {});
-  followFake(vault, new ServerLog(out, 'error', undefined), { env: {}, out, err: out, signal });
+  followFake(vault, new ServerLog(out, 'error', undefined), {
+    env: {},
+    input: async () => '',
+    out,
+    err: out,
+    signal,
+  });
   await ask(vault, 'POST sys/audit/file', { type: 'file', options: { file_path: 'stdout' } });
   await ask(vault, 'GET sys/mounts');
   expect(written.match(/"path":"sys\/mounts"/g)).toHaveLength(2);

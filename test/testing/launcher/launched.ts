@@ -37,6 +37,7 @@ export function launcherIn(folder: string): Rig {
     const watchers = new Set<() => void>();
     const code = launch(`/somewhere/${name}`, args, {
       env: { HOME: folder, ...env },
+      input: async () => '',
       out: text => {
         out += text;
         for (const watch of watchers) watch();

@@ -4,7 +4,7 @@ import { refuseMulti } from '../../wire/refusal.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { limitsOf } from '../login-grant.ts';
 import { configFields, type KubernetesConfig, writeConfig } from './kubernetes-config.ts';
-import { logIn } from './kubernetes-login.ts';
+import { bindingProblem, logIn, type ServiceAccount } from './kubernetes-login.ts';
 import { readRole, roleFields, roleView, writeRole } from './kubernetes-role.ts';
 
 const routes = endpoints({
@@ -52,11 +52,14 @@ export const kubernetesEngine: Engine = {
   type: 'kubernetes',
   class: 'auth',
   routes,
-  renewed(entry, storage) {
+  renewed(entry, storage, core) {
     const name = String(entry.internal?.['role']);
     const role = readRole(storage, name);
     if (role === undefined)
       throw refuseMulti(`failed to renew entry: role ${name} does not exist during renewal`);
+    const account = entry.internal?.['account'] as ServiceAccount | undefined;
+    const problem = core.facts.flavor === 'openbao-2.7' && account && bindingProblem(role, account);
+    if (problem) throw refuseMulti(`failed to renew entry: ${problem}`, 403);
     return limitsOf(role);
   },
 };

@@ -11,6 +11,13 @@ import type { KubernetesConfig } from './kubernetes-config.ts';
 import { type KubernetesRole, readRole } from './kubernetes-role.ts';
 
 const skewSeconds = 60;
+const wrongAudience = 'invalid audience (aud) claim: audience claim does not match any expected audience';
+
+export type ServiceAccount = {
+  readonly name: string;
+  readonly namespace: string;
+  readonly audiences: readonly string[];
+};
 
 /** Makes every check that the server makes itself. The TokenReview that would follow counts as passed. */
 export function logIn(call: Call<{ readonly role?: string; readonly jwt?: string }, unknown>): Answer {
@@ -34,10 +41,9 @@ export function logIn(call: Call<{ readonly role?: string; readonly jwt?: string
   const name = claim('serviceaccount/name', 'service-account.name');
   const uid = claim('serviceaccount/uid', 'service-account.uid');
   const namespace = claim('namespace', 'namespace');
-  if (!role.names.some(glob => globMatches(glob, name)))
-    throw refuse('service account name not authorized', 403);
-  if (!role.namespaces.some(glob => globMatches(glob, namespace)))
-    throw refuse('namespace not authorized', 403);
+  const account = { name, namespace, audiences: audiencesOf(claims) };
+  const unbound = bindingProblem(role, account);
+  if (unbound !== undefined) throw refuse(unbound, 403);
   if (uid === '') throw refuse('could not parse UID from claims', 500);
   const metadata = {
     service_account_name: name,
@@ -50,9 +56,18 @@ export function logIn(call: Call<{ readonly role?: string; readonly jwt?: string
       ...grantOf(call, role, `${namespace}-${name}`),
       metadata: { role: input.role, ...metadata },
       alias: { name: role.aliasSource === 'serviceaccount_uid' ? uid : `${namespace}/${name}`, metadata },
-      internal: { role: input.role },
+      internal: { role: input.role, account },
     },
   };
+}
+
+/** Says why a role does not admit an account. */
+export function bindingProblem(role: KubernetesRole, account: ServiceAccount): string | undefined {
+  if (role.audience !== '' && !account.audiences.includes(role.audience)) return wrongAudience;
+  if (!role.names.some(glob => globMatches(glob, account.name))) return 'service account name not authorized';
+  return role.namespaces.some(glob => globMatches(glob, account.namespace))
+    ? undefined
+    : 'namespace not authorized';
 }
 
 function claimsOf(jwt: string, { pem_keys }: KubernetesConfig): JsonObject {
@@ -72,9 +87,7 @@ function problemOf(
   if (!config.disable_iss_validation && config.issuer !== '' && claims['iss'] !== config.issuer) {
     return 'invalid issuer (iss) claim';
   }
-  if (role.audience !== '' && !audiencesOf(claims).includes(role.audience)) {
-    return 'invalid audience (aud) claim: audience claim does not match any expected audience';
-  }
+  if (role.audience !== '' && !audiencesOf(claims).includes(role.audience)) return wrongAudience;
   if (now + skewSeconds < (timeClaim(claims, 'nbf') || timeClaim(claims, 'iat'))) {
     return 'invalid not before (nbf) claim: token not yet valid';
   }

@@ -8,7 +8,7 @@ import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { type Signer, writeCertificate, writeSigningRequest } from '../../x509/documents.ts';
 import { alternativeNames, basicConstraints, keyUsage } from '../../x509/extensions.ts';
 import { distinguishedName } from '../../x509/names.ts';
-import { certificateData, encoded, keyData, serialOf } from './certificate-answer.ts';
+import { certificateData, encoded, expiryMsOf, keyData, serialOf } from './certificate-answer.ts';
 import { checkRequest, endOf, namesOf, readCsr, requestFields } from './certificate-request.ts';
 import { rebuildCrl } from './crl.ts';
 import { importIssuers } from './import-issuers.ts';
@@ -34,6 +34,9 @@ type AuthorityInput = InputOf<typeof authorityFields>;
 
 const noSubject =
   'This issuer certificate was generated without a Subject; this makes it likely that issuing leaf certs with this certificate will cause TLS validation libraries to reject this certificate.';
+const outlivesIssuer =
+  "The expiration time for the signed certificate is after the CA's expiration time. If the new certificate is not treated as a root, validation paths with the certificate past the issuing CA's expiration time will fail.";
+const truncated = "the signed intermediary CA certificate's notAfter was truncated to the issuer's notAfter";
 const forIntermediates =
   'Since this certificate is an intermediate, it might be useful to regenerate this certificate after fixing this problem for the root mount.';
 
@@ -61,16 +64,19 @@ function certify(
   signer: Signer,
   commonName: string,
   publicKey: KeyObject,
+  issuerEndsMs = Number.POSITIVE_INFINITY,
 ): { pem: string; warnings: string[] } {
   const { input, core, storage } = call;
   const { notAfterMs, warnings } = endOf(call);
+  const { openbao } = core.facts;
+  const outlives = Math.floor(notAfterMs / 1000) * 1000 > issuerEndsMs;
   const subject = distinguishedName(commonName, input);
   const pem = writeCertificate(signer, {
     serial: core.random.bytes(20),
     subject,
     publicKey,
     notBeforeMs: core.now() - (input.not_before_duration || 30) * 1000,
-    notAfterMs,
+    notAfterMs: outlives && !openbao ? issuerEndsMs : notAfterMs,
     extensions: [
       ...keyUsage(['CertSign', 'CRLSign']),
       ...basicConstraints(true, input.max_path_length),
@@ -82,9 +88,11 @@ function certify(
   return {
     pem,
     warnings: [
+      ...(outlives && openbao ? [outlivesIssuer] : []),
       ...(subject.equals(distinguishedName('')) ? [noSubject] : []),
       ...urlWarnings(storage),
-      ...(core.facts.openbao ? warnings : []),
+      ...(openbao ? warnings : []),
+      ...(outlives && !openbao ? [truncated] : []),
     ],
   };
 }
@@ -127,6 +135,7 @@ export const authorityRoutes: RouteTable = endpoints({
         issuer.signer,
         input.common_name || csr.commonName,
         csr.publicKey,
+        expiryMsOf(issuer.pem),
       );
       const chain = chainOf(storage, issuer);
       const ca_chain = [pem, ...chain].map(each => encoded(input, each));

@@ -3,6 +3,7 @@ import { domainToASCII } from 'node:url';
 import type { Call } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
 import { requireDefaults, splitList, withZeroes } from '../../engine-parts/settings.ts';
+import type { Facts } from '../../wire/flavor.ts';
 import { goDuration } from '../../wire/go-time.ts';
 import { refuse } from '../../wire/refusal.ts';
 import { fromPem } from '../../x509/der.ts';
@@ -72,6 +73,11 @@ export function isHostname(name: string): boolean {
     .every(label => /^(?!-)[a-z\d-]+(?<!-)$/i.test(label));
 }
 
+/** For OpenBao 2.7, a final dot is followed by one. */
+export function hasEmptyLabel(host: string, { flavor }: Facts): boolean {
+  return host.includes('..') || (flavor === 'openbao-2.7' && host.endsWith('.'));
+}
+
 /** The alternative names of a request, or of its CSR. Servers drop those that are neither host nor email address. */
 export function namesOf(
   { input, core }: Call<RequestInput>,
@@ -89,6 +95,8 @@ export function namesOf(
   if (wrong !== undefined) throw refuse(`the value "${wrong}" is not a valid IP address`);
   const own = input.exclude_cn_from_sans ? [] : [commonName];
   const all = csr ? [...names, ...own] : [...own, ...names];
+  const invalid = (csr ? own : all).find(name => !name.includes('@') && hasEmptyLabel(name, core.facts));
+  if (invalid !== undefined) throw refuse(`idna: invalid label "${invalid}"`);
   const kept = [...all.filter(isHostname).map(toAscii), ...all.filter(name => name.includes('@'))];
   return { names: [...new Set(openbao ? kept : kept.sort())], ips, uris };
 }

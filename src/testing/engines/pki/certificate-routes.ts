@@ -4,7 +4,7 @@ import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import { unsupportedRoute } from '../../engine-parts/settings.ts';
 import { refuse } from '../../wire/refusal.ts';
 import { fromPem } from '../../x509/der.ts';
-import { listPage, pageFields } from '../list-page.ts';
+import { listPage, pageFields, pageOf } from '../list-page.ts';
 import type { Revocation } from './crl.ts';
 import { chainOf, findIssuer, noDefaultIssuer } from './issuers.ts';
 import { revocationTimes, revoke, storedSerial } from './revocation.ts';
@@ -43,6 +43,18 @@ function readPublished(call: Call<unknown>, what: Published): Answer {
   };
 }
 
+/** OpenBao compares `after` with the names in its storage, which have hyphens in place of the colons. */
+function listSerials(
+  call: Call<{ readonly after?: string; readonly limit?: number }>,
+  folder: string,
+): Answer {
+  const serials = call.storage.list(folder);
+  if (!call.core.facts.openbao) return listPage(call, serials);
+  const { after = '', limit = 0 } = call.input;
+  const names = serials.map(serial => serial.replaceAll(':', '-'));
+  return { data: { keys: pageOf(names, after, limit).map(storedSerial) } };
+}
+
 export const certificateRoutes: RouteTable = endpoints({
   'GET /{+pki}/ca': download('ca', 'der', 'application/pkix-cert'),
   'GET /{+pki}/ca/pem': download('ca', 'pem', 'application/pem-certificate-chain'),
@@ -68,10 +80,10 @@ export const certificateRoutes: RouteTable = endpoints({
       };
     },
   },
-  'LIST /{+pki}/certs': { fields: pageFields, run: call => listPage(call, call.storage.list('certs/')) },
+  'LIST /{+pki}/certs': { fields: pageFields, run: call => listSerials(call, 'certs/') },
   'LIST /{+pki}/certs/revoked': {
     fields: pageFields,
-    run: call => listPage(call, call.storage.list('revoked/')),
+    run: call => listSerials(call, 'revoked/'),
   },
   'POST /{+pki}/revoke': { fields: { serial_number: 'string', certificate: 'string' }, run: revoke },
 });

@@ -2,7 +2,7 @@ import { globMatches } from '../../engine-parts/glob-matches.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import { refuse } from '../../wire/refusal.ts';
 import type { AlternativeNames } from '../../x509/names.ts';
-import { isHostname } from './certificate-request.ts';
+import { hasEmptyLabel, isHostname } from './certificate-request.ts';
 import type { Role } from './pki-role.ts';
 
 export interface AskedNames extends AlternativeNames {
@@ -21,11 +21,9 @@ export function checkNames(
       'the common_name field is required, or must be provided in a CSR with "use_csr_common_name" set to true, unless "require_cn" is set to false',
     );
   }
-  if (facts.flavor === 'openbao-2.7' && commonName.endsWith('.'))
-    throw refuse(`idna: invalid label "${commonName}"`);
-  if (commonName !== '' && !allows(role, commonName))
+  if (commonName !== '' && !allows(role, commonName, facts))
     throw refuse(`common name ${commonName} not allowed by this role`);
-  const other = names.find(name => !allows(role, name));
+  const other = names.find(name => !allows(role, name, facts));
   if (other !== undefined) {
     throw refuse(
       `${other.includes('@') ? 'email address' : 'subject alternate name'} ${other} not allowed by this role`,
@@ -45,10 +43,11 @@ export function checkNames(
   );
 }
 
-function allows(role: Role, name: string): boolean {
+function allows(role: Role, name: string, facts: Facts): boolean {
   const host = name.slice(name.indexOf('@') + 1);
   if (host.includes('*') && (!role.allow_wildcard_certificates || host !== name)) return false;
   if (role.enforce_hostnames && !isHostname(host.replace(/^([^.*]*)\*/, '$1x'))) return false;
+  if (role.enforce_hostnames && hasEmptyLabel(host, facts)) return false;
   if (role.allow_any_name) return true;
   const isBelow = (domain: string): boolean => role.allow_subdomains && host.endsWith(`.${domain}`);
   if (role.allow_localhost && ['localhost', 'localdomain'].some(local => host === local || isBelow(local)))

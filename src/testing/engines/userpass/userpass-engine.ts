@@ -21,8 +21,17 @@ import {
   writeUser,
 } from './userpass-user.ts';
 
+/** All of `login/` needs no token, but the servers have a route only for names that a user can have. */
+function checkName({ params, core }: Call<unknown, { readonly username: string }>): void {
+  if (/^\w(?:[\w.-]*\w)?$/.test(params.username)) return;
+  throw core.facts.openbao
+    ? refuse('unsupported path', 404)
+    : refuse('failed to determine alias name from login request', 500);
+}
+
 function logIn(call: Call<{ readonly password?: string }, { readonly username: string }>): Answer {
   const { storage, core, input } = call;
+  checkName(call);
   const username = call.params.username.toLowerCase();
   checkLockout(call, username);
   if (!input.password) {
@@ -113,15 +122,16 @@ const routes = endpoints({
       return undefined;
     },
   },
-  'POST /auth/{+userpass}/login/{username}': {
+  'POST /auth/{+userpass}/login/{+username}': {
     fields: { password: 'string' },
     unauthenticated: true,
     run: logIn,
   },
-  'GET /auth/{+userpass}/login/{username}': {
+  'GET /auth/{+userpass}/login/{+username}': {
     fields: {},
     unauthenticated: true,
-    run() {
+    run(call) {
+      checkName(call);
       throw refuse('unsupported operation', 405);
     },
   },
