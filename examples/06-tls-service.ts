@@ -18,8 +18,8 @@ const log = (event: object): void => console.log(JSON.stringify(event)); // even
 const login = kubernetes({ role: 'app', jwt: serviceAccountToken(TOKEN_FILE) });
 const session = await openSession(new VaultClient(fromEnv()), login, { onEvent: log });
 
-// Give `user.data` to your connection pool, and open a new pool in `user.onChange`.
-const user = await new LeaseSet(session).issue(database(session.vault).leased('app'));
+// `pgPool` makes a connection pool for this user: see service/main.ts.
+const user = await new LeaseSet(session).issue(database(session).leased('app'));
 const tls = await certificate(session, { role: 'web', request: { common_name: SERVICE_NAME }, onEvent: log });
 
 const server = httpsServer(tls, {}, async (request, response) => {

@@ -29,7 +29,14 @@ export { type Kv2MetadataPatch, patchMetadata } from './kv/patch-metadata.ts';
 export { readSubkeys, type SecretSubkeys, type Subkeys, type SubkeysOptions } from './kv/read-subkeys.ts';
 export type { WalkOptions } from './kv/walk-folders.ts';
 export type { LeaderReader } from './leader-reader.ts';
-export type { Lease, LeaseClient, LeaseEvent, LeaseHolder, LeaseIssue } from './leases/lease.ts';
+export type {
+  Lease,
+  LeaseClient,
+  LeaseEvent,
+  LeaseHolder,
+  LeaseIssue,
+  RenewingLease,
+} from './leases/lease.ts';
 export { LeaseSet, type LeaseSetOptions } from './leases/lease-set.ts';
 export type {
   Kv2Author,
@@ -50,4 +57,4 @@ export {
   type WatchSecretOptions,
   watchSecret,
 } from './watch/watch-secret.ts';
-export type { SecretWatchEvent, WatchSecretClient } from './watch/watch-types.ts';
+export type { SecretWatchEvent, WatchHandle, WatchSecretClient } from './watch/watch-types.ts';

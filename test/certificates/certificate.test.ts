@@ -1,6 +1,8 @@
 import { inspect } from 'node:util';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { type CertificateEvent, certificate, pki } from '../../src/engines/pki/index.ts';
+import { VaultClient } from '../../src/index.ts';
+import { createFakeVault } from '../../src/testing/index.ts';
 import { onFake } from './on-fake.ts';
 
 const minute = 60_000;
@@ -120,10 +122,11 @@ it.each([
   });
 });
 
-it('refuses a client in place of a session, and a closed session', async () => {
-  const { root, session, open } = await onFake();
-  await expect(certificate(root as never, { role: 'web', request: {} })).rejects.toThrow('openSession');
+it('ends with the session of session.vault, and refuses a closed session', async () => {
+  const { session, open } = await onFake();
+  const tls = await certificate(session.vault, { role: 'web', request: { common_name: 'localhost' } });
   await session.close();
+  await expect(tls.ready()).rejects.toMatchObject({ code: 'SESSION_CLOSED' });
   await expect(open()).rejects.toMatchObject({ code: 'SESSION_CLOSED' });
 });
 
@@ -141,3 +144,83 @@ it('the fake fails loudly for routes and settings that it lacks', async () => {
     await expect(call()).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_FAKE' });
   }
 });
+
+it('ready returns a valid certificate after a suspend, and says why it has none in an outage', async () => {
+  const { open, clock, fake } = await onFake();
+  const tls = await open();
+  const first = await tls.ready();
+  clock.sleepMachine(120 * minute);
+  clock.onMove();
+  expect(Number((await tls.ready()).expiresAt) - Number(first.expiresAt)).toBe(120 * minute);
+  fake.faults.on({ path: 'pki/*' }).respond(503, { errors: ['Vault is sealed'] });
+  clock.sleepMachine(120 * minute);
+  await Promise.all([
+    expect(tls.ready({ timeoutMs: 2000 })).rejects.toThrow(/2000 ms.*sealed/),
+    clock.advance(2000),
+  ]);
+});
+
+it('calls a failing listener again, and is not ready while that has an expired certificate', async () => {
+  const { open, clock } = await onFake();
+  const events: CertificateEvent[] = [];
+  const tls = await open({ onEvent: event => events.push(event) });
+  const listener = vi.fn().mockRejectedValue(new Error('busy'));
+  tls.onChange(listener);
+  await clock.advance(41 * minute);
+  expect(events.at(-1)).toMatchObject({ type: 'listener-failed', message: 'busy' });
+  expect(tls.health().state).toBe('degraded');
+  await clock.advance(20 * minute);
+  expect(tls.health().ready).toBe(false);
+  listener.mockResolvedValue(undefined);
+  await clock.advance(minute);
+  expect([tls.health().state, listener.mock.lastCall]).toEqual(['fresh', [tls.current]]);
+});
+
+it('with a lease, is not ready from the loss of its token until it is replaced', async () => {
+  const { open, clock, fake, root, session } = await onFake();
+  await pki(root).writeRole('web', { key_type: 'ec', ttl: '1h', generate_lease: true });
+  const tls = await open();
+  const { accessor } = await session.vault.auth.token.lookupSelf();
+  await root.write('auth/token/revoke-accessor', { accessor });
+  fake.faults.on({ path: 'pki/*' }).respond(503, { errors: ['Vault is sealed'] });
+  await session.vault.auth.token.lookupSelf();
+  expect(tls.health().ready).toBe(false);
+  fake.faults.clear();
+  const [{ serialNumber }] = await Promise.all([tls.ready(), clock.advance(2000)]);
+  expect((await pki(root).readCertificate(serialNumber)).revocation_time).toBe(0);
+});
+
+it('lasts to the end of its authority without a flood of requests, and moves to the next one', async () => {
+  const { open, clock, root } = await onFake();
+  const issueFrom = async (name: string, ttl: string) => {
+    await pki(root).generateRoot({ common_name: name, issuer_name: name, key_type: 'ec', ttl });
+    await pki(root).writeRole('web', { issuer_ref: name, key_type: 'ec', ttl: '1h' });
+  };
+  await issueFrom('old', '90m');
+  const events: CertificateEvent[] = [];
+  const tls = await open({ onEvent: event => events.push(event) });
+  expect(events[1]).toMatchObject({ type: 'authority-expiring', authority: 'old' });
+  await clock.advance(89 * minute);
+  expect(tls.health().state).toBe('fresh');
+  await clock.advance(2 * minute);
+  expect(tls.health().state).toBe('expired');
+  expect(events.length).toBeLessThan(40);
+  await issueFrom('new', '700h');
+  await clock.advance(minute);
+  expect([tls.health().state, tls.current.warnings]).toEqual(['fresh', []]);
+});
+
+it.each(['transport', 'fetch', 'port'])(
+  'the fake dates its answers by its own clock through its %s',
+  async door => {
+    await using fake = createFakeVault();
+    fake.clock.freeze();
+    fake.clock.advance('48h');
+    const vault = new VaultClient({
+      address: door === 'port' ? (await fake.listen()).url : fake.url,
+      ...{ transport: { transport: fake.transport }, fetch: { fetch: fake.fetch } }[door],
+    });
+    const reply = await vault.send({ route: 'GET /sys/seal-status' });
+    expect(reply.header('date')).toBe(new Date(fake.clock.now()).toUTCString());
+  },
+);

@@ -56,3 +56,23 @@ it('writes neither a key that does not fit, nor over what is not its own', async
   await expect(certificateFiles(tls, { folder })).rejects.toThrow('belongs to something else');
   expect(readdirSync(folder)).toEqual(['current']);
 });
+
+it('has events and health, and ends with its signal', async () => {
+  const tls = await (await onFake()).open();
+  const stop = new AbortController();
+  const types: string[] = [];
+  const files = await certificateFiles(tls, {
+    folder: workshop().folder,
+    reload: vi.fn().mockResolvedValueOnce(undefined).mockRejectedValue(new Error('not running')),
+    retryMs: 600_000,
+    signal: stop.signal,
+    onEvent: ({ type }) => types.push(type),
+    onError() {},
+  });
+  await tls.renew();
+  await vi.waitFor(() => expect(files.health().state).toBe('degraded'), 30_000);
+  vi.spyOn(Date, 'now').mockReturnValueOnce(Number(tls.current.expiresAt));
+  expect(files.health().state).toBe('expired');
+  stop.abort();
+  await vi.waitFor(() => expect(types).toEqual(['written', 'write-failed', 'closed']), 30_000);
+});

@@ -1,9 +1,5 @@
 import { onTestFinished } from 'vitest';
-import {
-  type CertificateOptions,
-  certificate,
-  type RenewingCertificate,
-} from '../../src/engines/pki/index.ts';
+import { type CertificateHandle, type CertificateOptions, certificate } from '../../src/engines/pki/index.ts';
 import { appRole, openSession, type Session, VaultClient } from '../../src/index.ts';
 import { createFakeVault, type FakeVault } from '../../src/testing/index.ts';
 import { VirtualClock } from '../virtual-clock.ts';
@@ -16,7 +12,7 @@ interface OnFake {
   readonly root: VaultClient;
   readonly session: Session;
   /** A certificate of one hour for localhost. */
-  open(options?: Partial<CertificateOptions>): Promise<RenewingCertificate>;
+  open(options?: Partial<CertificateOptions>): Promise<CertificateHandle>;
 }
 
 export async function onFake(): Promise<OnFake> {

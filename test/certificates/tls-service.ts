@@ -28,7 +28,11 @@ path "database/creds/app" { capabilities = ["read"] }`;
  * Prepares a server for examples/06-tls-service.ts, and starts that in a process of its own. Certificates last 13 s, so
  * each is replaced within 10 s.
  */
-export async function startService(root: VaultClient, connection: PostgresConnection): Promise<Service> {
+export async function startService(
+  root: VaultClient,
+  connection: PostgresConnection,
+  cwd: string | URL = new URL('../..', import.meta.url),
+): Promise<Service> {
   const kubernetes = await startKubernetes();
   onTestFinished(async () => await kubernetes[Symbol.asyncDispose]());
   const writes = {
@@ -62,7 +66,7 @@ export async function startService(root: VaultClient, connection: PostgresConnec
   };
   writeFileSync(env.TOKEN_FILE, kubernetes.token());
   const child = spawn(process.execPath, ['--import', 'tsx', 'examples/06-tls-service.ts'], {
-    cwd: new URL('../..', import.meta.url),
+    cwd,
     env,
     stdio: ['ignore', 'pipe', 'inherit'],
   });
@@ -86,12 +90,12 @@ export async function startService(root: VaultClient, connection: PostgresConnec
 }
 
 /** Starts the service on a new fake, which connects to no database. */
-export async function startServiceOnFake(): Promise<{ fake: FakeVault; service: Service }> {
+export async function startServiceOnFake(cwd?: string): Promise<{ fake: FakeVault; service: Service }> {
   const fake = createFakeVault({ rootToken: 'root' });
   const { url, close } = await fake.listen();
   onTestFinished(() => close());
   const root = new VaultClient({ address: url, token: 'root' });
-  return { fake, service: await startService(root, postgresConnection('database.invalid')) };
+  return { fake, service: await startService(root, postgresConnection('database.invalid'), cwd) };
 }
 
 export interface Load {

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createSecureServer } from 'node:http2';
 import { createServer } from 'node:https';
 import { inspect } from 'node:util';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { httpsAgent, httpsServer, serveCertificate } from '../../src/node/certificates/index.ts';
 import { onFake } from './on-fake.ts';
 import { listen, mountPki, peerSerial, visit } from './tools.ts';
@@ -68,4 +68,18 @@ it('refuses to drop the ca of a server, and a certificate that was not awaited',
   expect(() => httpsServer(opening as never)).toThrow('await certificate');
   const tls = await opening;
   expect(() => serveCertificate(createServer({ ca: tls.current.ca }), tls)).toThrow('options.ca');
+});
+
+it('a server that refuses a new certificate is reported, and gets it again', async () => {
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  const { open, clock } = await onFake();
+  const tls = await open();
+  const server = httpsServer(tls, {}, (_request, response) => response.end());
+  vi.spyOn(server, 'setSecureContext').mockImplementationOnce(() => {
+    throw new Error('key too small');
+  });
+  const { ca, serialNumber } = await tls.renew();
+  await clock.advance(1000);
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('key too small')]]);
+  expect((await visit({ port: await listen(server), ca })).serial).toBe(serialNumber);
 });

@@ -4,8 +4,11 @@ import { certificate, type PkiRoleInput, pki } from '../../src/engines/pki/index
 import { openSession } from '../../src/index.ts';
 import { userpass } from '../../src/session/methods/index.ts';
 import { mountPki, workshop } from '../certificates/tools.ts';
+import { needsProgram } from '../needs-program.ts';
+import { fact } from './facts.ts';
 import { refusal } from './refusal.ts';
 import { sharedNode, unique } from './shared.ts';
+import { target } from './target.ts';
 
 // RSA keys and other programs take seconds on a busy machine.
 vi.setConfig({ testTimeout: 120_000 });
@@ -33,9 +36,10 @@ async function logIn(mount: string) {
   return session;
 }
 
-it.each(['ec', 'rsa', 'ed25519'])(
+it.for(['ec', 'rsa', 'ed25519'])(
   'pki issues a certificate with an %s key that openssl accepts until it is revoked',
-  async key_type => {
+  async (key_type, context) => {
+    needsProgram(context, 'openssl');
     const { engine } = await setUp({ key_type });
     const issued = await engine.issue('web', {
       ...request,
@@ -60,7 +64,8 @@ it.each(['ec', 'rsa', 'ed25519'])(
   },
 );
 
-it('pki signs a request of openssl with an intermediate authority', async () => {
+it('pki signs a request of openssl with an intermediate authority', async context => {
+  needsProgram(context, 'openssl');
   const { root, mount, engine } = await setUp();
   const below = unique('pki');
   await root.sys.mounts.enable(below, { type: 'pki' });
@@ -123,7 +128,7 @@ it('certificate renews with a new key, and throws at once what the server refuse
   const tls = await certificate(session, { mount, role: 'web', request });
   const first = tls.current;
   expect((await tls.renew()).key.reveal() === first.key.reveal()).toBe(false);
-  expect(workshop().run(`${verify} leaf`, { leaf: tls.current.cert, ca: first.ca })).toContain('OK');
+  expect(new X509Certificate(tls.current.cert).verify(new X509Certificate(first.ca).publicKey)).toBe(true);
   await refusal('PERMISSION_DENIED', certificate(session, { mount, role: 'other', request }));
   await refusal(
     'INVALID_REQUEST',
@@ -144,4 +149,114 @@ it('certificate with a lease is replaced at a new login, and revoked only with t
   expect(await isRevoked()).toBe(false);
   await session.close();
   await eventually('it is revoked', isRevoked);
+});
+
+it('pki names what the server left out, and passes on its warnings once', async () => {
+  const { engine } = await setUp({ max_ttl: '2h', allowed_uri_sans: ['*'] });
+  const names = {
+    ...request,
+    alt_names: ['*.example.com', 'Bücher.example.com', 'B.example.com', 'ada@b.example.com'],
+    ip_sans: ['10.0.0.1', 'FD00:0::1'],
+    uri_sans: 'spiffe://example.com/App',
+  };
+  expect(await engine.issue('web', names)).not.toHaveProperty('warnings');
+  expect((await engine.issue('web', { ...names, ttl: '3h' })).warnings).toEqual([
+    expect.stringContaining('maxTTL'),
+  ]);
+  for (const format of ['pem', 'der', 'pem_bundle'] as const) {
+    // Vault 2 refuses the name.
+    const said = await engine.issue('web', { ...request, format, alt_names: ['shop_api.example.com'] }).then(
+      ({ warnings }) => warnings,
+      ({ errors }) => errors,
+    );
+    expect(said).toEqual([expect.stringContaining('shop_api.example.com')]);
+  }
+});
+
+it.for([
+  [true, 'ip_sans: the server left "10.0.0.1" out'],
+  [false, 'csr: the server left "b.example.com" out'],
+] as const)('pki names what a role with use_csr_sans %s did not sign', async ([use_csr_sans, warning]) => {
+  const { root, mount, engine } = await setUp({ use_csr_sans });
+  const { data } = await root.write<{ csr: string }>(`${mount}/intermediate/generate/internal`, {
+    ...request,
+    alt_names: 'b.example.com',
+    key_type: 'ec',
+  });
+  const { warnings } = await engine.sign('web', { csr: data.csr, ip_sans: ['10.0.0.1'] });
+  expect(warnings).toEqual([expect.stringContaining(warning)]);
+});
+
+it('pki treats a final dot as its product does', async () => {
+  const { engine } = await setUp({ allow_any_name: true });
+  const outcome = await engine.issue('web', { ...request, alt_names: ['b.example.com.'] }).then(
+    issued => new X509Certificate(issued.certificate).subjectAltName,
+    ({ message }) => message,
+  );
+  expect(outcome).toContain(fact('nameWithFinalDot'));
+});
+
+it('pki lists all certificates through pages of one', async () => {
+  const { root, mount, engine } = await setUp();
+  let all: readonly string[] = [];
+  // A wrong cursor skips serial numbers that have the same first byte.
+  while (new Set(all.map(serial => serial.slice(0, 2))).size === all.length) {
+    await engine.issue('web', request);
+    all = await engine.listCertificates();
+  }
+  const limit = target().line === 'vault-1.21' ? '' : 'pagination_limit = 1';
+  await root.sys.policies.write(mount, `path "${mount}/*" {\n capabilities = ["list"]\n ${limit}\n}`);
+  const { auth } = await root.write('auth/token/create', { policies: [mount] });
+  expect(await pki(root.withToken(auth?.client_token), mount).listCertificates()).toEqual(all);
+});
+
+it('certificate ends with its root, also below an intermediate that was asked to outlive it', async () => {
+  const { root } = await sharedNode();
+  const [top, mount] = [unique('pki'), unique('pki')];
+  for (const path of [top, mount]) await root.sys.mounts.enable(path, { type: 'pki' });
+  const ca = await pki(root, top).generateRoot({ common_name: 'Top', key_type: 'ec', ttl: '30m' });
+  const team = { common_name: 'Team', key_type: 'ec' };
+  const { csr } = (await root.write<{ csr: string }>(`${mount}/intermediate/generate/internal`, team)).data;
+  const signed = await root.write<typeof ca>(`${top}/root/sign-intermediate`, {
+    csr,
+    common_name: 'Team',
+    ttl: '5h',
+  });
+  const { outlives, warning } = fact('intermediateBeyondRoot');
+  expect(signed.data.expiration > ca.expiration).toBe(outlives);
+  expect(signed.warnings).toContainEqual(expect.stringContaining(warning));
+  await root.write(`${mount}/intermediate/set-signed`, {
+    certificate: `${signed.data.certificate}\n${ca.certificate}`,
+  });
+
+  const expiresAt = new Date(ca.expiration * 1000);
+  for (const [path, presented] of [
+    [top, 1],
+    [mount, 2],
+  ] as const) {
+    await pki(root, path).writeRole('web', { allow_any_name: true, key_type: 'ec' });
+    const onEvent = vi.fn();
+    await using tls = await certificate(root, {
+      mount: path,
+      role: 'web',
+      request: { ...request, ttl: '1h' },
+      onEvent,
+    });
+    expect(onEvent.mock.calls.flat()).toMatchObject([
+      { type: 'issued', expiresAt },
+      { type: 'authority-expiring', expiresAt },
+    ]);
+    expect(tls.current.cert.match(/BEGIN/g)).toHaveLength(presented);
+  }
+});
+
+it("certificate is renewed by the server's time if the client's clock is a day behind", async () => {
+  const { connect, rootToken, mount, root } = await setUp();
+  const clock = { ...root.clock, nowMs: () => root.clock.nowMs() - 86_400_000 };
+  await using tls = await certificate(connect({ token: rootToken, clock, random: () => 0.5 }), {
+    mount,
+    role: 'web',
+    request,
+  });
+  expect(Math.round((Number(tls.health().renewsAt) - clock.nowMs()) / 60_000)).toBe(40);
 });

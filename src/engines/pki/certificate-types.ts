@@ -1,5 +1,6 @@
 import type { VaultErrorCode } from '../../core/errors.ts';
 import type { Secret } from '../../core/secret.ts';
+import type { CallOptions } from '../../routes.ts';
 import type { SessionOptions } from '../../session/session-options.ts';
 import type { CertificateRequest } from './pki-types.ts';
 
@@ -8,7 +9,7 @@ export interface CertificateOptions extends Pick<SessionOptions, 'backoff' | 'id
   /** The path of the PKI engine. Default `pki`. */
   readonly mount?: string | undefined;
   readonly request: CertificateRequest;
-  /** How long to keep trying for the first certificate while the server is away or sealed. Default 30 000. */
+  /** How long to keep trying for the first certificate while the server is unreachable or sealed. Default 30 000. */
   readonly openWithinMs?: number | undefined;
   /** The longest time for one attempt. Default 30 000, because large RSA keys take seconds. */
   readonly operationMs?: number | undefined;
@@ -20,17 +21,20 @@ export interface CertificateOptions extends Pick<SessionOptions, 'backoff' | 'id
 
 /** One certificate with its key, as PEM. Safe to log. */
 export interface CertificateVersion {
-  /** What to present to peers: the certificate, then its chain. */
+  /** What to present to peers: the certificate, then its chain without roots. */
   readonly cert: string;
   readonly key: Secret;
   /** The issuer and the authorities above it, as far as the engine knows them. */
   readonly ca: string;
   readonly serialNumber: string;
+  /** Its own end, or the earlier time when it has no valid path to a root any more. */
   readonly expiresAt: Date;
+  /** The server's warnings, names that it left out, and an authority that ends soon. */
+  readonly warnings?: readonly string[];
 }
 
 export type PlainCertificateEvent =
-  /** `current` is a new certificate. The server's `warnings` say, for example, that it shortened the lifetime. */
+  /** `current` is a new certificate. `warnings` say, for example, that the server left a name out. */
   | {
       readonly type: 'issued';
       readonly serialNumber: string;
@@ -39,7 +43,11 @@ export type PlainCertificateEvent =
     }
   /** An attempt failed, and `current` stays as it is. */
   | { readonly type: 'issue-failed'; readonly code: VaultErrorCode; readonly message: string }
-  /** `current` has expired. Attempts go on. */
+  /** An authority above `current` ends soon. Follows each `issued` until it is replaced. */
+  | { readonly type: 'authority-expiring'; readonly authority: string; readonly expiresAt: Date }
+  /** A listener of `onChange` threw. It is called again. */
+  | { readonly type: 'listener-failed'; readonly message: string }
+  /** `current` has expired, or was revoked with its token. Attempts go on. */
   | { readonly type: 'expired'; readonly serialNumber: string }
   | { readonly type: 'closed' };
 
@@ -47,9 +55,9 @@ export type PlainCertificateEvent =
 export type CertificateEvent = PlainCertificateEvent & { readonly at: Date };
 
 export interface CertificateHealth {
-  /** Whether `current` has not expired, and is still being renewed. */
+  /** Whether `current` is valid and still being renewed, and every listener of `onChange` has a valid one. */
   readonly ready: boolean;
-  /** `degraded`: it is valid, but the last attempt to replace it failed. */
+  /** `degraded`: it is valid, but the last attempt to replace it failed, or a listener did. */
   readonly state: 'fresh' | 'degraded' | 'expired' | 'closed';
   /** When the next attempt is due; `undefined` while one is running, or if none is planned. */
   readonly renewsAt: Date | undefined;
@@ -63,10 +71,25 @@ export interface RenewingCertificate extends AsyncDisposable {
   readonly events: AsyncIterable<CertificateEvent>;
   /** Calls `listener` for every event. Returns a function that unsubscribes it. */
   onEvent(listener: (event: CertificateEvent) => void): () => void;
-  /** Returns the state, for a readiness probe. Sends no request. */
+  /** Returns the state, for a readiness probe. Waits for no request. */
   health(): CertificateHealth;
   /** Replaces the certificate now, or joins the attempt that is running. Throws if that attempt fails. */
   renew(options?: { readonly signal?: AbortSignal | undefined }): Promise<CertificateVersion>;
   /** Stops the renewals. It does not revoke the certificate. May be called more than once. */
   close(): void;
+}
+
+/** What {@link certificate} returns. */
+export interface CertificateHandle extends RenewingCertificate {
+  /**
+   * Returns `current` if it is valid, or else waits for a valid one, as after a freeze or an outage.
+   *
+   * @throws {@link VaultError} `TIMEOUT` after `timeoutMs` (default 30 000), or `SESSION_CLOSED`.
+   */
+  ready(options?: CallOptions): Promise<CertificateVersion>;
+  /**
+   * Calls `listener` with new certificates, one call at a time and in order. A call that fails is reported and
+   * repeated with the newest. Returns a function that unsubscribes it.
+   */
+  onChange(listener: (version: CertificateVersion) => unknown): () => void;
 }

@@ -1,9 +1,13 @@
+import type { VaultClient } from '../../client.ts';
 import { checkTimeLimit } from '../../core/check-number.ts';
+import { clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { abortedError } from '../../core/on-abort.ts';
+import { sessionOf } from '../../core/session-link.ts';
 import { waitAtMost } from '../../core/wait.ts';
+import { refuseOptions } from '../../http/protective-options.ts';
 import type { Session } from '../../session/session.ts';
-import type { CertificateOptions, RenewingCertificate } from './certificate-types.ts';
+import type { CertificateHandle, CertificateOptions } from './certificate-types.ts';
 import { LiveCertificate } from './live-certificate.ts';
 
 const outages: readonly VaultErrorCode[] = [
@@ -17,12 +21,13 @@ const outages: readonly VaultErrorCode[] = [
 
 /**
  * Returns a certificate that renews itself. After about two thirds of its lifetime it is replaced by a new one with a
- * new key. While the server is away, the old one stays in use and attempts go on. Renewals end with the session, and
+ * new key. While the server is unreachable, the old one stays in use and attempts go on. Renewals end with the session, and
  * do not keep the process alive.
  *
  * Wire: `POST /{pki}/issue/{role}`. Token: update. Retried: yes; after a lost answer, the server has one certificate
  * whose key nobody holds.
  *
+ * @param source - A session or a client.
  * @throws the server's refusal of the first certificate at once, and the last error of an outage after `openWithinMs`.
  * @example
  * ```ts
@@ -31,20 +36,21 @@ const outages: readonly VaultErrorCode[] = [
  * ```
  */
 export async function certificate(
-  session: Session,
+  source: Session | VaultClient,
   options: CertificateOptions,
-): Promise<RenewingCertificate> {
-  checkArguments(session, options);
+): Promise<CertificateHandle> {
+  const vault = clientOf<VaultClient>(source, 'session');
+  checkOptions(options);
   const { signal, openWithinMs = 30_000 } = options;
   checkTimeLimit('openWithinMs', openWithinMs);
-  const live = new LiveCertificate(session, options);
+  const live = new LiveCertificate(vault, sessionOf<Session>(source), options);
   let last: VaultError | undefined;
   try {
     const first = live.obtain(error => {
       last = error;
       return error.retryable || outages.includes(error.code);
     }, signal);
-    if (await waitAtMost(openWithinMs, first, { clock: session.vault.clock })) return live;
+    if (await waitAtMost(openWithinMs, first, { clock: vault.clock })) return live;
     throw (
       last ??
       new VaultError('TIMEOUT', `certificate: no answer within ${openWithinMs} ms`, { retryable: true })
@@ -55,10 +61,8 @@ export async function certificate(
   }
 }
 
-function checkArguments(session: Session, options: CertificateOptions): void {
-  if (typeof session?.hold !== 'function') {
-    throw new InvalidInputError('session', 'must come from openSession; with a client, use pki(vault).issue');
-  }
+function checkOptions(options: CertificateOptions): void {
+  refuseOptions(options, 'wrapTtl', 'planOnly');
   if (typeof options?.role !== 'string')
     throw new InvalidInputError('role', 'must be the name of a PKI role');
   for (const name of ['format', 'not_after']) {

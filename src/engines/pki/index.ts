@@ -2,6 +2,7 @@
 export { certificate } from './certificate.ts';
 export type {
   CertificateEvent,
+  CertificateHandle,
   CertificateHealth,
   CertificateOptions,
   CertificateVersion,

@@ -10,14 +10,18 @@ export const signedFields: readonly string[] = [
   'data.expiration',
 ];
 
+export interface IssueCall extends Call {
+  readonly body: CertificateRequest;
+}
+
 /** The request for a new key and its certificate. */
-export function issueCall(params: Call['params'], request: PkiIssueRequest): Call {
+export function issueCall(params: Call['params'], request: PkiIssueRequest): IssueCall {
   const needs = [...signedFields, 'data.private_key'];
   return { route: 'POST /{+pki}/issue/{role}', params, body: certificateBody(request), needs };
 }
 
 /** Checks a request, and returns it as servers take it. */
-export function certificateBody(request: CertificateRequest): object {
+export function certificateBody(request: CertificateRequest): CertificateRequest {
   if (typeof request !== 'object' || request === null || Array.isArray(request)) {
     throw new InvalidInputError('request', 'must be an object such as { common_name: "app.example.com" }');
   }

@@ -1,57 +1,114 @@
 import type { VaultClient } from '../../client.ts';
 import type { Envelope } from '../../core/envelope.ts';
-import { VaultError } from '../../core/errors.ts';
+import { isVaultError, VaultError } from '../../core/errors.ts';
 import { Secret } from '../../core/secret.ts';
-import type { Call } from '../../http/call.ts';
-import type { Grant } from '../../renewal/state.ts';
+import { uncached } from '../../http/uncached.ts';
+import type { ElapsedTime } from '../../renewal/elapsed-time.ts';
 import type { CertificateVersion } from './certificate-types.ts';
-import type { IssuedCertificate } from './pki-types.ts';
+import { certificateWarnings } from './certificate-warnings.ts';
+import { limitingAuthority, presentedChain } from './chain.ts';
+import type { IssueCall } from './issue-call.ts';
+import type { IssuedCertificate, PkiRequest } from './pki-types.ts';
+import type { CertificateFields } from './read-certificate.ts';
 
 export interface IssuedVersion {
-  readonly version: CertificateVersion;
-  readonly grant: Grant;
-  readonly warnings: readonly string[];
+  readonly version: CertificateVersion & { readonly warnings: readonly string[] };
+  /** When it was asked for, and when it ends, in elapsed time. */
+  readonly sentMs: number;
+  readonly endsMs: number;
+  /** Set if an authority above it ends soon. */
+  readonly expiring: { readonly authority: string; readonly expiresAt: Date } | undefined;
   /** The server revokes it together with the token that asked for it. */
   readonly leased: boolean;
 }
 
-/** Keeps a wrong clock from causing a flood of requests. */
-const shortestLifeMs = 1000;
+/** Thirty days. */
+const noticeMs = 2_592_000_000;
 
 /** Asks for one certificate, and works out how long it lasts. */
-export async function issueVersion(vault: VaultClient, call: Call): Promise<IssuedVersion> {
-  // The state machine repeats attempts. The client's own delays would come on top.
-  const reply = await vault.send({ ...call, retryWaits: false });
+export async function issueVersion(
+  vault: VaultClient,
+  call: IssueCall,
+  time: ElapsedTime,
+): Promise<IssuedVersion> {
+  const sentMs = time.nowMs();
+  const reply = await sendWithinIssuer(vault, call);
   const { data, warnings, lease_id } = reply.body as Envelope<IssuedCertificate>;
-  const expiresAt = new Date(Number(data.expiration) * 1000);
+  const chain = data.ca_chain ?? [data.issuing_ca];
+  const authority = limitingAuthority(data.certificate, chain);
+  const ownEndMs = Number(data.expiration) * 1000;
+  const expiresMs = Math.min(ownEndMs, authority?.notAfterMs ?? ownEndMs);
   // Peers judge it by their own clocks, so go by the one that is further ahead: ours or the server's.
-  const leftMs =
-    expiresAt.getTime() - Math.max(vault.clock.nowMs(), Date.parse(reply.header('date') ?? '') || 0);
-  if (!(leftMs > 0)) {
-    throw new VaultError(
-      'PROTOCOL',
-      `${call.route}: the new certificate has already expired; compare the clocks of this machine and the server`,
-    );
-  }
-  const ca = `${(data.ca_chain ?? [data.issuing_ca]).join('\n')}\n`;
+  const ourMs = vault.clock.nowMs();
+  const serverMs = Date.parse(reply.header('date') ?? '') || 0;
+  const nowMs = Math.max(ourMs, serverMs);
+  if (!(expiresMs > nowMs)) throw expiredError(call, authority, serverMs || ourMs);
+  const roundedOffMs = serverMs > ourMs ? 1000 : 0; // the header has whole seconds
+  const endsSoon = authority !== undefined && isNearEnd(authority, ownEndMs - nowMs, nowMs);
   return {
     version: {
-      cert: `${data.certificate}\n${ca}`,
-      key: new Secret(`${data.private_key}\n`),
-      ca,
+      cert: asFile([data.certificate, ...presentedChain(chain, nowMs)]),
+      key: new Secret(asFile([data.private_key])),
+      ca: asFile(chain),
       serialNumber: data.serial_number,
-      expiresAt,
+      expiresAt: new Date(expiresMs),
+      warnings: [
+        ...certificateWarnings(call.body, data.certificate, warnings),
+        ...(endsSoon ? [aboutEnd(authority, 'expires')] : []),
+      ],
     },
-    // To the machine it is a batch token: it cannot be extended or looked up, only replaced.
-    grant: {
-      sentMs: vault.clock.monotonicMs(),
-      ttlMs: Math.max(leftMs, shortestLifeMs),
-      renewable: false,
-      uses: undefined,
-      batch: true,
-      replaceable: true,
-    },
-    warnings: warnings ?? [],
+    sentMs,
+    endsMs: expiresMs + Math.min(time.nowMs() - ourMs, sentMs - serverMs - roundedOffMs),
+    expiring: endsSoon
+      ? { authority: authority.commonName, expiresAt: new Date(authority.notAfterMs) }
+      : undefined,
     leased: Boolean(lease_id),
   };
+}
+
+/** Servers refuse a certificate that would outlive its issuer. Then this asks for the time that is left. */
+async function sendWithinIssuer(vault: VaultClient, call: IssueCall): ReturnType<VaultClient['send']> {
+  // The state machine repeats attempts. The client's own delays would come on top.
+  const send = (end?: PkiRequest) =>
+    vault.send(uncached({ ...call, body: { ...call.body, ...end }, retryWaits: false }));
+  try {
+    return await send();
+  } catch (error) {
+    if (!isVaultError(error, 'INVALID_REQUEST')) throw error;
+    const not_after = /expiration of the CA certificate at (\S+Z)/.exec(error.message)?.[1];
+    const leftMs = Date.parse(not_after ?? '') - vault.clock.nowMs();
+    if (!(leftMs > 0)) throw error;
+    return await send({ ttl: undefined, not_after }).catch((second: unknown) => {
+      if (!isVaultError(second, 'INVALID_REQUEST') && !isVaultError(second, 'PERMISSION_DENIED'))
+        throw second;
+      // A role or a policy can forbid `not_after`. A TTL needs room for the difference of the clocks.
+      return send({ ttl: Math.ceil((leftMs * 0.9) / 1000) });
+    });
+  }
+}
+
+/** In its last thirty days, or the last third of a short life; but at least two lifetimes of the certificate ahead. */
+function isNearEnd({ notBeforeMs, notAfterMs }: CertificateFields, lifeMs: number, nowMs: number): boolean {
+  return notAfterMs - nowMs <= Math.max(Math.min(noticeMs, (notAfterMs - notBeforeMs) / 3), 2 * lifeMs);
+}
+
+function expiredError(
+  { route }: IssueCall,
+  authority: CertificateFields | undefined,
+  nowMs: number,
+): VaultError {
+  const problem =
+    authority !== undefined && authority.notAfterMs <= nowMs
+      ? aboutEnd(authority, 'expired')
+      : 'the new certificate has already expired; compare the clocks of this machine and the server';
+  return new VaultError('PROTOCOL', `${route}: ${problem}`);
+}
+
+function aboutEnd({ commonName, notAfterMs }: CertificateFields, verb: 'expires' | 'expired'): string {
+  const at = new Date(notAfterMs).toISOString();
+  return `the authority "${commonName}" ${verb} at ${at}; replace it, or import its new certificate into the engine`;
+}
+
+function asFile(blocks: readonly string[]): string {
+  return `${blocks.join('\n')}\n`;
 }

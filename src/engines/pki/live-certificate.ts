@@ -1,51 +1,60 @@
-import { type Clock, clockJumps, dateOf } from '../../core/clock.ts';
+import type { VaultClient } from '../../client.ts';
+import { checkTimeLimit } from '../../core/check-number.ts';
+import { type Clock, dateOf } from '../../core/clock.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { EventFeed } from '../../core/event-feed.ts';
+import { messageOf } from '../../core/is-error.ts';
 import { onAbort } from '../../core/on-abort.ts';
-import { abortable } from '../../core/wait.ts';
-import type { Call } from '../../http/call.ts';
+import { abortable, waitAtMost } from '../../core/wait.ts';
 import { classifyRenewal } from '../../renewal/classify-failure.ts';
 import type { RenewalConfig } from '../../renewal/config.ts';
+import { ElapsedTime } from '../../renewal/elapsed-time.ts';
 import type { PlainRenewalEvent, RenewalEffect } from '../../renewal/event.ts';
-import { type Failure, initialRenewal, type RenewalState, usable } from '../../renewal/state.ts';
+import { type Failure, type Grant, initialRenewal, type RenewalState } from '../../renewal/state.ts';
 import { step } from '../../renewal/step.ts';
+import { noTie, TokenFollower, type TokenTie } from '../../renewal/token-follower.ts';
+import type { CallOptions } from '../../routes.ts';
 import type { Session } from '../../session/session.ts';
 import { renewalConfig } from '../../session/session-options.ts';
 import type {
   CertificateEvent,
+  CertificateHandle,
   CertificateHealth,
   CertificateOptions,
   CertificateVersion,
   PlainCertificateEvent,
-  RenewingCertificate,
 } from './certificate-types.ts';
-import { issueCall } from './issue-call.ts';
+import { HeldCertificates } from './held-certificates.ts';
+import { type IssueCall, issueCall } from './issue-call.ts';
 import { type IssuedVersion, issueVersion } from './issue-version.ts';
 
 /** Timers stand still while a machine sleeps, so the wall clock is read at least this often. */
 const longestSleepMs = 60_000;
 
+/** Keeps a wrong clock from causing a flood of requests. */
+const shortestLifeMs = 1000;
+
 /** Shorter than after a denied login, because there is no lockout to wait for. */
 const deniedBackoff = { minMs: 1000, maxMs: 30_000 };
 
 /** Runs the state machine of `renewal/` for one certificate. A login of the machine issues a new one. */
-export class LiveCertificate implements RenewingCertificate {
-  readonly #session: Session;
+export class LiveCertificate implements CertificateHandle {
+  readonly #vault: VaultClient;
   readonly #clock: Clock;
-  readonly #call: Call;
+  readonly #call: IssueCall;
   readonly #config: RenewalConfig;
-  readonly #readClocks: ReturnType<typeof clockJumps>;
+  readonly #time: ElapsedTime;
+  readonly #held: HeldCertificates;
+  readonly #tokens: TokenFollower | undefined;
   readonly #feed = new EventFeed<CertificateEvent>();
   /** How each attempt ended, for those who wait. */
   readonly #outcomes = new EventFeed<CertificateVersion | VaultError>();
   readonly #cleanUps = new Set<() => void>();
   #state: RenewalState = initialRenewal;
-  #issued: IssuedVersion | undefined;
   #attempt: AbortController | undefined;
   #cancelTimer: (() => void) | undefined;
-  #logins = 0;
 
-  constructor(session: Session, options: CertificateOptions) {
+  constructor(vault: VaultClient, session: Session | undefined, options: CertificateOptions) {
     const {
       role,
       mount = 'pki',
@@ -56,24 +65,20 @@ export class LiveCertificate implements RenewingCertificate {
       signal,
       onEvent,
     } = options;
-    this.#session = session;
-    this.#clock = session.vault.clock;
-    this.#config = renewalConfig({ operationMs, backoff, identity, deniedBackoff }, session.vault.random);
+    this.#vault = vault;
+    this.#clock = vault.clock;
+    this.#config = renewalConfig({ operationMs, backoff, identity, deniedBackoff }, vault.random);
     this.#call = { ...issueCall({ pki: mount, role }, request), timeoutMs: operationMs };
-    this.#readClocks = clockJumps(this.#clock);
+    this.#time = new ElapsedTime(vault.clock);
+    this.#held = new HeldCertificates(vault.clock, this.#time);
     if (onEvent) this.#feed.listen(onEvent);
-    for (const each of [session.signal, signal])
+    for (const each of [session?.signal, signal])
       if (each) this.#cleanUps.add(onAbort(each, () => this.close()));
-    this.#cleanUps.add(
-      session.onEvent(({ type }) => {
-        if (type === 'login') this.#loggedIn();
-      }),
-    );
+    this.#tokens = session && new TokenFollower(session, vault.clock, ({ type }) => this.#sessionDid(type));
   }
 
   get current(): CertificateVersion {
-    // `certificate()` returns only after the first one.
-    return (this.#issued as IssuedVersion).version;
+    return this.#held.current;
   }
 
   get events(): AsyncIterable<CertificateEvent> {
@@ -84,14 +89,41 @@ export class LiveCertificate implements RenewingCertificate {
     return this.#feed.listen(listener);
   }
 
+  onChange(listener: (version: CertificateVersion) => unknown): () => void {
+    return this.#held.listen(listener, error =>
+      this.#emit({ type: 'listener-failed', message: messageOf(error) }),
+    );
+  }
+
   health(): CertificateHealth {
-    const { closed, token, trouble, plan } = this.#state;
-    const renewsAt = dateOf(this.#clock, plan.atMs);
+    this.#catchUp();
+    const ready = this.#held.allWork;
+    const { closed, trouble, plan } = this.#state;
+    const renewsAt = dateOf(this.#clock, plan.atMs - this.#time.sleptMs);
     if (closed) return { ready: false, state: 'closed', renewsAt };
-    const ready =
-      usable(token, this.#clock.monotonicMs()) && this.#clock.nowMs() < this.current.expiresAt.getTime();
     if (!ready) return { ready, state: 'expired', renewsAt };
-    return { ready, state: trouble === undefined ? 'fresh' : 'degraded', renewsAt };
+    return { ready, state: trouble || this.#held.listenerFails ? 'degraded' : 'fresh', renewsAt };
+  }
+
+  async ready({ signal, timeoutMs = 30_000 }: CallOptions = {}): Promise<CertificateVersion> {
+    checkTimeLimit('timeoutMs', timeoutMs);
+    this.#catchUp();
+    if (this.#state.closed) throw closedError();
+    if (this.#held.newestWorks) return this.current;
+    let cause: VaultError | undefined;
+    const left = new AbortController();
+    const next = abortable<CertificateVersion>(left, (resolve, reject) =>
+      this.#outcomes.listen(outcome => {
+        if (this.#state.closed) reject(closedError());
+        else if (this.#held.newestWorks) resolve(this.current);
+        else if (isVaultError(outcome)) cause = outcome;
+      }),
+    );
+    const wait = { clock: this.#clock, signal, where: 'certificate' };
+    const found = await waitAtMost(timeoutMs, next, wait).finally(() => left.abort());
+    if (found) return found.value;
+    const message = `certificate: no valid one within ${timeoutMs} ms${cause ? `; ${cause.message}` : ''}`;
+    throw new VaultError('TIMEOUT', message, { retryable: true, cause });
   }
 
   renew({ signal }: { readonly signal?: AbortSignal | undefined } = {}): Promise<CertificateVersion> {
@@ -114,6 +146,8 @@ export class LiveCertificate implements RenewingCertificate {
     if (this.#state.closed) return;
     this.#step({ type: 'close' });
     this.#attempt?.abort();
+    this.#tokens?.close();
+    this.#held.close();
     for (const cleanUp of this.#cleanUps) cleanUp();
     this.#outcomes.publish(closedError());
     this.#emit({ type: 'closed' });
@@ -125,21 +159,29 @@ export class LiveCertificate implements RenewingCertificate {
   }
 
   #step(event: PlainRenewalEvent): void {
-    const atMs = this.#clock.monotonicMs();
+    const atMs = this.#time.nowMs();
     // Without a valid certificate, peers are always waiting.
-    const full = { ...event, atMs, jitter: this.#session.vault.random(), waiting: true };
+    const full = { ...event, atMs, jitter: this.#vault.random(), waiting: true };
     const { state, effects } = step(this.#state, full, this.#config);
     this.#state = state;
     this.#cancelTimer?.();
     if (state.closed) return;
-    const delayMs = Math.min(longestSleepMs, Math.max(1, Math.ceil(state.wakeMs - atMs)));
-    this.#cancelTimer = this.#clock.schedule(delayMs, () => this.#wake());
+    const dueMs = Math.min(longestSleepMs, state.wakeMs - atMs, this.#held.tie.leftMs() || longestSleepMs);
+    this.#cancelTimer = this.#clock.schedule(Math.max(1, Math.ceil(dueMs)), () => this.#wake());
     for (const effect of effects) this.#carryOut(effect);
   }
 
   #wake(): void {
-    const { jumpedMs } = this.#readClocks();
-    this.#step(jumpedMs > 0 ? { type: 'jumped', byMs: jumpedMs } : { type: 'tick' });
+    const { token } = this.#state;
+    const revoked = token !== undefined && this.#held.tie.leftMs() === 0;
+    this.#step(revoked ? { type: 'lost', serial: token.serial } : { type: 'tick' });
+    this.#held.releaseEnded();
+  }
+
+  /** After a freeze or a suspend, a caller can come before the timer. */
+  #catchUp(): void {
+    const { token, wakeMs } = this.#state;
+    if (this.#time.nowMs() >= wakeMs || (token && this.#held.tie.leftMs() === 0)) this.#wake();
   }
 
   #carryOut(effect: RenewalEffect): void {
@@ -158,6 +200,7 @@ export class LiveCertificate implements RenewingCertificate {
           }),
         );
         break;
+      case 'lost':
       case 'expired':
         this.#emit({ type: 'expired', serialNumber: this.current.serialNumber });
         this.#step({ type: 'wanted' });
@@ -169,13 +212,14 @@ export class LiveCertificate implements RenewingCertificate {
   async #issue(work: number): Promise<void> {
     this.#attempt = new AbortController();
     const { signal } = this.#attempt;
-    const logins = this.#logins;
+    const tie = this.#tokens?.tie() ?? noTie;
     try {
-      const issued = await issueVersion(this.#session.vault, { ...this.#call, signal });
-      if (signal.aborted) return;
-      this.#adopt(work, issued);
-      if (issued.leased && logins !== this.#logins) this.#loggedIn();
+      const issued = await issueVersion(this.#vault, { ...this.#call, signal }, this.#time);
+      signal.throwIfAborted();
+      tie.answered();
+      await this.#adopt(work, issued, tie);
     } catch (cause) {
+      tie.release();
       if (signal.aborted) return;
       const error = isVaultError(cause)
         ? cause
@@ -185,38 +229,27 @@ export class LiveCertificate implements RenewingCertificate {
     }
   }
 
-  #adopt(work: number, issued: IssuedVersion): void {
-    const { version, grant, warnings, leased } = issued;
-    this.#issued = issued;
-    this.#readClocks(); // an earlier jump does not age this certificate
-    if (leased) this.#holdToken(grant.ttlMs);
-    this.#step({ type: 'loginDone', work, grant });
+  async #adopt(work: number, issued: IssuedVersion, tie: TokenTie): Promise<void> {
+    const { version, expiring } = issued;
+    const { serialNumber, expiresAt, warnings } = version;
+    this.#held.add(issued, tie);
+    this.#step({ type: 'loginDone', work, grant: grantOf(issued) });
+    await Promise.resolve(); // a synchronous listener has it now, also for `health()`
     this.#outcomes.publish(version);
-    this.#emit({
-      type: 'issued',
-      serialNumber: version.serialNumber,
-      expiresAt: version.expiresAt,
-      warnings,
-    });
+    this.#emit({ type: 'issued', serialNumber, expiresAt, warnings });
+    if (expiring) this.#emit({ type: 'authority-expiring', ...expiring });
+    this.#followToken();
   }
 
-  /** Keeps the session from revoking the token, and with it a certificate that may still be in use. */
-  #holdToken(forMs: number): void {
-    const release = this.#session.hold();
-    const end = (): void => {
-      this.#cleanUps.delete(end);
-      cancel();
-      release();
-    };
-    const cancel = this.#clock.schedule(forMs, end);
-    this.#cleanUps.add(end);
+  #sessionDid(type: string): void {
+    if (type === 'login') this.#step({ type: 'changed' }); // repeats an attempt that failed
+    if (['login', 'token-lost', 'token-expired', 'clock-jumped'].includes(type)) this.#followToken();
   }
 
-  /** A certificate with a lease ends with the old token. Any other needs an attempt only if the last one failed. */
-  #loggedIn(): void {
-    this.#logins++;
-    if (this.#issued?.leased) this.#step({ type: 'ask', reason: 'changed' });
-    else this.#step({ type: 'changed' });
+  /** A certificate with a lease ends with its token. */
+  #followToken(): void {
+    this.#catchUp();
+    if (this.#state.token && this.#held.tie.outdated()) this.#step({ type: 'ask', reason: 'changed' });
   }
 
   #failed(error: VaultError): void {
@@ -227,6 +260,12 @@ export class LiveCertificate implements RenewingCertificate {
   #emit(event: PlainCertificateEvent): void {
     this.#feed.publish({ ...event, at: new Date(this.#clock.nowMs()) });
   }
+}
+
+/** To the machine it is a batch token: it cannot be extended or looked up, only replaced. */
+function grantOf({ sentMs, endsMs }: IssuedVersion): Grant {
+  const ttlMs = Math.max(endsMs - sentMs, shortestLifeMs);
+  return { sentMs, ttlMs, renewable: false, uses: undefined, batch: true, replaceable: true };
 }
 
 function classify(error: VaultError): Failure {

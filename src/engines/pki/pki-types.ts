@@ -45,6 +45,8 @@ export interface SignedCertificate {
   readonly serial_number: string;
   /** Seconds since 1970. */
   readonly expiration: number;
+  /** The server's warnings, and one for each name that it left out. Absent if there are none. */
+  readonly warnings?: readonly string[];
 }
 
 export interface IssuedCertificate extends SignedCertificate {

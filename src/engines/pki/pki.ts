@@ -1,6 +1,12 @@
+import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
+import type { Envelope, KeyList } from '../../core/envelope.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import type { Call } from '../../http/call.ts';
+import { listPages, type PageQuery } from '../../http/list-keys.ts';
+import { uncached } from '../../http/uncached.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { Endpoints } from '../endpoints.ts';
+import { type AskedNames, certificateWarnings } from './certificate-warnings.ts';
 import { certificateBody, issueCall, signedFields } from './issue-call.ts';
 import type {
   IssuedCertificate,
@@ -22,26 +28,29 @@ import type {
  * const issued = await pki(vault).issue('web', { common_name: 'app.example.com', ttl: '24h' });
  * ```
  */
-export function pki(vault: Requester, mount = 'pki'): Pki {
+export function pki(vault: ClientOrSession<Requester>, mount = 'pki'): Pki {
   return new Pki(vault, mount);
 }
 
 /** A PKI engine, from {@link pki}. */
 export class Pki {
+  readonly #vault: Requester;
   readonly #endpoints: Endpoints;
 
-  constructor(vault: Requester, mount: string) {
+  constructor(vault: ClientOrSession<Requester>, mount: string) {
+    this.#vault = clientOf(vault);
     this.#endpoints = new Endpoints(vault, { pki: mount });
   }
 
   /**
-   * Returns a new private key and its certificate. The key exists nowhere else.
+   * Returns a new private key and its certificate. The key exists nowhere else. Check `warnings`: servers leave out
+   * names that they do not take for a host.
    *
    * Wire: `POST /{pki}/issue/{role}`. Token: update. Retried: only if nothing was sent.
    */
   async issue(role: string, request: PkiIssueRequest, options?: CallOptions): Promise<IssuedCertificate> {
-    const { route, ...parts } = issueCall({ role }, request);
-    return await this.#endpoints.data(route, { ...options, ...parts });
+    const call = issueCall({ role }, request);
+    return await this.#certify(call.body, { ...options, ...call });
   }
 
   /**
@@ -51,8 +60,9 @@ export class Pki {
    */
   async sign(role: string, request: PkiSignRequest, options?: CallOptions): Promise<SignedCertificate> {
     const body = { ...certificateBody(request), csr: onlyBlock('csr', 'CERTIFICATE REQUEST', request.csr) };
-    return await this.#endpoints.data('POST /{+pki}/sign/{role}', {
+    return await this.#certify(body, {
       ...options,
+      route: 'POST /{+pki}/sign/{role}',
       params: { role },
       body,
       needs: signedFields,
@@ -99,7 +109,12 @@ export class Pki {
 
   /** Returns the serial numbers of stored certificates. Wire: `LIST /{pki}/certs`. Token: list. Retried: yes. */
   listCertificates(options?: CallOptions): Promise<readonly string[]> {
-    return this.#endpoints.listPages('LIST /{+pki}/certs', options);
+    const page = async ({ after, limit }: PageQuery): Promise<Envelope<KeyList>> => {
+      // OpenBao returns serial numbers with colons, but compares `after` with stored names, which have hyphens.
+      const query = { after: after?.replaceAll(':', '-'), limit };
+      return (await this.#endpoints.send('LIST /{+pki}/certs', { ...options, query })) as Envelope<KeyList>;
+    };
+    return listPages(this.#vault, page, options);
   }
 
   /** Returns the certificate of the default issuer as PEM. Wire: `GET /{pki}/cert/ca`. Token: none. Retried: yes. */
@@ -129,11 +144,9 @@ export class Pki {
     request: PkiRootRequest,
     options?: CallOptions,
   ): Promise<SignedCertificate & { readonly issuer_id: string }> {
-    return await this.#endpoints.data('POST /{+pki}/root/generate/internal', {
-      ...options,
-      body: certificateBody(request),
-      needs: signedFields,
-    });
+    const body = certificateBody(request);
+    const route = 'POST /{+pki}/root/generate/internal';
+    return await this.#certify({}, { ...options, route, body, needs: signedFields });
   }
 
   /**
@@ -158,6 +171,16 @@ export class Pki {
   /** Deletes a role. Its certificates stay valid. Wire: `DELETE /{pki}/roles/{name}`. Token: delete. Retried: yes. */
   async deleteRole(name: string, options?: CallOptions): Promise<void> {
     await this.#endpoints.set('DELETE /{+pki}/roles/{name}', { ...options, params: { name } });
+  }
+
+  async #certify<Data extends SignedCertificate>(
+    names: AskedNames,
+    { route, ...parts }: Call,
+  ): Promise<Data> {
+    const answer = await this.#endpoints.send<Data>(route, uncached(parts));
+    const data = answer.data as Data;
+    const warnings = certificateWarnings(names, data.certificate, answer.warnings);
+    return warnings.length > 0 ? { ...data, warnings } : data;
   }
 
   #stored(serial: string, options: CallOptions | undefined): Promise<StoredCertificate> {

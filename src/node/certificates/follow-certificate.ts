@@ -1,6 +1,11 @@
 import type { SecureContextOptions } from 'node:tls';
 import { InvalidInputError } from '../../core/errors.ts';
-import type { CertificateVersion, RenewingCertificate } from '../../engines/pki/certificate-types.ts';
+import { messageOf } from '../../core/is-error.ts';
+import type {
+  CertificateHandle,
+  CertificateVersion,
+  RenewingCertificate,
+} from '../../engines/pki/certificate-types.ts';
 
 /** Node's options without those that the certificate supplies. */
 export type WithCertificate<Options> = Omit<Options, 'cert' | 'key' | 'pfx' | 'secureContext'> & {
@@ -18,13 +23,22 @@ export function checkCertificate(certificate: RenewingCertificate): void {
 
 /** Calls `use` now and with every new certificate. Returns a function that stops it. */
 export function followCertificate(
-  certificate: RenewingCertificate,
+  certificate: RenewingCertificate | CertificateHandle,
   use: (version: CertificateVersion) => void,
 ): () => void {
   checkCertificate(certificate);
   use(certificate.current);
+  const change = (version: CertificateVersion): void => {
+    try {
+      use(version);
+    } catch (error) {
+      process.emitWarning(`the new certificate cannot be used: ${messageOf(error)}`);
+      throw error;
+    }
+  };
+  if ('onChange' in certificate) return certificate.onChange(change);
   return certificate.onEvent(({ type }) => {
-    if (type === 'issued') use(certificate.current);
+    if (type === 'issued') change(certificate.current);
   });
 }
 

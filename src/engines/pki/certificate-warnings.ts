@@ -1,0 +1,55 @@
+import type { CertificateRequest, NameList } from './pki-types.ts';
+import { readAltNames, readCertificate } from './read-certificate.ts';
+
+export type AskedNames = CertificateRequest & { readonly csr?: string };
+
+/**
+ * Returns the server's warnings, each once, and one for each name that it left out. Servers silently drop what they do
+ * not take for a host name, and names from a source that the role does not use.
+ */
+export function certificateWarnings(
+  request: AskedNames,
+  certificate: string,
+  fromServer: readonly string[] | null | undefined,
+): string[] {
+  const warnings = [...new Set(fromServer)];
+  if (readCertificate(certificate) === undefined) return warnings;
+  const present = new Set(readAltNames(certificate).map(comparable));
+  for (const [field, names] of Object.entries(askedNames(request))) {
+    for (const name of names.filter(each => !present.has(comparable(each))))
+      warnings.push(
+        `${field}: the server left "${name}" out of the alternative names; check its form and the role`,
+      );
+  }
+  return warnings;
+}
+
+function askedNames(request: AskedNames): Readonly<Record<string, readonly string[]>> {
+  const { common_name, exclude_cn_from_sans, csr } = request;
+  // A common name with a blank is meant for people.
+  const isAddress = common_name && !exclude_cn_from_sans && !/\s/.test(common_name);
+  return {
+    common_name: isAddress ? [String(common_name)] : [],
+    alt_names: listOf(request.alt_names),
+    ip_sans: listOf(request.ip_sans),
+    uri_sans: listOf(request.uri_sans),
+    csr: csr === undefined ? [] : readAltNames(csr),
+  };
+}
+
+function listOf(names: NameList | undefined): string[] {
+  const all = typeof names === 'string' ? names.split(',') : [names ?? []].flat();
+  return all.map(name => String(name).trim()).filter(Boolean);
+}
+
+/** One spelling for each name: URLs have one for URIs, IPv6 addresses and international hosts. */
+function comparable(name: string): string {
+  const lower = name.toLowerCase().replace(/^::ffff:(?=\d+\.)/, '');
+  try {
+    if (/^[\da-f]*:[\da-f:.]*$/.test(lower)) return new URL(`http://[${lower}]`).host;
+    if (lower.includes('://')) return new URL(lower).href.toLowerCase();
+    return /^[ -~]*$|[:/@]/.test(lower) ? lower : new URL(`http://${lower}`).host;
+  } catch {
+    return lower;
+  }
+}

@@ -1,0 +1,88 @@
+import type { Clock } from '../../core/clock.ts';
+import { InvalidInputError } from '../../core/errors.ts';
+import { Handover } from '../../core/handover.ts';
+import type { ElapsedTime } from '../../renewal/elapsed-time.ts';
+import { noTie, type TokenTie } from '../../renewal/token-follower.ts';
+import type { CertificateVersion } from './certificate-types.ts';
+import type { IssuedVersion } from './issue-version.ts';
+
+interface Held extends IssuedVersion {
+  readonly tie: TokenTie;
+}
+
+/** The certificates that may be in use: the newest, and those that listeners and open connections still have. */
+export class HeldCertificates {
+  readonly #clock: Clock;
+  readonly #time: ElapsedTime;
+  readonly #listeners = new Set<Handover<Held>>();
+  /** Their ties keep the session from revoking their tokens, and them with it. */
+  readonly #leased = new Set<Held>();
+  #newest: Held | undefined;
+
+  constructor(clock: Clock, time: ElapsedTime) {
+    this.#clock = clock;
+    this.#time = time;
+  }
+
+  get current(): CertificateVersion {
+    // `certificate()` returns only after the first one.
+    return (this.#newest as Held).version;
+  }
+
+  /** The token that the newest certificate dies with. */
+  get tie(): TokenTie {
+    return this.#newest?.tie ?? noTie;
+  }
+
+  get newestWorks(): boolean {
+    return this.#newest !== undefined && this.#works(this.#newest);
+  }
+
+  get allWork(): boolean {
+    return this.newestWorks && [...this.#listeners].every(({ taken }) => this.#works(taken));
+  }
+
+  get listenerFails(): boolean {
+    return [...this.#listeners].some(({ failure }) => failure !== undefined);
+  }
+
+  add(issued: IssuedVersion, tie: TokenTie): void {
+    const held = { ...issued, tie: issued.leased ? tie : noTie };
+    this.#newest = held;
+    if (issued.leased) this.#leased.add(held);
+    else tie.release();
+    for (const listener of this.#listeners) listener.offer(held);
+  }
+
+  listen(listener: (version: CertificateVersion) => unknown, onError: (error: unknown) => void): () => void {
+    if (typeof listener !== 'function') throw new InvalidInputError('listener', 'must be a function');
+    const handover = new Handover(this.#newest as Held, held => listener(held.version), {
+      clock: this.#clock,
+      onError,
+    });
+    this.#listeners.add(handover);
+    return () => {
+      this.#listeners.delete(handover);
+      void handover.close();
+    };
+  }
+
+  /** Lets the session revoke the tokens of certificates that have ended, and that nobody has. */
+  releaseEnded(): void {
+    for (const held of this.#leased) {
+      const used = held === this.#newest || [...this.#listeners].some(listener => listener.uses(held));
+      if (used || this.#time.nowMs() < held.endsMs) continue;
+      this.#leased.delete(held);
+      held.tie.release();
+    }
+  }
+
+  close(): void {
+    for (const listener of this.#listeners) void listener.close();
+    for (const { tie } of this.#leased) tie.release();
+  }
+
+  #works({ endsMs, version, tie }: Held): boolean {
+    return this.#time.nowMs() < endsMs && this.#clock.nowMs() < version.expiresAt.getTime() && tie.works();
+  }
+}
