@@ -57,7 +57,19 @@ export async function outputOf(
   const file = join(folder, language === 'sh' ? 'program.sh' : 'program.mjs');
   if (language === 'ts') {
     const stdin = { contents: code, loader: 'ts', resolveDir: root } as const;
-    await build({ stdin, outfile: file, bundle: true, format: 'esm', platform: 'node', target: 'node20' });
+    // For dotenv, which is CommonJS.
+    const banner = {
+      js: "const require = process.getBuiltinModule('module').createRequire(import.meta.url);",
+    };
+    await build({
+      stdin,
+      banner,
+      outfile: file,
+      bundle: true,
+      format: 'esm',
+      platform: 'node',
+      target: 'node20',
+    });
   } else writeFileSync(file, code);
   const { stdout } = await promisify(execFile)(language === 'sh' ? 'sh' : process.execPath, [file], {
     cwd: folder,
