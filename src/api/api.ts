@@ -1,3 +1,5 @@
+import { type ClientOrSession, clientOf } from '../core/client-of.ts';
+import { recordName } from '../http/record-name.ts';
 import type { Requester } from '../routes.ts';
 import { callOperation, type OperationOptions, type Verb } from './call-operation.ts';
 import type { Engines } from './engines.ts';
@@ -31,7 +33,8 @@ type Place<Name> = Name extends 'sys' | 'identity' | 'cubbyhole' | 'auth/token'
  * go into one object. What the server answers is in `data`; a login is in `auth`. An operation that not every server has
  * shows them in the type of its options: `OnlyOn<'openbao-2.7.2'>`.
  *
- * Token: the client's. Retried: reads always; others only when the request was not sent.
+ * Token: the client's. Retried: reads; writes, and reads that create something such as `creds/`,
+ * only when the request was not sent.
  *
  * @param engine - The type of the engine, `transit` or `auth/approle`; also `sys` and `identity`.
  * @param mount - Where it is mounted, without `auth/`. Default: the name of its type.
@@ -42,23 +45,25 @@ type Place<Name> = Name extends 'sys' | 'identity' | 'cubbyhole' | 'auth/token'
  * ```
  */
 export function api<Name extends EngineName>(
-  vault: Requester,
+  vault: ClientOrSession<Requester>,
   engine: Name,
   ...[{ mount } = {}]: Place<Name>
 ): EngineApi<Name> {
+  const client = clientOf(vault);
   // An error names the route: with its parameters, and without their values.
   const [type = ''] = /\w+$/.exec(engine) ?? [];
   const place = mount === undefined ? `/${engine}` : `/${engine.slice(0, -type.length)}{+${type}}`;
   const on =
     (verb: Verb) =>
-    (path: string, fields: object = {}, options?: OperationOptions): Promise<unknown> => {
+    async (path: string, fields: object = {}, options?: OperationOptions): Promise<unknown> => {
       const params: Record<string, unknown> = { [type]: mount };
       const rest: Record<string, unknown> = { ...fields };
       for (const [, name = ''] of path.matchAll(/\{\+?(\w+)\}/g)) {
-        params[name] = rest[name];
+        params[name] =
+          verb !== 'list' && /name$|^role$/.test(name) ? recordName(rest[name], name) : rest[name];
         delete rest[name];
       }
-      return callOperation(vault, {
+      return await callOperation(client, {
         verb,
         path: path === '' ? place : `${place}/${path}`,
         params,

@@ -1,6 +1,7 @@
 import type { Envelope } from '../core/envelope.ts';
+import { type ListAnswer, listAll } from '../http/list-all.ts';
 import { isEmptyList } from '../http/list-keys.ts';
-import type { CallOptions } from '../http/route.ts';
+import type { CallOptions, RequestOptions } from '../http/route.ts';
 import type { Requester } from '../routes.ts';
 
 /** The words of the servers' command line, and the method behind each. */
@@ -16,7 +17,7 @@ export const methods = {
 export type Verb = keyof typeof methods;
 
 /** Options of every call; `expect: 'stream'` is for answers that are not JSON. */
-export interface OperationOptions extends CallOptions {
+export interface OperationOptions extends CallOptions, Pick<RequestOptions, 'wrapTtl'> {
   readonly expect?: 'stream' | undefined;
 }
 
@@ -31,7 +32,7 @@ export interface OperationCall {
 
 /**
  * Calls any operation and returns its answer in an envelope, whatever the server sent: some answers have none, and some
- * calls have no answer. A list of nothing is an empty list.
+ * calls have no answer. A list is whole unless the caller passes a `limit`, and a list of nothing is empty.
  */
 export async function callOperation(vault: Requester, call: OperationCall): Promise<unknown> {
   const { verb, path, params, fields, options } = call;
@@ -39,9 +40,14 @@ export async function callOperation(vault: Requester, call: OperationCall): Prom
   const route = `${methods[verb]} ${path}`;
   // Vault knows no `scan`, and reads what is there.
   const needs = verb === 'scan' ? ['data.keys'] : undefined;
-  try {
-    const { body, stream } = await vault.send({ ...options, route, params, [place]: fields, needs });
+  const send = async (sent: object | undefined): Promise<unknown> => {
+    const { body, stream } = await vault.send({ ...options, route, params, [place]: sent, needs });
     return stream ?? inEnvelope(body);
+  };
+  const { limit } = Object(fields) as { readonly limit?: unknown };
+  try {
+    if ((verb !== 'list' && verb !== 'scan') || limit !== undefined) return await send(fields);
+    return await listAll(page => send({ ...fields, ...page }) as Promise<ListAnswer>);
   } catch (error) {
     if (verb === 'list' && isEmptyList(error)) return inEnvelope({ keys: [] });
     throw error;

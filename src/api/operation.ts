@@ -1,5 +1,5 @@
 import type { AuthEnvelope, Envelope, WrapInfo } from '../core/envelope.ts';
-import type { CallOptions } from '../http/route.ts';
+import type { CallOptions, RequestOptions } from '../http/route.ts';
 
 export type { Duration } from '../core/duration.ts';
 
@@ -49,12 +49,14 @@ type OrUndefined<Fields> = {
   [Name in keyof Fields]: None extends Pick<Fields, Name> ? Fields[Name] | undefined : Fields[Name];
 };
 
+interface WrapOptions extends CallOptions, Pick<RequestOptions, 'wrapTtl'> {}
+
 /** Options of an operation that not every server has. `Servers` names those that do; there is nothing to pass. */
-export interface OnlyOn<Servers> extends CallOptions {
+export interface OnlyOn<Servers> extends WrapOptions {
   readonly servers?: Servers;
 }
 
-type Options<Called extends Operation> = [Called['on']] extends [never] ? CallOptions : OnlyOn<Called['on']>;
+type Options<Called extends Operation> = [Called['on']] extends [never] ? WrapOptions : OnlyOn<Called['on']>;
 
 /** What is passed after the path: the fields, unless none is needed, and options. */
 export type OperationArguments<Called extends Operation> = [Called['gives']] extends ['bytes']

@@ -38,19 +38,22 @@ type Ask = (query: PageQuery) => Promise<Envelope<KeyList>>;
  * for more names than the limit. So this asks for more, and reads page by page if that is refused.
  *
  * @param client - Remembers for this client whether its server has pages.
+ * @param kind - What is listed. One server has pages for some lists and not for others.
  */
 export async function listPages(
   client: object,
   ask: Ask,
   { after, limit }: ListOptions = {},
+  kind = '',
 ): Promise<readonly string[]> {
   if (limit !== undefined) checkInteger('limit', limit, { min: 1 });
-  const atOnce = await listAtOnce(client, ask, { after, limit });
+  const known = knownOf(client, kind);
+  const atOnce = await listAtOnce(known, ask, { after, limit });
   if (atOnce !== undefined) return atOnce.slice(0, limit);
   const found: string[] = [];
   while (limit === undefined || found.length < limit) {
-    const keys = await readPage(client, ask, { after: found.at(-1) ?? after });
-    limited.add(client);
+    const keys = await readPage(known, ask, { after: found.at(-1) ?? after });
+    known.limited = true;
     if (keys.length === 0) break;
     found.push(...keys);
   }
@@ -62,25 +65,36 @@ export async function listPages(
  * `PERMISSION_DENIED` if a `pagination_limit` may hide some of them.
  */
 export async function listWhole(client: object, ask: Ask): Promise<readonly string[]> {
-  const atOnce = await listAtOnce(client, ask, {});
+  const atOnce = await listAtOnce(knownOf(client, 'unordered'), ask, {});
   if (atOnce !== undefined) return atOnce;
   const { keys } = await readList(ask({}));
   return (await readList(ask({ limit: keys.length + 1 }))).keys;
 }
 
-/** Clients of servers without pages, and clients whose policy limits pages. */
-const pageless = new WeakSet<object>();
-const limited = new WeakSet<object>();
+/** What earlier answers showed: the server has no pages for this kind of list, or a policy limits them. */
+interface Known {
+  pageless?: boolean;
+  limited?: boolean;
+}
+
+const byClient = new WeakMap<object, Map<string, Known>>();
+
+function knownOf(client: object, kind: string): Known {
+  const kinds = byClient.get(client) ?? new Map<string, Known>();
+  const known = kinds.get(kind) ?? {};
+  byClient.set(client, kinds.set(kind, known));
+  return known;
+}
 
 /** Returns `undefined` if the request is denied, by a page limit or altogether. */
 async function listAtOnce(
-  client: object,
+  known: Known,
   ask: Ask,
   { after, limit = -1 }: PageQuery,
 ): Promise<readonly string[] | undefined> {
-  if (limited.has(client)) return undefined;
+  if (known.limited) return undefined;
   try {
-    return await readPage(client, ask, { after, limit });
+    return await readPage(known, ask, { after, limit });
   } catch (error) {
     if (isVaultError(error, 'PERMISSION_DENIED')) return undefined;
     throw error;
@@ -88,9 +102,9 @@ async function listAtOnce(
 }
 
 /** Reads one page. Servers without pages send the whole list. */
-async function readPage(client: object, ask: Ask, query: PageQuery): Promise<readonly string[]> {
-  const { keys, whole } = await readList(ask(pageless.has(client) ? {} : query));
-  if (whole) pageless.add(client);
+async function readPage(known: Known, ask: Ask, query: PageQuery): Promise<readonly string[]> {
+  const { keys, whole } = await readList(ask(known.pageless ? {} : query));
+  if (whole) known.pageless = true;
   const { after } = query;
   return after === undefined ? keys : keys.filter(key => isAfter(key, after));
 }

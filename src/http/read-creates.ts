@@ -13,6 +13,7 @@ const stored = /^\/v1\/(?:sys|auth|identity|cubbyhole|[^/]+\/(?:data|metadata|su
  */
 export function readCreates(route: string, target: string): boolean {
   if (!route.startsWith('GET ') || route.startsWith('GET /{+kv')) return false;
+  if (route.startsWith('GET /{+') && inEngines.test(route)) return true;
   const [path = ''] = target.split('?');
   return once.test(path) || (inEngines.test(path) && !stored.test(path));
 }

@@ -1,6 +1,8 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { api } from '../../src/api/index.ts';
+import { database } from '../../src/engines/index.ts';
 import type { ServerInfo, VaultClient } from '../../src/index.ts';
+import { surveyCluster } from '../../src/lifecycle/index.ts';
 import { refusal } from './refusal.ts';
 import { sharedNode, unique } from './shared.ts';
 import { target } from './target.ts';
@@ -110,4 +112,78 @@ describe('what a server says of itself', () => {
     const { data } = await policies.read('policies/acl/{+name}', { name });
     expect('version' in data).toBe(info.can.policyVersions);
   });
+});
+
+describe('under a page limit', () => {
+  const names = [...'abcdefg'];
+  const openbao = target().line.startsWith('openbao');
+  let vault: VaultClient;
+  beforeAll(async () => {
+    for (const name of names) await root.kv(mount).write(`many/${name}`, { name });
+    const policy = unique('pages');
+    const rule = openbao ? '["read", "list", "scan"]\npagination_limit = 3' : '["read", "list"]';
+    await root.sys.policies.write(policy, `path "*" {\ncapabilities = ${rule}\n}`);
+    vault = root.withToken((await root.auth.token.create({ policies: [policy] })).client_token);
+  });
+
+  it('every way to list returns all names', async () => {
+    const kv = api(vault, 'kv2', { mount });
+    expect(await vault.list(`${mount}/metadata/many`)).toMatchObject({
+      data: { keys: names },
+      warnings: null,
+    });
+    expect((await kv.list('metadata/{+path}', { path: 'many' })).data.keys).toEqual(names);
+    expect((await vault.list(`${mount}/metadata/none`)).data.keys).toEqual([]);
+    expect((await vault.list('sys/policies/acl')).data.keys).toContain('default');
+  });
+
+  it.runIf(openbao)('a scan is whole too, and a limit of the caller is obeyed', async () => {
+    expect((await api(vault, 'kv2', { mount }).scan('metadata/{+path}', { path: 'many' })).data.keys).toEqual(
+      names,
+    );
+    expect((await vault.list(`${mount}/metadata/many`, { limit: 2 })).data.keys).toEqual(['a', 'b']);
+    expect((await vault.list(`${mount}/metadata/many`, { after: 'a' })).data.keys).toEqual(names.slice(1));
+  });
+
+  it('a list without pages does not shorten the next one', async () => {
+    const engine = unique('database');
+    await root.sys.mounts.enable(engine, { type: 'database' });
+    expect(await database(vault, engine).listConnections()).toEqual([]);
+    expect(await vault.kv(mount).list('many')).toEqual(names);
+  });
+
+  it('a list of certificates is whole', async () => {
+    const engine = unique('pki');
+    await root.sys.mounts.enable(engine, { type: 'pki' });
+    await root.write(`${engine}/root/generate/internal`, { common_name: 'CA', key_type: 'ec', ttl: '48h' });
+    await root.write(`${engine}/roles/web`, { allow_any_name: true, key_type: 'ec', ttl: '1h' });
+    // Enough for some serial numbers to begin with the same byte.
+    for (let count = 0; count < 50; count++)
+      await root.write(`${engine}/issue/web`, { common_name: 'a.example' });
+    expect(new Set((await vault.list(`${engine}/certs`)).data.keys).size).toBe(51);
+  });
+
+  it('a survey sees every role', async () => {
+    const method = unique('apps');
+    await root.sys.auth.enable(method, { type: 'approle' });
+    for (const name of names) await root.write(`auth/${method}/role/${name}`, { token_ttl: 60 });
+    const { settings } = await surveyCluster(vault, { timeoutMs: 60_000 });
+    expect(settings.value?.appRoles.filter(({ path }) => path.startsWith(`auth/${method}/`))).toHaveLength(
+      names.length,
+    );
+  });
+});
+
+it('what limits a new token is obeyed, or refused in the wrong argument', async () => {
+  const { token } = root.auth;
+  const role = unique('narrow');
+  await token.roles.write(role, { allowed_policies: ['narrow'] });
+  expect((await token.createWrapped({}, { ttl: '1m', role })).creation_path).toBe(
+    `auth/token/create/${role}`,
+  );
+  await expect(token.create({ role } as never)).rejects.toMatchObject({ code: 'INVALID_INPUT' });
+  await expect(token.create({}, { policies: ['narrow'] } as never)).rejects.toMatchObject({
+    code: 'INVALID_INPUT',
+  });
+  await expect(token.createWrapped({}, {} as never)).rejects.toMatchObject({ code: 'INVALID_INPUT' });
 });
