@@ -4,7 +4,10 @@ import { credentialText, Secret } from '../core/secret.ts';
 import type { Call } from '../http/call.ts';
 import type { ResponseErrorFields } from '../http/error-from-response.ts';
 import { type ListOptions, listPages, listWhole } from '../http/list-keys.ts';
+import { refuseOptions } from '../http/protective-options.ts';
+import { uncached } from '../http/uncached.ts';
 import { wrapInfo } from '../http/wrap-info.ts';
+import { wrapping } from '../http/wrapping-options.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import { AuthMountMissingError } from './auth-mount-missing-error.ts';
 import { completeLogin, type MfaAnswer } from './mfa.ts';
@@ -69,7 +72,7 @@ export class AppRoleApi {
     const needs = ['auth.client_token'];
     let auth: AuthInfo;
     try {
-      const reply = await this.#requester.send({ ...call, route, needs, body, repeat: 'unsent' });
+      const reply = await this.#requester.send(uncached({ ...call, route, needs, body, repeat: 'unsent' }));
       auth = (reply.body as { auth: AuthInfo }).auth;
     } catch (error) {
       if (!isVaultError(error, 'PERMISSION_DENIED') || !(await this.#isMissing(call))) throw error;
@@ -92,12 +95,14 @@ export class AppRoleApi {
 
   /** Returns the names of all roles. Wire: `LIST /auth/{approle}/role`. Token: list. Retried: yes. */
   async listRoles(options: ListOptions = {}): Promise<readonly string[]> {
+    refuseOptions(options, 'wrapTtl');
     const { after, limit, ...rest } = options;
     const call = { ...rest, params: { approle: this.#mount } };
     return await listPages(
       this.#requester,
       query => this.#requester.request('LIST /auth/{+approle}/role', { ...call, query }),
       { after, limit },
+      'approle',
     );
   }
 
@@ -170,8 +175,7 @@ export class AppRoleApi {
     request: SecretIdRequest,
     options: CallOptions & { readonly ttl: string },
   ): Promise<WrapInfo> {
-    const { ttl, ...rest } = options;
-    const call = { ...this.#at(role, rest), body: request, wrapTtl: ttl };
+    const call = { ...this.#at(role, wrapping(options)), body: request };
     return wrapInfo(await this.#requester.request('POST /auth/{+approle}/role/{role}/secret-id', call));
   }
 
@@ -185,7 +189,7 @@ export class AppRoleApi {
     request: SecretIdRequest & { readonly secret_id: string },
     options?: CallOptions,
   ): Promise<SecretId> {
-    const call = { ...this.#at(role, options), body: request };
+    const call = { ...this.#at(role, options), needs: ['data'], body: request };
     return (await this.#requester.request('POST /auth/{+approle}/role/{role}/custom-secret-id', call)).data;
   }
 
@@ -197,6 +201,7 @@ export class AppRoleApi {
    * @throws {@link PermissionDeniedError} also if a policy's `pagination_limit` may hide some of them (OpenBao).
    */
   async listSecretIdAccessors(role: string, options?: CallOptions): Promise<readonly string[]> {
+    refuseOptions(options, 'wrapTtl');
     const call = this.#at(role, options);
     return await listWhole(this.#requester, query =>
       this.#requester.request('LIST /auth/{+approle}/role/{role}/secret-id', { ...call, query }),
@@ -213,6 +218,7 @@ export class AppRoleApi {
     secretId: string | Secret,
     options?: CallOptions,
   ): Promise<SecretIdInfo | undefined> {
+    refuseOptions(options, 'wrapTtl');
     const body = { secret_id: credentialText('secret_id', secretId) };
     const call = { ...this.#at(role, options), body, repeat: 'safe' } as const;
     return (await this.#requester.request('POST /auth/{+approle}/role/{role}/secret-id/lookup', call))?.data;
@@ -239,6 +245,7 @@ export class AppRoleApi {
     accessor: string,
     options?: CallOptions,
   ): Promise<SecretIdInfo | undefined> {
+    refuseOptions(options, 'wrapTtl');
     const route = 'POST /auth/{+approle}/role/{role}/secret-id-accessor/lookup';
     const call = {
       ...this.#at(role, options),

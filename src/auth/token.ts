@@ -1,10 +1,20 @@
 import type { Duration } from '../core/duration.ts';
-import type { AuthInfo, WrapInfo } from '../core/envelope.ts';
+import type { AuthEnvelope, AuthInfo, WrapInfo } from '../core/envelope.ts';
+import { InvalidInputError } from '../core/errors.ts';
 import { reveal, type Secret } from '../core/secret.ts';
 import { listKeys } from '../http/list-keys.ts';
+import { refuseMisplaced, refuseOptions } from '../http/protective-options.ts';
+import type { RequestOptions } from '../http/route.ts';
+import { uncached } from '../http/uncached.ts';
 import { wrapInfo } from '../http/wrap-info.ts';
+import { wrapping } from '../http/wrapping-options.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import type { TokenCreateRequest, TokenInfo, TokenRole, TokenRoleRequest } from './routes.ts';
+
+type CreateOptions = CallOptions & {
+  readonly role?: string | undefined;
+  readonly orphan?: boolean | undefined;
+};
 
 /** The token store, which creates, renews and revokes tokens: `vault.auth.token`. */
 export class TokenApi {
@@ -26,18 +36,8 @@ export class TokenApi {
    * Wire: `POST /auth/token/create`, `create-orphan` or `create/{role}`. Token: update. Retried: only when
    * nothing was sent. If the answer is lost, the token stays valid until its TTL ends.
    */
-  async create(
-    request: TokenCreateRequest = {},
-    options?: CallOptions & { readonly role?: string | undefined; readonly orphan?: boolean | undefined },
-  ): Promise<AuthInfo> {
-    const { role, orphan = false, ...rest } = options ?? {};
-    if (role !== undefined) {
-      const call = { ...rest, needs: ['auth.client_token'], params: { role }, body: request };
-      return (await this.#requester.request('POST /auth/token/create/{role}', call)).auth;
-    }
-    const route = orphan ? 'POST /auth/token/create-orphan' : 'POST /auth/token/create';
-    return (await this.#requester.request(route, { ...rest, needs: ['auth.client_token'], body: request }))
-      .auth;
+  async create(request: TokenCreateRequest = {}, options?: CreateOptions): Promise<AuthInfo> {
+    return (await this.#create(request, { ...options, needs: ['auth.client_token'] })).auth;
   }
 
   /**
@@ -47,12 +47,9 @@ export class TokenApi {
    */
   async createWrapped(
     request: TokenCreateRequest,
-    options: CallOptions & { readonly ttl: string },
+    options: CreateOptions & { readonly ttl: string },
   ): Promise<WrapInfo> {
-    const { ttl, ...rest } = options;
-    return wrapInfo(
-      await this.#requester.request('POST /auth/token/create', { ...rest, body: request, wrapTtl: ttl }),
-    );
+    return wrapInfo(await this.#create(request, wrapping(options)));
   }
 
   /**
@@ -170,7 +167,20 @@ export class TokenApi {
    * Wire: `LIST /auth/token/accessors`. Token: list and sudo. Retried: yes.
    */
   async accessors(options?: CallOptions): Promise<readonly string[]> {
+    refuseOptions(options, 'wrapTtl');
     return await listKeys(this.#requester.request('LIST /auth/token/accessors', options));
+  }
+
+  #create(body: TokenCreateRequest, options: CreateOptions & RequestOptions): Promise<AuthEnvelope> {
+    checkLimits(body, options);
+    const { role, orphan = false, ...rest } = options;
+    const call = uncached({ ...rest, body });
+    if (role !== undefined)
+      return this.#requester.request('POST /auth/token/create/{role}', { ...call, params: { role } });
+    return this.#requester.request(
+      orphan ? 'POST /auth/token/create-orphan' : 'POST /auth/token/create',
+      call,
+    );
   }
 
   async #renew(
@@ -180,7 +190,7 @@ export class TokenApi {
   ): Promise<AuthInfo> {
     const { increment, ...rest } = options ?? {};
     const call = { ...rest, route, needs: ['auth'], body: { ...which, increment }, repeat: 'safe' } as const;
-    return ((await this.#requester.send(call)).body as { auth: AuthInfo }).auth;
+    return ((await this.#requester.send(uncached(call))).body as { auth: AuthInfo }).auth;
   }
 }
 
@@ -194,6 +204,7 @@ export class TokenRolesApi {
 
   /** Returns the names of all token roles. Wire: `LIST /auth/token/roles`. Token: list. Retried: yes. */
   async list(options?: CallOptions): Promise<readonly string[]> {
+    refuseOptions(options, 'wrapTtl');
     return await listKeys(this.#requester.request('LIST /auth/token/roles', options));
   }
 
@@ -221,5 +232,14 @@ export class TokenRolesApi {
       params: { role },
       repeat: 'safe',
     });
+  }
+}
+
+/** In the wrong argument these would be ignored, and the new token would get more rights or time than was asked for. */
+function checkLimits(request: TokenCreateRequest, options: CreateOptions): void {
+  if (options.role === undefined) refuseMisplaced('request', request, 'role');
+  for (const name of ['policies', 'ttl', 'explicit_max_ttl', 'num_uses'] as const) {
+    if (Reflect.get(options, name) !== undefined && request?.[name] === undefined)
+      throw new InvalidInputError(`options.${name}`, 'has no effect here; pass it in the first argument');
   }
 }

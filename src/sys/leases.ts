@@ -1,4 +1,6 @@
 import type { Duration } from '../core/duration.ts';
+import { refuseOptions } from '../http/protective-options.ts';
+import { uncached } from '../http/uncached.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import type { LeaseInfo } from './routes.ts';
 
@@ -38,10 +40,11 @@ export class LeasesApi {
     leaseId: string,
     options?: CallOptions & { readonly increment?: Duration | undefined },
   ): Promise<RenewedLease> {
+    refuseOptions(options, 'wrapTtl');
     const { increment, ...rest } = options ?? {};
     const body = increment === undefined ? { lease_id: leaseId } : { lease_id: leaseId, increment };
     const reply = await this.#requester.request('POST /sys/leases/renew', {
-      ...rest,
+      ...uncached(rest),
       needs: ['lease_id'],
       body,
       repeat: 'safe',

@@ -1,4 +1,8 @@
+import { VaultError } from '../core/errors.ts';
+import { productOf } from '../core/product.ts';
+import { recordName } from '../http/record-name.ts';
 import type { CallOptions, Requester } from '../routes.ts';
+import { readHealth } from './health.ts';
 import type { Policy, PolicyRequest } from './routes.ts';
 
 /** `vault.sys.policies`: ACL policies. Names are case-insensitive and stored in lower case. */
@@ -31,14 +35,15 @@ export class PoliciesApi {
       await this.#requester.request('GET /sys/policies/acl/{+name}', {
         ...options,
         needs: ['data'],
-        params: { name },
+        params: { name: recordName(name) },
       })
     ).data;
   }
 
   /**
    * Creates or replaces a policy, written in HCL or JSON. On OpenBao, `cas` writes only if nobody else did in
-   * between; Vault ignores it.
+   * between. Vault would ignore `cas`, `cas_required`, `expiration` and `ttl`, so there they are refused with
+   * `UNSUPPORTED_BY_SERVER`.
    *
    * @example
    * ```ts
@@ -48,16 +53,18 @@ export class PoliciesApi {
    * await vault.sys.policies.write('app', 'path "secret/data/app/*" { capabilities = ["read"] }');
    * ```
    *
-   * Wire: `POST /sys/policies/acl/{name}`. Token: update. Retried: yes, unless `cas` is given.
+   * Wire: `POST /sys/policies/acl/{name}`; `GET /sys/health` first for those fields. Token: update.
+   * Retried: yes, unless `cas` is given.
    *
    * @throws {@link InvalidRequestError} with the message of the parser, or with the code `CHECK_AND_SET_FAILED`.
    */
   async write(name: string, request: PolicyRequest | string, options?: CallOptions): Promise<void> {
     const body = typeof request === 'string' ? { policy: request } : request;
+    await this.#expectObeyed(body, options);
     const repeat = body.cas === undefined ? 'safe' : 'unsent';
     await this.#requester.request('POST /sys/policies/acl/{+name}', {
       ...options,
-      params: { name },
+      params: { name: recordName(name) },
       body,
       repeat,
     });
@@ -71,8 +78,22 @@ export class PoliciesApi {
   async delete(name: string, options?: CallOptions): Promise<void> {
     await this.#requester.request('DELETE /sys/policies/acl/{+name}', {
       ...options,
-      params: { name },
+      params: { name: recordName(name) },
       repeat: 'safe',
     });
+  }
+
+  async #expectObeyed(body: PolicyRequest, { signal, timeoutMs }: CallOptions = {}): Promise<void> {
+    const field =
+      body.cas === undefined
+        ? (['cas_required', 'expiration', 'ttl'] as const).find(name => body[name])
+        : 'cas';
+    if (field === undefined) return;
+    const health = await readHealth(this.#requester, { signal, timeoutMs });
+    if (productOf(health) === 'openbao') return;
+    throw new VaultError(
+      'UNSUPPORTED_BY_SERVER',
+      `policies.write: Vault ignores "${field}", so nothing was written; leave it out to write without that protection`,
+    );
   }
 }

@@ -2,6 +2,7 @@ import { checkStorable } from '../core/check-storable.ts';
 import type { Envelope, WrapInfo } from '../core/envelope.ts';
 import { reveal, type Secret } from '../core/secret.ts';
 import { wrapInfo } from '../http/wrap-info.ts';
+import { wrapping } from '../http/wrapping-options.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import type { WrapLookup } from './routes.ts';
 
@@ -27,10 +28,9 @@ export class WrappingApi {
     data: Readonly<Record<string, unknown>>,
     options: CallOptions & { readonly ttl: string },
   ): Promise<WrapInfo> {
-    const { ttl, ...rest } = options;
     checkStorable('data', data, false);
     return wrapInfo(
-      await this.#requester.request('POST /sys/wrapping/wrap', { ...rest, body: data, wrapTtl: ttl }),
+      await this.#requester.request('POST /sys/wrapping/wrap', { ...wrapping(options), body: data }),
     );
   }
 

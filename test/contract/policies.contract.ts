@@ -46,6 +46,15 @@ describe('policies', () => {
     expect((await subject.root.sys.policies.read(name)).name).toBe(name.toLowerCase());
   });
 
+  it('are not reached by their name with a slash, which is how a list shows a folder of policies', async () => {
+    const { policies } = subject.root.sys;
+    const name = unique('team');
+    await policies.write(name, '# kept');
+    await expect(policies.delete(`${name}/`)).rejects.toMatchObject({ code: 'INVALID_INPUT' });
+    await expect(policies.write(`/${name}`, '# replaced')).rejects.toMatchObject({ code: 'INVALID_INPUT' });
+    expect((await policies.read(name)).policy).toBe('# kept');
+  });
+
   it('may be JSON', async () => {
     const text = JSON.stringify({ path: { 'secret/*': { capabilities: ['list'] } } });
     const limited = await holding(text);
@@ -93,12 +102,19 @@ describe('policies', () => {
     expect((await refusal('INVALID_REQUEST', update)).errors).toEqual(['cannot update "root" policy']);
   });
 
-  it('are checked and set by version where the server has versions', async () => {
+  it('are checked and set by version where the server has versions, and not written unchecked elsewhere', async () => {
     const { policies } = subject.root.sys;
     const name = unique('policy');
     const policy = 'path "a" { capabilities = ["read"] }';
-    await policies.write(name, { policy, cas: -1 });
-    const again = policies.write(name, { policy, cas: 9 }).then(
+    if (versioned) await policies.write(name, { policy, cas: -1 });
+    else {
+      for (const ignored of [{ cas: -1 }, { cas_required: true }, { ttl: '1h' }])
+        await expect(policies.write(name, { policy, ...ignored })).rejects.toMatchObject({
+          code: 'UNSUPPORTED_BY_SERVER',
+        });
+      await refusal('NOT_FOUND', policies.read(name));
+    }
+    const again = subject.root.write(`sys/policies/acl/${name}`, { policy, cas: 9 }).then(
       () => 'written',
       () => 'refused',
     );

@@ -1,5 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest';
+import { TokenApi } from '../../src/auth/token.ts';
 import { isVaultError } from '../../src/core/errors.ts';
+import type { Requester } from '../../src/routes.ts';
 import { failure, refusal } from './refusal.ts';
 import { type ReadySubject, sharedNode, unique } from './shared.ts';
 
@@ -99,20 +101,23 @@ describe('a wrapped answer', () => {
     await refusal('WRAPPING_TOKEN_INVALID', subject.vault.sys.wrapping.unwrap('canary-no-such-token'));
   });
 
-  it('is refused when the time is not a duration', async () => {
-    const error = await refusal('INVALID_REQUEST', subject.root.sys.wrapping.wrap({ n: 1 }, { ttl: 'zz' }));
-    expect(error.message).toBe(
-      'POST /sys/wrapping/wrap: 400 error parsing X-Vault-Wrap-TTL header: time: invalid duration "zz"',
-    );
+  it.each([
+    ['zz', 'error parsing X-Vault-Wrap-TTL header: time: invalid duration "zz"'],
+    ['0', 'endpoint requires response wrapping to be used'],
+  ])('is refused for the time %j, by the client and by the server', async (ttl, reason) => {
+    const { root } = subject;
+    expect((await failure(root.auth.token.createWrapped({}, { ttl }))).code).toBe('INVALID_INPUT');
+    const call = { route: 'POST /sys/wrapping/wrap', body: { n: 1 }, headers: { 'X-Vault-Wrap-TTL': ttl } };
+    expect((await refusal('INVALID_REQUEST', root.send(call))).errors).toEqual([reason]);
   });
 
   it('is missed when the server did not wrap', async () => {
     const { root } = subject;
-    const error = await failure(root.auth.token.createWrapped({ ttl: '1m' }, { ttl: '0' }));
+    // Like a proxy that removes the header.
+    const request = (route: 'POST /auth/token/create') => root.request(route, { body: { ttl: '1m' } });
+    const error = await failure(new TokenApi({ request } as Requester).createWrapped({}, { ttl: '1m' }));
     expect(error.code).toBe('PROTOCOL');
     expect(error.message).toBe('the answer was requested wrapped but arrived unwrapped, and was discarded');
-    const wrap = await refusal('INVALID_REQUEST', root.sys.wrapping.wrap({ n: 1 }, { ttl: '0' }));
-    expect(wrap.errors).toEqual(['endpoint requires response wrapping to be used']);
   });
 
   it('is not made of an error or of nothing', async () => {
