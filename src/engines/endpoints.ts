@@ -2,6 +2,7 @@ import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import type { Envelope, KeyList } from '../core/envelope.ts';
 import type { Call } from '../http/call.ts';
 import { type ListOptions, listKeys, listPages } from '../http/list-keys.ts';
+import { refuseOptions } from '../http/protective-options.ts';
 import type { Requester } from '../routes.ts';
 
 type Parts = Omit<Call, 'route'>;
@@ -21,7 +22,8 @@ export class Endpoints {
   async send<Data>(
     route: string,
     parts: Parts = {},
-  ): Promise<Partial<Envelope<Data | null>> & { readonly status: number }> {
+  ): Promise<Partial<Envelope<Data | null>> & { readonly status: number; readonly errors?: unknown }> {
+    refuseOptions(parts, 'wrapTtl');
     const { status, body } = await this.#vault.send({
       ...parts,
       route,
@@ -41,9 +43,9 @@ export class Endpoints {
     return data[name] as Value;
   }
 
-  /** Sends a write or a delete that ends in the same state when it is repeated. */
+  /** Sends a write or a delete that ends in the same state when it is repeated. It returns nothing to wrap. */
   async set(route: string, parts?: Parts): Promise<void> {
-    await this.send(route, { ...parts, repeat: 'safe' });
+    await this.send(route, { ...parts, wrapTtl: undefined, repeat: 'safe' });
   }
 
   /** Returns the names of a list without pages; `[]` if there are none. */
@@ -53,7 +55,7 @@ export class Endpoints {
 
   /** Returns all names of a list that OpenBao may cut into pages. */
   listPages(route: string, options?: ListOptions): Promise<readonly string[]> {
-    return listPages(this.#vault, query => this.#keys(route, { ...options, query }), options);
+    return listPages(this.#vault, query => this.#keys(route, { ...options, query }), options, route);
   }
 
   async #keys(route: string, parts?: Parts): Promise<Envelope<KeyList>> {

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { api } from '../../src/api/index.ts';
 import { identity } from '../../src/engines/identity/index.ts';
 import { refusal } from './refusal.ts';
 import { sharedNode, unique } from './shared.ts';
@@ -56,7 +57,7 @@ it('an external group is found by its alias', async () => {
   expect(await groups.write(group, { policies: ['a'] })).toMatchObject({ type: 'external', alias: { id } });
   expect((await groups.lookup(alias))?.id).toBe(group.id);
   const other = await groups.write(unique('outside'), { type: 'external' });
-  expect(await groupAliases.write({ ...alias, canonical_id: other.id })).toBe(id);
+  await groupAliases.update(id, { ...alias, canonical_id: other.id });
   expect((await groups.lookup(alias))?.id).toBe(other.id);
   await groupAliases.update(id, { ...alias, canonical_id: other.id, name: 'ops' });
   expect((await groupAliases.read(id)).name).toBe('ops');
@@ -70,4 +71,44 @@ it('merged entities hand over their aliases', async () => {
   await entityAliases.write({ ...alias, canonical_id: old.id });
   await identity(root).mergeEntities({ from_entity_ids: [old.id], to_entity_id: kept.id });
   expect(await entities.lookup(alias)).toMatchObject({ id: kept.id, merged_entity_ids: [old.id] });
+});
+
+it.each([
+  ['entities', 'entity'],
+  ['groups', 'group'],
+] as const)('a name with a slash at one end does not reach other %s', async (kind, path) => {
+  const { root } = await sharedNode();
+  const records = identity(root)[kind];
+  const plain = await records.write(unique('admins'), { policies: ['operate'] });
+  for (const name of [`/${plain.name}`, `${plain.name}/`]) {
+    const { data } = await root.write<{ id: string }>(`identity/${path}`, { name });
+    await expect(records.write(name, { policies: ['blog'] })).rejects.toMatchObject({
+      code: 'INVALID_INPUT',
+    });
+    await expect(records.delete(name)).rejects.toMatchObject({ code: 'INVALID_INPUT' });
+    await expect(api(root, 'identity').delete(`${path}/name/{+name}`, { name })).rejects.toMatchObject({
+      code: 'INVALID_INPUT',
+    });
+    await expect(records.read(name)).rejects.toThrow('pass { id }');
+    expect((await records.read(data)).name).toBe(name);
+  }
+  expect((await records.read(plain)).policies).toEqual(['operate']);
+});
+
+it('a group keeps its one alias, unless that is updated or its auth method is gone', async () => {
+  const { root, groups, groupAliases, alias } = await setUp();
+  const { alias: second } = await setUp();
+  const ops = await groups.write(unique('ops'), { type: 'external' });
+  const dev = await groups.write(unique('dev'), { type: 'external' });
+  const first = { ...alias, canonical_id: ops.id };
+  const id = await groupAliases.write(first);
+  for (const change of [second, { name: 'contractors' }, { canonical_id: dev.id }])
+    await expect(groupAliases.write({ ...first, ...change })).rejects.toThrow(`groupAliases.update("${id}"`);
+  expect(await groupAliases.write(first)).toBe(id);
+
+  await groupAliases.update(id, { ...first, ...second });
+  expect((await groups.lookup(second))?.id).toBe(ops.id);
+  await root.sys.auth.disable((await groupAliases.read(id)).mount_path?.replace('auth/', '') ?? '');
+  await groupAliases.write(first);
+  expect((await groups.lookup(first))?.id).toBe(ops.id);
 });

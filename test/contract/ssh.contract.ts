@@ -1,11 +1,14 @@
-import { expect, it, vi } from 'vitest';
+import { beforeEach, expect, it, vi } from 'vitest';
 import { type SshCaRequest, ssh } from '../../src/engines/ssh/index.ts';
 import { workshop } from '../certificates/tools.ts';
+import { needsProgram } from '../needs-program.ts';
 import { failure, refusal } from './refusal.ts';
 import { sharedNode, unique } from './shared.ts';
 
 // RSA keys and other programs take seconds on a busy machine.
 vi.setConfig({ testTimeout: 120_000 });
+
+beforeEach(context => needsProgram(context, 'ssh-keygen'));
 
 async function setUp(authority: SshCaRequest, keyType: string) {
   const { root } = await sharedNode();

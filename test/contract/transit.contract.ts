@@ -208,3 +208,28 @@ describe('transit batches', () => {
     expect((await refusal('INVALID_REQUEST', collect(results))).message).toContain('key not found');
   });
 });
+
+describe('an item for which servers fail the whole batch goes to onError alone', () => {
+  it('if it is a damaged ciphertext of an RSA key', async () => {
+    const key = await newKey({ type: 'rsa-2048' });
+    const good = await values(engine.encryptMany(key, ['a', 'b', 'c']));
+    const items = [...good.slice(0, 2), 'vault:v1:YWJj', ...good.slice(2)];
+    const failed: string[] = [];
+    const again = await values(
+      engine.rewrapMany(key, items, { onError: error => failed.push(error.message) }),
+    );
+    expect(await texts(engine.decryptMany(key, again))).toEqual(['a', 'b', 'c']);
+    expect(failed).toEqual([expect.stringContaining('items[2]: failed to RSA decrypt')]);
+  });
+
+  it('if it lacks the context of a derived key', async () => {
+    const key = await newKey({ derived: true });
+    const items = ['a', undefined, '', 'b'].map(context => ({ plaintext: 'x', context }));
+    const failed: unknown[] = [];
+    const results = await collect(
+      engine.encryptMany(key, items, { onError: (_, item) => failed.push(item) }),
+    );
+    expect(results.map(({ item }) => item.context)).toEqual(['a', 'b']);
+    expect(failed).toEqual(items.slice(1, 3));
+  });
+});

@@ -18,7 +18,7 @@ const vault = new VaultClient({ address: 'http://127.0.0.1', transport });
 const from = { mount: 'secret', path: 'a' };
 
 it.each<[string, () => unknown]>([
-  ['vault', () => transit({ vault } as never)],
+  ['vault', () => transit({} as never)],
   ['name', () => transit(vault).encrypt('a/b', 'a')],
   ['plaintext', () => transit(vault).encrypt('k', '\ud800')],
   ['associatedData', () => transit(vault).encrypt('k', 'a', { associatedData: 'b' } as never)],

@@ -1,4 +1,6 @@
 import { checkInteger } from '../../core/check-number.ts';
+import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
+import { refuseOptions } from '../../http/protective-options.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { asFolder, type WalkOptions, walkFolders } from '../../secrets/kv/walk-folders.ts';
 import { LeasesApi } from '../../sys/leases.ts';
@@ -23,7 +25,7 @@ export interface IrrevocableOptions extends CallOptions {
  * console.log(await leases(vault).count('auth/approle'));
  * ```
  */
-export function leases(vault: Requester): Leases {
+export function leases(vault: ClientOrSession<Requester>): Leases {
   return new Leases(vault);
 }
 
@@ -31,8 +33,8 @@ export function leases(vault: Requester): Leases {
 export class Leases extends LeasesApi {
   readonly #endpoints: Endpoints;
 
-  constructor(vault: Requester) {
-    super(vault);
+  constructor(vault: ClientOrSession<Requester>) {
+    super(clientOf(vault));
     this.#endpoints = new Endpoints(vault);
   }
 
@@ -104,6 +106,7 @@ export class Leases extends LeasesApi {
   }
 
   #walk(start: string, options: WalkOptions = {}): AsyncIterable<string> {
+    refuseOptions(options, 'wrapTtl');
     return walkFolders(asFolder('prefix', start), options, (prefix, call) =>
       this.#endpoints.list(prefix === '' ? 'LIST /sys/leases/lookup' : 'LIST /sys/leases/lookup/{+prefix}', {
         ...call,

@@ -1,3 +1,4 @@
+import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { pollUntil } from '../../core/poll.ts';
 import { credentialText, Secret } from '../../core/secret.ts';
 import { ResponseError, UnsupportedByServerError } from '../../http/error-from-response.ts';
@@ -30,7 +31,7 @@ export interface Namespace {
  * await namespaces(vault.withNamespace(path)).create('staging');
  * ```
  */
-export function namespaces(vault: LeaderReader): Namespaces {
+export function namespaces(vault: ClientOrSession<LeaderReader>): Namespaces {
   return new Namespaces(vault);
 }
 
@@ -39,9 +40,9 @@ export class Namespaces {
   readonly #endpoints: Endpoints;
   readonly #vault: LeaderReader;
 
-  constructor(vault: LeaderReader) {
+  constructor(vault: ClientOrSession<LeaderReader>) {
     this.#endpoints = new Endpoints(vault);
-    this.#vault = vault;
+    this.#vault = clientOf(vault);
   }
 
   /**

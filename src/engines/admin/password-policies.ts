@@ -1,4 +1,5 @@
 import { checkInteger } from '../../core/check-number.ts';
+import type { ClientOrSession } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { Secret } from '../../core/secret.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
@@ -20,7 +21,7 @@ export interface PasswordRules {
  * const pin = await passwordPolicies(vault).generate('pin');
  * ```
  */
-export function passwordPolicies(vault: Requester): PasswordPolicies {
+export function passwordPolicies(vault: ClientOrSession<Requester>): PasswordPolicies {
   return new PasswordPolicies(vault);
 }
 
@@ -28,7 +29,7 @@ export function passwordPolicies(vault: Requester): PasswordPolicies {
 export class PasswordPolicies {
   readonly #endpoints: Endpoints;
 
-  constructor(vault: Requester) {
+  constructor(vault: ClientOrSession<Requester>) {
     this.#endpoints = new Endpoints(vault);
   }
 

@@ -1,5 +1,7 @@
+import type { ClientOrSession } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import type { Secret } from '../../core/secret.ts';
+import { recordName } from '../../http/record-name.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { Endpoints } from '../endpoints.ts';
 
@@ -32,7 +34,7 @@ export interface PluginInfo extends Omit<PluginSummary, 'type'> {
 }
 
 /** Returns the methods for the plugin catalog: the engines, auth methods and database drivers that a server can run. */
-export function plugins(vault: Requester): Plugins {
+export function plugins(vault: ClientOrSession<Requester>): Plugins {
   return new Plugins(vault);
 }
 
@@ -40,7 +42,7 @@ export function plugins(vault: Requester): Plugins {
 export class Plugins {
   readonly #endpoints: Endpoints;
 
-  constructor(vault: Requester) {
+  constructor(vault: ClientOrSession<Requester>) {
     this.#endpoints = new Endpoints(vault);
   }
 
@@ -96,5 +98,5 @@ export class Plugins {
 function paramsOf(plugin: PluginRef): Readonly<Record<string, string>> {
   if (!['auth', 'database', 'secret'].includes(plugin?.type))
     throw new InvalidInputError('type', 'must be "auth", "database" or "secret"');
-  return { type: plugin.type, name: plugin.name };
+  return { type: plugin.type, name: recordName(plugin.name) };
 }

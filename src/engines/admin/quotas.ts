@@ -1,4 +1,5 @@
 import { checkNumber } from '../../core/check-number.ts';
+import type { ClientOrSession } from '../../core/client-of.ts';
 import { type Duration, durationMs } from '../../core/duration.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
@@ -49,7 +50,7 @@ export interface QuotaConfig {
  * await quotas(vault).writeRateLimit('logins', { path: 'auth/approle', rate: 100, interval: '1m' });
  * ```
  */
-export function quotas(vault: Requester): Quotas {
+export function quotas(vault: ClientOrSession<Requester>): Quotas {
   return new Quotas(vault);
 }
 
@@ -57,7 +58,7 @@ export function quotas(vault: Requester): Quotas {
 export class Quotas {
   readonly #endpoints: Endpoints;
 
-  constructor(vault: Requester) {
+  constructor(vault: ClientOrSession<Requester>) {
     this.#endpoints = new Endpoints(vault);
   }
 

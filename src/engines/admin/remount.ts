@@ -1,3 +1,4 @@
+import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
 import type { LeaderReader } from '../../secrets/leader-reader.ts';
@@ -23,15 +24,16 @@ export interface RemountOptions extends BackgroundWorkOptions {
  * await remount(vault, { from: 'secret', to: 'teams/payments' });
  * ```
  */
-export async function remount(vault: LeaderReader, options: RemountOptions): Promise<void> {
+export async function remount(vault: ClientOrSession<LeaderReader>, options: RemountOptions): Promise<void> {
+  const client = clientOf(vault);
   const body = { from: options?.from, to: options?.to };
   for (const [name, path] of Object.entries(body)) {
     if (typeof path !== 'string' || path === '')
       throw new InvalidInputError(name, 'must be a path such as "secret" or "auth/approle"');
   }
   // Only the active node knows the status, and only in its memory.
-  const endpoints = new Endpoints(vault.withReads('leader'));
-  const polling = pollOptions(vault.clock, 'remount', options);
+  const endpoints = new Endpoints(client.withReads('leader'));
+  const polling = pollOptions(client.clock, 'remount', options);
   const id = await endpoints.field('migration_id', 'POST /sys/remount', { body, signal: options.signal });
   const status = await pollUntil(
     signal => readStatus(endpoints, id, signal),

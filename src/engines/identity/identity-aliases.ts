@@ -1,3 +1,4 @@
+import { InvalidInputError } from '../../core/errors.ts';
 import { credentialText } from '../../core/secret.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { Endpoints } from '../endpoints.ts';
@@ -7,18 +8,21 @@ import type { Entity, Group, GroupAliasRequest, IdentityAlias } from './identity
 /** `identity(vault).entityAliases` and `.groupAliases`. In the routes, `{kind}` is `entity` or `group`. */
 export class IdentityAliases<Request extends GroupAliasRequest> {
   readonly #endpoints: Endpoints;
-  readonly #path: string;
+  readonly #kind: 'entity' | 'group';
   readonly #owners: IdentityRecords<Entity | Group, never>;
 
   constructor(endpoints: Endpoints, kind: 'entity' | 'group') {
     this.#endpoints = endpoints;
-    this.#path = `/identity/${kind}-alias`;
+    this.#kind = kind;
     this.#owners = new IdentityRecords(endpoints, kind);
   }
 
   /**
-   * Links a name at an auth method to an entity or group, and returns the id of the alias. If the alias exists, for
-   * example from an earlier login, it is moved there.
+   * Links a name at an auth method to an entity or group, and returns the id of the alias. If an entity's alias
+   * exists, for example from an earlier login, it is moved there.
+   *
+   * A group has only one alias. A write that would replace it, or take it from another group, throws `INVALID_INPUT`. Use
+   * {@link update} for that.
    *
    * Wire: `POST /identity/lookup/{kind}`, then `POST /identity/{kind}-alias` or {@link update}. Token: update.
    * Retried: a new alias only if nothing was sent; calling this again is safe.
@@ -29,29 +33,64 @@ export class IdentityAliases<Request extends GroupAliasRequest> {
     const owner = await this.#owners.lookup(request, options);
     const aliases = owner === undefined ? [] : 'aliases' in owner ? owner.aliases : [owner.alias];
     const id = aliases.find(alias => alias.mount_accessor === request.mount_accessor)?.id;
+    if (this.#kind === 'group' && owner?.id !== request.canonical_id) {
+      if (owner !== undefined) throw taken('name', `is the alias of the group "${owner.name}"`, id);
+      await this.#expectNoAlias(request.canonical_id, options);
+    }
     if (id === undefined)
-      return await this.#endpoints.field('id', `POST ${this.#path}`, { ...options, body: request });
+      return await this.#endpoints.field('id', `POST /identity/${this.#kind}-alias`, {
+        ...options,
+        body: request,
+      });
     await this.update(id, request, options);
     return id;
   }
 
   /** Changes the name, auth method or owner. Wire: `POST /identity/{kind}-alias/id/{id}`. Token: update. Retried: yes. */
   update(id: string, request: Request, options?: CallOptions): Promise<void> {
-    return this.#endpoints.set(`POST ${this.#path}/id/{id}`, { ...options, params: { id }, body: request });
+    return this.#endpoints.set(`POST /identity/${this.#kind}-alias/id/{id}`, {
+      ...options,
+      params: { id },
+      body: request,
+    });
   }
 
   /** Returns an alias, or throws `NOT_FOUND`. Wire: `GET /identity/{kind}-alias/id/{id}`. Token: read. Retried: yes. */
   read(id: string, options?: CallOptions): Promise<IdentityAlias> {
-    return this.#endpoints.data(`GET ${this.#path}/id/{id}`, { ...options, params: { id } });
+    return this.#endpoints.data(`GET /identity/${this.#kind}-alias/id/{id}`, { ...options, params: { id } });
   }
 
   /** Returns the ids of all aliases. Wire: `LIST /identity/{kind}-alias/id`. Token: list. Retried: yes. */
   list(options?: CallOptions): Promise<readonly string[]> {
-    return this.#endpoints.list(`LIST ${this.#path}/id`, options);
+    return this.#endpoints.list(`LIST /identity/${this.#kind}-alias/id`, options);
   }
 
   /** Removes an alias and keeps its owner. Wire: `DELETE /identity/{kind}-alias/id/{id}`. Token: delete. Retried: yes. */
   delete(id: string, options?: CallOptions): Promise<void> {
-    return this.#endpoints.set(`DELETE ${this.#path}/id/{id}`, { ...options, params: { id } });
+    return this.#endpoints.set(`DELETE /identity/${this.#kind}-alias/id/{id}`, {
+      ...options,
+      params: { id },
+    });
   }
+
+  /** Servers silently drop the alias that a group had. A lookup needs no other permission than `write` has. */
+  async #expectNoAlias(id: string, options: CallOptions | undefined): Promise<void> {
+    const call = { ...options, body: { id }, repeat: 'safe' } as const;
+    const { data } = await this.#endpoints.send<Group>('POST /identity/lookup/group', call);
+    // Nobody logs in through an alias whose auth method is gone.
+    if (!data?.alias?.mount_path) return;
+    const { name, mount_path } = data.alias;
+    throw taken(
+      'canonical_id',
+      `a group has only one alias, and "${data.name}" has "${name}" at ${mount_path}`,
+      data.alias.id,
+    );
+  }
+}
+
+function taken(where: string, problem: string, aliasId: string | undefined): InvalidInputError {
+  return new InvalidInputError(
+    where,
+    `${problem}. To keep both, make external groups members of an internal one. To replace it, call groupAliases.update("${aliasId}", …)`,
+  );
 }

@@ -1,3 +1,5 @@
+import { refuseOptions } from '../../http/protective-options.ts';
+import { recordName } from '../../http/record-name.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { Endpoints } from '../endpoints.ts';
 import type { AliasName, IdentityRef } from './identity-types.ts';
@@ -19,15 +21,20 @@ export class IdentityRecords<Stored, Request> {
    * Wire: `POST /identity/{kind}/name/{name}` or `…/id/{id}`, then `GET`. Token: update and read. Retried: yes.
    */
   async write(ref: IdentityRef, request?: Request, options?: CallOptions): Promise<Stored> {
-    const { path, params } = this.#at(ref);
-    await this.#endpoints.set(`POST ${path}`, { ...options, params, body: request ?? {} });
+    refuseOptions(options, 'wrapTtl');
+    const { by, params } = this.#at(ref);
+    await this.#endpoints.set(`POST /identity/${this.#kind}/${by}`, {
+      ...options,
+      params,
+      body: request ?? {},
+    });
     return await this.read(ref, options);
   }
 
   /** Returns a record, or throws `NOT_FOUND`. Wire: `GET /identity/{kind}/name/{name}` or `…/id/{id}`. Token: read. Retried: yes. */
-  read(ref: IdentityRef, options?: CallOptions): Promise<Stored> {
-    const { path, params } = this.#at(ref);
-    return this.#endpoints.data(`GET ${path}`, { ...options, params });
+  async read(ref: IdentityRef, options?: CallOptions): Promise<Stored> {
+    const { by, params } = this.#at(ref);
+    return await this.#endpoints.data(`GET /identity/${this.#kind}/${by}`, { ...options, params });
   }
 
   /** Changes the name and keeps the id. Wire: `POST /identity/{kind}/id/{id}`. Token: update. Retried: yes. */
@@ -60,14 +67,17 @@ export class IdentityRecords<Stored, Request> {
    *
    * Wire: `DELETE /identity/{kind}/name/{name}` or `…/id/{id}`. Token: delete. Retried: yes.
    */
-  delete(ref: IdentityRef, options?: CallOptions): Promise<void> {
-    const { path, params } = this.#at(ref);
-    return this.#endpoints.set(`DELETE ${path}`, { ...options, params });
+  async delete(ref: IdentityRef, options?: CallOptions): Promise<void> {
+    const { by, params } = this.#at(ref);
+    await this.#endpoints.set(`DELETE /identity/${this.#kind}/${by}`, { ...options, params });
   }
 
-  #at(ref: IdentityRef): { readonly path: string; readonly params: Readonly<Record<string, string>> } {
+  #at(ref: IdentityRef): { readonly by: string; readonly params: Readonly<Record<string, string>> } {
     return typeof ref === 'object' && ref !== null
-      ? { path: `/identity/${this.#kind}/id/{id}`, params: { id: ref.id } }
-      : { path: `/identity/${this.#kind}/name/{+name}`, params: { name: ref } };
+      ? { by: 'id/{id}', params: { id: ref.id } }
+      : {
+          by: 'name/{+name}',
+          params: { name: recordName(ref, 'name', 'pass { id } instead') },
+        };
   }
 }

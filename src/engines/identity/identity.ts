@@ -1,3 +1,4 @@
+import type { ClientOrSession } from '../../core/client-of.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { Endpoints } from '../endpoints.ts';
 import { IdentityAliases } from './identity-aliases.ts';
@@ -22,7 +23,7 @@ import type {
  * await groups.write('operators', { policies: ['operate'], member_entity_ids: [ada.id] });
  * ```
  */
-export function identity(vault: Requester): Identity {
+export function identity(vault: ClientOrSession<Requester>): Identity {
   return new Identity(vault);
 }
 
@@ -34,7 +35,7 @@ export class Identity {
   readonly entityAliases: IdentityAliases<EntityAliasRequest>;
   readonly groupAliases: IdentityAliases<GroupAliasRequest>;
 
-  constructor(vault: Requester) {
+  constructor(vault: ClientOrSession<Requester>) {
     this.#endpoints = new Endpoints(vault);
     this.entities = new IdentityRecords(this.#endpoints, 'entity');
     this.groups = new IdentityRecords(this.#endpoints, 'group');

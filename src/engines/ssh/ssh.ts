@@ -1,3 +1,4 @@
+import type { ClientOrSession } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { Endpoints } from '../endpoints.ts';
@@ -12,7 +13,7 @@ import type { SshCaRequest, SshCertificate, SshRole, SshRoleInput, SshSignReques
  * const { signed_key } = await ssh(vault).sign('ops', { public_key: 'ssh-ed25519 AAAA…', valid_principals: ['ada'] });
  * ```
  */
-export function ssh(vault: Requester, mount = 'ssh'): Ssh {
+export function ssh(vault: ClientOrSession<Requester>, mount = 'ssh'): Ssh {
   return new Ssh(vault, mount);
 }
 
@@ -20,7 +21,7 @@ export function ssh(vault: Requester, mount = 'ssh'): Ssh {
 export class Ssh {
   readonly #endpoints: Endpoints;
 
-  constructor(vault: Requester, mount: string) {
+  constructor(vault: ClientOrSession<Requester>, mount: string) {
     this.#endpoints = new Endpoints(vault, { ssh: mount });
   }
 

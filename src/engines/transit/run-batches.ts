@@ -2,13 +2,13 @@ import { checkInteger } from '../../core/check-number.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { abortedError } from '../../core/on-abort.ts';
-import type { Call } from '../../http/call.ts';
 import type { CallOptions } from '../../routes.ts';
 import { mapInOrder } from '../../secrets/map-in-order.ts';
 import type { Endpoints } from '../endpoints.ts';
 import { cutBatches } from './cut-batches.ts';
 import { encodeItem, encodeOptions, type Fields } from './encode-fields.ts';
 import type { Operation } from './operations.ts';
+import { sendBatch } from './send-batch.ts';
 import type { TransitBatchOptions, TransitItems, TransitResults } from './transit-types.ts';
 
 /** Sends any number of items in batches, and yields their results in order. */
@@ -39,7 +39,7 @@ export async function* runBatches<Item, Value>(
     const sendable = batch.flatMap(({ fields }) => (fields ? [fields] : []));
     return {
       batch,
-      results: await sendInParts(endpoints, { route, params: { name }, body, signal, timeoutMs }, sendable),
+      results: await sendBatch(endpoints, { route, params: { name }, body, signal, timeoutMs }, sendable),
     };
   });
   let [done, failed] = [0, 0];
@@ -78,54 +78,4 @@ function refusalOf(result: Fields | undefined, where: string): VaultError | unde
       { cause: reason },
     );
   return reason ? new VaultError('INVALID_REQUEST', `${where}: ${reason}`) : undefined;
-}
-
-type BatchCall = Call & { readonly body: Fields };
-
-/** Halves a batch until it fits through a server or proxy with lower limits. */
-async function sendInParts(
-  endpoints: Endpoints,
-  call: BatchCall,
-  items: readonly Fields[],
-): Promise<readonly Fields[]> {
-  if (items.length === 0) return [];
-  try {
-    return await sendBatch(endpoints, call, items, [400, 500]);
-  } catch (error) {
-    if (!isVaultError(error, 'PAYLOAD_TOO_LARGE')) throw error;
-    if (items.length === 1) return [{ error }];
-    const half = items.length >> 1;
-    const first = await sendInParts(endpoints, call, items.slice(0, half));
-    return [...first, ...(await sendInParts(endpoints, call, items.slice(half)))];
-  }
-}
-
-/**
- * One bad item turns the status into 400 or 500, with all results in the body. Without results the request itself failed:
- * it is sent again without accepting that status, so that the client retries and reports it like any other.
- */
-async function sendBatch(
-  endpoints: Endpoints,
-  call: BatchCall,
-  items: readonly Fields[],
-  accepted: readonly number[],
-): Promise<readonly Fields[]> {
-  const { status, data } = await endpoints.send<{ batch_results?: readonly Fields[] }>(call.route, {
-    ...call,
-    body: { ...call.body, batch_input: items },
-    repeat: 'safe',
-    accept: status => accepted.includes(status),
-  });
-  if (data?.batch_results?.length === items.length) return data.batch_results;
-  if (accepted.includes(status))
-    return await sendBatch(
-      endpoints,
-      call,
-      items,
-      accepted.filter(other => other !== status),
-    );
-  throw new VaultError(
-    'PROTOCOL',
-    `${call.route}: the answer does not have one result for each of ${items.length} items`,
-  );
 }

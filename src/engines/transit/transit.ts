@@ -1,3 +1,4 @@
+import type { ClientOrSession } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { Endpoints } from '../endpoints.ts';
@@ -32,7 +33,7 @@ import type {
  * const card = await transit(vault).decryptText('orders', ciphertext);
  * ```
  */
-export function transit(vault: Requester, mount = 'transit'): Transit {
+export function transit(vault: ClientOrSession<Requester>, mount = 'transit'): Transit {
   return new Transit(vault, mount);
 }
 
@@ -42,7 +43,7 @@ export class Transit {
   /** Creates, rotates and removes keys. */
   readonly keys: TransitKeys;
 
-  constructor(vault: Requester, mount: string) {
+  constructor(vault: ClientOrSession<Requester>, mount: string) {
     this.#endpoints = new Endpoints(vault, { transit: mount });
     this.keys = new TransitKeys(this.#endpoints);
   }
