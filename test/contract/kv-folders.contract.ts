@@ -178,3 +178,55 @@ describe('a move in KV version 2', () => {
     expect(await contentOf(mount)).toEqual(secrets);
   });
 });
+
+describe('a move', () => {
+  it.each([1, 2] as const)(
+    'of one secret or of nothing does not pass as done in version %i',
+    async version => {
+      const mount = await kvWith(version, { a: { n: 1 }, 'full/c': { n: 2 } });
+      const move = (from: string, to: string) =>
+        moveFolder(root, { from: { mount, path: from }, to: { mount, path: to } });
+      await expect(move('a', 'full')).rejects.toThrow('from.path: is one secret');
+      await expect(move('typo', 'b')).rejects.toThrow('from.path: holds no secret');
+      // A finished move that is run again looks like this.
+      expect(await move('typo', 'full')).toEqual({
+        done: [],
+        skipped: [],
+        nextSteps: [expect.stringContaining('nothing was done')],
+      });
+    },
+  );
+
+  it('gives no end to a version that had none, and names each copy whose end differs', async () => {
+    const mount = await kvWith(2, { 'a/lasting': { n: 1 } });
+    const kv = root.withReads('leader').kv(mount);
+    await kv.writeMetadata('a/guest', { delete_version_after: '1h' });
+    await kv.write('a/guest', { n: 2 });
+    for (const path of ['a/lasting', 'a/guest'])
+      await kv.writeMetadata(path, { delete_version_after: '720h' });
+
+    const old = await copyFolder(root, aToB(mount, await kvWith(1, {})));
+    expect(old.nextSteps).toContainEqual(expect.stringMatching(/^a\/guest: .* the copy never expires/));
+    const brief = await kvWith(2, {});
+    await root.write(`${brief}/config`, { delete_version_after: '2h' });
+    expect((await copyFolder(root, aToB(mount, brief))).nextSteps).toContainEqual(
+      expect.stringContaining('a/lasting: the original never expires, but'),
+    );
+
+    expect((await moveFolder(root, aToB(mount))).nextSteps).toEqual([
+      expect.stringContaining('a/guest: the original expires at'),
+    ]);
+    expect((await kv.get('b/lasting')).metadata.deletion_time).toBe('');
+    expect((await kv.readMetadata('b/lasting')).delete_version_after).toBe('720h0m0s');
+  });
+
+  it('does not purge custom_metadata that the target lacks', async () => {
+    const mount = await kvWith(2, { 'a/db': { n: 1 }, 'b/db': { n: 1 } });
+    const labels = { custom_metadata: { owner: 'payments' } };
+    const purge = () => moveFolder(root, { ...aToB(mount), purge: true });
+    await root.kv(mount).writeMetadata('a/db', labels);
+    expect(await leftBy(purge())).toEqual({ 'a/db': 'INVALID_INPUT' });
+    await root.kv(mount).writeMetadata('b/db', labels);
+    expect(await purge()).toEqual({ done: ['a/db'], skipped: [] });
+  });
+});

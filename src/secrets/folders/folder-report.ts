@@ -6,6 +6,8 @@ export interface FolderReport {
   readonly done: readonly string[];
   /** Secrets whose newest version is deleted or destroyed. They were not touched. */
   readonly skipped: readonly string[];
+  /** What to check, if anything: copies that expire at another time or lack metadata, or a source without secrets. */
+  readonly nextSteps?: readonly string[] | undefined;
 }
 
 export interface LeftSecret {
@@ -29,9 +31,10 @@ export class FolderIncompleteError extends VaultError implements FolderReport {
   override readonly name: string = 'FolderIncompleteError';
   readonly done: readonly string[];
   readonly skipped: readonly string[];
+  readonly nextSteps?: readonly string[] | undefined;
   readonly left: readonly LeftSecret[];
 
-  constructor(where: string, { done, skipped }: FolderReport, left: readonly LeftSecret[]) {
+  constructor(where: string, { done, skipped, nextSteps }: FolderReport, left: readonly LeftSecret[]) {
     const counts = new Map<string, number>();
     for (const { reason, error } of left) {
       const label = error?.code ?? reason;
@@ -46,6 +49,7 @@ export class FolderIncompleteError extends VaultError implements FolderReport {
     );
     this.done = done;
     this.skipped = skipped;
+    this.nextSteps = nextSteps;
     this.left = left;
   }
 }

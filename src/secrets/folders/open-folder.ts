@@ -1,5 +1,6 @@
 import type { Envelope } from '../../core/envelope.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { refuseOptions } from '../../http/protective-options.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import type { AnyKvSecret } from '../kv/any-kv.ts';
 import { Kv1 } from '../kv/kv1.ts';
@@ -31,9 +32,11 @@ interface Mount {
 export async function openFolder(
   vault: Requester,
   place: { readonly mount: string; readonly path?: string | undefined },
-  { signal, timeoutMs }: CallOptions,
+  options: CallOptions,
   prefix = '',
 ): Promise<Folder> {
+  refuseOptions(options, 'wrapTtl');
+  const { signal, timeoutMs } = options;
   const mount = asFolder(`${prefix}mount`, place.mount);
   const path = asFolder(`${prefix}path`, place.path ?? '');
   const route = 'GET /sys/internal/ui/mounts/{+mount}';

@@ -1,3 +1,4 @@
+import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { notify } from '../../core/notify.ts';
 import type { Requester } from '../../routes.ts';
 import type { AnyKvSecret } from '../kv/any-kv.ts';
@@ -28,13 +29,13 @@ export interface FolderSecret<Data = SecretData> extends AnyKvSecret<Data> {
  * Wire: one `LIST` for each folder. Token: list. Retried: yes.
  */
 export async function listFolder(
-  vault: Requester,
+  vault: ClientOrSession<Requester>,
   mount: string,
   path = '',
   options: WalkOptions = {},
 ): Promise<readonly string[]> {
   concurrencyOf(options);
-  return await pathsIn(await openFolder(vault, { mount, path }, options), options);
+  return await pathsIn(await openFolder(clientOf(vault), { mount, path }, options), options);
 }
 
 /**
@@ -51,14 +52,14 @@ export async function listFolder(
  * ```
  */
 export async function* readFolder<Data extends object = SecretData>(
-  vault: Requester,
+  vault: ClientOrSession<Requester>,
   mount: string,
   path = '',
   options: ReadFolderOptions = {},
 ): AsyncGenerator<FolderSecret<Data>, void, undefined> {
   const { signal, timeoutMs, onError, onProgress } = options;
   const concurrency = concurrencyOf(options);
-  const folder = await openFolder(vault, { mount, path }, options);
+  const folder = await openFolder(clientOf(vault), { mount, path }, options);
   const paths = await pathsIn(folder, {
     ...options,
     onProgress: ({ found }) => onProgress?.({ done: 0, total: found }),

@@ -1,8 +1,11 @@
+import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError, type VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
+import { refuseOptions } from '../../http/protective-options.ts';
 import { asFolder, concurrencyOf, isAboutPath } from '../kv/walk-folders.ts';
 import type { LeaderReader } from '../leader-reader.ts';
 import { mapInOrder } from '../map-in-order.ts';
+import { explainEmptySource } from './empty-source.ts';
 import { FolderIncompleteError, type FolderReport, type LeftSecret } from './folder-report.ts';
 import { openFolder, pathsIn, readLive } from './open-folder.ts';
 import type { ReadFolderOptions } from './read-folder.ts';
@@ -17,7 +20,7 @@ export interface FolderPlace {
 export interface CopyFolderOptions extends Omit<ReadFolderOptions, 'onError'> {
   readonly from: FolderPlace;
   /** `vault` is a client for another namespace or cluster. */
-  readonly to: FolderPlace & { readonly vault?: LeaderReader | undefined };
+  readonly to: FolderPlace & { readonly vault?: ClientOrSession<LeaderReader> | undefined };
   /** Replace other data at the target. Version 2 keeps that as an older version; version 1 does not. */
   readonly overwrite?: boolean | undefined;
 }
@@ -30,6 +33,7 @@ export interface MoveFolderOptions extends CopyFolderOptions {
 /**
  * Copies the newest data of every secret below a folder, between KV engines of either version, and reads each copy back.
  * Secrets that are new at the target also get the settings and `custom_metadata`. Running it again is safe.
+ * `nextSteps` names each copy that expires at another time than its original, or lacks its metadata.
  *
  * Token: list and read at the source; read, create and update at the target. In version 2, on `data/` and `metadata/`.
  *
@@ -39,7 +43,10 @@ export interface MoveFolderOptions extends CopyFolderOptions {
  * await copyFolder(vault, { from: { mount: 'old', path: 'apps' }, to: { mount: 'secret', path: 'apps' } });
  * ```
  */
-export function copyFolder(vault: LeaderReader, options: CopyFolderOptions): Promise<FolderReport> {
+export function copyFolder(
+  vault: ClientOrSession<LeaderReader>,
+  options: CopyFolderOptions,
+): Promise<FolderReport> {
   return transferFolder(vault, options, 'keep');
 }
 
@@ -51,16 +58,19 @@ export function copyFolder(vault: LeaderReader, options: CopyFolderOptions): Pro
  *
  * Token: also update on `delete/` at the source; with `purge`, delete on `metadata/` too; in version 1, delete.
  */
-export function moveFolder(vault: LeaderReader, options: MoveFolderOptions): Promise<FolderReport> {
+export function moveFolder(
+  vault: ClientOrSession<LeaderReader>,
+  options: MoveFolderOptions,
+): Promise<FolderReport> {
   return transferFolder(vault, options, options?.purge === true ? 'purge' : 'delete');
 }
 
 async function transferFolder(
-  vault: LeaderReader,
+  vault: ClientOrSession<LeaderReader>,
   options: CopyFolderOptions,
   source: Transfer['source'],
 ): Promise<FolderReport> {
-  const transfer = await prepare(vault, options, source);
+  const transfer = await prepare(clientOf(vault), options, source);
   const { from, call } = transfer;
   const { onProgress } = options;
   const concurrency = concurrencyOf(options);
@@ -73,7 +83,10 @@ async function transferFolder(
     ...walk,
     onProgress: ({ found }) => onProgress?.({ done: 0, total: found }),
   });
+  if (paths.length === 0 && left.size === 0)
+    return { done: [], skipped: [], nextSteps: [await explainEmptySource(transfer)] };
 
+  const nextSteps: string[] = [];
   let stopped = false;
   /** After an outage, each remaining secret would wait through its own retries. */
   const attempt = async (path: string, work: () => Promise<void>): Promise<void> => {
@@ -88,7 +101,7 @@ async function transferFolder(
   };
   const transfers = mapInOrder(paths, { concurrency }, path =>
     attempt(path, async () => {
-      const outcome = await transferSecret(transfer, path);
+      const outcome = await transferSecret(transfer, path, text => nextSteps.push(`${path}: ${text}`));
       if (outcome === 'done' || outcome === 'skipped') finished[outcome].add(path);
       else left.set(path, { path, reason: outcome });
     }),
@@ -110,7 +123,11 @@ async function transferFolder(
   }
   const among = (set: ReadonlySet<string>): string[] =>
     paths.filter(path => set.has(path) && !left.has(path));
-  const report = { done: among(finished.done), skipped: among(finished.skipped) };
+  const report = {
+    done: among(finished.done),
+    skipped: among(finished.skipped),
+    ...(nextSteps.length > 0 && { nextSteps: nextSteps.sort() }),
+  };
   if (left.size === 0) return report;
   const sorted = [...left.values()].sort((one, other) => (one.path < other.path ? -1 : 1));
   throw new FolderIncompleteError(source === 'keep' ? 'copyFolder' : 'moveFolder', report, sorted);
@@ -126,9 +143,10 @@ async function prepare(
       throw new InvalidInputError(side, 'must be { mount, path }; the path "" is the whole engine');
     for (const part of ['mount', 'path'] as const) asFolder(`${side}.${part}`, options[side][part]);
   }
+  for (const given of [options, options.from, options.to]) refuseOptions(given, 'planOnly', 'cas');
   concurrencyOf(options);
   const call = { signal: options.signal, timeoutMs: options.timeoutMs };
-  const other = options.to.vault ?? vault;
+  const other = clientOf(options.to.vault ?? vault, 'to.vault');
   const from = await openFolder(vault.withReads('leader'), options.from, call, 'from.');
   const to = await openFolder(other.withReads('leader'), options.to, call, 'to.');
   const overlaps = from.uuid === to.uuid && (from.path.startsWith(to.path) || to.path.startsWith(from.path));

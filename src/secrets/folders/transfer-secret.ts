@@ -1,11 +1,13 @@
-import { isVaultError } from '../../core/errors.ts';
+import { InvalidInputError } from '../../core/errors.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { AnyKvSecret } from '../kv/any-kv.ts';
 import { isSame } from '../kv/find-lost-write.ts';
 import { Kv2 } from '../kv/kv2.ts';
-import type { Kv2Metadata, SecretData } from '../routes.ts';
+import type { Kv2Metadata } from '../routes.ts';
 import { unlessMissing } from '../unless-missing.ts';
+import { differencesOf, lacksCustomMetadata } from './compare-copy.ts';
 import { type Folder, readLive } from './open-folder.ts';
+import { writeCopy } from './write-copy.ts';
 
 export interface Transfer {
   readonly from: Folder;
@@ -19,52 +21,39 @@ export interface Transfer {
 export async function transferSecret(
   transfer: Transfer,
   path: string,
+  onDifference: (text: string) => void,
 ): Promise<'done' | 'skipped' | 'conflict' | 'changed'> {
   const { from, to, overwrite, source, call } = transfer;
   const secret = await readLive(from.kv, path, call);
   if (secret === undefined) return 'skipped';
-  const metadata = from.kv instanceof Kv2 ? await unlessMissing(from.kv.readMetadata(path, call)) : undefined;
+  const metadata = await metadataOf(from, path, call);
+  const original = { secret, metadata };
 
   const target = to.path + path.slice(from.path.length);
   // Before the data, so that `cas` catches every write after that read.
-  const before = to.kv instanceof Kv2 ? await unlessMissing(to.kv.readMetadata(target, call)) : undefined;
-  const found = await readLive(to.kv, target, call);
+  const before = await metadataOf(to, target, call);
+  let found = await readLive(to.kv, target, call);
   if (!isSame(found?.data, secret.data)) {
     if (found !== undefined && !overwrite) return 'conflict';
-    if (to.kv instanceof Kv2) {
-      if (metadata !== undefined && before === undefined) await copySettings(to.kv, target, metadata, call);
-      await writeUnlessChanged(to.kv, target, secret.data, { ...call, cas: before?.current_version ?? 0 });
-    } else await to.kv.write(target, secret.data, call);
-    if (!isSame((await readLive(to.kv, target, call))?.data, secret.data)) return 'conflict';
+    if (to.kv instanceof Kv2) await writeCopy({ kv: to.kv, path: target, before }, original, call);
+    else await to.kv.write(target, secret.data, call);
+    found = await readLive(to.kv, target, call);
   }
+  if (found === undefined || !isSame(found.data, secret.data)) return 'conflict';
+
+  // A secret that is new in version 2 got the settings of the original.
+  const copy = { secret: found, metadata: to.kv instanceof Kv2 ? (before ?? metadata) : undefined };
+  if (source === 'purge' && lacksCustomMetadata(original, copy))
+    throw new InvalidInputError(
+      'purge',
+      'would remove custom_metadata that the target lacks; copy or clear it, or move without "purge"',
+    );
+  for (const text of differencesOf(original, copy)) onDifference(text);
   return source === 'keep' ? 'done' : await removeOriginal(transfer, path, secret, metadata);
 }
 
-async function writeUnlessChanged(
-  kv: Kv2,
-  path: string,
-  data: SecretData,
-  call: CallOptions & { cas: number },
-): Promise<void> {
-  try {
-    await kv.write(path, data, call);
-  } catch (error) {
-    // Reading it back shows whether the other writer stored something else.
-    if (!isVaultError(error, 'CHECK_AND_SET_FAILED')) throw error;
-  }
-}
-
-/** Sends nothing for default settings, so that most copies need no permission to write metadata. */
-async function copySettings(kv: Kv2, path: string, metadata: Kv2Metadata, call: CallOptions): Promise<void> {
-  const settings = {
-    max_versions: metadata.max_versions || undefined,
-    cas_required: metadata.cas_required || undefined,
-    metadata_cas_required: metadata.metadata_cas_required || undefined,
-    delete_version_after: metadata.delete_version_after === '0s' ? undefined : metadata.delete_version_after,
-    custom_metadata: metadata.custom_metadata ?? undefined,
-  };
-  if (Object.values(settings).some(Boolean))
-    await kv.writeMetadata(path, { ...settings, metadata_cas: 0 }, call);
+async function metadataOf({ kv }: Folder, path: string, call: CallOptions): Promise<Kv2Metadata | undefined> {
+  return kv instanceof Kv2 ? await unlessMissing(kv.readMetadata(path, call)) : undefined;
 }
 
 async function removeOriginal(

@@ -1,0 +1,28 @@
+import { InvalidInputError, isVaultError } from '../../core/errors.ts';
+import { readLive } from './open-folder.ts';
+import type { Transfer } from './transfer-secret.ts';
+
+/**
+ * Throws if a source without secrets is a mistake. Otherwise returns what to check: after a finished move, the source is
+ * empty too.
+ */
+export async function explainEmptySource({ from, to, source, call }: Transfer): Promise<string> {
+  if (from.path !== '') {
+    if (await readLive(from.kv, from.path.slice(0, -1), call).catch(unlessDenied))
+      throw new InvalidInputError(
+        'from.path',
+        'is one secret, not a folder; use get, write and delete for it',
+      );
+    if (source !== 'keep' && (await to.kv.list(to.path, call).catch(unlessDenied))?.length === 0)
+      throw new InvalidInputError(
+        'from.path',
+        'holds no secret, and neither does the target; check the path',
+      );
+  }
+  return `${from.path || '/'}: holds no secret, so nothing was done; check the path, unless an earlier run moved it`;
+}
+
+/** A transfer does not need permission for these questions. */
+function unlessDenied(error: unknown): undefined {
+  if (!isVaultError(error, 'PERMISSION_DENIED')) throw error;
+}
