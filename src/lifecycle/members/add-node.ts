@@ -1,15 +1,28 @@
 import type { VaultClient } from '../../client.ts';
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
-import { leaderAmong } from '../../cluster/find-leader.ts';
+import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
-import { type JoinPlan, joinNode } from './join-node.ts';
-import type { MembershipOptions } from './membership-options.ts';
+import { refuseMisplaced } from '../../http/protective-options.ts';
+import { checkNonVoter, type JoinPlan, joinNode } from './join-node.ts';
+import type { MembershipOptions, MembershipResult } from './membership-options.ts';
+import { addSteps, stepReporter } from './membership-progress.ts';
+import { describePlan, type MembershipPlan } from './quorum.ts';
 import { QuorumAtRiskError } from './quorum-at-risk-error.ts';
 import { resumable } from './resumable.ts';
 import { settledPlan } from './settled-plan.ts';
-import { throughLeader } from './through-leader.ts';
+import { raftLeader, throughLeader } from './through-leader.ts';
 
+type Join = Omit<JoinPlan, 'member'>;
+type AddOptions = Omit<MembershipOptions, 'stepDown'>;
+
+/** Returns what adding a node would do to the quorum, and changes nothing. */
+export function addNode(
+  vault: ClientOrSession<VaultClient>,
+  node: ClusterNode,
+  join: Join,
+  options: AddOptions & { readonly planOnly: true },
+): Promise<MembershipResult>;
 /**
  * Adds a node to a cluster, and returns when it votes and has all data: {@link joinNode}, then
  * autopilot's promotion, then the node's own index. When it was interrupted, run it again: it continues from there.
@@ -32,23 +45,61 @@ import { throughLeader } from './through-leader.ts';
  * await addNode(vault, node, { shares: promptShares({ threshold: 3 }) });
  * ```
  */
-export async function addNode(
-  vault: VaultClient,
+export function addNode(
+  vault: ClientOrSession<VaultClient>,
   node: ClusterNode,
-  join: Omit<JoinPlan, 'member'>,
-  options: Omit<MembershipOptions, 'planOnly' | 'stepDown'> = {},
-): Promise<void> {
-  await resumable(`addNode ${node.id}`, () => bringIn(withNewNode(vault, node), node, join, options));
+  join: Join,
+  options?: AddOptions,
+): Promise<void>;
+export async function addNode(
+  vault: ClientOrSession<VaultClient>,
+  node: ClusterNode,
+  join: Join,
+  options: AddOptions = {},
+): Promise<unknown> {
+  const all = withNewNode(clientOf(vault), node);
+  checkPlaces(node, join, options);
+  const run = options.planOnly ? dryRun : bringIn;
+  return await resumable<unknown>(`addNode ${node.id}`, () => run(all, node, join, options));
 }
 
-export async function bringIn(
+/** Refuses options that stand in the wrong argument. */
+export function checkPlaces(node: ClusterNode, join: Join, options: AddOptions): void {
+  refuseMisplaced('node', node, 'planOnly');
+  refuseMisplaced('join', join, 'planOnly');
+  checkNonVoter(join, options);
+}
+
+async function dryRun(
   vault: VaultClient,
   node: ClusterNode,
-  join: Omit<JoinPlan, 'member'>,
-  options: Omit<MembershipOptions, 'planOnly' | 'stepDown'>,
+  join: Join,
+  options: AddOptions,
+): Promise<MembershipResult> {
+  const plan = await planAddition(await raftLeader(vault, 'addNode', options), node, join, options);
+  return { plan, table: describePlan(plan), changed: false, nextSteps: [] };
+}
+
+async function planAddition(
+  leader: VaultClient,
+  { id }: ClusterNode,
+  join: Join,
+  options: AddOptions,
+): Promise<MembershipPlan> {
+  const plan = await settledPlan(leader, { kind: 'add', id }, options);
+  return join.nonVoter === true ? { ...plan, after: plan.before, refusals: [] } : plan;
+}
+
+async function bringIn(
+  vault: VaultClient,
+  node: ClusterNode,
+  join: Join,
+  options: AddOptions,
 ): Promise<void> {
   const { signal, timeoutMs = 120_000 } = options;
-  const leader = await leaderAmong(vault, { signal, timeoutMs });
+  const report = stepReporter(addSteps, node.id, options.onProgress);
+  report('plan');
+  const leader = await raftLeader(vault, 'addNode', options);
   const { servers: members } = await leader.raft.configuration({ signal });
   const listed = members.find(member => member.node_id === node.id);
   if (listed !== undefined) {
@@ -56,11 +107,13 @@ export async function bringIn(
     const state = listed.voter ? undefined : await leader.raft.autopilot.state({ signal });
     if (state?.servers[node.id]?.last_index !== 0) await expectMember(node, options);
   } else {
-    const plan = await settledPlan(leader, { kind: 'add', id: node.id }, options);
-    if (join.nonVoter !== true && plan.refusals.length > 0) throw new QuorumAtRiskError(plan);
+    const plan = await planAddition(leader, node, join, options);
+    if (plan.refusals.length > 0) throw new QuorumAtRiskError(plan);
   }
   const { raft_committed_index } = await leader.sys.leader({ signal });
+  report('join');
   await joinNode(node, { ...join, member: vault }, { signal, timeoutMs });
+  report('catch-up');
   const target = BigInt(raft_committed_index ?? 0);
   await pollUntil(
     throughLeader(vault, leader, async (current, call) => {
@@ -79,10 +132,12 @@ export async function bringIn(
       timeoutMs,
       intervalMs: 250,
       signal,
+      onLook: () => report('catch-up'),
       missing: seen =>
         `${node.id} ${seen?.server?.voter === true ? `is at index ${seen.index} of ${target}` : 'does not vote yet'}`,
     },
   );
+  report('finished');
 }
 
 /** A client that also finds the leader when the new node has come to lead. */

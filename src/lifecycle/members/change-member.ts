@@ -1,15 +1,16 @@
 import type { VaultClient } from '../../client.ts';
-import { leaderAmong } from '../../cluster/find-leader.ts';
+import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
 import type { RaftConfiguration } from '../../raft/routes.ts';
 import type { MembershipOptions, MembershipResult } from './membership-options.ts';
+import { changeSteps, stepReporter } from './membership-progress.ts';
 import { describePlan, type MembershipChange } from './quorum.ts';
 import { QuorumAtRiskError } from './quorum-at-risk-error.ts';
 import { expectAllNodes, leaderRefusal, refusalsOfLead } from './refusals-of-leader.ts';
 import { resumable } from './resumable.ts';
 import { settledPlan } from './settled-plan.ts';
-import { stepAside, throughLeader } from './through-leader.ts';
+import { raftLeader, stepAside, throughLeader } from './through-leader.ts';
 
 /**
  * Removes a node from a cluster, unless that would cost the quorum. Returns when neither the cluster's configuration nor
@@ -37,7 +38,7 @@ import { stepAside, throughLeader } from './through-leader.ts';
  * ```
  */
 export async function removeNode(
-  vault: VaultClient,
+  vault: ClientOrSession<VaultClient>,
   id: string,
   options: MembershipOptions = {},
 ): Promise<MembershipResult> {
@@ -57,7 +58,7 @@ export async function removeNode(
  * Retried: the change only if nothing was sent.
  */
 export async function promoteNode(
-  vault: VaultClient,
+  vault: ClientOrSession<VaultClient>,
   id: string,
   options: MembershipOptions = {},
 ): Promise<MembershipResult> {
@@ -75,7 +76,7 @@ export async function promoteNode(
  * Retried: the change only if nothing was sent.
  */
 export async function demoteNode(
-  vault: VaultClient,
+  vault: ClientOrSession<VaultClient>,
   id: string,
   options: MembershipOptions = {},
 ): Promise<MembershipResult> {
@@ -93,12 +94,14 @@ interface Making {
 }
 
 async function change(
-  vault: VaultClient,
+  vault: ClientOrSession<VaultClient>,
   wanted: MembershipChange,
   options: MembershipOptions,
   making: Making,
 ): Promise<MembershipResult> {
-  return await resumable(`${wanted.kind} ${wanted.id}`, () => carryOut(vault, wanted, options, making));
+  return await resumable(`${wanted.kind} ${wanted.id}`, () =>
+    carryOut(clientOf(vault), wanted, options, making),
+  );
 }
 
 async function carryOut(
@@ -108,7 +111,9 @@ async function carryOut(
   { make, done, nextSteps }: Making,
 ): Promise<MembershipResult> {
   const { signal, timeoutMs = 120_000, planOnly = false, stepDown = false } = options;
-  let leader = await leaderAmong(vault, { signal, timeoutMs });
+  const report = stepReporter(changeSteps, wanted.id, options.onProgress);
+  report('plan');
+  let leader = await raftLeader(vault, `${wanted.kind}Node`, options);
   let plan = await settledPlan(leader, wanted, options);
   if (planOnly) {
     await expectOffered(leader, wanted, options);
@@ -121,10 +126,12 @@ async function carryOut(
       throw new QuorumAtRiskError({ ...plan, refusals: [...plan.refusals, leaderRefusal(wanted.id)] });
     if (plan.refusals.length > 0) throw new QuorumAtRiskError(plan);
     expectAllNodes(vault, wanted.id);
+    report('step-down');
     leader = await stepAside(vault, leader, options);
     plan = await settledPlan(leader, wanted, options);
   }
   if (plan.refusals.length > 0) throw new QuorumAtRiskError(plan);
+  report('change');
   await make(leader);
   await pollUntil(
     throughLeader(vault, leader, async (current, call) => {
@@ -139,9 +146,11 @@ async function carryOut(
       timeoutMs,
       intervalMs: 250,
       signal,
+      onLook: () => report('change'),
       missing: () => "it was accepted, but the cluster's configuration or autopilot does not show it yet",
     },
   );
+  report('finished');
   return { plan, table, changed: true, nextSteps };
 }
 

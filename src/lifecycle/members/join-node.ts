@@ -1,9 +1,13 @@
 import type { VaultClient } from '../../client.ts';
+import { checkWaits } from '../../cluster/check-waits.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
+import { expectRaft, expectRaftStorage, storesInRaft } from '../../cluster/expect-raft.ts';
 import { leaderAmong } from '../../cluster/find-leader.ts';
 import { InitHalfDoneError } from '../../cluster/init-half-done-error.ts';
+import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
+import { refuseOptions } from '../../http/protective-options.ts';
 import type { RaftJoinRequest, RaftServer } from '../../raft/routes.ts';
 import { withReusableShares } from '../../seal/shares/reusable-shares.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
@@ -54,11 +58,17 @@ export interface JoinOptions {
  */
 export async function joinNode(
   node: ClusterNode,
-  plan: JoinPlan,
+  plan: Omit<JoinPlan, 'member'> & { readonly member: ClientOrSession<VaultClient> },
   options: JoinOptions = {},
 ): Promise<RaftServer> {
+  const member = clientOf(plan.member, 'member');
+  for (const given of [plan, options]) refuseOptions(given, 'planOnly');
+  checkNonVoter(plan, options);
+  checkWaits(options, 'timeoutMs');
   checkTrust(plan.tls);
-  return await withReusableShares(plan.shares, shares => untilListed(node, { ...plan, shares }, options));
+  return await withReusableShares(plan.shares, shares =>
+    untilListed(node, { ...plan, member, shares }, options),
+  );
 }
 
 async function untilListed(node: ClusterNode, plan: JoinPlan, options: JoinOptions): Promise<RaftServer> {
@@ -66,12 +76,15 @@ async function untilListed(node: ClusterNode, plan: JoinPlan, options: JoinOptio
   const address = addressOf(node);
   const first = await leaderAmong(plan.member, { signal, timeoutMs });
   const target = await first.sys.sealStatus({ signal });
+  if (!storesInRaft(target)) await expectRaft(first, 'joinNode', { signal });
   let problem = '';
 
   const listed = await pollUntil(
     // Broken off with its look: no share is handed in behind the back of a caller who was told that it failed.
     async look => {
       const status = await node.vault.sys.sealStatus({ signal: look });
+      if (storesInRaft(target))
+        expectRaftStorage([{ address, status }], 'joinNode', 'Give it a storage "raft" block');
       try {
         // Found anew each time: the leader may die while a node is on its way in.
         const member = await leaderAmong(plan.member, { signal: look });
@@ -107,6 +120,12 @@ function adviceOn(error: unknown, address: string, { tls }: JoinPlan): string {
   if (!isVaultError(error, 'SERVER_ERROR')) return '';
   const untrusting = address.startsWith('https:') && tls?.leader_ca_cert === undefined;
   return `; its log says why${untrusting ? '. If the cluster has a private CA, it needs that as "leader_ca_cert"' : ''}`;
+}
+
+/** Among the options, `nonVoter` would be ignored, and the node would count for the quorum. */
+export function checkNonVoter(plan: Pick<JoinPlan, 'nonVoter'>, options: object): void {
+  if ('nonVoter' in options && options.nonVoter && plan.nonVoter !== true)
+    throw new InvalidInputError('options.nonVoter', 'has no effect here; pass it beside "shares"');
 }
 
 /** A server does not say that it cannot read a CA: it goes on without, and cannot join. */

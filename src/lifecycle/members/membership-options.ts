@@ -1,7 +1,10 @@
+import type { OnMembershipProgress } from './membership-progress.ts';
 import type { MembershipPlan } from './quorum.ts';
 
 export interface MembershipOptions {
   readonly signal?: AbortSignal | undefined;
+  /** Is called when a step begins, after each poll while it waits for the cluster, and at the end. */
+  readonly onProgress?: OnMembershipProgress;
   /** Longest wait until the cluster has become what was asked. Default 120 000. */
   readonly timeoutMs?: number | undefined;
   /**

@@ -1,16 +1,19 @@
 import type { VaultClient } from '../../client.ts';
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
-import { leaderAmong } from '../../cluster/find-leader.ts';
+import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import { addNode, expectMember, withNewNode } from './add-node.ts';
+import { refuseMisplaced } from '../../http/protective-options.ts';
+import { addNode, checkPlaces, expectMember, withNewNode } from './add-node.ts';
 import { removeNode } from './change-member.ts';
 import type { JoinPlan } from './join-node.ts';
 import type { MembershipOptions, MembershipResult } from './membership-options.ts';
+import { partOfReplacement } from './membership-progress.ts';
 import { describePlan } from './quorum.ts';
 import { QuorumAtRiskError } from './quorum-at-risk-error.ts';
 import { expectAllNodes, leaderRefusal } from './refusals-of-leader.ts';
 import { resumable } from './resumable.ts';
 import { settledPlan } from './settled-plan.ts';
+import { raftLeader } from './through-leader.ts';
 
 /**
  * Replaces a node, dead or alive, by a new one. The new one joins first, so that the cluster is never weaker than before.
@@ -38,40 +41,43 @@ import { settledPlan } from './settled-plan.ts';
  * ```
  */
 export async function replaceNode(
-  vault: VaultClient,
+  vault: ClientOrSession<VaultClient>,
   change: { readonly oldId: string; readonly node: ClusterNode; readonly join: Omit<JoinPlan, 'member'> },
   options: MembershipOptions = {},
 ): Promise<MembershipResult> {
-  const { oldId, node } = change;
-  const { signal, timeoutMs = 120_000 } = options;
+  const client = clientOf(vault);
+  const { oldId, node, join } = change;
+  const { onProgress } = options;
+  refuseMisplaced('change', change, 'planOnly');
+  checkPlaces(node, join, options);
   if (oldId === node.id) {
     throw new InvalidInputError(
       'node.id',
       `is ${oldId}, that of the old one; give the new server another node_id, or use "removeNode" and then "addNode". Nothing was changed`,
     );
   }
-  const all = withNewNode(vault, node);
+  const all = withNewNode(client, node);
   const plan = await resumable(`replaceNode ${oldId}`, async () => {
-    const leader = await leaderAmong(all, { signal, timeoutMs });
+    const leader = await raftLeader(all, 'replaceNode', options);
     await expectOldMember(leader, change, options);
-    // The whole way is looked at before the first step is made.
+    // Both steps are planned before the first is made.
     const added = { id: node.id, voter: true, leader: false, healthy: true };
     return await settledPlan(leader, { kind: 'remove', id: oldId }, options, [added]);
   });
   if (plan.leader && options.stepDown !== true)
     throw new QuorumAtRiskError({ ...plan, refusals: [leaderRefusal(oldId)] });
   if (plan.refusals.length > 0) throw new QuorumAtRiskError(plan);
-  if (plan.leader) expectAllNodes(vault, oldId);
-  if (options.planOnly === true) return { plan, table: describePlan(plan), changed: false, nextSteps: [] };
-  await addNode(all, node, change.join, options);
+  if (plan.leader) expectAllNodes(client, oldId);
+  if (options.planOnly) return { plan, table: describePlan(plan), changed: false, nextSteps: [] };
+  await addNode(all, node, join, { ...options, onProgress: partOfReplacement('add', onProgress) });
   try {
-    return await removeNode(all, oldId, options);
+    return await removeNode(all, oldId, { ...options, onProgress: partOfReplacement('remove', onProgress) });
   } catch (error) {
     // Much may have happened while the new one joined; the old one may lead by now.
     if (!(error instanceof QuorumAtRiskError)) throw error;
     throw new QuorumAtRiskError(
       error.plan,
-      `${node.id} has joined, and ${oldId} is still a member; run this again when that is mended`,
+      `${node.id} has joined, and ${oldId} is still a member; run this again when that is fixed`,
     );
   }
 }

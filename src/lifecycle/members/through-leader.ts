@@ -1,9 +1,24 @@
 import type { VaultClient } from '../../client.ts';
-import { findLeader, leaderWentAway } from '../../cluster/find-leader.ts';
+import { checkWaits } from '../../cluster/check-waits.ts';
+import { expectRaft } from '../../cluster/expect-raft.ts';
+import { findLeader, leaderAmong, leaderWentAway } from '../../cluster/find-leader.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { MembershipOptions } from './membership-options.ts';
+
+/** Returns the leader that a change goes through. Refuses a bad `timeoutMs`, and a cluster without raft. */
+export async function raftLeader(
+  vault: VaultClient,
+  where: string,
+  options: CallOptions,
+): Promise<VaultClient> {
+  checkWaits(options, 'timeoutMs');
+  const { signal, timeoutMs = 120_000 } = options;
+  const leader = await leaderAmong(vault, { signal, timeoutMs });
+  await expectRaft(leader, where, { signal });
+  return leader;
+}
 
 /** Who leads at this moment, if anybody does. */
 async function leaderNow(

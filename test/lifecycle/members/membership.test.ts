@@ -2,9 +2,11 @@ import { describe, expect, it, vi } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import { findLeader } from '../../../src/cluster/find-leader.ts';
 import { type Transport, type TransportRequest, TransportTimeout } from '../../../src/http/transport.ts';
-import { removeNode } from '../../../src/lifecycle/members/change-member.ts';
+import { addNode } from '../../../src/lifecycle/members/add-node.ts';
+import { demoteNode, promoteNode, removeNode } from '../../../src/lifecycle/members/change-member.ts';
+import { joinNode } from '../../../src/lifecycle/members/join-node.ts';
 import { replaceNode } from '../../../src/lifecycle/members/replace-node.ts';
-import { createFakeCluster, type FakeCluster } from '../../../src/testing/index.ts';
+import { createFakeCluster, createFakeVault, type FakeCluster } from '../../../src/testing/index.ts';
 import { failure } from '../../failure.ts';
 import { movingClock } from '../../moving-clock.ts';
 
@@ -345,3 +347,66 @@ async function leading(root: VaultClient): Promise<{ address: string; leader: st
   const { servers } = await root.raft.configuration();
   return { address, leader: servers.find(server => server.leader)?.node_id ?? '' };
 }
+
+describe('a change of members', () => {
+  function withSpare() {
+    const { fake, root, keys } = fourNodes();
+    const { id, url } = fake.add();
+    return { fake, root, node: { id, vault: root.withNodes([url]) }, join: { shares: keys } };
+  }
+
+  it.each([true, 'true'])('sends only reads with planOnly: %j', async value => {
+    const { fake, root, node, join } = withSpare();
+    const options = { planOnly: value as true };
+    fake.requests.clear();
+    const { plan, changed } = await addNode(root, node, join, options);
+    expect([plan.before.voters.length, plan.after.voters.length, changed]).toEqual([4, 5, false]);
+    expect((await addNode(root, node, { ...join, nonVoter: true }, options)).plan.after).toEqual(plan.before);
+    await replaceNode(root, { oldId: 'node4', node, join }, options);
+    await removeNode(root, 'node4', options);
+    expect(new Set(fake.requests.match({}).map(({ method }) => method))).toEqual(new Set(['GET']));
+  });
+
+  it('refuses nonVoter among the options', async () => {
+    const { root, node, join } = withSpare();
+    await expect(addNode(root, node, join, { nonVoter: true } as never)).rejects.toThrow('options.nonVoter');
+  });
+
+  it('reports each step', async () => {
+    const { root, node, join } = withSpare();
+    const lines = new Set<string>();
+    await replaceNode(
+      root,
+      { oldId: 'node1', node, join },
+      {
+        stepDown: true,
+        onProgress: ({ done, total, step, id }) => lines.add(`${done}/${total} ${step} ${id}`),
+      },
+    );
+    expect([...lines]).toEqual([
+      '0/6 plan node5',
+      '1/6 join node5',
+      '2/6 catch-up node5',
+      '3/6 plan node1',
+      '4/6 step-down node1',
+      '5/6 change node1',
+      '6/6 finished node1',
+    ]);
+  });
+
+  it('says that it needs raft before it changes anything', async () => {
+    const fake = createFakeVault({ storage: 'inmem' });
+    const vault = new VaultClient({ address: fake.url, transport: fake.transport, token: fake.keys.root });
+    const { root, node, join } = withSpare();
+    const changes = [
+      addNode(vault, node, join),
+      addNode(root, { id: 'other', vault }, join),
+      joinNode(node, { ...join, member: vault }),
+      replaceNode(vault, { oldId: 'node1', node, join }),
+      ...[removeNode, promoteNode, demoteNode].map(change => change(vault, 'node1')),
+    ];
+    for (const { message } of await Promise.all(changes.map(failure)))
+      expect(message).toContain('needs raft');
+    expect(new Set(fake.requests.match({}).map(({ method }) => method))).toEqual(new Set(['GET']));
+  });
+});

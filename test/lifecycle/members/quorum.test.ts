@@ -99,24 +99,30 @@ describe('planMembership', () => {
   it('never lets a change through after which the healthy voters are no quorum, for any cluster', () => {
     const member = fc.record({ voter: fc.boolean(), healthy: fc.boolean() });
     const kinds = fc.constantFrom('remove', 'promote', 'demote', 'add');
+    const met = { impossible: 0, refused: 0, allowed: 0 };
     fc.assert(
       fc.property(fc.array(member, { minLength: 1, maxLength: 9 }), kinds, fc.nat(8), (list, kind, pick) => {
         const members = list.map((traits, index) => node(`n${index}`, { ...traits, leader: index === 0 }));
         const id = kind === 'add' ? 'new' : `n${pick % list.length}`;
-        let plan: ReturnType<typeof planMembership>;
-        try {
-          plan = planMembership(members, { kind, id });
-        } catch {
+        const subject = members.find(candidate => candidate.id === id);
+        if (kind === (subject?.voter ? 'promote' : 'demote')) {
+          met.impossible++;
+          expect(() => planMembership(members, { kind, id })).toThrow(/voter already/);
           return;
         }
-        const removesNonVoter =
-          kind === 'remove' && members.find(candidate => candidate.id === id)?.voter === false;
-        if (plan.refusals.length > 0 || removesNonVoter) return;
-        const { voters, deadVoters, quorum } = plan.after;
-        expect(voters.length - deadVoters.length).toBeGreaterThanOrEqual(quorum);
+        const { refusals } = planMembership(members, { kind, id });
+        met[refusals.length > 0 ? 'refused' : 'allowed']++;
+        // Counted here: the figures of a wrong plan would agree with its verdict.
+        const voters = members.filter(one => one.voter && one !== subject);
+        if (kind === 'add' || kind === 'promote') voters.push(subject ?? node(id));
+        const healthy = voters.filter(one => one.healthy).length;
+        if (kind === 'remove' && subject?.voter === false) expect(refusals).toEqual([]);
+        else if (healthy * 2 <= voters.length) expect(refusals).not.toEqual([]);
+        else if (healthy === voters.length) expect(refusals).toEqual([]);
       }),
       { numRuns: 5000 },
     );
+    expect(Math.min(...Object.values(met))).toBeGreaterThan(250);
   });
 });
 

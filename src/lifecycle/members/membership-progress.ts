@@ -1,0 +1,41 @@
+import { notify } from '../../core/notify.ts';
+
+export const addSteps = ['plan', 'join', 'catch-up'] as const;
+export const changeSteps = ['plan', 'step-down', 'change'] as const;
+
+type Step = (typeof addSteps | typeof changeSteps)[number];
+
+export interface MembershipProgress {
+  /** The step that is running. `catch-up` lasts until the node has the data and its vote. */
+  readonly step: Step | 'finished';
+  /** The node that the step is about. */
+  readonly id: string;
+  /** How many steps are finished or were not needed. */
+  readonly done: number;
+  readonly total: number;
+}
+
+export type OnMembershipProgress = ((progress: MembershipProgress) => void) | undefined;
+
+/** Returns a function that reports which of these steps is running. */
+export function stepReporter<Own extends Step>(
+  steps: readonly Own[],
+  id: string,
+  onProgress: OnMembershipProgress,
+): (step: Own | 'finished') => void {
+  const total = steps.length;
+  return step =>
+    notify(onProgress, { step, id, done: step === 'finished' ? total : steps.indexOf(step), total });
+}
+
+/** Counts the steps of an addition and a removal as those of one replacement. */
+export function partOfReplacement(
+  part: 'add' | 'remove',
+  onProgress: OnMembershipProgress,
+): OnMembershipProgress {
+  const total = addSteps.length + changeSteps.length;
+  return progress => {
+    if (part === 'remove') notify(onProgress, { ...progress, done: addSteps.length + progress.done, total });
+    else if (progress.step !== 'finished') notify(onProgress, { ...progress, total });
+  };
+}
