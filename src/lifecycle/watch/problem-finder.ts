@@ -55,7 +55,7 @@ export class ProblemFinder {
     return { clusterId: this.#clusterId, leader: leaderOf(view), problems };
   }
 
-  /** A node that is away keeps its version, and a sealed one its cluster. */
+  /** A node that is unreachable keeps its version, and a sealed one its cluster. */
   #remember(node: NodeView): NodeView {
     const before = node.state === 'uninitialized' ? undefined : this.#known.get(node.address);
     const known = {

@@ -1,26 +1,32 @@
 import type { VaultClient } from '../../client.ts';
+import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { onAbort } from '../../core/on-abort.ts';
 import type { ClusterEvent } from './cluster-view.ts';
 import { watchChanges } from './watch-changes.ts';
 import type { WatchEvent } from './watch-event.ts';
-import { type WatchClusterOptions, type WatchEventOptions, watchSettings } from './watch-options.ts';
+import {
+  checkWatchOptions,
+  type WatchClusterOptions,
+  type WatchEventOptions,
+  watchSettings,
+} from './watch-options.ts';
 import { watchProblems } from './watch-problems.ts';
 import { WatchedNode } from './watched-node.ts';
 
 /**
  * Watches a cluster until the signal fires, and yields one event when a problem begins and one when it ends: no leader, a
- * node that is sealed or away, a lost voter, a quorum at risk, lag, skew, a hanging audit device, an old backup. Every event
- * has its time, the cluster's id and a severity.
+ * node that is sealed or unreachable, a lost voter, a quorum at risk, lag, skew, a hanging audit device, an old backup. Every event
+ * has its time, the cluster's id and a severity. It keeps the process alive until the signal fires or your loop ends.
  *
- * A look costs one request for each node, and every other look two more for the leader. None is retried. Answers are
+ * A poll costs one request for each node, and every other poll two more for the leader. None is retried. Answers are
  * reported as they come, so a slow node holds back only the verdict on whether there is exactly one leader.
  *
  * A node that was removed is reported as `removed`. Vault nodes say so themselves. Those of OpenBao do
  * not notice: they are found when the client knows them by the `api_addr` of their configuration.
  *
  * Wire: `GET /sys/health` on every node, `GET /sys/storage/raft/autopilot/state` and `GET /sys/ha-status` on the
- * leader. Token: none, or read for the last two. Retried: at the next look.
+ * leader. Token: none, or read for the last two. Retried: at the next poll.
  *
  * @param vault - knows all nodes.
  *
@@ -38,33 +44,37 @@ import { WatchedNode } from './watched-node.ts';
  * ```
  */
 export function watchCluster(
-  vault: VaultClient,
+  vault: ClientOrSession<VaultClient>,
   options: WatchEventOptions,
 ): AsyncGenerator<WatchEvent, void, undefined>;
 /**
  * Watches a cluster until the signal fires, and yields each change once, without time or severity. Most problems have no
- * event for their end; pass `format: 1` to get those.
+ * event for their end.
  *
- * A node that hangs delays the first look by `nodeTimeoutMs` at most, and a later one by a third of that.
+ * A node that hangs delays the first poll by `nodeTimeoutMs` at most, and a later one by a third of that.
+ *
+ * @deprecated Pass `format: 1`, whose events have a time, a severity and an end.
  */
 export function watchCluster(
-  vault: VaultClient,
+  vault: ClientOrSession<VaultClient>,
   options?: WatchClusterOptions,
 ): AsyncGenerator<ClusterEvent, void, undefined>;
 export async function* watchCluster(
-  vault: VaultClient,
+  vault: ClientOrSession<VaultClient>,
   options: WatchEventOptions | (WatchClusterOptions & { readonly format?: undefined }) = {},
 ): AsyncGenerator<WatchEvent | ClusterEvent, void, undefined> {
+  const client = clientOf(vault);
+  checkWatchOptions(options);
   const { signal } = options;
   const { nodeTimeoutMs } = watchSettings(options);
-  const nodes = vault.nodes.map(address => new WatchedNode(vault.withNode(address), nodeTimeoutMs));
+  const nodes = client.nodes.map(address => new WatchedNode(client.withNode(address), nodeTimeoutMs));
   const end = (): void => {
     for (const node of nodes) node.end();
   };
   const forget = signal === undefined ? undefined : onAbort(signal, end);
   try {
-    if (options.format === undefined) yield* watchChanges(nodes, vault.clock, options);
-    else yield* watchProblems(nodes, vault.clock, options);
+    if (options.format === undefined) yield* watchChanges(nodes, client.clock, options);
+    else yield* watchProblems(nodes, client.clock, options);
   } catch (error) {
     if (!isVaultError(error, 'ABORTED') || signal?.aborted !== true) throw error;
   } finally {

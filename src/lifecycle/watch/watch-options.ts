@@ -4,7 +4,7 @@ import type { ClusterView, WatchLimits } from './cluster-view.ts';
 import type { WatchStatus } from './watch-event.ts';
 
 export interface WatchClusterOptions {
-  /** Time between two looks. Default 5000. */
+  /** Time between two polls. Default 5000. */
   readonly intervalMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly limits?: { readonly [Key in keyof WatchLimits]?: WatchLimits[Key] | undefined } | undefined;
@@ -12,14 +12,14 @@ export interface WatchClusterOptions {
   readonly nodeTimeoutMs?: number | undefined;
   /** Age of the newest verified snapshot, from the backups' own report. */
   readonly snapshotAgeMs?: (() => number | undefined | Promise<number | undefined>) | undefined;
-  /** Given each look, whether anything changed or not; for metrics. */
+  /** Given each poll, whether anything changed or not; for metrics. */
   readonly onView?: ((view: ClusterView) => void) | undefined;
 }
 
 export interface WatchEventOptions extends Omit<WatchClusterOptions, 'onView'> {
   /** The version of the events' schema. */
   readonly format: 1;
-  /** Called after every look and every late answer, whether anything changed or not. Its errors are ignored. */
+  /** Called after every poll and every late answer, whether anything changed or not. Its errors are ignored. */
   readonly onStatus?: ((status: WatchStatus) => void) | undefined;
 }
 
@@ -39,15 +39,16 @@ export function watchSettings(options: WatchClusterOptions): WatchSettings {
   return { intervalMs, nodeTimeoutMs, limits: { lagEntries, clockSkewSeconds, snapshotAgeMs } };
 }
 
-export function checkWatchOptions(options: WatchEventOptions): void {
-  if (options.format !== 1) throw new InvalidInputError('format', 'must be 1');
+export function checkWatchOptions(options: WatchClusterOptions & { readonly format?: 1 | undefined }): void {
+  const { format } = options;
+  if (format !== undefined && format !== 1) throw new InvalidInputError('format', 'must be 1');
   const { intervalMs, nodeTimeoutMs, limits } = watchSettings(options);
-  checkNumber('intervalMs', intervalMs, { unit: 'milliseconds' });
+  checkNumber('intervalMs', intervalMs, { unit: 'milliseconds', ...(format === undefined && { min: 0 }) });
   checkTimeLimit('nodeTimeoutMs', nodeTimeoutMs);
   for (const [name, limit] of Object.entries(limits))
     checkNumber(`limits.${name}`, limit, { min: 0, max: Number.POSITIVE_INFINITY });
   const needsAge = options.snapshotAgeMs !== undefined || Number.isFinite(limits.snapshotAgeMs);
-  if (needsAge && typeof options.snapshotAgeMs !== 'function')
+  if (format === 1 && needsAge && typeof options.snapshotAgeMs !== 'function')
     throw new InvalidInputError(
       'snapshotAgeMs',
       'must be a function that returns the age of the newest backup',

@@ -10,6 +10,7 @@ import {
   type WatchStatus,
 } from '../../../src/lifecycle/watch/index.ts';
 import type { AutopilotState } from '../../../src/raft/routes.ts';
+import { needsProgram } from '../../needs-program.ts';
 
 const awkward = 'a"} 1\nup{b="\\n\r\u001b\u009b\u2028é🔑';
 const at = '2026-03-01T00:00:00.500Z';
@@ -57,12 +58,9 @@ const full: WatchStatus = {
 };
 
 /** Runs a tool and returns its output. Where it is missing the test is skipped, and says so. */
-function run({ skip }: TestContext, [tool = '', ...words]: readonly string[], input = ''): string {
-  const { error, status, stdout, stderr } = spawnSync(tool, words, { input, encoding: 'utf8' });
-  if (error !== undefined && 'code' in error && error.code === 'ENOENT') {
-    console.log(`NOT RUN: ${tool} is missing: install it to see that it accepts what the watch writes`);
-    skip(`${tool} is missing`);
-  }
+function run(context: TestContext, [tool = '', ...words]: readonly string[], input = ''): string {
+  needsProgram(context, tool);
+  const { status, stdout, stderr } = spawnSync(tool, words, { input, encoding: 'utf8' });
   expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
   return stdout;
 }
