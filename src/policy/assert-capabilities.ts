@@ -1,3 +1,4 @@
+import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import type { Envelope } from '../core/envelope.ts';
 import { PermissionDeniedError } from '../http/error-from-response.ts';
 import type { CallOptions, Requester } from '../routes.ts';
@@ -47,21 +48,22 @@ export class MissingCapabilitiesError extends PermissionDeniedError {
  *
  * @example
  * ```ts
- * await assertCapabilities(session.vault, { 'secret/data/app': ['read'], 'transit/encrypt/app': ['update'] });
+ * await assertCapabilities(session, { 'secret/data/app': ['read'], 'transit/encrypt/app': ['update'] });
  * ```
  */
 export async function assertCapabilities(
-  vault: Requester,
+  vault: ClientOrSession<Requester>,
   needs: Needs,
   options?: CallOptions,
 ): Promise<void> {
+  const client = clientOf(vault);
   const all = readNeeds(needs);
   const missing: Need[] = [];
   let node = '';
   for (let start = 0; start < all.length; start += pathsPerRequest) {
     const some = all.slice(start, start + pathsPerRequest);
     const body = { paths: some.map(need => need.path) };
-    const reply = await vault.send({ ...options, route, body, repeat: 'safe', needs: ['data'] });
+    const reply = await client.send({ ...options, route, body, repeat: 'safe', needs: ['data'] });
     const granted = new Map(Object.entries((reply.body as Envelope<Capabilities>).data));
     node = reply.node;
     for (const { path, capabilities } of some) {

@@ -19,7 +19,7 @@ export type Command = readonly (string | Command)[];
 
 interface Failure {
   readonly severity?: FindingSeverity | undefined;
-  /** What mends it. */
+  /** What fixes it. */
   readonly command?: Command | undefined;
 }
 

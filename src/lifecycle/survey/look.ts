@@ -2,6 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import type { NodeCall } from '../../cluster/ask-nodes.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { runAtMost, waitFor } from '../../core/wait.ts';
+import { type ListAnswer, listAll } from '../../http/list-all.ts';
 import type { Seen, SeenList, Unseen } from './seen.ts';
 import type { ClusterSurvey } from './survey.ts';
 
@@ -78,9 +79,13 @@ export class Look {
   }
 
   list(node: VaultClient, path: string): Promise<Seen<readonly string[]>> {
-    const keep = ({ keys = [] }: { readonly keys?: readonly string[] }): readonly string[] =>
-      keys.map(String);
-    return this.read(node, path, keep, { query: { list: true }, absent: { statuses: [404], value: [] } });
+    const request = { route: 'LIST /{+path}', params: { path }, accept: (status: number) => status === 404 };
+    return this.see(node, path, async call => {
+      const { data } = await listAll(
+        async query => ((await node.send({ ...call, ...request, query })).body ?? {}) as ListAnswer,
+      );
+      return (data?.keys ?? []).map(String);
+    });
   }
 
   /** Lists a path and sees each entry. `null` is an entry that is gone or of no interest. */

@@ -1,6 +1,7 @@
 import type { VaultClient } from '../../client.ts';
 import { eachNode } from '../../cluster/ask-nodes.ts';
 import { checkNumber } from '../../core/check-number.ts';
+import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { systemClock } from '../../core/clock.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
@@ -22,8 +23,12 @@ export interface SurveyOptions {
   readonly depth?: 'status' | 'full' | undefined;
   /** Also looks up every token. That changes nothing, but takes one `POST` for each token. Default false. */
   readonly lookUpTokens?: boolean | undefined;
-  /** Called when the state of a node is known. */
-  readonly onProgress?: ((node: Pick<SurveyedNode, 'address' | 'state'>) => void) | undefined;
+  /** Called when the state of a node is known. `done` and `total` count nodes. */
+  readonly onProgress?:
+    | ((
+        node: Pick<SurveyedNode, 'address' | 'state'> & { readonly done?: number; readonly total?: number },
+      ) => void)
+    | undefined;
 }
 
 /**
@@ -42,10 +47,14 @@ export interface SurveyOptions {
  * for (const node of survey.nodes) console.log(node.address, node.state, node.lagEntries);
  * ```
  */
-export async function surveyCluster(vault: VaultClient, options: SurveyOptions = {}): Promise<ClusterSurvey> {
+export async function surveyCluster(
+  target: ClientOrSession<VaultClient>,
+  options: SurveyOptions = {},
+): Promise<ClusterSurvey> {
   const { signal, timeoutMs = 10_000, depth = 'full', lookUpTokens, onProgress } = options;
-  if (typeof vault?.withNode !== 'function')
+  if (Array.isArray(target))
     throw new InvalidInputError('vault', 'must be one VaultClient that has every node in "nodes"');
+  const vault = clientOf(target);
   checkNumber('timeoutMs', timeoutMs, { unit: 'milliseconds' });
   if (depth !== 'full' && depth !== 'status')
     throw new InvalidInputError('depth', 'must be "status" or "full"');
@@ -53,12 +62,18 @@ export async function surveyCluster(vault: VaultClient, options: SurveyOptions =
   // Like every limit on a request, this one is in real time.
   const endMs = systemClock.monotonicMs() + timeoutMs;
   const gaps: Gap[] = [];
+  let done = 0;
 
   const found = await lookWithin(timeoutMs / 2, { signal, gaps }, look =>
     Promise.all(
       eachNode(vault.withNamespace('')).map(async client => {
         const node = await surveyNode(client, look);
-        notify(onProgress, { address: node.address, state: node.state });
+        notify(onProgress, {
+          address: node.address,
+          state: node.state,
+          done: ++done,
+          total: vault.nodes.length,
+        });
         return { client, node };
       }),
     ),

@@ -8,6 +8,7 @@ import {
   type SurveyedNode,
   surveyCluster,
 } from '../../../src/lifecycle/survey/index.ts';
+import { lintPolicy } from '../../../src/policy/index.ts';
 import { finding } from './findings.ts';
 import { onFake } from './on-fake.ts';
 
@@ -109,7 +110,9 @@ it('swap is a finding, and a disk that is nearly full a high one', () => {
 
 it.each([
   ['path "*" { capabilities = ["update"] }', 'fail'],
-  ['path "*" { capabilities = ["update"] } path "sys/*" { capabilities = ["deny"] }', 'pass'],
+  ['path "*" { capabilities = ["update"] } path "sys/*" { capabilities = ["deny"] }', 'fail'],
+  ['path "sys/p*" { capabilities = ["update"] } path "sys/pol*" { capabilities = ["deny"] }', 'pass'],
+  ['path "sys/policies/acl/ops" { capabilities = ["update"] }', 'fail'],
   ['path "auth/token/create" { capabilities = ["update"] }', 'pass'],
   ['path "auth/token/create" { capabilities = ["update", "sudo"] }', 'fail'],
   ['path "', 'unknown'],
@@ -118,4 +121,21 @@ it.each([
   const changed = { ...survey, settings: { value: { ...survey.settings.value, policies } } } as ClusterSurvey;
   expect(finding(auditCluster(changed), 'POL-1').result).toBe(result);
   expect(finding(auditCluster(changed, { adminPolicies: ['ops'] }), 'POL-1').result).not.toBe('fail');
+});
+
+it.each([
+  ['sys/policies/acl/default', true],
+  ['identity/group/*', true],
+  ['auth/token/roles/+', true],
+  ['auth/token/create-orphan', true],
+  ['sys/auth/*', true],
+  ['sys/raw/*', true],
+  ['sys/policies/acl/team-*', false],
+  ['secret/data/shop/*', false],
+])('the audit and the lint agree whether writing to %s is dangerous: %s', (path, dangerous) => {
+  const value = `path "${path}" { capabilities = ["create", "update", "sudo"] }`;
+  const policies = [{ path: 'sys/policies/acl/shop', value }];
+  const changed = { ...survey, settings: { value: { ...survey.settings.value, policies } } } as ClusterSurvey;
+  expect(finding(auditCluster(changed), 'POL-1').result).toBe(dangerous ? 'fail' : 'pass');
+  expect(lintPolicy(value).some(({ rule }) => rule === 'escalation')).toBe(dangerous);
 });

@@ -3,14 +3,15 @@ import type { SurveyedAppRole } from '../surveyed-roles.ts';
 import { powerfulPolicies } from './policies.ts';
 
 const day = 86_400;
+const lockout =
+  'Do not let the secret ID of your only administrator or of an emergency login run out: that locks you out.';
 
 export const loginChecks: readonly Check[] = [
   {
     id: 'APR-1',
     severity: 'high',
     title: 'Secret IDs expire',
-    advice:
-      'First make sure that the service gets new secret IDs in time. Those that exist keep their lifetime.',
+    advice: `${lockout} First make sure that the service gets new secret IDs in time. Those that exist keep their lifetime.`,
     run(it) {
       for (const [path, role] of it.each(it.settings?.appRoles))
         if (role.bind_secret_id && role.secret_id_ttl === 0)
@@ -23,8 +24,7 @@ export const loginChecks: readonly Check[] = [
     id: 'APR-2',
     severity: 'high',
     title: 'Secret IDs are limited in uses or to a network',
-    advice:
-      'Set secret_id_bound_cidrs to the network of the service. Or, if it gets a new secret ID for each login:',
+    advice: `${lockout} Set secret_id_bound_cidrs to the network of the service. Or, if it gets a new secret ID for each login:`,
     run(it) {
       for (const [path, role] of it.each(it.settings?.appRoles))
         if (role.bind_secret_id && role.secret_id_num_uses === 0 && !isBound(role))

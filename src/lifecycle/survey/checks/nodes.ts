@@ -6,7 +6,7 @@ export const nodeChecks: readonly Check[] = [
     id: 'NODE-1',
     severity: 'high',
     title: 'Every node answers and is part of the cluster',
-    advice: 'Start the node or mend the network to it. planRecovery(survey) returns the steps.',
+    advice: 'Start the node or fix the network to it. planRecovery(survey) returns the steps.',
     run(it) {
       for (const node of it.survey.nodes) {
         if (node.cutOff) it.fail(`${nameOf(node)} cannot reach the leader`);

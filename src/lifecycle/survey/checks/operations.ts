@@ -31,7 +31,7 @@ export const operationChecks: readonly Check[] = [
     severity: 'medium',
     title: 'Leases are few, and can be revoked',
     advice:
-      'Find the mount that makes them. Shorten its TTLs, or mend its connection and revoke the leases again.',
+      'Find the mount that makes them. Shorten its TTLs, or fix its connection and revoke the leases again.',
     run(it) {
       const stuck = it.see(it.settings?.irrevocableLeases) ?? 0;
       if (stuck > 0) it.fail(`${stuck} ${stuck === 1 ? 'lease' : 'leases'} could not be revoked`);
@@ -102,7 +102,7 @@ export const operationChecks: readonly Check[] = [
     id: 'OUT-3',
     severity: 'info',
     title: 'Every holder still has a working key share',
-    run: it => it.manual('run rehearseShares at least once a year'),
+    run: it => it.manual('run rehearseShares each quarter'),
   },
   {
     id: 'OUT-4',

@@ -1,11 +1,9 @@
 import { isVaultError } from '../../../core/errors.ts';
 import { Grants } from '../../../policy/grants.ts';
 import { anyName } from '../../../policy/patterns.ts';
+import { powerOf } from '../../../policy/powers.ts';
 import { type PolicyBlock, readPolicy } from '../../../policy/read-policy.ts';
 import type { Check, Inspection } from '../inspection.ts';
-
-/** Whoever can write to one of these can give themselves any right. */
-const keysToEverything = ['sys/policies/acl/any', 'sys/policy/any', 'sys/auth/any', 'sys/raw/any'];
 
 /** What the `default` policy of either product allows when it is new. */
 const shipped = [
@@ -69,14 +67,10 @@ export function powerfulPolicies(it: Inspection): ReadonlyMap<string, string> {
   for (const [name, rules] of policies(it)) {
     if (isAdmin(it, name)) continue;
     const grants = new Grants(rules);
-    const can = (path: string, capability: string): boolean =>
-      grants.at(path)?.capabilities.has(capability) === true;
-    const writes = (path: string): boolean => can(path, 'create') || can(path, 'update');
-    const open = [...keysToEverything, `sys/policies/acl/${name}`].find(writes);
-    if (open !== undefined) found.set(name, `can write to ${open.replace(/\/any$/, '/*')}`);
-    else if (can('sys/any', 'sudo')) found.set(name, 'has sudo on all of sys/');
-    else if (writes('auth/token/create') && can('auth/token/create', 'sudo'))
-      found.set(name, 'can make tokens with any policy');
+    for (const block of rules) {
+      const power = powerOf(block, grants, name);
+      if (power !== undefined && !found.has(name)) found.set(name, `lets a token ${power} (${block.path})`);
+    }
   }
   return found;
 }

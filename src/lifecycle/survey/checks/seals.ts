@@ -30,7 +30,7 @@ export const sealChecks: readonly Check[] = [
   {
     id: 'SEAL-3',
     severity: 'medium',
-    title: 'A key share may get lost',
+    title: 'The cluster survives the loss of one key share',
     advice: 'Make more shares than the threshold, with rekeyCluster.',
     run(it) {
       for (const { t, n } of schemes(it)) if (n > 0 && t === n) it.fail(`${t} of ${n} shares are needed`);
@@ -41,7 +41,7 @@ export const sealChecks: readonly Check[] = [
     severity: 'high',
     title: 'Every node is unsealed',
     advice:
-      'Each holder runs the command once. With auto-unseal, mend the access to the KMS and restart the node.',
+      'Each holder runs the command once. With auto-unseal, fix the access to the KMS and restart the node.',
     run(it) {
       for (const [name, { migration, warnings }, { state, address }] of it.ofNodes(({ seal }) => seal)) {
         const command = ['operator', 'unseal', `-address=${address}`, ...(migration ? ['-migrate'] : [])];
