@@ -1,7 +1,15 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import {
-  findLeader, migrateSeal, rehearseShares, rekeyCluster, restoreDrill, restoreSnapshot, type SnapshotSource, takeBackup, unsealNode,
+  findLeader,
+  migrateSeal,
+  rehearseShares,
+  rekeyCluster,
+  restoreDrill,
+  restoreSnapshot,
+  type SnapshotSource,
+  takeBackup,
+  unsealNode,
 } from '../../src/lifecycle/index.ts';
 import { MemoryStore } from '../lifecycle/memory-store.ts';
 import { type HardenedCluster, startHardenedCluster } from '../live/hardened-cluster.ts';
@@ -38,8 +46,15 @@ describeOnServers('backups of a cluster that was migrated to auto-unseal', flavo
       login: node => node.withToken(token),
       canary,
       async start() {
-        const sandbox = await startHardenedCluster(flavor, { nodes: 1, env: kms.env, config: { seal: kms.seal } });
-        const nodes = sandbox.members.map(node => ({ ...node, restart: () => sandbox.restartWith(node.id, {}) }));
+        const sandbox = await startHardenedCluster(flavor, {
+          nodes: 1,
+          env: kms.env,
+          config: { seal: kms.seal },
+        });
+        const nodes = sandbox.members.map(node => ({
+          ...node,
+          restart: () => sandbox.restartWith(node.id, {}),
+        }));
         return { nodes, stop: () => sandbox.stop() };
       },
     });
@@ -51,15 +66,22 @@ describeOnServers('backups of a cluster that was migrated to auto-unseal', flavo
     root = cluster.vault.withToken(token);
     underShamir = await backUp();
     await migrateSeal([{ id: 'node1', vault: root }], {
-      from: 'shamir', to: 'transit', shares,
+      from: 'shamir',
+      to: 'transit',
+      shares,
       restart: ({ id }) => cluster.restartWith(id, { seal: kms.seal }),
+      allowDowntime: true,
     });
     underKms = await backUp();
   }, slow.timeout);
   afterAll(() => Promise.all([cluster?.stop(), kms?.stop()]));
 
   it('are restored without a word about shares while those are the same', slow, async () => {
-    expect(await restoreSnapshot(root, underKms)).toMatchObject({ shares: { valid: 'same' }, differences: [], nextSteps: [] });
+    expect(await restoreSnapshot(root, underKms)).toMatchObject({
+      shares: { valid: 'same' },
+      differences: [],
+      nextSteps: [],
+    });
   });
 
   it('bring old recovery shares back only by force', slow, async () => {
@@ -68,18 +90,28 @@ describeOnServers('backups of a cluster that was migrated to auto-unseal', flavo
     laterShares = keyStore.keys?.recovery_keys ?? [];
     await expect(restoreSnapshot(root, underKms)).rejects.toThrow('made under other recovery keys');
     expect((await rehearseShares(root, laterShares)).proven).toHaveLength(5);
-    expect(await restoreSnapshot(root, underKms, { force: true })).toMatchObject({ state: 'applied', shares: { valid: 'snapshot' } });
+    expect(await restoreSnapshot(root, underKms, { force: true })).toMatchObject({
+      state: 'applied',
+      shares: { valid: 'snapshot' },
+    });
     expect((await rehearseShares(root, shares)).proven).toHaveLength(5);
   });
 
-  it('pass a drill without shares and with their recovery shares, and fail it with others', slow, async () => {
-    expect((await drill(undefined)).steps.map(({ step }) => step)).toContain('restart');
-    expect((await drill(shares)).steps.map(({ step }) => step)).toContain('canary');
-    await expect(drill(laterShares)).rejects.toThrow('are not recovery shares of the snapshot');
-  });
+  it(
+    'pass a drill without shares and with their recovery shares, and fail it with others',
+    slow,
+    async () => {
+      expect((await drill(undefined)).steps.map(({ step }) => step)).toContain('restart');
+      expect((await drill(shares)).steps.map(({ step }) => step)).toContain('canary');
+      await expect(drill(laterShares)).rejects.toThrow('are not recovery shares of the snapshot');
+    },
+  );
 
   it('bring their seal back only by force, and the next steps lead to a working node', slow, async () => {
-    for (const [source, seal] of [[underShamir, { type: 'shamir' }], [underKms, kms.seal]] as const) {
+    for (const [source, seal] of [
+      [underShamir, { type: 'shamir' }],
+      [underKms, kms.seal],
+    ] as const) {
       await expect(restoreSnapshot(root, source)).rejects.toThrow('made under another seal');
       const report = await restoreSnapshot(root, source, { force: true });
       expect(report).toMatchObject({ state: 'restart-needed', differences: ['seal'] });

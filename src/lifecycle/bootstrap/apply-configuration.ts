@@ -3,7 +3,6 @@ import { NotConvergedError } from '../../seal/errors.ts';
 import { applyAppRoles, applyAudit, applyMounts, applyPolicies } from './apply-plan.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import { deliverCredentials } from './deliver-credentials.ts';
-import { applyEmergencyLogin } from './emergency-login.ts';
 
 /**
  * Makes audit devices, engines, policies and roles as the plan has them, hands out credentials, and calls `configure`.
@@ -19,7 +18,6 @@ export async function applyConfiguration(run: BootstrapRun, vault: VaultClient):
     missing.push(...(await applyAudit(vault, audit, run.call)));
     if (missing.length === 0) done('audit', Object.keys(audit));
   }
-  await applyEmergencyLogin(run, vault);
   if (mounts !== undefined) {
     missing.push(...(await applyMounts(vault, mounts, run.call)));
     done('mounts', Object.keys(mounts));

@@ -10,6 +10,7 @@ import { findAdminLimit } from './admin-lifetime.ts';
 import { applyConfiguration } from './apply-configuration.ts';
 import { type BootstrapPlan, checkPlan } from './bootstrap-plan.ts';
 import { type BootstrapOptions, BootstrapRun, checkOptions } from './bootstrap-run.ts';
+import { applyEmergencyLogin } from './emergency-login.ts';
 import { howToGetRootToken, rootTokenNotStored } from './errors.ts';
 import { findActiveNode } from './find-active-node.ts';
 import { findLogin, isAlive, type Login } from './find-login.ts';
@@ -161,6 +162,8 @@ async function build(
 ): Promise<{ readonly configuration: RaftConfiguration | undefined; readonly root: RootOutcome }> {
   const { vault } = login;
   try {
+    // First, so that a run that is killed while nodes join has left a way in.
+    await applyEmergencyLogin(run, vault);
     const configuration = await (run.hasRaft
       ? joinOthers(run, active, vault, keys)
       : openOthers(run, active, keys));

@@ -68,7 +68,7 @@ export function rootTokenNotStored(node: string, root_token: string, cause: unkn
 /** The way back in when nobody can log in. */
 export function howToGetRootToken({ emergencyLogin }: Pick<BootstrapPlan, 'emergencyLogin'>): string {
   return emergencyLogin
-    ? 'The emergency login and the key shares can generate a root token (withRootToken)'
+    ? 'The emergency login and the key shares can generate a root token (withRootToken); without that login, see docs/keys.md#make-a-root-token'
     : 'To generate a root token from key shares alone (withRootToken), OpenBao and Vault 2 need a changed configuration and a restart: see docs/keys.md#make-a-root-token';
 }
 

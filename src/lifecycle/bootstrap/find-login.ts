@@ -36,7 +36,7 @@ export async function findLogin(run: BootstrapRun, active: ClusterNode, keys: Kn
     throw new NotConvergedError(
       'bootstrapCluster',
       [
-        `a token: the cluster is initialized and unsealed; to check its members and apply the plan, pass "token". ${howToGetRootToken({})}`,
+        `a token: the cluster is initialized and unsealed; to check its members and apply the plan, pass "token". ${howToGetRootToken(run.plan)}`,
       ],
       keys.none ? { code: 'ALREADY_INITIALIZED' } : {},
     );

@@ -29,7 +29,7 @@ export async function reviewStoredKeys(
   stored: ClusterKeys | undefined,
 ): Promise<string[]> {
   const store = keyStoreOf(run.plan);
-  const mark = await store?.loadMark?.();
+  const mark = await store?.loadMark?.().catch(() => undefined); // a mark that cannot be read is unknown
   if (store === undefined || (stored === undefined && mark === undefined)) return [];
   const present = await readClusterMark(leader, run.call.signal);
   const compared = compareShares(mark, present);

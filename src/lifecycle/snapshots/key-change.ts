@@ -30,8 +30,10 @@ export function checkKeyChange(
   if (force) return shares;
   if (mark !== undefined && previousMark !== undefined && (valid === 'snapshot' || changesSeal(shares)))
     throw needsForce(mark, previousMark);
-  // With a Shamir seal, the server accepts only what its present key opens.
-  return previousMark?.seal === 'shamir' ? { ...shares, valid: 'same' } : shares;
+  // With a Shamir seal, the server accepts only what its present key opens. Generations that leave a doubt
+  // overrule that: after a migration back to Shamir, servers check with the key from before the first migration.
+  const areMarked = mark?.generation !== undefined && previousMark?.generation !== undefined;
+  return previousMark?.seal === 'shamir' && !areMarked ? { ...shares, valid: 'same' } : shares;
 }
 
 export function changesSeal({ mark, previousMark }: RestoredShares): boolean {
