@@ -24,6 +24,7 @@ const settings: readonly (keyof ServerConfig)[] = [
   'previousSeal',
   'auditFiles',
   'retryJoin',
+  'generateRootWithoutToken',
   'clusterName',
   'ui',
   'defaultLeaseTtl',
@@ -64,6 +65,10 @@ export function renderServerConfig(config: ServerConfig): string {
       `must be the id of one of the nodes: ${nodes.map(({ id }) => id).join(', ')}`,
     );
   const others = nodes.filter(other => other !== node);
+  const withoutToken = checkChoice('generateRootWithoutToken', config.generateRootWithoutToken ?? false, [
+    true,
+    false,
+  ]);
   return sections([
     attributes({
       cluster_name: optionalLine('clusterName', config.clusterName),
@@ -74,6 +79,7 @@ export function renderServerConfig(config: ServerConfig): string {
       ...leaseLimits(config),
       // With mlock, all of raft's database stays in memory. OpenBao has no such setting.
       disable_mlock: product === 'vault' ? true : undefined,
+      enable_unauthenticated_access: product === 'vault' && withoutToken ? ['generate-root'] : undefined,
     }),
     storage(config, others),
     listener(config, node),
@@ -114,7 +120,10 @@ function storage(config: ServerConfig, others: readonly NodeEndpoints[]): string
   );
 }
 
-function listener({ product, tls, listen = {} }: ServerConfig, node: NodeEndpoints): string {
+function listener(
+  { product, tls, listen = {}, generateRootWithoutToken }: ServerConfig,
+  node: NodeEndpoints,
+): string {
   checkKeys('listen', listen, ['api', 'cluster']);
   const everywhere = ({ host, port }: Endpoint): string =>
     `${host.startsWith('[') ? '[::]' : '0.0.0.0'}:${port}`;
@@ -130,7 +139,7 @@ function listener({ product, tls, listen = {} }: ServerConfig, node: NodeEndpoin
     tls_min_version: checkChoice('tls.minVersion', tls.minVersion ?? 'tls13', ['tls12', 'tls13']),
     ...(product === 'openbao' && {
       disable_unauthed_rekey_endpoints: true,
-      disable_unauthed_generate_root_endpoints: true,
+      disable_unauthed_generate_root_endpoints: !generateRootWithoutToken,
     }),
   });
 }

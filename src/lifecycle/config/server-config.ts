@@ -41,6 +41,11 @@ export interface ServerConfig {
   readonly auditFiles?: readonly string[] | undefined;
   /** Whether an empty node joins the others by itself. Default `true`. */
   readonly retryJoin?: boolean | undefined;
+  /**
+   * Lets the key shares alone make a root token, for the day when nobody can log in. Set it on every node, and remove it
+   * afterwards: anyone who reaches the port can then start or cancel an attempt. Default `false`.
+   */
+  readonly generateRootWithoutToken?: boolean | undefined;
   readonly clusterName?: string | undefined;
   /** Default `false`. */
   readonly ui?: boolean | undefined;

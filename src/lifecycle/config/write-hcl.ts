@@ -1,7 +1,14 @@
 import { hclString } from '../../hcl/hcl-string.ts';
 
 /** The attributes of a block. Those that are `undefined` are left out. */
-export type Attributes = Readonly<Record<string, string | number | boolean | undefined>>;
+export type Attributes = Readonly<Record<string, Value>>;
+
+type Value = string | number | boolean | readonly string[] | undefined;
+
+function literal(value: Value): string {
+  if (typeof value === 'object') return `[${value.map(literal).join(', ')}]`;
+  return typeof value === 'string' ? hclString(value) : String(value);
+}
 
 /** Writes attributes, one to a line, with their equals signs aligned. */
 export function attributes(values: Attributes): string {
@@ -9,7 +16,7 @@ export function attributes(values: Attributes): string {
   const width = Math.max(...present.map(([name]) => name.length));
   return present
     .map(
-      ([name, value]) => `${name.padEnd(width)} = ${typeof value === 'string' ? hclString(value) : value}\n`,
+      ([name, value]) => `${name.padEnd(width)} = ${literal(value)}\n`,
     )
     .join('');
 }

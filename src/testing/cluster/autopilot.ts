@@ -1,3 +1,4 @@
+import { raftIndex } from './applied-write.ts';
 import { struct } from '../wire/go-json-write.ts';
 import { goDuration, goTime } from '../wire/go-time.ts';
 import type { Json, JsonObject } from '../wire/json.ts';
@@ -100,6 +101,7 @@ export function autopilotState(world: World, group: RaftGroup): JsonObject {
     healthyAll &&= healthy;
     if (healthy && peer.voter) healthyVoters++;
     const knownTerm = leads || (reported && (downMs === undefined || healthy));
+    const away = world.nodes.find(node => node.id === peer.id && node.group === group && !node.state.fed);
     servers[peer.id] = struct({
       id: peer.id,
       name: peer.id,
@@ -107,7 +109,7 @@ export function autopilotState(world: World, group: RaftGroup): JsonObject {
       node_status: 'alive',
       last_contact: goDuration(lastContactMs),
       last_term: knownTerm ? state.term : 0,
-      last_index: knownTerm ? group.index() : 0,
+      last_index: knownTerm ? (away ? raftIndex(away) : group.index()) : 0,
       healthy,
       stable_since: goTime(Math.min(peer.stableSinceMs ?? state.activeSinceMs, now)),
       status: leads ? 'leader' : peer.voter ? 'voter' : 'non-voter',
