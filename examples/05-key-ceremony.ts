@@ -133,6 +133,7 @@ async function ceremony(nodes: readonly ClusterNode[], vault: VaultClient): Prom
     { onEvent },
   );
   say(`   valid: the ${report.valid} shares; ${report.detail}`);
+  for (const step of report.nextSteps ?? []) say(`   next: ${step}`);
 
   say('4. A root token for one job');
   await withRootToken(

@@ -53,7 +53,7 @@ export function checkPgpKey(key: unknown, where: string, nowMs: number = Date.no
   if (primary === undefined) throw refusal('does not begin with a public key of a version this server knows');
   if (primary.revoked) throw refusal('is revoked');
   if (primary.createdSeconds > nowSeconds)
-    throw refusal('is dated into the future; compare the clocks of this machine and of the one that made it');
+    throw refusal('is dated in the future; compare the clocks of this machine and of the one that made it');
   if (expired(primary, nowSeconds)) throw refusal('has expired');
   const usable = [primary, ...subkeys].some(
     candidate =>
@@ -65,7 +65,7 @@ export function checkPgpKey(key: unknown, where: string, nowMs: number = Date.no
   );
   if (!usable) {
     throw refusal(
-      'cannot encrypt: it has no encryption key that is neither expired nor revoked. The server would notice only when ' +
+      'cannot encrypt: it has no valid encryption key (is it expired or revoked?). The server would notice only when ' +
         'it is too late, and all key shares would be lost',
     );
   }

@@ -28,7 +28,7 @@ export interface KeyAges {
 }
 
 /**
- * Tells how old the encryption key, the key shares and the root tokens are.
+ * Returns how old the encryption key, the key shares and the root tokens are.
  *
  * Wire: `GET /sys/key-status`, `GET /sys/policies/acl/{name}`, and what {@link findRootTokens} sends. Token: read, and
  * what that one needs. Retried: yes.

@@ -13,7 +13,7 @@ export function explainRejection(
   if (ofThreshold !== undefined) {
     return `the ${given} shares belong together with a threshold of ${ofThreshold}, and the node counts to ${threshold}: they are from another rekey or another cluster`;
   }
-  const which = `at least one of the ${given} is mistyped, of another cluster, or older than the last rekey`;
+  const which = `at least one of the ${given} is mistyped, from another cluster, or older than the last rekey`;
   if (threshold === 1) return which;
   return given === threshold
     ? `${which}; given ${threshold + 1} or more, this finds one that is wrong and leaves it out`

@@ -39,7 +39,7 @@ export async function rotateKeyring(
       timeoutMs,
       intervalMs: 100,
       signal,
-      missing: now => `the encryption key is still that of term ${now?.term ?? term}`,
+      missing: now => `the encryption key still has term ${now?.term ?? term}`,
     },
   );
 }

@@ -57,7 +57,7 @@ export interface UnsealedNode extends SealStatus {
  *
  * Wire: `GET /sys/seal-status`, `PUT /sys/unseal`. Token: none. Retried: a share only if nothing was sent.
  *
- * @param source - speaks to exactly one node.
+ * @param source - A client of exactly one node.
  * @param shares - hex or base64, at least as many as the threshold.
  * @throws {@link InvalidInputError} before anything is sent: a share that cannot be one, the same holder twice,
  *   too few.
@@ -119,7 +119,8 @@ export async function unsealOnce(
   });
   try {
     while (intake.taken.length < threshold) {
-      if ((await intake.next()) === undefined) throw intake.tooFew();
+      if ((await intake.next()) === undefined)
+        throw intake.tooFew('A node that missed a rekey needs the previous shares once');
       report(intake.taken.length);
       const now = await vault.sys.sealStatus(look);
       if (!now.sealed) return { ...now, wrongShares: [] };
@@ -139,7 +140,7 @@ export async function unsealOnce(
       const why = explainRejection(intake.taken.length, threshold, found);
       throw new SharesRejectedError(
         node,
-        `unsealNode: ${node} refused the key that the shares make: ${why}. ${missedRekeyAdvice}`,
+        `unsealNode: ${node} refused the shares: ${why}. ${missedRekeyAdvice}`,
         {
           cause: attempt.refusal,
         },
@@ -157,7 +158,7 @@ export async function unsealOnce(
         intervalMs: 100,
         lookMs: 5000,
         signal,
-        missing: () => `${node} took the shares and is still sealed; its log says why`,
+        missing: () => `${node} took the shares and is still sealed; check its log`,
       },
     );
     return { ...opened, wrongShares };

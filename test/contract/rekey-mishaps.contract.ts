@@ -45,7 +45,7 @@ describe('a rekey that goes wrong', () => {
     const store = Object.assign(memoryStore(), { keys: { keys: shares } });
     const plan = { shares: [...shares].reverse(), secret_shares: 3, secret_threshold: 2, keyStore: store };
     const error = await failure(rekeyCluster(root, plan));
-    expect(error.message).toMatch(/^keyStore: memory has the current shares; give an empty place/);
+    expect(error.message).toMatch(/^keyStore: memory has the current shares; use an empty key store/);
   });
 
   it('does not call the new shares void because a holder mistyped one', async () => {

@@ -91,7 +91,7 @@ describe('rekeyCluster', () => {
     shares = store.keys?.keys ?? [];
     expect(await proven()).toBe(5);
     const error = await failure(rekeyCluster(root, { ...plan, shares }));
-    expect(error.message).toMatch(/^keyStore: memory has the current shares; give an empty place/);
+    expect(error.message).toMatch(/^keyStore: memory has the current shares; use an empty key store/);
   });
 
   it('finds out what is valid when only the holders can read the new shares', async () => {

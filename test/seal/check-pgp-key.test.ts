@@ -48,7 +48,7 @@ describe('checkPgpKey', () => {
     expect(() => checkPgpKey(key, 'k', Date.parse('2020-07-01T00:00:00Z'))).not.toThrow();
     expect(() => checkPgpKey(key, 'k', Date.parse('2022-07-01T00:00:00Z'))).toThrow('k: has expired');
     expect(() => checkPgpKey(key, 'k', Date.parse('2019-07-01T00:00:00Z'))).toThrow(
-      'k: is dated into the future; compare the clocks of this machine and of the one that made it',
+      'k: is dated in the future; compare the clocks of this machine and of the one that made it',
     );
   });
 

@@ -31,7 +31,7 @@ it('says to keep a place that it cannot read, which may hold the current shares'
   const keyStore = Object.assign(memoryStore(), { sealed: true, keys: { keys } });
   expect(await rekeyCluster(vault, { ...scheme, shares: keys, keyStore })).toMatchObject({
     valid: 'old',
-    detail: expect.stringContaining('may hold those very shares: keep it'),
+    detail: expect.stringContaining('may hold these shares: keep it'),
   });
 });
 

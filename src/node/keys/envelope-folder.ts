@@ -86,7 +86,7 @@ export class EnvelopeFolder {
     await this.#giveName(partial);
   }
 
-  /** Tells whether each of these files is there, is whole, and ends with the given text. */
+  /** Returns whether each of these files is there, is whole, and ends with the given text. */
   async has(endings: Envelopes): Promise<boolean> {
     for (const [name, ending] of endings) {
       const text = await readFile(join(this.path, name), 'utf8').catch(() => '');

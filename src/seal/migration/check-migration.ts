@@ -32,7 +32,7 @@ export function checkSeals(nodes: readonly MigratingNode[], { from, to }: SealMi
     );
 }
 
-/** Refuses a migration that would leave a member behind, or stop half-way for want of a permission. Returns the number of voters. */
+/** Refuses a migration that would leave a member behind, or stop half-way because a permission is missing. Returns the number of voters. */
 export async function checkMembers(
   leader: ClusterNode,
   nodes: readonly ClusterNode[],

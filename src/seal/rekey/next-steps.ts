@@ -18,7 +18,7 @@ export function stepsAfterRekey(facts: RekeyFacts): string[] {
     earlier === 'finished' &&
       'This run made no new shares. To replace the current ones, run it with an empty key store.',
     missed.length > 0 &&
-      `${missed.join(', ')} may have missed the rekey. Unseal such a node with the old shares once, and let it catch up. From its next restart on it needs the new shares.`,
+      `${missed.join(', ')} may have missed the rekey. Unseal such a node with the old shares once, and let it catch up. Then restart it, and unseal it with the new shares.`,
     !isComplete &&
       'Check that every member was running and unsealed: only the nodes of this client could be asked. One that missed the rekey needs the old shares once.',
     `Take a backup now. Keep ${old} as long as you keep backups from before the rekey: ${why}.`,
@@ -33,7 +33,7 @@ function worthOfOldShares({ before, compromised, earlier }: RekeyFacts): string 
   if (before.seal !== 'shamir')
     return 'Without the KMS key the old recovery shares open no backup, unless they once were unseal shares. Then they and a backup of that time still give the root key and the keyring.';
   if (compromised && earlier === undefined)
-    return 'The keyring was rotated first. Delete any backup that was taken during this run: the old shares open the new encryption key there. Data that was not written again keeps the old key.';
+    return 'The keyring was rotated first. Once you have a new backup, delete any that was taken during this run: the old shares open the new encryption key there. Data that was not written again keeps the old key.';
   const unless =
     earlier === undefined
       ? 'The keyring was not rotated, so'

@@ -228,7 +228,7 @@ interface OpenRekey {
 
 function inProgress(where: string, { progress = 0, required, verification_nonce }: RekeyStatus): VaultError {
   const state = verification_nonce
-    ? 'its new shares wait for their verification'
+    ? 'its new shares are not verified yet'
     : `it has ${progress} of ${required} shares`;
   return new VaultError(
     'INVALID_REQUEST',

@@ -40,7 +40,7 @@ const where = 'rekeyCluster';
  *
  * Run it again with the same plan after a crash: it finds the new shares in `keyStore`, finishes the rekey if the cluster
  * still waits for it, and returns which set is valid. `valid: 'old'` means that the new shares never became valid; start
- * again with an empty place. With a KMS seal it replaces the recovery keys.
+ * again with an empty key store. With a KMS seal it replaces the recovery keys.
  *
  * Wire: `sys/rotate/root/*` on OpenBao, `sys/rekey/*` on Vault. Token: on OpenBao create, read, update and delete on
  * `sys/rotate/root/*`; on Vault none before 2.0. Retried: as a new attempt, until new shares exist.

@@ -57,7 +57,7 @@ export function checkRekeyPlan(plan: RekeyPlan, options: object): void {
   if (plan.keyStore === undefined && typeof plan.onKeys !== 'function')
     throw new InvalidInputError(
       'keyStore',
-      'is missing: give "keyStore" or "onKeys", or the new shares are lost',
+      'is missing: pass "keyStore" or "onKeys", or the new shares are lost',
     );
   if ((plan.pgp_keys ?? []).length > 0 && plan.newShares === undefined) {
     throw new InvalidInputError(

@@ -74,7 +74,7 @@ async function makeShares(run: RekeyRun): Promise<RekeyOutcome> {
     const found = await findWorkingShares(old, threshold, set => attempt.submit(set));
     if (found.good !== undefined) return attempt.result as RekeyResult;
     const why = explainRejection(old.taken.length, threshold, found);
-    const message = `${call.where}: the server refused the key that the current shares make: ${why}; nothing has changed`;
+    const message = `${call.where}: the server refused the current shares: ${why}; nothing has changed`;
     throw new SharesRejectedError(vault.nodes[0] as string, message, { cause: attempt.refusal });
   };
   try {
@@ -129,7 +129,7 @@ async function makeValid(run: RekeyRun, source: ShareSource, attempt: RekeyAttem
     if (await opensCluster(vault, set, { ...call, signal: undefined })) return newSharesAreValid(call, done);
     return {
       valid: 'old',
-      detail: 'the leader changed before the new shares became valid; start again with an empty place',
+      detail: 'the leader changed before the new shares became valid; start again with an empty key store',
     };
   } finally {
     await fresh.close();

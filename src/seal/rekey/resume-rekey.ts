@@ -114,7 +114,7 @@ export async function judgeByOldShares(
     }
     throw new VaultError(
       'NOT_CONVERGED',
-      `${call.where}: ${place} is not empty, and "shares" were not proven to open the cluster. Keep both. If an earlier run stored new shares there, let all their holders open them, and give them as "newShares". Otherwise check "shares", and use an empty place`,
+      `${call.where}: ${place} is not empty, and "shares" were not proven to open the cluster. Keep both. If an earlier run stored new shares there, let all their holders open them, and give them as "newShares". Otherwise check "shares", and use an empty key store`,
     );
   } finally {
     await old.close();
@@ -125,14 +125,14 @@ export async function judgeByOldShares(
 function notEmpty(place: string): RekeyOutcome {
   return {
     valid: 'old',
-    detail: `the current shares still open the cluster. ${place} is not empty and may hold those very shares: keep it, and start again with an empty place`,
+    detail: `the current shares still open the cluster. ${place} is not empty and may hold these shares: keep it, and start again with an empty key store`,
   };
 }
 
 function ofAnotherKey(place: string): RekeyOutcome {
   return {
     valid: 'old',
-    detail: `the shares in ${place} do not open the cluster: they are of a rekey that was interrupted, of an older one, or of another cluster. Keep them, and start again with an empty place`,
+    detail: `the shares in ${place} do not open the cluster: they are from an interrupted rekey, an older one, or another cluster. Keep them, and start again with an empty key store`,
   };
 }
 
@@ -143,7 +143,7 @@ async function refuseOtherPlan(plan: RekeyPlan, { secret_shares, secret_threshol
   if (await plan.keyStore?.hasOtherHolders?.())
     throw new InvalidInputError(
       'keyStore',
-      `${plan.keyStore?.name} has shares for other holders than those of this plan. Nothing was changed; keep it, and give an empty place for the new ones`,
+      `${plan.keyStore?.name} has shares for other holders than those of this plan. Nothing was changed; keep it, and use an empty key store for the new ones`,
     );
 }
 
@@ -171,6 +171,6 @@ function isOfSet(share: KeyShare, set: readonly TakenShare[]): boolean {
 function hasCurrentShares({ keyStore }: RekeyPlan): InvalidInputError {
   return new InvalidInputError(
     'keyStore',
-    `${keyStore?.name} has the current shares; give an empty place for the new ones, and keep this one as long as backups need it`,
+    `${keyStore?.name} has the current shares; use an empty key store for the new ones, and keep this one as long as backups need it`,
   );
 }

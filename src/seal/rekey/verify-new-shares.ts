@@ -56,7 +56,7 @@ async function isPending(api: RekeyApi): Promise<boolean> {
 }
 
 /**
- * Tells whether these shares open the cluster now, without changing anything.
+ * Returns whether these shares open the cluster now, without changing anything.
  *
  * @param shares - exactly as many as their threshold.
  */

@@ -64,7 +64,7 @@ export async function generateRootToken(
       const why = explainRejection(intake.taken.length, threshold, found);
       throw new SharesRejectedError(
         vault.nodes[0] as string,
-        `${where}: the server refused the key that the shares make: ${why}`,
+        `${where}: the server refused the shares: ${why}`,
         { cause: attempt.refusal },
       );
     }
@@ -90,7 +90,7 @@ export async function generateRootToken(
 async function untilKnown(root: VaultClient, signal: AbortSignal | undefined): Promise<void> {
   await pollUntil(
     signal => askNodes(root, (node, call) => node.auth.token.lookupSelf(call), { signal }),
-    // A node that is away or sealed is not waited for.
+    // A node that is unreachable or sealed is not waited for.
     answers => answers.every(({ error }) => error?.code !== 'PERMISSION_DENIED'),
     { clock: root.clock, where, timeoutMs: 5000, intervalMs: 100, signal, missing: () => '' },
   ).catch(() => {});

@@ -57,7 +57,7 @@ async function whyNoAdministrator(
     if (!info.accessor)
       return 'has a batch token, which cannot be traced to this cluster; use a service token';
     if (!(await knowsToken(root, info.accessor, signal)))
-      return 'has a token that this cluster does not know: it is of another cluster, or has just ended';
+      return 'has a token that this cluster does not know: it is from another cluster, or has just ended';
     const policies = [...info.policies, ...(info.identity_policies ?? [])];
     if (policies.includes('root')) return undefined;
     const paths = policies.filter(name => name !== 'default').map(name => `sys/policies/acl/${name}`);
@@ -67,7 +67,7 @@ async function whyNoAdministrator(
     return mayChange ? undefined : `may change none of its own policies (update on ${paths.join(', ')})`;
   } catch (error) {
     if (isVaultError(error, 'PERMISSION_DENIED'))
-      return 'cannot look its own token up: it is dead, or lacks the policy "default"';
+      return 'cannot look up its own token: it is invalid, or lacks the policy "default"';
     throw error;
   }
 }

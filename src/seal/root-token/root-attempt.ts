@@ -54,7 +54,7 @@ export class RootAttempt {
     this.#options = options;
   }
 
-  /** Tells how many shares are needed, and starts nothing. */
+  /** Returns how many shares are needed, and starts nothing. */
   async threshold(): Promise<number> {
     const { signal, timeoutMs } = this.#options;
     const { required } = await onActiveNode(this.#vault, { where, signal, timeoutMs }, async leader => {
@@ -173,7 +173,7 @@ export class RootAttempt {
         abandoned.delete(nonce ?? '');
       }
     } catch {
-      // The node is away. If it comes back with the generation, the next one cancels it.
+      // The node is unreachable. If it comes back with the generation, the next one cancels it.
     }
   }
 }

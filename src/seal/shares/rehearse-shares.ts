@@ -83,13 +83,9 @@ async function rehearse(vault: VaultClient, shares: ShareSource, call: RekeyCall
     if (found.ofAnotherKey) return { proven: [], wrong: [...intake.taken.map(nameOf), ...intake.refused] };
     const why = explainRejection(intake.taken.length, seal.secret_threshold, found);
     const node = vault.nodes[0] as string;
-    throw new SharesRejectedError(
-      node,
-      `rehearseShares: the server refused the key that the shares make: ${why}`,
-      {
-        cause: attempt.refusal,
-      },
-    );
+    throw new SharesRejectedError(node, `rehearseShares: the server refused the shares: ${why}`, {
+      cause: attempt.refusal,
+    });
   } catch (error) {
     await attempt.tryToCancel();
     throw error;

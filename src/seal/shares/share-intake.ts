@@ -107,12 +107,12 @@ export class ShareIntake {
   }
 
   /** The error for a source that has fewer shares than the threshold. */
-  tooFew(): InvalidInputError {
+  tooFew(hint?: string): InvalidInputError {
     const { threshold } = this.#options;
     const last = this.#lastProblem === '' ? '' : `; the last one refused was ${this.#lastProblem}`;
     return new InvalidInputError(
       'shares',
-      `${this.#taken.length} given and ${threshold} needed; nothing was sent${last}`,
+      `${this.#taken.length} given and ${threshold} needed; nothing was sent${last}${hint ? `. ${hint}` : ''}`,
     );
   }
 
@@ -170,7 +170,7 @@ function problemOf(bytes: Uint8Array, taken: readonly TakenShare[], threshold: n
   if (threshold === 1) {
     if (length === shareBytes - 1) return undefined;
     return length === shareBytes
-      ? 'is one of several shares, and this cluster has a single one; it is of another cluster, or older than the last rekey'
+      ? 'is one of several shares, and this cluster has a single one; it is from another cluster or another rekey'
       : `has ${length} bytes; the key of a cluster with a single share has ${shareBytes - 1}`;
   }
   const [first] = taken;
@@ -180,10 +180,10 @@ function problemOf(bytes: Uint8Array, taken: readonly TakenShare[], threshold: n
     return `has ${length} bytes: it is cut short, or the key of a cluster with a single share; this one needs ${threshold} shares`;
   if (length !== shareBytes) return `has ${length} bytes; a key share has ${shareBytes}`;
   if (bytes.at(-1) === 0)
-    return 'has an x coordinate of 0 (its last byte), which no share has; read it in again';
+    return 'has an x coordinate of 0 (its last byte), which no share has; enter it again';
   const twin = taken.find(other => other.bytes.at(-1) === bytes.at(-1));
   if (twin === undefined) return undefined;
   return twin.bytes.every((byte, at) => byte === bytes[at])
     ? `is of the same holder as ${twin.name} (same x); each counts once`
-    : `has the x coordinate of ${twin.name} and other bytes: one of the two is mistyped, of another cluster, or older than the last rekey; leave it out`;
+    : `has the x coordinate of ${twin.name} and other bytes: one of the two is mistyped, from another cluster, or older than the last rekey; leave it out`;
 }

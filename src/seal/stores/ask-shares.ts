@@ -95,6 +95,6 @@ async function findMismatch(
   if (check === expected || !isWhole) return undefined;
   const owner = Object.keys(checks).find(name => checks[name] === check);
   return owner === undefined
-    ? `${holder}: this is not the share that ${holder} was given. It is mistyped, of another cluster, or older than the last rekey`
+    ? `${holder}: this is not the share that ${holder} was given. It is mistyped, from another cluster, or older than the last rekey`
     : `${holder}: this is the share of ${owner}`;
 }

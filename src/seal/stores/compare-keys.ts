@@ -12,7 +12,7 @@ export function compareKeys(keys: ClusterKeys, other: ClusterKeys): string | und
       ? `has only ${theirs.size} of ${mine.size} ${lists[name]}`
       : `has other ${lists[name]}`;
   }
-  // Who revoked the root token may have taken it out of one of them.
+  // Whoever revoked the root token may have taken it out of one of them.
   const tokens = [keys.root_token, other.root_token];
   return !tokens.includes(undefined) && tokens[0] !== tokens[1] ? 'has another root token' : undefined;
 }

@@ -46,7 +46,9 @@ it('finds the share of another holder, and one of another cluster, before anythi
   expect(problems).toEqual([
     undefined,
     'a: this is the share of b',
-    expect.stringContaining('a: this is not the share that a was given. It is mistyped, of another cluster'),
+    expect.stringContaining(
+      'a: this is not the share that a was given. It is mistyped, from another cluster',
+    ),
     expect.stringContaining('a: has 32 bytes'),
     undefined,
   ]);

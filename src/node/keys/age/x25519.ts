@@ -45,7 +45,7 @@ function bareKey(text: string): string {
     .replace(/^(["'])(.*)\1$/, '$2');
 }
 
-/** Tells whether two public keys belong to one secret key, however they are written. */
+/** Returns whether two public keys belong to one secret key, however they are written. */
 export function isSameRecipient(one: Uint8Array, other: Uint8Array): boolean {
   const { privateKey } = generateKeyPairSync('x25519');
   const [mine, theirs] = [agree(privateKey, one), agree(privateKey, other)];

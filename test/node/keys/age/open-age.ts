@@ -100,7 +100,7 @@ interface Header {
   readonly stanzas: readonly Stanza[];
   /** How many bytes it has; the payload follows. */
   readonly length: number;
-  /** Tells whether the header is as the one who has the file key wrote it. */
+  /** Returns whether the header is as the one who has the file key wrote it. */
   isGenuine(fileKey: Uint8Array): boolean;
 }
 
