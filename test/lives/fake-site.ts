@@ -1,0 +1,63 @@
+import type { Clock } from '../../src/core/clock.ts';
+import { createFakeCluster } from '../../src/testing/index.ts';
+import { machines, type Site } from './site.ts';
+
+const flavors = ['openbao-2.7', 'vault-1.21', 'openbao-2.6'] as const;
+/** Short waits mean few polls. A node that is mute during a restore would cost real time. */
+const timing = {
+  heartbeatMs: 100,
+  electionMs: 100,
+  joinUnsealMs: 100,
+  firstReportMs: 100,
+  reportMs: 100,
+  reportSpreadMs: 100,
+  autopilotMs: 250,
+  sitOutMs: 1000,
+  restoreMs: 0,
+};
+
+/** The seed also chooses the product. Time moves only while somebody waits. */
+export async function fakeSite(seed: number): Promise<Site> {
+  const flavor = flavors[seed % flavors.length] ?? flavors[0];
+  const fake = createFakeCluster({
+    flavor,
+    seed,
+    timing,
+    nodes: machines.length,
+    now: () => Date.UTC(2026, 0),
+  });
+  fake.clock.freeze();
+  for (const id of machines) fake.kill(id);
+  const now = (): number => fake.clock.now();
+  const clock: Clock = {
+    nowMs: now,
+    monotonicMs: now,
+    schedule(delayMs, callback) {
+      const dueMs = now() + delayMs;
+      const turn = setImmediate(() => {
+        fake.clock.advance(Math.max(0, dueMs - now()));
+        callback();
+      });
+      return () => clearImmediate(turn);
+    },
+  };
+  return {
+    clock,
+    transport: fake.transport,
+    address: id => fake.node(id).url,
+    start: async (id, type, previous) =>
+      fake.restart(id, { seal: { type }, previousSeal: previous && { type: previous } }),
+    stop: async id => fake.kill(id),
+    async wipe(id) {
+      fake.wipe(id);
+      fake.kill(id);
+    },
+    pass: ms => new Promise(resolve => clock.schedule(ms, resolve)),
+    async aside(check) {
+      const mark = fake.mark();
+      await check();
+      fake.reset(mark);
+    },
+    async close() {},
+  };
+}

@@ -1,0 +1,91 @@
+import type { Product } from './product.ts';
+import type { SealType, Site } from './site.ts';
+
+export interface Scheme {
+  readonly shares: number;
+  readonly threshold: number;
+}
+
+/** The key shares of one init or rekey. */
+export interface ShareSet {
+  /** Of its key file, or its folder of envelopes. */
+  readonly path: string;
+  readonly scheme: Scheme;
+  readonly shares: readonly string[];
+  /** What reports have called it. */
+  readonly generations: Set<string>;
+  destroyed: boolean;
+}
+
+export interface Login {
+  readonly role_id: string;
+  readonly secret_id: string;
+  /** When it ends, if the operator was told. */
+  endsMs?: number;
+}
+
+/** The operator's diary: what counted when a backup was taken. */
+export interface Backup {
+  readonly name: string;
+  readonly generation: string | undefined;
+  readonly set: ShareSet;
+  readonly seal: SealType;
+  readonly admin: Login | undefined;
+  readonly secret: string;
+}
+
+/** What is decided once in a life. */
+export interface Birth {
+  readonly seed: number;
+  readonly seal: SealType;
+  readonly custody: 'key file' | 'envelopes';
+  readonly adminExpires: boolean;
+}
+
+/** A cluster before its keys exist. */
+export interface Beginning {
+  readonly site: Site;
+  readonly product: Product;
+  readonly birth: Birth;
+  readonly folder: string;
+  /** Everything that reports and errors have said during this step. */
+  heard: string[];
+  /** Counts a situation, so that a test can tell that its lives have met it. */
+  met(situation: string): void;
+  members: readonly string[];
+  /** The member that the operator has stopped. */
+  stopped: string | undefined;
+  seal: SealType;
+  readonly logins: Record<string, Login | undefined>;
+  token: string | undefined;
+}
+
+/** The model: what the operator believes. It changes by their own deeds and by what they are told, never by a look inside. */
+export interface Life extends Beginning {
+  valid: ShareSet;
+  /** All but `valid` were called void. */
+  readonly sets: ShareSet[];
+  /** Sets that the stopped member was said to need once more. */
+  neededByStopped: readonly ShareSet[];
+  readonly store: Parameters<Product['takeBackup']>[1];
+  backups: readonly Backup[];
+  /** The value of the one secret in the cluster. */
+  secret: string;
+  stepsLeft: number;
+}
+
+export function wasTold({ heard }: Beginning, words: RegExp): boolean {
+  return heard.some(line => words.test(line));
+}
+
+export function running({ members, stopped }: Beginning): readonly string[] {
+  return members.filter(id => id !== stopped);
+}
+
+export function voidSets({ sets, valid }: Life): readonly ShareSet[] {
+  return sets.filter(set => set !== valid);
+}
+
+export function law(number: 1 | 2 | 3 | 4, holds: boolean, otherwise: string): asserts holds {
+  if (!holds) throw new Error(`law ${number}: ${otherwise}`);
+}

@@ -1,0 +1,133 @@
+/**
+ * Plays whole lives of a cluster: procedures in any order, by an operator who knows only what reports, letters and errors
+ * have said. laws.ts has what must hold. A new procedure joins as one `step` in steps/: it runs its script with `runToEnd`,
+ * and changes the beliefs in `Life` by what it `wasTold`.
+ */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { messageOf } from '../../src/core/is-error.ts';
+import { MemoryStore } from '../lifecycle/memory-store.ts';
+import type { Beginning, Birth, Life } from './life.ts';
+import { logIn, writeSecret } from './operator.ts';
+import { type Product, today } from './product.ts';
+import { type Kill, kills } from './script.ts';
+import { machines, type Site } from './site.ts';
+import { type Command, type Step, seldom } from './step.ts';
+import { backUp, backupSteps } from './steps/backups.ts';
+import { bootstrapSteps, firstBootstrap } from './steps/bootstrap.ts';
+import { keySteps } from './steps/keys.ts';
+import { nodeSteps } from './steps/nodes.ts';
+import { timeSteps } from './steps/time.ts';
+
+export const allSteps: readonly Step[] = [
+  ...bootstrapSteps,
+  ...keySteps,
+  ...backupSteps,
+  ...nodeSteps,
+  ...timeSteps,
+];
+
+export interface Lives extends Pick<fc.Parameters, 'seed' | 'numRuns' | 'endOnFailure'> {
+  readonly site: (seed: number) => Promise<Site>;
+  /** Of each life. Default 30. */
+  readonly length?: number;
+  /** The names of the steps to draw from. Default: all. */
+  readonly only?: readonly string[];
+  readonly product?: Product;
+}
+
+const births: fc.Arbitrary<Birth> = fc.record({
+  seed: fc.noShrink(fc.nat()),
+  seal: fc.constantFrom('shamir', 'transit'),
+  custody: seldom.map(byHolders => (byHolders ? 'envelopes' : 'key file')),
+  adminExpires: seldom,
+});
+
+/** Returns how often each step and situation was met. Throws with the shortest life that breaks a law. */
+export async function playLives(lives: Lives): Promise<Record<string, number>> {
+  const { site, length = 30, only, product = today, ...parameters } = lives;
+  const counts: Record<string, number> = {};
+  const commands = new EnoughCommands(
+    allSteps.filter(({ name }) => only?.includes(name) ?? true),
+    length,
+  );
+  const property = fc.asyncProperty(births, kills(100), commands, async (birth, kill, drawn) => {
+    const life: Beginning = {
+      site: await site(birth.seed),
+      product,
+      birth,
+      folder: mkdtempSync(join(tmpdir(), 'life-')),
+      heard: [],
+      met(situation) {
+        counts[situation] = (counts[situation] ?? 0) + 1;
+      },
+      members: machines.slice(0, 3),
+      stopped: undefined,
+      seal: birth.seal,
+      logins: {},
+      token: undefined,
+    };
+    try {
+      const model = await begin(life, kill, length);
+      await fc.asyncModelRun(() => ({ model, real: undefined }), drawn);
+      if (model.stepsLeft === 0) life.met('whole life');
+    } catch (cause) {
+      throw new Error([messageOf(cause), ...life.heard].join('\n  told: '), { cause });
+    } finally {
+      await life.site.close();
+      rmSync(life.folder, { recursive: true });
+    }
+  });
+  await fc.assert(property, { ...parameters, unbiased: true, includeErrorInReport: true });
+  return counts;
+}
+
+async function begin(beginning: Beginning, kill: Kill | undefined, stepsLeft: number): Promise<Life> {
+  // These envelopes keep no root token, so only a script with a key file can be resumed.
+  const valid = await firstBootstrap(beginning, beginning.birth.custody === 'key file' ? kill : undefined);
+  const store = new MemoryStore();
+  const life = Object.assign(beginning, {
+    valid,
+    sets: [valid],
+    neededByStopped: [],
+    store,
+    backups: [],
+    secret: '',
+    stepsLeft,
+  });
+  await logIn(life);
+  await writeSecret(life, 'first');
+  if (life.birth.seed % 4 > 0) await backUp(life);
+  return life;
+}
+
+/** `fc.commands` has no least length. This draws three times what a life needs, since not every step fits every moment. */
+class EnoughCommands extends fc.Arbitrary<Iterable<Command>> {
+  readonly #commands: fc.Arbitrary<Iterable<Command>>;
+  readonly #least: number;
+
+  constructor(steps: readonly Step[], length: number) {
+    super();
+    this.#least = 3 * length;
+    this.#commands = fc.commands([fc.oneof(...steps)], {
+      maxCommands: 6 * length,
+      size: 'max',
+      disableReplayLog: true,
+    });
+  }
+
+  generate(random: fc.Random, bias: number | undefined): fc.Value<Iterable<Command>> {
+    const drawn = this.#commands.generate(random, bias);
+    return [...drawn.value_].length >= this.#least ? drawn : this.generate(random, bias);
+  }
+
+  canShrinkWithoutContext(_value: unknown): _value is Iterable<Command> {
+    return false;
+  }
+
+  shrink(value: Iterable<Command>, context: unknown): fc.Stream<fc.Value<Iterable<Command>>> {
+    return this.#commands.shrink(value, context);
+  }
+}

@@ -1,0 +1,113 @@
+/** The operator's scripts: each is a process of its own, which may be killed. */
+import fc from 'fast-check';
+import type { VaultClient } from '../../src/client.ts';
+import type { ClusterNode } from '../../src/cluster/cluster-node.ts';
+import type { Beginning } from './life.ts';
+import type { Site } from './site.ts';
+
+export interface Kill {
+  readonly atRequest: number;
+  /** Whether the server still gets that request. */
+  readonly sent: boolean;
+}
+
+/** Kills one script in three, at any request up to this one. */
+export function kills(requests: number): fc.Arbitrary<Kill | undefined> {
+  const kill = fc.record({ atRequest: fc.nat(requests), sent: fc.boolean() }, { noNullPrototype: true });
+  return fc.oneof(
+    { withCrossShrink: true },
+    { weight: 2, arbitrary: fc.constant(undefined) },
+    { weight: 1, arbitrary: kill },
+  );
+}
+
+export interface Script {
+  /** Knows all members. */
+  readonly vault: VaultClient;
+  node(id: string): ClusterNode;
+}
+
+export type Ending<Report> =
+  | { readonly report: Report }
+  | { readonly code: string }
+  | { readonly killed: true };
+
+export function connect(
+  life: Beginning,
+  { transport, clock }: Pick<Site, 'transport' | 'clock'> = life.site,
+): Script {
+  const client = (ids: readonly string[]): VaultClient => {
+    const [address = '', ...nodes] = ids.map(life.site.address);
+    return new life.product.VaultClient({
+      address,
+      nodes,
+      token: life.token,
+      transport,
+      clock,
+      random: () => 0.5,
+    });
+  };
+  return { vault: client(life.members), node: id => ({ id, vault: client([id]) }) };
+}
+
+/** Runs a script, and lets the operator read its report or its error. A killed one never runs another line. */
+export async function runScript<Report>(
+  life: Beginning,
+  work: (script: Script) => Promise<Report>,
+  kill?: Kill,
+): Promise<Ending<Report>> {
+  try {
+    const ending = await new Promise<Ending<Report>>((resolve, reject) => {
+      const machine = kill ? mortal(life.site, kill, () => resolve({ killed: true })) : life.site;
+      work(connect(life, machine)).then(report => resolve({ report }), reject);
+    });
+    if ('report' in ending) life.heard.push(...(Object(ending.report).nextSteps ?? []));
+    return ending;
+  } catch (error) {
+    if (!(error instanceof Error && 'code' in error)) throw error;
+    life.heard.push(error.message);
+    return { code: String(error.code) };
+  }
+}
+
+/** Runs a script again if it was killed, as the manual says. */
+export async function runToEnd<Report>(
+  life: Beginning,
+  work: (script: Script, again: { readonly takeOver: boolean }) => Promise<Report>,
+  kill?: Kill,
+): Promise<Ending<Report>> {
+  const first = await runScript(life, script => work(script, { takeOver: false }), kill);
+  if (!('killed' in first)) return first;
+  life.met('killed script');
+  life.heard.push('(killed)');
+  await life.site.pass(2000);
+  return await runScript(life, script => work(script, { takeOver: true }));
+}
+
+/** The report of a script that had no reason to fail. */
+export function reportOf<Report>(ending: Ending<Report>): Report {
+  if ('report' in ending) return ending.report;
+  throw new Error(`a script failed: ${JSON.stringify(ending)}`);
+}
+
+function mortal(site: Site, kill: Kill, onKilled: () => void): Pick<Site, 'transport' | 'clock'> {
+  const never = new Promise<never>(() => {});
+  let left = kill.atRequest;
+  return {
+    clock: {
+      ...site.clock,
+      schedule: (ms, callback) => (left < 0 ? () => {} : site.clock.schedule(ms, callback)),
+    },
+    async transport(request) {
+      if (left-- > 0) return await site.transport(request).finally(() => left < 0 && never);
+      if (left < -1) return await never;
+      if (kill.sent)
+        await site
+          .transport(request)
+          .then(answer => answer.text())
+          .catch(() => {});
+      onKilled();
+      return await never;
+    },
+  };
+}

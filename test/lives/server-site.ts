@@ -1,0 +1,41 @@
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { setTimeout } from 'node:timers/promises';
+import { systemClock } from '../../src/core/clock.ts';
+import { renderSealConfig } from '../../src/lifecycle/config/index.ts';
+import { nodeTransport } from '../../src/node/transport/node-transport.ts';
+import type { TransitSeal } from '../live/transit-seal.ts';
+import { type Flavor, startCluster } from '../servers/index.ts';
+import { machines, type Site } from './site.ts';
+
+/** Real servers on loopback. */
+export async function serverSite(flavor: Flavor, kms: TransitSeal): Promise<Site> {
+  const cluster = await startCluster({ flavor: flavor.id, nodes: machines.length, env: kms.env });
+  const configs = new Map(cluster.nodes.map(node => [node.id, readFileSync(node.configPath, 'utf8')]));
+  const site: Site = {
+    clock: systemClock,
+    transport: nodeTransport(),
+    address: id => cluster.node(id).address,
+    async start(id, seal, previousSeal) {
+      const node = cluster.node(id);
+      const block = renderSealConfig(kms.seal, { disabled: previousSeal === 'transit' });
+      writeFileSync(
+        node.configPath,
+        configs.get(id) + ([seal, previousSeal].includes('transit') ? block : ''),
+      );
+      await node.kill();
+      await node.start();
+    },
+    stop: id => cluster.node(id).kill(),
+    async wipe(id) {
+      const { dataDir } = cluster.node(id);
+      await site.stop(id);
+      rmSync(dataDir, { recursive: true });
+      mkdirSync(dataDir);
+    },
+    pass: ms => setTimeout(Math.min(ms, 10_000)),
+    aside: check => check(),
+    close: cluster.stop,
+  };
+  await Promise.all(machines.map(site.wipe));
+  return site;
+}

@@ -1,0 +1,23 @@
+import type { Clock } from '../../src/core/clock.ts';
+import type { Transport } from '../../src/http/transport.ts';
+
+export type SealType = 'shamir' | 'transit';
+
+export const machines: readonly string[] = ['node1', 'node2', 'node3', 'node4'];
+
+/** The machines on which a life is played, and a key service. All are empty and stopped at first. */
+export interface Site {
+  readonly transport: Transport;
+  readonly clock: Clock;
+  address(id: string): string;
+  /** Ends the process if it runs, and starts it with these seals. */
+  start(id: string, seal: SealType, previousSeal?: SealType): Promise<void>;
+  stop(id: string): Promise<void>;
+  /** Stops it, and empties its data directory. */
+  wipe(id: string): Promise<void>;
+  /** Real servers get ten seconds at most. */
+  pass(ms: number): Promise<void>;
+  /** Runs a check. A fake forgets what that did, so that its processes grow old; real servers cannot. */
+  aside(check: () => Promise<void>): Promise<void>;
+  close(): Promise<void>;
+}

@@ -1,0 +1,92 @@
+import fc from 'fast-check';
+import { ask, askLeader } from '../ask.ts';
+import { destroyUnneeded, noteGeneration, replaceValid } from '../custody.ts';
+import { type Backup, type Life, law, running, wasTold } from '../life.ts';
+import { restartAndUnseal, startStopped, writeSecret } from '../operator.ts';
+import { type Kill, kills, reportOf, runScript, runToEnd } from '../script.ts';
+import { anyOne, pick, type Step, step } from '../step.ts';
+
+export async function backUp(life: Life, kill?: Kill): Promise<void> {
+  const { product, store, valid: set, seal, secret, logins } = life;
+  const { snapshot: name, mark } = reportOf(
+    await runToEnd(life, ({ vault }) => product.takeBackup(vault, store), kill),
+  );
+  life.backups = [
+    ...life.backups,
+    { name, generation: mark?.generation, set, seal, secret, admin: logins['admin'] },
+  ];
+  await writeSecret(life, `after ${name}`);
+}
+
+async function restore(life: Life, backup: Backup, force: boolean, kill?: Kill): Promise<void> {
+  const { product, store } = life;
+  const ending = await runScript(
+    life,
+    ({ vault }) => product.restoreSnapshot(vault, () => store.read(backup.name), { force }),
+    kill,
+  );
+  if ('killed' in ending) return await afterKilledRestore(life, backup, force);
+  if ('code' in ending && !force && wasTold(life, /"force"/)) return await restore(life, backup, true, kill);
+  const { shares, nodes } = reportOf(ending);
+  noteGeneration(life.valid, shares?.previousMark);
+  if (wasTold(life, /shares (of the snapshot's time|that the snapshot's cluster had)/))
+    replaceValid(life, backup.set);
+  noteGeneration(life.valid, shares?.mark);
+  if (wasTold(life, new RegExp(`configure the seal "${backup.seal}"`))) life.seal = backup.seal;
+  const sealed = (id: string): boolean =>
+    nodes.some(node => node.address === life.site.address(id) && node.state === 'sealed');
+  await restartAndUnseal(
+    life,
+    running(life).filter(id => wasTold(life, /restart every node/) || sealed(id)),
+  );
+}
+
+/** Nothing was reported, so this is "A restore was interrupted" of docs/recovery.md. */
+async function afterKilledRestore(life: Life, backup: Backup, force: boolean): Promise<void> {
+  life.met('killed restore');
+  await life.site.pass(10_000);
+  const statuses = await Promise.all(running(life).map(id => ask(life, id, 'sys/seal-status')));
+  const serves = statuses.every(({ sealed }) => sealed === false);
+  if (serves && (await askLeader(life, 'secret/app')).data?.value === life.secret)
+    return await restore(life, backup, force);
+  if (life.stopped) life.neededByStopped = [...life.neededByStopped, life.valid];
+  life.valid = backup.set;
+  life.seal = backup.seal;
+  if (!serves) await restartAndUnseal(life, running(life));
+}
+
+export const backupSteps: readonly Step[] = [
+  step('back up', { choices: { kill: kills(12) }, run: (life, { kill }) => backUp(life, kill) }),
+
+  step('prune', {
+    choices: { last: fc.integer({ min: 1, max: 3 }), monthly: fc.nat(2) },
+    when: life => life.backups.length > 1,
+    async run(life, keep) {
+      const removed = await life.product.pruneBackups(life.store, keep, { nowMs: life.site.clock.nowMs() });
+      law(
+        4,
+        !life.backups.slice(-keep.last).some(({ name }) => removed.includes(name)),
+        'one of the newest backups was pruned',
+      );
+      life.backups = life.backups.filter(({ name }) => !removed.includes(name));
+      destroyUnneeded(life);
+    },
+  }),
+
+  step('restore', {
+    weight: 3,
+    choices: { which: anyOne, kill: kills(30) },
+    when: life => life.backups.length > 0,
+    async run(life, { which, kill }) {
+      const backup = pick(life.backups, which);
+      if (backup.set !== life.valid) life.met('restore across a rekey');
+      if (backup.seal !== life.seal) {
+        life.met('restore across a migration');
+        await startStopped(life);
+      }
+      await restore(life, backup, false, kill);
+      life.secret = backup.secret;
+      life.logins['admin'] = backup.admin;
+    },
+  }),
+];
