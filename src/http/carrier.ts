@@ -14,7 +14,7 @@ import { bodyOf, headersOf, type Outgoing, prepare } from './outgoing.ts';
 import { type Answer, readAnswer } from './read-answer.ts';
 import { readCreates } from './read-creates.ts';
 import { followRedirect, isRedirect, maxRedirects, RedirectRefusedError } from './redirects.ts';
-import type { RetryOptions } from './retry-policy.ts';
+import { isOutOfService, type RetryOptions } from './retry-policy.ts';
 import { changes, parseRoute } from './route.ts';
 import type { Transport, TransportRequest, TransportResponse } from './transport.ts';
 import { type FailedTry, Tries } from './tries.ts';
@@ -138,9 +138,11 @@ export class Carrier {
         continue;
       }
       tries ??= this.#tries(call, outgoing, ownNodes === undefined);
+      const isRefusal = !error.retryable && error.code !== 'SEALED';
+      const mayHaveArrived = error.unsent !== true && !isOutOfService(error);
       // If a retry is refused, the earlier attempt may have been carried out: a standby does not always know.
-      lost ||= call.findLost !== undefined && (error.retryable ? error.unsent !== true : attempt - extra > 1);
-      if (error.retryable || !lost) {
+      lost ||= call.findLost !== undefined && (isRefusal ? attempt - extra > 1 : mayHaveArrived);
+      if (!isRefusal || !lost) {
         const delayMs = this.#delayAfter(tries, error, attempt - extra, lost);
         this.#tell({ type: 'retry', route: call.route, attempt, delayMs, code: error.code });
         if (delayMs > 0) await sleep(this.options.clock, delayMs, { signal: call.signal, where: call.route });
@@ -149,7 +151,7 @@ export class Carrier {
       const body = await findLost(call, error);
       if (body !== undefined)
         return { status: 200, body, stream: undefined, node: origins[0] as string, header: () => undefined };
-      if (!error.retryable) throw error;
+      if (isRefusal) throw error;
     }
   }
 

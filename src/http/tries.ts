@@ -58,7 +58,9 @@ export class Tries {
     const { retry, repeat, nodes, mayBeBalancer, random } = this.#options;
     if (attempt >= retry.attempts) throw error;
     const isBehindGateway = repeat === 'safe' && isGatewayFailure(error);
-    if (isBehindGateway || (repeat !== 'never' && isOutOfService(error))) {
+    // Also a node that was sealed in the middle of the request.
+    const isSealed = (repeat === 'safe' || lost) && error.code === 'SEALED';
+    if (isBehindGateway || isSealed || (repeat !== 'never' && isOutOfService(error))) {
       if (error.code === 'SEALED') this.#sealed ??= error;
       if (++this.#down < (mayBeBalancer && error.code === 'SEALED' ? sealedAttempts : nodes)) return 0;
       // A sealed node stays sealed, however long we wait.

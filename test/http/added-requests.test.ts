@@ -39,6 +39,12 @@ test.each([
   expect([data, clock.delays]).toEqual([{ colour: 'blue' }, []]);
 });
 
+test('vault.secrets reports a missing secret under a strict mock', async () => {
+  const { vault, clock } = mocked(() => new Error('no handler'));
+  await expect(vault.secrets('secret').get('none')).rejects.toMatchObject({ code: 'NOT_FOUND' });
+  expect(clock.delays).toEqual([]);
+});
+
 test('questions that have timed out are not waited for again', async () => {
   let hangs = false;
   const { vault, sent } = mocked(() => (hangs ? new Promise<never>(() => {}) : new TransportTimeout(1000)));
@@ -73,6 +79,14 @@ describe('when an outage takes the question for the version of an engine of vers
 
   test('vault.secrets still finds the secret', async () => {
     const { vault } = open(missing, first, { body: { data: { colour: 'blue' } } });
+    expect(await vault.secrets('old').get('app')).toEqual({ data: { colour: 'blue' } });
+  });
+
+  test('vault.secrets does not call it missing while a rate limit hides the version', async () => {
+    const limited = { status: 429, body: { errors: ['rate limit quota exceeded'] } };
+    const { vault } = open(missing, limited, limited, limited, limited, first, {
+      body: { data: { colour: 'blue' } },
+    });
     expect(await vault.secrets('old').get('app')).toEqual({ data: { colour: 'blue' } });
   });
 

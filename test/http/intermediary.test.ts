@@ -75,6 +75,15 @@ describe('one address that has been working', () => {
     expect(sent.map(({ origin }) => origin)).toEqual([one, one, one, one, one]);
   });
 
+  test('takes a KV write after two sealed nodes, and finds one that a sealing node carried out', async () => {
+    const mount = { body: { data: { options: { version: '2' } } } };
+    const twice = open([mount, sealed, sealed, { body: { data: { version: 1 } } }]);
+    expect(await twice.vault.kv('secret').write('app', {})).toEqual({ version: 1 });
+    const midway = open([mount, { ...sealed, status: 500 }, secret]);
+    expect(await midway.vault.kv('secret').write('app', { colour: 'blue' })).toEqual({ version: 1 });
+    expect(midway.sent.map(({ method }) => method)).toEqual(['GET', 'POST', 'GET']);
+  });
+
   test('and stays sealed is not waited for, and costs more requests only once', async () => {
     const { get, clock } = open([secret, sealed]);
     await get();

@@ -44,7 +44,11 @@ export class AnyKv {
     } catch (error) {
       // An engine of version 1 may have the secret all the same.
       if (!isRefusal(error) && !isVaultError(error, 'NOT_FOUND')) throw error;
-      if (version === 'denied' && knownMount(requester, mount).version !== 1) throw error;
+      const again =
+        version === 'denied'
+          ? knownMount(requester, mount).version
+          : await kvVersion(requester, mount, options);
+      if (again !== 1 && !(again === 'unanswered' && knownMount(requester, mount).busy)) throw error;
       return await this.#use(options, read);
     }
   }

@@ -8,6 +8,8 @@ export interface KnownMount {
   version?: KvVersion | undefined;
   /** When the question for the version last timed out. */
   timedOutMs?: number;
+  /** Whether it last failed as on a slow or busy cluster, and not as with a mock that does not know its path. */
+  busy?: boolean;
   readonly clock: Clock;
   /** Questions that are running. Clients do not share them: one token may be denied what another may know. */
   readonly asking: WeakMap<Requester, Promise<KvVersion | 'denied' | 'unanswered'>>;

@@ -2,6 +2,7 @@ import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors
 import { waitFor } from '../../core/wait.ts';
 import { buildPath } from '../../http/build-url.ts';
 import type { Call } from '../../http/call.ts';
+import { isGatewayFailure } from '../../http/intermediary.ts';
 import { parseRoute } from '../../http/route.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { type KnownMount, type KvVersion, knownMount } from './known-versions.ts';
@@ -92,10 +93,19 @@ const denials: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
   'REDIRECT_REFUSED',
 ]);
 
+const busyCodes: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
+  'TIMEOUT',
+  'RATE_LIMITED',
+  'STALE_INDEX',
+  'NO_ACTIVE_NODE',
+  'SEALED',
+]);
+
 function withoutAnswer(known: KnownMount, error: unknown): KvVersion | 'unanswered' {
   // No request failed, but its input or its session did. The caller's request would fail alike.
   if (!isVaultError(error) || !('route' in error)) throw error;
   if (error.code === 'TIMEOUT') known.timedOutMs = known.clock.monotonicMs();
+  known.busy = busyCodes.has(error.code) || isGatewayFailure(error);
   return known.version ?? 'unanswered';
 }
 
