@@ -87,3 +87,8 @@ function withoutOurWarning(answer: ListAnswer): ListAnswer {
   const data = answer.wrap_info ? answer.data : { keys: [], ...answer.data };
   return { ...answer, data, warnings: warnings.length > 0 ? warnings : null };
 }
+
+/** Whether this is a route of `vault.request` that OpenBao may cut into pages. */
+export function hasPages(route: string): boolean {
+  return /^LIST \/(?:\{\+kv2\}|auth\/\{\+approle\})\//.test(route);
+}

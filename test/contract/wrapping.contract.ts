@@ -1,7 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { TokenApi } from '../../src/auth/token.ts';
 import { isVaultError } from '../../src/core/errors.ts';
-import type { Requester } from '../../src/routes.ts';
 import { failure, refusal } from './refusal.ts';
 import { type ReadySubject, sharedNode, unique } from './shared.ts';
 
@@ -115,7 +114,7 @@ describe('a wrapped answer', () => {
     const { root } = subject;
     // Like a proxy that removes the header.
     const request = (route: 'POST /auth/token/create') => root.request(route, { body: { ttl: '1m' } });
-    const error = await failure(new TokenApi({ request } as Requester).createWrapped({}, { ttl: '1m' }));
+    const error = await failure(new TokenApi({ request } as never).createWrapped({}, { ttl: '1m' }));
     expect(error.code).toBe('PROTOCOL');
     expect(error.message).toBe('the answer was requested wrapped but arrived unwrapped, and was discarded');
   });
