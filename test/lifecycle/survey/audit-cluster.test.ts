@@ -139,3 +139,13 @@ it.each([
   expect(finding(auditCluster(changed), 'POL-1').result).toBe(dangerous ? 'fail' : 'pass');
   expect(lintPolicy(value).some(({ rule }) => rule === 'escalation')).toBe(dangerous);
 });
+
+it('without raft, it does not say that a node may fail, and asks for no snapshots', () => {
+  const none = { value: null };
+  const findings = auditCluster({ ...survey, storage: 'file', members: none, autopilot: none });
+  for (const id of ['RFT-3', 'BKP-1', 'BKP-2'])
+    expect(finding(findings, id)).toMatchObject({
+      result: 'manual',
+      evidence: [expect.stringContaining('the storage')],
+    });
+});

@@ -66,7 +66,10 @@ export const operationChecks: readonly Check[] = [
         .map(({ takenAt }) => takenAt)
         .sort()
         .at(-1);
-      if (all === undefined) it.manual('check your backups, or pass the result of listBackups as "backups"');
+      if (all === undefined && it.survey.members.value === null)
+        it.manual(`check the backups of the storage "${it.survey.storage}"; snapshots need raft`);
+      else if (all === undefined)
+        it.manual('check your backups, or pass the result of listBackups as "backups"');
       else if (clusterId === undefined) it.unknown('the id of the cluster');
       else if (newest === undefined) it.fail('there is no verified backup of this cluster');
       else if (it.daysSince(newest) * 24 > it.limits.backupAgeHours)
@@ -80,7 +83,8 @@ export const operationChecks: readonly Check[] = [
     advice: 'Restore the newest backup on a throw-away server with restoreDrill.',
     run(it) {
       const { lastDrillAt } = it.options;
-      if (lastDrillAt === undefined) it.manual('run restoreDrill, and pass its date as "lastDrillAt"');
+      const drill = it.survey.members.value === null ? 'try a restore of the storage' : 'run restoreDrill';
+      if (lastDrillAt === undefined) it.manual(`${drill}, and pass its date as "lastDrillAt"`);
       else if (it.daysSince(lastDrillAt) > it.limits.drillAgeDays)
         it.fail(`the last drill was ${Math.floor(it.daysSince(lastDrillAt))} days ago`);
     },

@@ -7,7 +7,8 @@ export const raftChecks: readonly Check[] = [
     id: 'RFT-1',
     severity: 'high',
     title: 'The cluster has at least three voters',
-    advice: 'Run three or five nodes with storage "raft". addNode adds one.',
+    advice:
+      'Run three or five nodes with storage "raft". "operator migrate" moves data there, and addNode adds a node.',
     run(it) {
       const { storage = '', members } = it.survey;
       const count = voters(it);
@@ -36,6 +37,8 @@ export const raftChecks: readonly Check[] = [
     advice: 'Restart no healthy node now. Bring back the others, or add voters.',
     run(it) {
       const state = it.see(it.survey.autopilot);
+      if (state === null)
+        it.manual(`the storage "${it.survey.storage}" has no autopilot; check what happens if a node fails`);
       if (!state) return;
       for (const { id, healthy, last_contact } of Object.values(state.servers))
         if (!healthy) it.fail(`autopilot calls ${id} unhealthy; the last contact was ${last_contact} ago`);
@@ -112,7 +115,7 @@ export const raftChecks: readonly Check[] = [
     severity: 'critical',
     title: 'The nodes are one cluster with one leader',
     advice:
-      'Look again in 30 s: an election looks like this. If it stays, stop the writes and follow planRecovery(survey).',
+      'Check again in 30 s: an election looks like this. If it stays, stop the writes and follow planRecovery(survey).',
     run(it) {
       reportDifferences(it, 'is in the cluster', node => node.clusterId);
       const active = it.survey.nodes.filter(({ state }) => state === 'active');
