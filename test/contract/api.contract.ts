@@ -133,6 +133,8 @@ describe('under a page limit', () => {
       warnings: null,
     });
     expect((await kv.list('metadata/{+path}', { path: 'many' })).data.keys).toEqual(names);
+    const params = { kv2: mount, path: 'many' };
+    expect((await vault.request('LIST /{+kv2}/metadata/{+path}', { params })).data.keys).toEqual(names);
     expect((await vault.list(`${mount}/metadata/none`)).data.keys).toEqual([]);
     expect((await vault.list('sys/policies/acl')).data.keys).toContain('default');
   });

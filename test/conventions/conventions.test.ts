@@ -1,0 +1,176 @@
+import ts from 'typescript';
+import { describe, expect, it } from 'vitest';
+import { sources } from '../public-api.ts';
+import { allMethods } from './methods.ts';
+import {
+  allExports,
+  checker,
+  fieldsOf,
+  has,
+  isClient,
+  isFunction,
+  isSession,
+  optionsOf,
+  type Signature,
+  signatureOf,
+  takes,
+  variantsOf,
+} from './signatures.ts';
+import { type Callee, isRefused, tryCall, verdict } from './try-call.ts';
+
+const named = <One extends Signature>(all: readonly One[]): [string, One][] =>
+  all.map(one => [one.name, one]);
+const namesOf = (all: readonly Signature[]): string[] => all.map(({ name }) => name);
+
+const handles = allExports.filter(({ result }) =>
+  fieldsOf(result).some(({ name }) => name === 'close' || name === 'stop'),
+);
+/** Classes such as `Sys` come from a client or a function. Programs construct only those that run on. */
+const called = allExports.filter(one => !one.isClass || handles.includes(one));
+const withClient = called.filter(
+  ({ parameters: [first] }) => first && (isClient(first.type) || isSession(first.type)),
+);
+
+it('the exports and methods are found', () => {
+  expect(namesOf(withClient)).toEqual(
+    expect.arrayContaining(['transit', 'listFolder', 'LeaseSet', 'addNode', 'certificate']),
+  );
+  expect(namesOf(handles)).toEqual(expect.arrayContaining(['openSession', 'watchSecret', 'backupSchedule']));
+  expect(namesOf(allMethods)).toEqual(
+    expect.arrayContaining(['vault.kv.get', 'vault.auth.token.roles.list', 'transit.keys.rotate']),
+  );
+});
+
+describe('the first argument', () => {
+  it.each(named(withClient))('of %s may be a session', async (_, one) => {
+    expect(one.parameters[0] && has(one.parameters[0].type, 'vault'), 'in its type').toBe(true);
+    const byClient = await tryCall(one, {
+      untilSent: true,
+      change: ({ vault }) => ({ path: ['0'], value: vault }),
+    });
+    const bySession = await tryCall(one, { untilSent: true, change: value => ({ path: ['0'], value }) });
+    if (bySession.sent.length === 0) expect(bySession.error).toBeUndefined();
+    expect(String(bySession.error)).toBe(String(byClient.error));
+  });
+
+  it.each(named(withClient))('of %s is refused if it is anything else', async (_, one) => {
+    for (const value of [undefined, {}, 'a string', Promise.resolve()])
+      expect(
+        verdict(await tryCall(one, { untilSent: true, change: { path: ['0'], value } }), 'session'),
+      ).toBe('refused');
+  });
+});
+
+describe('NaN is refused before any request', () => {
+  const cases = [...allExports, ...allMethods].flatMap(one =>
+    optionsOf(one)
+      .filter(({ name, type }) => name.endsWith('Ms') && !isFunction(type))
+      .map(({ name, path }) => [path.slice(1).join('.'), one.name, one, name, path] as const),
+  );
+  it.each(cases)('as %s of %s', async (_option, _of, one, name, path) => {
+    expect(verdict(await tryCall(one, { untilSent: true, change: { path, value: Number.NaN } }), name)).toBe(
+      'refused',
+    );
+  });
+});
+
+describe('what runs on', () => {
+  // A spool is a file, in which nothing happens.
+  it.each(named(handles.filter(({ name }) => name !== 'spool')))(
+    '%s has close(), await using, signal and onEvent',
+    async (_, one) => {
+      expect({
+        signal: takes(one, 'signal'),
+        onEvent: takes(one, 'onEvent'),
+        close: has(one.result, 'close'),
+        dispose: one.result.getProperties().some(({ name }) => name.startsWith('__@asyncDispose')),
+      }).toEqual({ signal: true, onEvent: true, close: true, dispose: true });
+      const { value, error } = await tryCall(one);
+      expect(error).toBeUndefined();
+      const handle = value as AsyncDisposable & { close(): unknown };
+      await handle[Symbol.asyncDispose]();
+      // Closing twice does no harm.
+      await handle.close();
+    },
+  );
+});
+
+it.each([
+  ['onEvent', ['type', 'at']],
+  ['onProgress', ['done']],
+])('every %s gets %j', (callback, fields) => {
+  const found = [...allExports, ...allMethods].flatMap(one =>
+    optionsOf(one)
+      .filter(({ name }) => name === callback)
+      .flatMap(({ type }) => type.getCallSignatures().map(call => signatureOf(one.name, call))),
+  );
+  const isRight = ({ parameters: [first] }: Signature): boolean =>
+    first !== undefined && variantsOf(first.type).every(variant => fields.every(name => has(variant, name)));
+  expect(found.length).toBeGreaterThan(10);
+  expect(namesOf(found.filter(one => !isRight(one)))).toEqual([]);
+});
+
+describe('an option that protects is obeyed or refused', () => {
+  const placeOfOptions = ({ parameters }: Callee): string =>
+    String(parameters.findLastIndex(({ type }) => has(type, 'timeoutMs')));
+
+  /** They change nothing that a dry run would spare. Every other procedure must know `planOnly`. */
+  const harmless =
+    /^(?:assert|find|list|load|read|survey|verify|watch)|^(?:saveSnapshot|restoreDrill|secretCache)$/;
+  const procedures = called.filter(
+    one =>
+      (/\/src\/(?:seal|lifecycle)\//.test(one.file) ||
+        (withClient.includes(one) && !handles.includes(one))) &&
+      (takes(one, 'signal') || one.name === 'pruneBackups') &&
+      !harmless.test(one.name),
+  );
+  const places = procedures.flatMap(one =>
+    one.parameters.flatMap(({ name, type }, index) =>
+      /^(?:options|plan|join|change)$/.test(name) && !has(type, 'planOnly')
+        ? [[name, one.name, one, String(index)] as const]
+        : [],
+    ),
+  );
+  it.each(places)('planOnly in the %s of %s', async (_place, _of, one, index) => {
+    const outcome = await tryCall(one, {
+      untilSent: true,
+      change: { path: [index, 'planOnly'], value: true },
+    });
+    expect(verdict(outcome, 'planOnly')).toBe('refused');
+  });
+
+  it.each(named(allMethods))('planOnly and cas of %s', async (_, method) => {
+    for (const [option, value] of Object.entries({ planOnly: true, cas: 1 })) {
+      if (has(method.parameters[Number(placeOfOptions(method))]?.type as ts.Type, option)) continue;
+      const outcome = await tryCall(method, { change: { path: [placeOfOptions(method), option], value } });
+      expect(
+        outcome.sent.filter(verb => verb !== 'GET'),
+        option,
+      ).toEqual([]);
+      if (outcome.sent.length === 0) expect(verdict(outcome, option)).toBe('refused');
+    }
+  });
+
+  /** Anyone may ask a node for these, so there is nothing to protect. */
+  const status = /^vault\.(?:sys\.(?:initialized|sealStatus|unseal|health|leader)|raft\.join)$/;
+  const returning = allMethods.filter(
+    ({ name, result }) => result !== checker.getVoidType() && !status.test(name),
+  );
+  it.each(named(returning))('wrapTtl of %s', async (_, method) => {
+    const outcome = await tryCall(method, {
+      change: { path: [placeOfOptions(method), 'wrapTtl'], value: '1h' },
+    });
+    const canWrap = ['wrap_info', 'creation_path', 'body'].some(name => has(method.result, name));
+    if (canWrap && !isRefused(outcome, 'wrapTtl')) expect(outcome.wrapped).toBe(true);
+    else expect(verdict(outcome, 'wrapTtl')).toBe('refused');
+  });
+});
+
+it('no file has "export *"', () => {
+  const isStar = (node: ts.Node): boolean =>
+    ts.isExportDeclaration(node) && !(node.exportClause && ts.isNamedExports(node.exportClause));
+  expect(sources.length).toBeGreaterThan(100);
+  expect(sources.filter(({ statements }) => statements.some(isStar)).map(({ fileName }) => fileName)).toEqual(
+    [],
+  );
+});
