@@ -3,6 +3,7 @@ import { keepUnsealed } from '../../src/seal/keep-unsealed.ts';
 import { storedShares } from '../../src/seal/stores/stored-shares.ts';
 import { answerOf } from '../answer-of.ts';
 import { failure } from '../failure.ts';
+import { wrongShare } from '../wrong-share.ts';
 import { memoryStore } from './memory-store.ts';
 import { openCluster } from './open-cluster.ts';
 
@@ -42,4 +43,29 @@ it('refuses shares that would last for one restart only', async () => {
   const options = { shares: storedShares(memoryStore()), hold: () => false };
   const error = await failure(keepUnsealed(openCluster().vault, options));
   expect(error.message).toMatch(/^shares: can be read only once.*pass a function/);
+});
+
+it.each([
+  ['again after five minutes', 0, 6],
+  ['never again while somebody is unsealing', 1, 3],
+])('sends refused shares %s', async (_, entered, expected) => {
+  let sent = 0;
+  const { fake, vault, keys } = openCluster(send => request => {
+    if (request.path.endsWith('/unseal')) sent++;
+    return send(request);
+  });
+  fake.restart('node2');
+  const node = vault.withNode(fake.node('node2').url);
+  let polls = 0;
+  const keeper = keepUnsealed(node, {
+    shares: [...keys.slice(0, 2), wrongShare(...keys.slice(0, 2))],
+    intervalMs: 60_000,
+    async hold() {
+      if (++polls === 2 && entered > 0) await node.sys.unseal({ key: keys[4] ?? '' });
+      if (polls === 8) void keeper.close();
+      return false;
+    },
+  });
+  await keeper;
+  expect(sent - entered).toBe(expected);
 });

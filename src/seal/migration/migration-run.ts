@@ -226,6 +226,12 @@ const sealOf = (seen: Seen, node: ClusterNode): NodeSeal | undefined =>
 function stepsAfter({ from, to }: SealMigrationPlan): string[] {
   const needs = from === 'shamir' ? 'these shares' : 'its KMS key';
   return [
+    // Servers keep the unseal key of an earlier Shamir seal in core/shamir-kek, and use it again. Only a rekey replaces it.
+    ...(to === 'shamir'
+      ? [
+          'If the shares were replaced under auto-unseal, run rekeyCluster now, before any backup, join or root key rotation. Until then the servers use the unseal key of an earlier Shamir seal for those.',
+        ]
+      : []),
     `Take a backup now. Older backups open only with the seal "${from}" and ${needs}: keep ${needs} as long as you keep them.`,
     ...(to === 'shamir'
       ? []

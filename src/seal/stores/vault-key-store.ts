@@ -88,7 +88,15 @@ export function vaultKeyStore(source: ClientOrSession<VaultClient>, mount: strin
   let excluded: string | undefined;
   const refuseOwnCluster = async (): Promise<void> => {
     if (excluded === undefined) return;
-    if ((await vault.withNamespace('').sys.sealStatus()).cluster_id !== excluded) return;
+    const status = await vault
+      .withNamespace('')
+      .sys.sealStatus()
+      .catch((error: unknown) => {
+        // A gateway may let only the secrets through.
+        if (isVaultError(error, 'PERMISSION_DENIED') || isVaultError(error, 'NOT_FOUND')) return undefined;
+        throw error;
+      });
+    if (status?.cluster_id !== excluded) return;
     throw new InvalidInputError(
       name,
       'is inside the cluster that the keys unseal, so nobody could read them after a restart; use a client of another cluster',
