@@ -128,3 +128,14 @@ describe('oidc', () => {
     expect((await failure(oidc({ port: 0 }).login(loginContext(vault)))).message).toContain('no web link');
   });
 });
+
+it.each(['vault-1.21', 'openbao-2.7'] as const)(
+  'on %s, a name that no user can have is no outage',
+  async flavor => {
+    const fake = createFakeVault({ flavor });
+    const vault = new VaultClient({ address: fake.url, transport: fake.transport, token: fake.keys.root });
+    await vault.sys.auth.enable('userpass', { type: 'userpass' });
+    const login = userpass({ username: 'ada@example.com', password: 'right' });
+    await expect(openSession(vault, login)).rejects.toThrow('the server denies logins');
+  },
+);

@@ -25,12 +25,19 @@ export interface PasswordMethodOptions extends MountOption {
  * ```
  */
 export function userpass(options: PasswordMethodOptions): AuthMethod {
-  return passwordMethod('userpass', options, /invalid username or password|invalid credentials/);
+  return passwordMethod(
+    'userpass',
+    options,
+    /invalid username or password|invalid credentials/,
+    (context, request) =>
+      // Vault's answer to a name that no user can have, such as an e-mail address.
+      sendLogin(context, { ...request, refusals: /failed to determine alias name/ }),
+  );
 }
 
 /**
  * Returns the login method for a user of an LDAP directory or of Active Directory, for {@link openSession}. A rejected
- * password is never sent again, so the account is not locked. If the directory is away, the session tries again later.
+ * password is never sent again, so the account is not locked. If the directory is unreachable, the session tries again later.
  *
  * Wire: `POST /auth/{ldap}/login/{username}`. Token: none. Retried: by the session.
  */
@@ -40,7 +47,7 @@ export function ldap(options: PasswordMethodOptions): AuthMethod {
 
 /**
  * Returns the login method for a user of a RADIUS server, for {@link openSession}. A rejected password is never sent
- * again. If the RADIUS server is away, the session tries again later.
+ * again. If the RADIUS server is unreachable, the session tries again later.
  *
  * Wire: `POST /auth/{radius}/login/{username}`. Token: none. Retried: by the session.
  */
@@ -51,7 +58,7 @@ export function radius(options: PasswordMethodOptions): AuthMethod {
 /**
  * Returns a method that logs in with a name and a password.
  *
- * @param rejection - The server's words for a wrong password. The status is the same when the directory is away.
+ * @param rejection - The server's words for a wrong password. The status is the same when the directory is unreachable.
  */
 export function passwordMethod(
   type: string,
