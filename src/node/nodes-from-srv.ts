@@ -2,7 +2,7 @@ import { resolveSrv } from 'node:dns/promises';
 import { VaultError } from '../core/errors.ts';
 import { parseAddress } from '../http/build-url.ts';
 
-/** One SRV record, as `node:dns` gives it. */
+/** One SRV record, as `node:dns` returns it. */
 export interface SrvRecord {
   readonly name: string;
   readonly port: number;

@@ -83,7 +83,7 @@ function headersOf(setting: Setting | undefined): Readonly<Record<string, string
   try {
     headers = parseJson(setting.value);
   } catch {
-    // told below: a SyntaxError would quote the value
+    // reported below: a SyntaxError would quote the value
   }
   if (typeof headers !== 'object' || headers === null || Array.isArray(headers)) {
     throw new InvalidInputError(setting.variable, 'must be a JSON object with a string for each header');

@@ -1,17 +1,17 @@
 import type { Agent, IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
-import { announcedMs, lookEveryMs } from './keep-alive.ts';
+import { announcedMs, sweepEveryMs } from './keep-alive.ts';
 
 /**
  * Makes an agent close the connections that nothing uses. Its own `timeout` does the same and sets a timer for every
  * request, which costs a twentieth of the request; here a request costs nothing.
  */
 export function closeWhenIdle<Kind extends Agent>(agent: Kind): Kind {
-  let looker: ReturnType<typeof setInterval> | undefined;
-  /** What had gone through each unused connection at the last look. */
+  let sweeper: ReturnType<typeof setInterval> | undefined;
+  /** What had gone through each unused connection at the last sweep. */
   let written = new Map<Socket, number>();
 
-  const look = (): void => {
+  const sweep = (): void => {
     const before = written;
     written = new Map();
     for (const socket of Object.values(agent.freeSockets).flatMap(sockets => sockets ?? [])) {
@@ -19,8 +19,8 @@ export function closeWhenIdle<Kind extends Agent>(agent: Kind): Kind {
       else written.set(socket, socket.bytesWritten);
     }
     if (written.size > 0) return;
-    clearInterval(looker);
-    looker = undefined;
+    clearInterval(sweeper);
+    sweeper = undefined;
   };
   // In place of the agent's own, which knows only one spelling of this header.
   agent.keepSocketAlive = duplex => {
@@ -28,10 +28,10 @@ export function closeWhenIdle<Kind extends Agent>(agent: Kind): Kind {
     const { _httpMessage: request } = socket as { _httpMessage?: { readonly res?: IncomingMessage } };
     const leftMs = announcedMs(request?.res?.headers['keep-alive']?.toString()) - 1000;
     if (leftMs <= 0) return false;
-    const timeoutMs = leftMs < 2 * lookEveryMs ? leftMs : 0;
+    const timeoutMs = leftMs < 2 * sweepEveryMs ? leftMs : 0;
     if (socket.timeout !== timeoutMs) socket.setTimeout(timeoutMs); // the agent closes it then if it is unused
     socket.unref();
-    looker ??= setInterval(look, lookEveryMs).unref();
+    sweeper ??= setInterval(sweep, sweepEveryMs).unref();
     return true;
   };
   return agent;

@@ -7,10 +7,10 @@ export function tuneSocket(socket: Socket): void {
 }
 
 /**
- * How often unused connections are looked for. One that was not used since the last look is closed, so after 20 to
+ * How often unused connections are looked for. One that was not used since the last sweep is closed, so after 20 to
  * 40 seconds: before servers and most balancers close it, so that no request meets a connection that is being closed.
  */
-export const lookEveryMs = 20_000;
+export const sweepEveryMs = 20_000;
 
 /** Returns how long the other side, often a proxy, keeps an unused connection, by its `Keep-Alive` header. */
 export function announcedMs(header: string | undefined): number {

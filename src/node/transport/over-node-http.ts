@@ -9,6 +9,7 @@ import {
   type TransportRequest,
   type TransportResponse,
   TransportTimeout,
+  transportErrorCode,
 } from '../../http/transport.ts';
 import type { ConnectionExpiry } from './connection-expiry.ts';
 import type { Destination } from './destination.ts';
@@ -73,7 +74,9 @@ function send(target: Target, request: TransportRequest): Promise<TransportRespo
     outgoing.on('error', error => {
       timer.stop();
       // Without a connection (a handshake may break off with ECONNRESET too) nothing was sent.
-      if (!isConnected(outgoing)) Object.assign(error, { unsent: true });
+      // The sockets of nock never connect, and a missing handler is not worth the 30 s of an election.
+      if (!isConnected(outgoing) && transportErrorCode(error) !== 'ERR_NOCK_NO_MATCH')
+        Object.assign(error, { unsent: true });
       else if (error !== timer.reason) Object.assign(error, { unsent: false });
       const { advice } = target;
       if (advice !== undefined && provablyUnsent(error)) Object.assign(error, { advice });

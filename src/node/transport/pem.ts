@@ -22,7 +22,7 @@ export function pemBlocks(text: string): readonly PemBlock[] {
   );
 }
 
-/** Says what a text is in which no block of the wanted kind was found. It never quotes the text. */
+/** Says what a string is in which no block of the wanted kind was found. It never quotes the text. */
 export function describeOther(text: string, wanted: string): string {
   const [first] = pemBlocks(text);
   if (first !== undefined) return `has a ${first.label.toLowerCase()} in place of a ${wanted}`;

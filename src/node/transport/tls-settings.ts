@@ -32,7 +32,7 @@ export function tlsSettings(tls: TlsOptions = {}, names: TlsNames = optionNames)
   };
 }
 
-/** The certificates of a text. One that cannot be read is passed over while there is another, as the Go tools do. */
+/** The certificates of a string. One that cannot be read is ignored while there is another, as the Go tools do. */
 function trustedIn(text: string, where: string): readonly string[] {
   const certificates = certificatesIn(text, where);
   const readable = certificates.filter(pem => readCertificate(pem) !== undefined);

@@ -52,9 +52,10 @@ export class Upload {
       // An answer that came early: what is left of the body is not wanted.
       incoming.once('end', () => void (outgoing.writableEnded || outgoing.destroy()));
     });
-    // As an option of the request, it would fix the head before a tracer can add to it.
-    outgoing.setHeader('Expect', '100-continue');
-    outgoing.flushHeaders();
+    // As an option of the request, it would fix the head before a tracer can add to it. Servers ignore the
+    // case; in lower case, nock 15 would pass a mocked restore on to the real address.
+    outgoing.setHeader('Expect', '100-Continue');
+    outgoing.write(''); // sends the head; after `flushHeaders`, nock 13 would answer without the body
   }
 
   async #pump(outgoing: ClientRequest, timer: RequestTimer): Promise<void> {

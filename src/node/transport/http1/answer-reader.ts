@@ -7,7 +7,7 @@ const beginning = 'HTTP/1.';
 const headEnd = Buffer.from('\r\n\r\n');
 const lineFeed = 10;
 
-/** Reads one answer out of the pieces that a connection gives, wherever they are cut. Copies what it keeps of them. */
+/** Reads one answer out of the pieces that a connection delivers, wherever they are cut. Copies what it keeps of them. */
 export class AnswerReader {
   readonly #method: string;
   readonly #mostBytes: number;

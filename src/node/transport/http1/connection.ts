@@ -9,7 +9,7 @@ import type { Exchange } from './exchange.ts';
 /** The system takes a request of this size at once, even if a TLS socket reports that only after the answer. */
 export const shortBytes: number = 16 * 1024;
 
-/** Whoever has connections is told what becomes of them. */
+/** The pool, as a connection sees it. */
 export interface Owner {
   readonly expiry: ConnectionExpiry;
   /** It can carry a request. */

@@ -9,7 +9,7 @@ import type { Connection } from './connection.ts';
 export interface Asker {
   resolve(response: TransportResponse): void;
   reject(reason: unknown): void;
-  /** Hears of it when the time has run out, or the caller gave up. */
+  /** Is called after a timeout, or when the caller aborts. */
   readonly pool: { gaveUp(exchange: Exchange, reason: unknown): void };
 }
 

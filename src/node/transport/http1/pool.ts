@@ -1,6 +1,6 @@
 import { TransportTimeout } from '../../../http/transport.ts';
 import { ConnectionExpiry } from '../connection-expiry.ts';
-import { lookEveryMs } from '../keep-alive.ts';
+import { sweepEveryMs } from '../keep-alive.ts';
 import { Connection, type Owner, shortBytes } from './connection.ts';
 import type { Dial } from './dial.ts';
 import type { Exchange } from './exchange.ts';
@@ -26,7 +26,7 @@ export class Pool implements Owner {
   readonly #spare = new Set<Connection>();
   readonly #unwritten: Connection[] = [];
   #count = 0;
-  #looker: ReturnType<typeof setInterval> | undefined;
+  #sweeper: ReturnType<typeof setInterval> | undefined;
 
   constructor(dial: Dial, most: number, expiry: ConnectionExpiry = new ConnectionExpiry()) {
     this.expiry = expiry;
@@ -72,7 +72,7 @@ export class Pool implements Owner {
     if (next === undefined) {
       this.#idle.push(connection);
       connection.rest();
-      this.#looker ??= setInterval(() => this.#look(), lookEveryMs).unref();
+      this.#sweeper ??= setInterval(() => this.#sweep(), sweepEveryMs).unref();
       return;
     }
     // The connection that is being opened for it may find nothing to do: it must not hold up the process.
@@ -133,11 +133,11 @@ export class Pool implements Owner {
     }
   }
 
-  #look(): void {
-    const sinceMs = performance.now() - lookEveryMs;
+  #sweep(): void {
+    const sinceMs = performance.now() - sweepEveryMs;
     for (const connection of [...this.#idle]) if (connection.usedMs <= sinceMs) connection.close();
     if (this.#idle.length > 0) return;
-    clearInterval(this.#looker);
-    this.#looker = undefined;
+    clearInterval(this.#sweeper);
+    this.#sweeper = undefined;
   }
 }

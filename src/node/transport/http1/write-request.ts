@@ -10,7 +10,7 @@ const method = /^[A-Z]+$/;
 const path = /^[\x21-\x7e]+$/;
 
 /**
- * The bytes of a request whose body is a text, or missing. `undefined` for one that is out of the ordinary: bytes in
+ * The bytes of a request whose body is a string, or missing. `undefined` for one that is out of the ordinary: bytes in
  * the body, other characters in the head, headers that would contradict it.
  */
 export function writeRequest(request: TransportRequest, address: NodeAddress): string | undefined {
