@@ -10,7 +10,7 @@ import { parseArgs } from 'node:util';
 import { contestants as all, type Place, type Round, startReader } from './http/contestants.ts';
 import { serve } from './http/serve.ts';
 import { bundledBytes, installedBytes } from './http/sizes.ts';
-import { median } from './shamir/measure.ts';
+import { inTurns, medians, print, printRow } from './http/table.ts';
 
 const { values: options } = parseArgs({
   options: {
@@ -47,7 +47,9 @@ async function steady(place: Place, suffix: string, loads: readonly number[]): P
   const readers = await Promise.all(contestants.map(each => startReader(each, place)));
   for (const reader of readers) await reader.run({ atOnce: 64, forMs: 1500 });
   for (const atOnce of loads) {
-    const measured = await inTurns(readers, reader => reader.run({ atOnce, forMs: atOnce > 64 ? 600 : 300 }));
+    const measured = await inTurns(rounds, readers, reader =>
+      reader.run({ atOnce, forMs: atOnce > 64 ? 600 : 300 }),
+    );
     print(`reads/s, ${atOnce} at once${suffix}`, medians(measured, 'perSecond'));
     if (atOnce === 64) print(`µs of processor a read${suffix}`, medians(measured, 'cpuMicroseconds'));
   }
@@ -56,14 +58,14 @@ async function steady(place: Place, suffix: string, loads: readonly number[]): P
 
 /** New processes. Times count from before the import. */
 async function cold(): Promise<void> {
-  const plain = await inTurns(contestants, async each => {
+  const plain = await inTurns(rounds, contestants, async each => {
     const reader = await startReader(each, http);
     return {
       ...reader,
       ...(await reader.run({ atOnce: 64, forMs: 1000 - reader.firstSecretMs }).finally(reader.stop)),
     };
   });
-  const secure = await inTurns(contestants, async each => {
+  const secure = await inTurns(rounds, contestants, async each => {
     const reader = await startReader(each, https);
     reader.stop();
     return reader;
@@ -92,34 +94,4 @@ async function memory(minutes: number): Promise<void> {
     'growth of the heap, MB',
     measured.map(({ early, late }) => (late.heapUsed - early.heapUsed) / 1e6),
   );
-}
-
-/** Measures all in each round, so that whatever else the machine does hits all of them. */
-async function inTurns<Item, Result>(
-  items: readonly Item[],
-  measure: (item: Item) => Promise<Result>,
-): Promise<Result[][]> {
-  const results = items.map((): Result[] => []);
-  for (let round = 0; round < rounds; round++) {
-    for (const [index, item] of items.entries()) results[index]?.push(await measure(item));
-  }
-  return results;
-}
-
-function medians<Key extends string>(
-  measured: readonly Record<NoInfer<Key>, number>[][],
-  key: Key,
-): number[] {
-  return measured.map(results => median(results.map(result => result[key])));
-}
-
-function print(what: string, figures: readonly number[]): void {
-  printRow([
-    what,
-    ...figures.map(figure => figure.toLocaleString('en', { maximumFractionDigits: figure < 100 ? 1 : 0 })),
-  ]);
-}
-
-function printRow(cells: readonly string[]): void {
-  console.log(`| ${cells.join(' | ')} |`);
 }

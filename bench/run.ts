@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 const quick = [
   'size',
   'import',
+  'reads',
   'http',
   'fake',
   'fake-doors',

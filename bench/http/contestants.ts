@@ -34,7 +34,7 @@ export interface Reader {
   stop(): void;
 }
 
-/** A server, and the variables that make Node trust it. */
+/** A server, and the variables that make Node trust it. `TOKEN` is the token to read with. */
 export interface Place {
   readonly address: string;
   readonly env: Readonly<Record<string, string>>;

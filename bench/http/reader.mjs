@@ -5,7 +5,7 @@ const [, , file, address] = process.argv;
 const startedMs = performance.now();
 const { open } = await import(file);
 const importMs = performance.now() - startedMs;
-const read = open(address, 'hvs.token');
+const read = open(address, process.env.TOKEN ?? 'hvs.token');
 const { data } = await read();
 const firstSecretMs = performance.now() - startedMs;
 if (data.username !== 'app') throw new Error(`${file} did not return the secret`);

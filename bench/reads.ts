@@ -1,0 +1,62 @@
+// KV reads from a real server on loopback: bare node:http(s), the built package, and the package with useNodeHttp.
+//
+//   npm run servers && npm run build && npx tsx bench/reads.ts
+//     --server openbao-2.7.2
+//     --rounds 5      how often each figure is measured; the table has the medians
+//     --ms 1000       the length of a round
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { VaultClient } from '../src/index.ts';
+import { flavorIdOf, initAndUnseal, type ServerCluster, startCluster } from '../test/servers/index.ts';
+import { contestants as all, type Place, startReader } from './http/contestants.ts';
+import { inTurns, medians, printRow } from './http/table.ts';
+
+const { values: options } = parseArgs({
+  options: {
+    server: { type: 'string', default: 'openbao-2.7.2' },
+    rounds: { type: 'string', default: '5' },
+    ms: { type: 'string', default: '1000' },
+  },
+});
+const [flavor, rounds, forMs] = [flavorIdOf(options.server), Number(options.rounds), Number(options.ms)];
+const contestants = [
+  ...all.slice(0, 2),
+  { name: 'with useNodeHttp', file: new URL('http/clients/use-node-http.mjs', import.meta.url).href },
+];
+
+printRow([`${flavor}, Node ${process.versions.node}`, ...contestants.map(({ name }) => name)]);
+printRow(['---', ...contestants.map(() => '--:')]);
+for (const tls of [false, true]) {
+  await using cluster = await startCluster({ flavor, tls });
+  const place = await prepare(cluster);
+  const readers = await Promise.all(contestants.map(each => startReader(each, place)));
+  for (const reader of readers) await reader.run({ atOnce: 64, forMs: 3 * forMs });
+  for (const atOnce of [1, 64]) {
+    const measured = await inTurns(rounds, readers, reader => reader.run({ atOnce, forMs }));
+    const load = `${atOnce} at once${tls ? ', TLS' : ''}`;
+    printCompared(`reads/s, ${load}`, medians(measured, 'perSecond'));
+    printCompared(`µs of processor a read, ${load}`, medians(measured, 'cpuMicroseconds'));
+  }
+  for (const reader of readers) reader.stop();
+}
+
+/** One node with integrated storage, one secret, and a token that may only read it. */
+async function prepare(cluster: ServerCluster): Promise<Place> {
+  const { first, caPem: ca, folder } = cluster;
+  const { address } = first;
+  const root = new VaultClient({ address, token: (await initAndUnseal(cluster)).rootToken, tls: { ca } });
+  await root.sys.mounts.enable('secret', { type: 'kv', options: { version: '2' } });
+  await root.kv('secret').write('app', { username: 'app', password: 'correct horse battery staple' });
+  await root.sys.policies.write('app', 'path "secret/data/app" { capabilities = ["read"] }');
+  const { client_token: TOKEN } = await root.auth.token.create({ policies: ['app'] });
+  if (ca === undefined) return { address, env: { TOKEN } };
+  const file = join(folder, 'ca.pem');
+  writeFileSync(file, ca);
+  return { address, env: { TOKEN, NODE_EXTRA_CA_CERTS: file } };
+}
+
+function printCompared(what: string, [bare = Number.NaN, ...others]: readonly number[]): void {
+  const whole = (figure: number): string => Math.round(figure).toLocaleString('en');
+  printRow([what, whole(bare), ...others.map(each => `${whole(each)} (${(each / bare).toFixed(2)}×)`)]);
+}
