@@ -1,6 +1,7 @@
 import { InvalidInputError } from '../core/errors.ts';
 import type { RawBody } from '../http/carrier.ts';
 import { protocolError } from '../http/failures.ts';
+import { refuseOptions } from '../http/protective-options.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import { AutopilotApi } from './autopilot.ts';
 import type { RaftConfiguration, RaftJoinRequest } from './routes.ts';
@@ -114,6 +115,7 @@ export class Raft {
    * limits the wait for each part, not the total.
    */
   async snapshot(options?: CallOptions): Promise<ReadableStream<Uint8Array>> {
+    refuseOptions(options, 'wrapTtl');
     const reply = await this.#requester.send({
       ...options,
       route: 'GET /sys/storage/raft/snapshot',

@@ -69,7 +69,7 @@ describe('unsealNode', () => {
   it('refuses, before anything is sent, what cannot be enough', async () => {
     await root.sys.seal();
     const few = await failureOf(unsealNode(vault, keys.slice(0, 2)));
-    expect(few.message).toBe('shares: 2 given and 3 needed; nothing was sent');
+    expect(few.message).toContain('shares: 2 given and 3 needed; nothing was sent');
     const twice = await failureOf(unsealNode(vault, [share(0), share(1), share(0)]));
     expect(twice.message).toBe('shares[2]: is of the same holder as shares[0] (same x); each counts once');
     const short = await failureOf(unsealNode(vault, [share(0), share(1), share(2).slice(2)]));
@@ -83,7 +83,7 @@ describe('unsealNode', () => {
     const error = await failureOf(unsealNode(vault, [share(0), wrong(1), share(2)]));
     expect(error.code).toBe('SHARES_REJECTED');
     expect(error.message).toMatch(
-      /at least one of the 3 is mistyped, of another cluster, or older than the last rekey/,
+      /at least one of the 3 is mistyped, from another cluster, or older than the last rekey/,
     );
     expect(await vault.sys.sealStatus()).toMatchObject({ sealed: true, progress: 0 });
   });

@@ -32,10 +32,16 @@ export async function reviewStoredKeys(
   const mark = await store?.loadMark?.().catch(() => undefined); // a mark that cannot be read is unknown
   if (store === undefined || (stored === undefined && mark === undefined)) return [];
   const present = await readClusterMark(leader, run.call.signal);
-  const compared = compareShares(mark, present);
-  const isOutdated =
-    compared === 'unknown' ? await refutes(run, leader, present, stored) : compared === 'different';
-  if (!isOutdated) return [];
+  const byMark = compareShares(mark, present);
+  const compared = byMark === 'unknown' ? await tryShares(run, leader, present, stored) : byMark;
+  if (compared === 'same') return [];
+  if (compared === 'unknown') {
+    // Without a snapshot or without marks, every run would say this.
+    if (present.generation === undefined || store.loadMark === undefined) return [];
+    return [
+      `${store.name} may be outdated: it does not say whether it has the cluster's shares (${describeMark(present)}). Prove them with rehearseShares`,
+    ];
+  }
   return [
     `${store.name} is outdated, or of another cluster: this one has other shares (${describeMark(present)}). ` +
       'Before any node restarts, find those, prove them with rehearseShares, and put their store into the plan. Keep this one for the backups of its time',
@@ -43,26 +49,27 @@ export async function reviewStoredKeys(
 }
 
 /** Without a mark, the shares themselves tell: with a Shamir seal they open the stored root key. None is sent. */
-async function refutes(
+async function tryShares(
   run: BootstrapRun,
   leader: VaultClient,
   present: KeyMark,
   stored: ClusterKeys | undefined,
-): Promise<boolean> {
+): Promise<ReturnType<typeof compareShares>> {
   const shares = stored?.keys?.length ? stored.keys : (stored?.recovery_keys ?? []);
-  if (shares.length > present.shares) return true;
+  if (shares.length > present.shares) return 'different';
   if (present.seal !== 'shamir' || present.generation === undefined || run.plan.openShares !== undefined)
-    return false;
+    return 'unknown';
   // A store may hold only a part of the shares on purpose.
   if (shares.length < Math.min(present.threshold, run.plan.init.secret_threshold ?? present.threshold))
-    return false;
+    return 'unknown';
   const rootKey = (await readCoreRecords(leader, run.call.signal))?.get('core/hsm/barrier-unseal-keys');
-  if (rootKey === undefined) return false;
+  if (rootKey === undefined) return 'unknown';
   try {
     const opened = await openSealedSums(rootKey, await importUnsealKey(unsealKeyOf(shares)));
-    return 'code' in opened && opened.code === 'sealed-sums-refused';
+    if (!('code' in opened)) return 'same';
+    return opened.code === 'sealed-sums-refused' ? 'different' : 'unknown';
   } catch (error) {
     if (!isVaultError(error)) throw error;
-    return false; // not clear shares, so nothing is known of them
+    return 'unknown'; // not clear shares, so nothing is known of them
   }
 }

@@ -140,3 +140,16 @@ it.each([
   expect((await failure(bootstrapCluster(nodes, { init, keyStore: envelopes }))).code).toBe(code);
   expect(await vault.sys.initialized()).toBe(false);
 });
+
+it('envelopes whose mark has no generation may be outdated, and those of another scheme are', async () => {
+  const { run } = server();
+  const plan = administrator()(everything);
+  await run(plan);
+  for (const [shares, says] of [
+    [3, 'envelopes may be outdated'],
+    [5, 'envelopes is outdated'],
+  ] as const) {
+    const keyStore = { ...envelopes, loadMark: async () => ({ seal: 'shamir', shares, threshold: 2 }) };
+    expect((await run({ ...plan, keyStore })).nextSteps).toEqual([expect.stringContaining(says)]);
+  }
+});
