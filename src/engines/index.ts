@@ -60,6 +60,7 @@ export {
 } from './identity/index.ts';
 export {
   type CertificateEvent,
+  type CertificateHandle,
   type CertificateHealth,
   type CertificateOptions,
   type CertificateRequest,

@@ -43,10 +43,16 @@ export function checkWatchOptions(options: WatchClusterOptions & { readonly form
   const { format } = options;
   if (format !== undefined && format !== 1) throw new InvalidInputError('format', 'must be 1');
   const { intervalMs, nodeTimeoutMs, limits } = watchSettings(options);
-  checkNumber('intervalMs', intervalMs, { unit: 'milliseconds', ...(format === undefined && { min: 0 }) });
-  checkTimeLimit('nodeTimeoutMs', nodeTimeoutMs);
+  // Without `format`, digits in a string work too, and so does an interval of 0.
+  const read = (value: unknown): unknown =>
+    format === undefined && /^\d+$/.test(String(value)) ? Number(value) : value;
+  checkNumber('intervalMs', read(intervalMs), {
+    unit: 'milliseconds',
+    ...(format === undefined && { min: 0 }),
+  });
+  checkTimeLimit('nodeTimeoutMs', read(nodeTimeoutMs));
   for (const [name, limit] of Object.entries(limits))
-    checkNumber(`limits.${name}`, limit, { min: 0, max: Number.POSITIVE_INFINITY });
+    checkNumber(`limits.${name}`, read(limit), { min: 0, max: Number.POSITIVE_INFINITY });
   const needsAge = options.snapshotAgeMs !== undefined || Number.isFinite(limits.snapshotAgeMs);
   if (format === 1 && needsAge && typeof options.snapshotAgeMs !== 'function')
     throw new InvalidInputError(

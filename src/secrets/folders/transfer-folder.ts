@@ -20,7 +20,7 @@ export interface FolderPlace {
 export interface CopyFolderOptions extends Omit<ReadFolderOptions, 'onError'> {
   readonly from: FolderPlace;
   /** `vault` is a client for another namespace or cluster. */
-  readonly to: FolderPlace & { readonly vault?: ClientOrSession<LeaderReader> | undefined };
+  readonly to: FolderPlace & { readonly vault?: LeaderReader | undefined };
   /** Replace other data at the target. Version 2 keeps that as an older version; version 1 does not. */
   readonly overwrite?: boolean | undefined;
 }
@@ -29,6 +29,11 @@ export interface MoveFolderOptions extends CopyFolderOptions {
   /** Version 2: permanently remove each original with its name and its older versions, which are not copied. */
   readonly purge?: boolean | undefined;
 }
+
+/** The target may be a session too. */
+type WithSession<Options> = Omit<Options, 'to'> & {
+  readonly to: FolderPlace & { readonly vault?: ClientOrSession<LeaderReader> | undefined };
+};
 
 /**
  * Copies the newest data of every secret below a folder, between KV engines of either version, and reads each copy back.
@@ -45,7 +50,7 @@ export interface MoveFolderOptions extends CopyFolderOptions {
  */
 export function copyFolder(
   vault: ClientOrSession<LeaderReader>,
-  options: CopyFolderOptions,
+  options: WithSession<CopyFolderOptions>,
 ): Promise<FolderReport> {
   return transferFolder(vault, options, 'keep');
 }
@@ -60,14 +65,14 @@ export function copyFolder(
  */
 export function moveFolder(
   vault: ClientOrSession<LeaderReader>,
-  options: MoveFolderOptions,
+  options: WithSession<MoveFolderOptions>,
 ): Promise<FolderReport> {
   return transferFolder(vault, options, options?.purge === true ? 'purge' : 'delete');
 }
 
 async function transferFolder(
   vault: ClientOrSession<LeaderReader>,
-  options: CopyFolderOptions,
+  options: WithSession<CopyFolderOptions>,
   source: Transfer['source'],
 ): Promise<FolderReport> {
   const transfer = await prepare(clientOf(vault), options, source);
@@ -135,7 +140,7 @@ async function transferFolder(
 
 async function prepare(
   vault: LeaderReader,
-  options: CopyFolderOptions,
+  options: WithSession<CopyFolderOptions>,
   source: Transfer['source'],
 ): Promise<Transfer> {
   for (const side of ['from', 'to'] as const) {
