@@ -17,6 +17,7 @@ interface Reading {
 }
 
 const route = 'GET /sys/internal/ui/mounts/{+from}';
+const untold: readonly string[] = ['PERMISSION_DENIED', 'NOT_FOUND', 'UNSUPPORTED_BY_SERVER'];
 
 /** Checks `from`, and returns a function that reads all its secrets at once. */
 export function configSecrets(from: readonly ConfigPath[], reading: Reading): () => Promise<Layer[]> {
@@ -65,7 +66,7 @@ async function splitAtMount(
     found = (body as { readonly data?: typeof found } | undefined)?.data;
   } catch (error) {
     // The read that follows gives a better reason.
-    if (!isVaultError(error, 'PERMISSION_DENIED')) throw error;
+    if (!isVaultError(error) || !untold.includes(error.code)) throw error;
   }
   const { type = 'kv', path: name = secret.slice(0, secret.indexOf('/') + 1) } = found ?? {};
   // Each poll of `database/creds/app` would create a user.
