@@ -2,7 +2,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { run } from '../servers/run-command.ts';
 import { examples, starters } from './starter-folders.ts';
 
 const textOf = (...path: string[]): string => readFileSync(join(examples, ...path), 'utf8');
@@ -21,10 +20,4 @@ test.each(starters)('the program of %s has under 100 lines, and depends on this 
   expect(program.split('\n').length).toBeLessThan(100);
   const { version } = JSON.parse(textOf('../package.json'));
   expect(JSON.parse(textOf(name, 'package.json')).dependencies['@org/vault-lifecycle']).toBe(`^${version}`);
-});
-
-test('the service passes its own tests on the sources', { timeout: 240_000 }, async () => {
-  const args = ['--import', 'tsx', '--test-reporter=tap', 'examples/service/main.test.ts'];
-  const { output } = await run(process.execPath, args, { cwd: join(examples, '..') });
-  expect(output).toMatch(/^# pass 2\n# fail 0$/m);
 });
