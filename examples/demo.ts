@@ -81,7 +81,7 @@ function logIn(role: string) {
 }
 
 async function leader() {
-  const [address] = (await findLeader(vault)).nodes;
+  const [address] = (await findLeader(vault, { timeoutMs: 30_000 })).nodes;
   return nodes.find(node => node.vault.nodes[0] === address)!;
 }
 

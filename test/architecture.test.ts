@@ -29,7 +29,7 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
   engines: ['core', 'http', 'renewal', 'sys', 'session', 'secrets'],
   policy: ['core', 'hcl', 'http'],
   cluster: ['core', 'http', 'sys'],
-  seal: ['core', 'shamir', 'cluster', 'http', 'sys', 'raft', 'auth', 'session', 'secrets'],
+  seal: ['core', 'shamir', 'raft/archive', 'cluster', 'http', 'sys', 'raft', 'auth', 'session', 'secrets'],
   lifecycle: [
     'core',
     'shamir',
@@ -50,7 +50,7 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
   'client.ts': ['client-options.ts', 'api', 'core', 'http', 'sys', 'raft', 'auth', 'secrets'],
   'is-vault-error.ts': ['core'],
   'index.ts': ['client.ts', 'is-vault-error.ts', 'core', 'http', 'sys', 'raft', 'auth', 'session', 'secrets'],
-  node: ['core', 'http', 'auth', 'session', 'lifecycle', 'node:'],
+  node: ['core', 'http', 'auth', 'session', 'seal', 'lifecycle', 'node:'],
   testing: ['core', 'hcl', 'shamir', 'raft/archive', 'node:'],
 };
 
