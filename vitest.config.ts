@@ -42,7 +42,7 @@ function unitProject(): TestProjectInlineConfiguration {
     test: {
       name: 'unit',
       include: ['test/**/*.test.ts'],
-      exclude: ['**/node_modules/**', 'test/live/**', 'test/long/**', 'test/neighbours/**'],
+      exclude: ['**/node_modules/**', 'test/live/**', 'test/long/**', 'test/neighbours/**', 'test/promises/examples/**'],
       setupFiles: ['test/property-seed.ts'],
       maxWorkers: processors,
       // Files of one worker share what they import, which takes a third of the time of this project otherwise.
