@@ -12,6 +12,7 @@ import { parseAddress } from './http/build-url.ts';
 import type { Call, Reply, TokenAuthority } from './http/carrier.ts';
 import type { Reads } from './http/consistency.ts';
 import { checkNamespace } from './http/headers.ts';
+import { hasPages, type ListAnswer, listAll } from './http/list-all.ts';
 import type { CallOptions, RequestOptions } from './http/route.ts';
 import { Raft } from './raft/raft.ts';
 import type {
@@ -256,8 +257,15 @@ export class VaultClient implements Requester {
     route: Route,
     ...call: CallArguments<Route>
   ): Promise<ReplyOf<Route>> {
+    const options = call[0] as Omit<Call, 'route'> | undefined;
+    if (hasPages(route) && options?.query === undefined && options?.wrapTtl === undefined) {
+      const all = await listAll(
+        async query => (await this.send({ ...options, route, query })).body as ListAnswer,
+      );
+      return all as ReplyOf<Route>;
+    }
     // Not a spread: on Node 20, a copy that gets more fields is slow to make and to read.
-    const reply = await this.send(Object.assign({}, call[0] as RequestOptions | undefined, { route }));
+    const reply = await this.send(Object.assign({}, options, { route }));
     return (reply.stream ?? reply.body) as ReplyOf<Route>;
   }
 

@@ -1,5 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
-import { expect, it } from 'vitest';
+import { it } from 'vitest';
 import { VaultClient } from '../../src/index.ts';
 import {
   initAndUnseal,
@@ -52,10 +52,10 @@ function activeNode({ nodes }: ServerCluster): Promise<ServerNode> {
   });
 }
 
-it.each(['openbao-2.7.2', 'vault-2.0.1'] as const)(
+it.concurrent.for(['openbao-2.7.2', 'vault-2.0.1'] as const)(
   'a service behind each proxy outlasts a killed leader, a sealed node and a reload, on %s',
   { timeout: 300_000 },
-  async flavor => {
+  async (flavor, { expect }) => {
     await using cluster = await startCluster({ flavor, nodes: 3 });
     const { rootToken: token, keys } = await initAndUnseal(cluster);
     const nodes = cluster.nodes.map(({ address }) => address);
