@@ -7,21 +7,31 @@
  *     --otelcol FILE       also send the OpenTelemetry example's data to this collector binary
  *     --kubeconform FILE   also check the manifests with this binary
  *     --schemas PATTERN    its -schema-location, for machines without internet
+ *     --release NAME       run the projects of test/promises/examples/NAME
  *     --keep               keep the copies
  */
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { pack } from '../install/pack.ts';
 import { run } from '../servers/run-command.ts';
-import { examples, starters } from './starter-folders.ts';
+import { examples as today } from './starter-folders.ts';
 
 const text = { type: 'string' } as const;
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { tarball: text, otelcol: text, kubeconform: text, schemas: text, keep: { type: 'boolean' } },
+  options: {
+    release: text,
+    tarball: text,
+    otelcol: text,
+    kubeconform: text,
+    schemas: text,
+    keep: { type: 'boolean' },
+  },
 });
+const examples = values.release ? join(today, '../test/promises/examples', values.release) : today;
+const starters = readdirSync(examples).filter(name => existsSync(join(examples, name, 'package.json')));
 const unknown = positionals.filter(name => !starters.includes(name));
 if (unknown.length > 0) throw new Error(`no example ${unknown.join(', ')}; there are ${starters.join(', ')}`);
 

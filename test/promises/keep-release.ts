@@ -1,8 +1,9 @@
 /**
  * Keeps what a release promises: `npm run build && npx tsx test/promises/keep-release.ts` writes the declarations of
- * `dist/` to `test/promises/VERSION/types`. CONTRIBUTING.md says what to store beside them.
+ * `dist/` to `test/promises/VERSION/types`, and the examples to `test/promises/examples/VERSION`.
+ * CONTRIBUTING.md says what to store beside them.
  */
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { subpathsOf, valuesOf } from './public-api.ts';
@@ -22,4 +23,8 @@ const subpaths = subpathsOf(join(root, 'package.json'));
 writeFileSync(join(folder, 'subpaths.json'), `${JSON.stringify(subpaths, undefined, 2)}\n`);
 const values = await valuesOf(subpaths, join(root, 'dist'));
 writeFileSync(join(folder, 'values.json'), `${JSON.stringify(values, undefined, 2)}\n`);
+cpSync(join(root, 'examples'), join(root, 'test/promises/examples', version), {
+  recursive: true,
+  filter: path => !/(?:node_modules|\.next|README\.md|vitest\.config\.ts)$/.test(path),
+});
 console.log(`kept ${declarations.length} declaration files of ${version}`);

@@ -6,7 +6,7 @@ import { brokenNames, type Subpaths, subpathsOf, type Values, valuesOf } from '.
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const here = fileURLToPath(new URL('.', import.meta.url));
-const releases = readdirSync(here, { withFileTypes: true }).filter(entry => entry.isDirectory());
+const releases = readdirSync(here, { withFileTypes: true }).filter(({ name }) => /^\d+\./.test(name));
 
 const today = { folder: join(root, 'dist'), subpaths: subpathsOf(join(root, 'package.json')) };
 

@@ -12,7 +12,7 @@ import { MemoryStore } from '../lifecycle/memory-store.ts';
 
 /** What each release stored, on real servers that are gone; its keys open nothing. */
 const here = fileURLToPath(new URL('.', import.meta.url));
-const releases = readdirSync(here, { withFileTypes: true }).filter(entry => entry.isDirectory());
+const releases = readdirSync(here, { withFileTypes: true }).filter(({ name }) => /^\d+\./.test(name));
 
 describe.for(releases.map(({ name }) => name))('what %s stored', version => {
   const folder = join(here, version, 'stored');
