@@ -1,6 +1,7 @@
 import { type Stats, unwatchFile, watchFile } from 'node:fs';
 import { unlink } from 'node:fs/promises';
 import { CredentialsError } from '../../auth/credentials-error.ts';
+import { checkNumber } from '../../core/check-number.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { Secret } from '../../core/secret.ts';
 import type { CredentialSource } from '../../session/methods/credential-source.ts';
@@ -8,7 +9,7 @@ import { readSettledFile } from './settled-file.ts';
 import { shownPath } from './shown-path.ts';
 
 export interface CredentialFileOptions {
-  /** How often to look whether the file has changed. Default 1000. */
+  /** How often to check whether the file has changed. Default 1000. */
   readonly pollMs?: number | undefined;
   /** Deletes the file once a login with it has worked; its content is kept in memory. Default false. */
   readonly removeAfterLogin?: boolean | undefined;
@@ -23,6 +24,7 @@ export function watchedCredential(
   options: CredentialFileOptions = {},
 ): CredentialSource {
   const { pollMs = 1000, removeAfterLogin = false } = options;
+  checkNumber('pollMs', pollMs, { min: 0, unit: 'milliseconds' });
   if (typeof path !== 'string' || path === '') {
     throw new InvalidInputError('path', `must name the file with the ${what}`);
   }
