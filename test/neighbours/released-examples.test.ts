@@ -82,7 +82,7 @@ describe.each(readdirSync(kept))('the examples of %s', release => {
   test('01-bootstrap.ts makes a cluster and stores its keys', async () => {
     const output = await node(['01-bootstrap.ts', 'keys.json', ...(await listeningCluster())]);
     expect(output).toContain('3 of 3 vote');
-    // The first release's example creates no administrator, so it keeps the root token.
+    // A change in CHANGELOG.md: without an `admin` in the plan, the root token is no longer revoked.
     expect(output).toContain(`revoke-root ${release === 'ab35d8f' ? 'skipped' : 'done'}`);
     expect(sharesIn('keys.json')).toHaveLength(5);
   });
