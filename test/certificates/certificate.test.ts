@@ -162,12 +162,12 @@ it('ready returns a valid certificate after a suspend, and says why it has none 
 
 it('calls a failing listener again, and is not ready while that has an expired certificate', async () => {
   const { open, clock } = await onFake();
-  const events: CertificateEvent[] = [];
-  const tls = await open({ onEvent: event => events.push(event) });
+  const tls = await open();
+  const onError = vi.fn();
   const listener = vi.fn().mockRejectedValue(new Error('busy'));
-  tls.onChange(listener);
+  tls.onChange(listener, { onError });
   await clock.advance(41 * minute);
-  expect(events.at(-1)).toMatchObject({ type: 'listener-failed', message: 'busy' });
+  expect(onError).toHaveBeenCalledWith(new Error('busy'));
   expect(tls.health().state).toBe('degraded');
   await clock.advance(20 * minute);
   expect(tls.health().ready).toBe(false);
@@ -199,7 +199,7 @@ it('lasts to the end of its authority without a flood of requests, and moves to 
   await issueFrom('old', '90m');
   const events: CertificateEvent[] = [];
   const tls = await open({ onEvent: event => events.push(event) });
-  expect(events[1]).toMatchObject({ type: 'authority-expiring', authority: 'old' });
+  expect(events[0]).toMatchObject({ expiringAuthority: { name: 'old' } });
   await clock.advance(89 * minute);
   expect(tls.health().state).toBe('fresh');
   await clock.advance(2 * minute);

@@ -243,8 +243,7 @@ it('certificate ends with its root, also below an intermediate that was asked to
       onEvent,
     });
     expect(onEvent.mock.calls.flat()).toMatchObject([
-      { type: 'issued', expiresAt },
-      { type: 'authority-expiring', expiresAt },
+      { type: 'issued', expiresAt, expiringAuthority: { expiresAt } },
     ]);
     expect(tls.current.cert.match(/BEGIN/g)).toHaveLength(presented);
   }

@@ -40,13 +40,11 @@ export type PlainCertificateEvent =
       readonly serialNumber: string;
       readonly expiresAt: Date;
       readonly warnings: readonly string[];
+      /** Set if an authority above it ends soon. */
+      readonly expiringAuthority?: { readonly name: string; readonly expiresAt: Date };
     }
   /** An attempt failed, and `current` stays as it is. */
   | { readonly type: 'issue-failed'; readonly code: VaultErrorCode; readonly message: string }
-  /** An authority above `current` ends soon. Follows each `issued` until it is replaced. */
-  | { readonly type: 'authority-expiring'; readonly authority: string; readonly expiresAt: Date }
-  /** A listener of `onChange` threw. It is called again. */
-  | { readonly type: 'listener-failed'; readonly message: string }
   /** `current` has expired, or was revoked with its token. Attempts go on. */
   | { readonly type: 'expired'; readonly serialNumber: string }
   | { readonly type: 'closed' };
@@ -79,6 +77,11 @@ export interface RenewingCertificate extends AsyncDisposable {
   close(): void;
 }
 
+export interface ListenerOptions {
+  /** Called each time the listener fails. Default: `console.warn`. */
+  readonly onError?: ((error: unknown) => void) | undefined;
+}
+
 /** What {@link certificate} returns. */
 export interface CertificateHandle extends RenewingCertificate {
   /**
@@ -91,5 +94,5 @@ export interface CertificateHandle extends RenewingCertificate {
    * Calls `listener` with new certificates, one call at a time and in order. A call that fails is reported and
    * repeated with the newest. Returns a function that unsubscribes it.
    */
-  onChange(listener: (version: CertificateVersion) => unknown): () => void;
+  onChange(listener: (version: CertificateVersion) => unknown, options?: ListenerOptions): () => void;
 }

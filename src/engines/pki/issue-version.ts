@@ -17,7 +17,7 @@ export interface IssuedVersion {
   readonly sentMs: number;
   readonly endsMs: number;
   /** Set if an authority above it ends soon. */
-  readonly expiring: { readonly authority: string; readonly expiresAt: Date } | undefined;
+  readonly expiring: { readonly name: string; readonly expiresAt: Date } | undefined;
   /** The server revokes it together with the token that asked for it. */
   readonly leased: boolean;
 }
@@ -60,7 +60,7 @@ export async function issueVersion(
     sentMs,
     endsMs: expiresMs + Math.min(time.nowMs() - ourMs, sentMs - serverMs - roundedOffMs),
     expiring: endsSoon
-      ? { authority: authority.commonName, expiresAt: new Date(authority.notAfterMs) }
+      ? { name: authority.commonName, expiresAt: new Date(authority.notAfterMs) }
       : undefined,
     leased: Boolean(lease_id),
   };

@@ -22,6 +22,7 @@ import type {
   CertificateHealth,
   CertificateOptions,
   CertificateVersion,
+  ListenerOptions,
   PlainCertificateEvent,
 } from './certificate-types.ts';
 import { HeldCertificates } from './held-certificates.ts';
@@ -89,10 +90,11 @@ export class LiveCertificate implements CertificateHandle {
     return this.#feed.listen(listener);
   }
 
-  onChange(listener: (version: CertificateVersion) => unknown): () => void {
-    return this.#held.listen(listener, error =>
-      this.#emit({ type: 'listener-failed', message: messageOf(error) }),
-    );
+  onChange(
+    listener: (version: CertificateVersion) => unknown,
+    { onError = warn }: ListenerOptions = {},
+  ): () => void {
+    return this.#held.listen(listener, onError);
   }
 
   health(): CertificateHealth {
@@ -236,8 +238,13 @@ export class LiveCertificate implements CertificateHandle {
     this.#step({ type: 'loginDone', work, grant: grantOf(issued) });
     await Promise.resolve(); // a synchronous listener has it now, also for `health()`
     this.#outcomes.publish(version);
-    this.#emit({ type: 'issued', serialNumber, expiresAt, warnings });
-    if (expiring) this.#emit({ type: 'authority-expiring', ...expiring });
+    this.#emit({
+      type: 'issued',
+      serialNumber,
+      expiresAt,
+      warnings,
+      ...(expiring && { expiringAuthority: expiring }),
+    });
     this.#followToken();
   }
 
@@ -274,6 +281,10 @@ function classify(error: VaultError): Failure {
   if (code === 'APPROVAL_PENDING') return { kind: 'hopeless', code };
   const failure = classifyRenewal(error);
   return failure.kind === 'refused' || code === 'PROTOCOL' ? { kind: 'denied', code } : failure;
+}
+
+function warn(error: unknown): void {
+  console.warn(`certificate: a listener of onChange failed: ${messageOf(error)}`);
 }
 
 function closedError(): VaultError {

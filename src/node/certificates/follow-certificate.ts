@@ -28,17 +28,11 @@ export function followCertificate(
 ): () => void {
   checkCertificate(certificate);
   use(certificate.current);
-  const change = (version: CertificateVersion): void => {
-    try {
-      use(version);
-    } catch (error) {
-      process.emitWarning(`the new certificate cannot be used: ${messageOf(error)}`);
-      throw error;
-    }
-  };
-  if ('onChange' in certificate) return certificate.onChange(change);
+  const onError = (error: unknown): void =>
+    process.emitWarning(`the new certificate cannot be used: ${messageOf(error)}`);
+  if ('onChange' in certificate) return certificate.onChange(use, { onError });
   return certificate.onEvent(({ type }) => {
-    if (type === 'issued') change(certificate.current);
+    if (type === 'issued') use(certificate.current);
   });
 }
 
