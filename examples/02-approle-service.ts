@@ -47,7 +47,7 @@ const session = await openSession(
 );
 ending.signal.removeEventListener('abort', giveUp);
 
-// Asks the server once a minute. While the server is away, a secret of up to ten minutes is used.
+// Asks the server once a minute. While the server is unreachable, a secret of up to ten minutes is used.
 const secrets = secretCache(session, { ttlMs: 60_000, maxAgeMs: 600_000 }).kv('secret');
 
 const http = createServer(async (request, response) => {
@@ -55,7 +55,7 @@ const http = createServer(async (request, response) => {
     response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
   };
   if (request.url === '/healthz') {
-    // Always alive: a restart does not bring back a server that is away.
+    // Always alive: a restart does not bring back a server that is unreachable.
     answer(200, { alive: true });
   } else if (request.url === '/readyz') {
     const { ready, state, since, what } = session.health();

@@ -31,7 +31,7 @@ import type { SessionOptions } from './session-options.ts';
  * ```
  *
  * @throws {@link VaultError} `CREDENTIALS_REJECTED`, `WRAP_TAMPERED` or `LOGIN_FAILED` at once if the first login is
- * rejected, and `LOGIN_FAILED` if the server is away for longer than `openWithinMs`.
+ * rejected, and `LOGIN_FAILED` if the server is unreachable for longer than `openWithinMs`.
  */
 export async function openSession<Client extends Requester>(
   source: ClientOrSession<SessionClient<Client>>,

@@ -13,7 +13,7 @@ export interface Session<Client = VaultClient> extends AsyncDisposable {
   readonly expiresAt: Date | undefined;
   /** An opaque name for the identity of the last token. It changes if a login returns a token of another identity. */
   readonly identity: string;
-  /** Returns the state of the session, for a readiness probe. Sends no request. */
+  /** Returns the state of the session, for a readiness probe. Does not ask the server. */
   health(): SessionHealth;
   /** Fires when the session is closed. */
   readonly signal: AbortSignal;

@@ -2,6 +2,7 @@ import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type Database, database } from '../../src/engines/database/index.ts';
 import { LeaseSet } from '../../src/secrets/index.ts';
 import type { Fake } from '../../src/testing/index.ts';
+import { notRun } from '../needs-program.ts';
 import { postgresPlugin } from '../servers/postgres-plugin.ts';
 import {
   createUserSql,
@@ -41,9 +42,7 @@ describe('the database engine', () => {
   let db: Database;
 
   if (flavor !== undefined && findPostgres() === undefined) {
-    const reason = 'PostgreSQL is missing: install it to test the database engine on real servers';
-    console.log(`NOT RUN: ${reason}`);
-    beforeEach(({ skip }) => skip(reason));
+    beforeEach(context => notRun(context, 'PostgreSQL'));
   } else {
     beforeAll(async () => {
       const plugin = flavor && (await postgresPlugin(flavor));
@@ -80,6 +79,15 @@ describe('the database engine', () => {
     expect(await users.canLogIn(data)).toBe(true);
     await leases.close();
     expect(await users.canLogIn(data)).toBe(false);
+  });
+
+  it('replaces a user when a check finds it revoked, and only then', async () => {
+    await using leases = new LeaseSet(subject.root);
+    const lease = await leases.issue(db.leased('app'));
+    const first = lease.data;
+    expect(await lease.ready({ verify: true })).toBe(first);
+    await subject.root.sys.leases.revoke(lease.leaseId);
+    expect(await users.canLogIn(await lease.ready({ verify: true }))).toBe(true);
   });
 
   it('creates one user only if the answer is lost', async () => {

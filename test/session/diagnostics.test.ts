@@ -63,10 +63,10 @@ it('diagnostics channels report requests, retries, logins, renewals and the cach
 
 /** The fields of each message, as docs/service.md names them. */
 const fields: Readonly<Record<string, readonly string[]>> = {
-  'request response': ['type', 'route', 'node', 'attempt', 'durationMs', 'status', 'warnings'],
-  'request failure': ['type', 'route', 'node', 'attempt', 'durationMs', 'code'],
-  'request redirect': ['type', 'route', 'from', 'to'],
-  'retry retry': ['type', 'route', 'attempt', 'delayMs', 'code'],
+  'request response': ['type', 'at', 'route', 'node', 'attempt', 'durationMs', 'status', 'warnings'],
+  'request failure': ['type', 'at', 'route', 'node', 'attempt', 'durationMs', 'code'],
+  'request redirect': ['type', 'at', 'route', 'from', 'to'],
+  'retry retry': ['type', 'at', 'route', 'attempt', 'delayMs', 'code'],
   'login login': [
     'type',
     'at',

@@ -93,7 +93,7 @@ export class LeaseKeeper implements LeaseHost {
     this.feed.close();
   }
 
-  /** Gives up when no lease could be revoked for a while: the server is away, and the leases expire by themselves. */
+  /** Gives up when no lease could be revoked for a while: the server is unreachable, and the leases expire by themselves. */
   async #revokeAll(queue: LiveLease<unknown>[]): Promise<void> {
     const silence = new AbortController();
     const wait = (): (() => void) => this.#clock.schedule(longestSilenceMs, () => silence.abort());
