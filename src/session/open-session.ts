@@ -1,3 +1,4 @@
+import { checkTimeLimit } from '../core/check-number.ts';
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import { InvalidInputError } from '../core/errors.ts';
 import type { Requester } from '../routes.ts';
@@ -42,6 +43,7 @@ export async function openSession<Client extends Requester>(
   if (typeof method?.login !== 'function') {
     throw new InvalidInputError('method', 'must be a login method, such as appRole(…)');
   }
+  if (method.loginMs !== undefined) checkTimeLimit('method.loginMs', method.loginMs);
   const { openWithinMs = method.loginMs, waitMs = method.loginMs } = options;
   const session = new LiveSession(vault, method, { ...options, openWithinMs, waitMs });
   try {

@@ -1,11 +1,15 @@
-import { expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { openSession, type SessionEvent } from '../../src/index.ts';
 import { userpass } from '../../src/session/methods/index.ts';
 import { VirtualClock } from '../virtual-clock.ts';
-import { sharedNode, unique } from './shared.ts';
+import { type ReadySubject, sharedNode, unique } from './shared.ts';
+
+let subject: ReadySubject;
+beforeAll(async () => {
+  subject = await sharedNode();
+});
 
 it('a session logs in after one renewal that is declined because the policies have changed', async () => {
-  const subject = await sharedNode();
   const { root } = subject;
   const mount = unique('people');
   const password = 'an example';

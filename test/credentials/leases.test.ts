@@ -75,16 +75,19 @@ it('the signal of a set revokes its users, also replaced ones that are held', as
   await expect(lease.ready()).rejects.toMatchObject({ code: 'SESSION_CLOSED' });
 });
 
-it.each(['freeze', 'suspend'] as const)('after a %s, ready() creates one user, with or without a session', async pause => {
-  const leases = [await issue(), await issue(new LeaseSet(world.vault.withToken('root')))];
-  world.clock[pause](3_600_000);
-  for (const lease of leases) {
-    expect(lease.usable).toBe(false);
-    expect(exists(await lease.ready())).toBe(true);
-  }
-  await world.clock.advance(1000);
-  expect(world.issued.filter(name => name.startsWith('user-'))).toHaveLength(4);
-});
+it.each(['freeze', 'suspend'] as const)(
+  'after a %s, ready() creates one user, with or without a session',
+  async pause => {
+    const leases = [await issue(), await issue(new LeaseSet(world.vault.withToken('root')))];
+    world.clock[pause](3_600_000);
+    for (const lease of leases) {
+      expect(lease.usable).toBe(false);
+      expect(exists(await lease.ready())).toBe(true);
+    }
+    await world.clock.advance(1000);
+    expect(world.issued.filter(name => name.startsWith('user-'))).toHaveLength(4);
+  },
+);
 
 it('ready() ends by its time limit or its signal while the server is unreachable', async () => {
   const lease = await issue();
@@ -111,6 +114,14 @@ it('an answer that repeats the lease in use does not revoke it', async () => {
   await replaceToken();
   expect(exists(lease.data)).toBe(true);
   expect(lease.problem).toMatchObject({ code: 'PROTOCOL' });
+});
+
+it('a mock may give one lease id to all its credentials', async () => {
+  const answer = await database(session).credentials('app');
+  let made = 0;
+  const lease = await new LeaseSet(session).issue({ name: 'app', issue: async () => ({ ...answer, data: ++made }) });
+  await replaceToken();
+  expect(lease.data).toBe(2);
 });
 
 it('two workers behind one cache have their own tokens and users', async () => {

@@ -140,9 +140,10 @@ it('every message has the documented fields and no other, whatever goes wrong, a
     await clock.advance(3000);
     await reading;
   };
+  let issued = 0;
   const leases = new LeaseSet(session);
   const answer = {
-    lease_id: 'creds/canary-lease',
+    lease_id: `creds/canary-lease-${++issued}`,
     lease_duration: 60,
     renewable: true,
     data: { password: 'canary-password' },

@@ -1,5 +1,6 @@
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { runAtMost } from '../../core/wait.ts';
+import { classifyRenewal } from '../../renewal/classify-failure.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { RenewingLease } from '../../secrets/leases/lease.ts';
 import type { DatabaseCredentials } from './database-types.ts';
@@ -63,7 +64,8 @@ function staticLogins(read: ReadCredentials): NextLogin {
     try {
       return (await runAtMost(patienceMs, async signal => read({ signal }), { signal }))?.value ?? fallback;
     } catch (error) {
-      if (isVaultError(error) && error.retryable) return fallback;
+      const isOutage = isVaultError(error) && classifyRenewal(error).kind === 'transient';
+      if (isOutage && !signal?.aborted) return fallback;
       throw error;
     }
   }

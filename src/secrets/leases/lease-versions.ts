@@ -40,8 +40,9 @@ export class LeaseVersions<Data> {
     return [...this.#listeners.values()].filter(({ failure }) => failure !== undefined);
   }
 
-  has(leaseId: string): boolean {
-    return [this.newest, ...this.#replaced.keys()].some(version => version.leaseId === leaseId);
+  /** Whether an answer repeats one of the versions. The id does not tell: a mock may give one to all credentials. */
+  has(leaseId: string, data: Data): boolean {
+    return [this.newest, ...this.#replaced.keys()].some(version => version.leaseId === leaseId && textOf(version.data) === textOf(data));
   }
 
   add(version: LeaseVersion<Data>): void {
@@ -103,4 +104,8 @@ export class LeaseVersions<Data> {
       else this.#replaced.set(version, clock.schedule(revokeAfterMs, drop));
     }
   }
+}
+
+function textOf(data: unknown): string {
+  return JSON.stringify(data, (_, value) => (typeof value === 'bigint' ? String(value) : value));
 }

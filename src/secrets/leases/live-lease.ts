@@ -302,7 +302,7 @@ export class LiveLease<Data> implements RenewingLease<Data> {
       const answer = await issue(uncached(call));
       tie.answered();
       version = {
-        leaseId: this.#newLeaseId(answer?.lease_id),
+        leaseId: this.#newLeaseId(answer?.lease_id, answer?.data),
         data: answer.data,
         tie,
         expiresMs: 0,
@@ -316,11 +316,11 @@ export class LiveLease<Data> implements RenewingLease<Data> {
     }
   }
 
-  #newLeaseId(leaseId: unknown): string {
+  #newLeaseId(leaseId: unknown, data: Data): string {
     if (typeof leaseId !== 'string' || leaseId === '') {
       throw new VaultError('PROTOCOL', `${this.#name}: the answer has no lease; this secret does not expire`);
     }
-    if (!this.#issued?.has(leaseId)) return leaseId;
+    if (!this.#issued?.has(leaseId, data)) return leaseId;
     throw new VaultError(
       'PROTOCOL',
       `${this.#name}: the answer repeats an earlier lease, as a cache does; pass the argument of "issue" on to its request`,
