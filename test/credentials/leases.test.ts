@@ -119,7 +119,10 @@ it('an answer that repeats the lease in use does not revoke it', async () => {
 it('a mock may give one lease id to all its credentials', async () => {
   const answer = await database(session).credentials('app');
   let made = 0;
-  const lease = await new LeaseSet(session).issue({ name: 'app', issue: async () => ({ ...answer, data: ++made }) });
+  const lease = await new LeaseSet(session).issue({
+    name: 'app',
+    issue: async () => ({ ...answer, data: ++made }),
+  });
   await replaceToken();
   expect(lease.data).toBe(2);
 });

@@ -142,14 +142,14 @@ it('every message has the documented fields and no other, whatever goes wrong, a
   };
   let issued = 0;
   const leases = new LeaseSet(session);
-  const answer = {
+  const answer = () => ({
     lease_id: `creds/canary-lease-${++issued}`,
     lease_duration: 60,
     renewable: true,
     data: { password: 'canary-password' },
-  };
+  });
   let issues = true;
-  const issue = async () => (issues ? (answer as never) : Promise.reject(new Error('canary-password')));
+  const issue = async () => (issues ? (answer() as never) : Promise.reject(new Error('canary-password')));
   await leases.issue({ name: 'creds/app', issue });
   await read();
   server.secrets.set('other', { version: 1, data: { password: 'canary-password' } });

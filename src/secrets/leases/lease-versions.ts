@@ -42,7 +42,9 @@ export class LeaseVersions<Data> {
 
   /** Whether an answer repeats one of the versions. The id does not tell: a mock may give one to all credentials. */
   has(leaseId: string, data: Data): boolean {
-    return [this.newest, ...this.#replaced.keys()].some(version => version.leaseId === leaseId && textOf(version.data) === textOf(data));
+    return [this.newest, ...this.#replaced.keys()].some(
+      version => version.leaseId === leaseId && textOf(version.data) === textOf(data),
+    );
   }
 
   add(version: LeaseVersion<Data>): void {
