@@ -26,7 +26,7 @@ const disasters = [
   'nothing',
 ] as const;
 /** The longest undisturbed run sends fewer requests than this. */
-const lastRequest = 60;
+const lastRequest = 90;
 
 describe.each(['openbao-2.7', 'vault-1.21'] as const)('a rekey of %s that breaks off anywhere', flavor => {
   const cluster = createFakeCluster({ flavor, seed: 1 });
@@ -106,13 +106,18 @@ describe.each(['openbao-2.7', 'vault-1.21'] as const)('a rekey of %s that breaks
     };
     const plan = { shares: old, secret_shares: 7, secret_threshold: 4, keyStore: store };
     const run = (through: Transport, takeOver: boolean) =>
-      rekeyCluster(clientOf(cluster, rootToken, through), plan, { takeOver }).catch((error: unknown) => {
+      rekeyCluster(
+        clientOf(cluster, rootToken, through, () => dead && through === transport),
+        plan,
+        { takeOver },
+      ).catch((error: unknown) => {
         if (isVaultError(error)) return error;
         throw error;
       });
 
     const first = await Promise.race([run(transport, false), death]);
     if (broken !== undefined) throw broken;
+    if (disaster === 'nothing') expect(requests).toBeLessThan(lastRequest);
     store.fails = undefined;
     let report = first;
     // Whoever was killed, or was told to run it again, does.
@@ -139,9 +144,17 @@ describe.each(['openbao-2.7', 'vault-1.21'] as const)('a rekey of %s that breaks
   }
 });
 
-function clientOf(cluster: FakeCluster, token: string, transport: Transport): VaultClient {
+function clientOf(
+  cluster: FakeCluster,
+  token: string,
+  transport: Transport,
+  isDead = (): boolean => false,
+): VaultClient {
+  const clock = movingClock(cluster);
+  // The requests of a killed caller time out much later. It must not move the time of other runs then.
+  const schedule: typeof clock.schedule = (...args) => (isDead() ? () => {} : clock.schedule(...args));
   const [address = '', ...nodes] = cluster.nodes.map(node => node.url);
-  return new VaultClient({ address, nodes, token, transport, clock: movingClock(cluster) });
+  return new VaultClient({ address, nodes, token, transport, clock: { ...clock, schedule } });
 }
 
 /** Whether these shares open what the cluster has stored. */
