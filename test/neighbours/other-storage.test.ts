@@ -40,17 +40,18 @@ describeOnServer('vault-2.0.1', 'a cluster without raft', ({ id: flavor }) => {
     const old = await keyStore.load();
     const vault = nodes[0].vault.withNodes(cluster.nodes.map(node => node.address)).withToken(old.root_token);
     await vault.kv1('kv').write('app', { colour: 'blue' });
-    const rekey = { shares: old.keys, secret_shares: 4, secret_threshold: 2, keyStore };
+    const newStore = await keyFile(join(cluster.folder, 'keys-2.json'));
+    const rekey = { shares: old.keys, secret_shares: 4, secret_threshold: 2, keyStore: newStore };
     expect(await rekeyCluster(vault, rekey)).toMatchObject({ valid: 'new' });
 
     await Promise.all(cluster.nodes.map(node => node.restart()));
     await expect(unsealNode(nodes[0].vault, old.keys)).rejects.toMatchObject({ code: 'SHARES_REJECTED' });
-    for (const node of nodes) await unsealNode(node.vault, (await keyStore.load()).keys.slice(2));
+    for (const node of nodes) await unsealNode(node.vault, (await newStore.load()).keys.slice(2));
     expect(await vault.kv1('kv').read('app')).toEqual({ colour: 'blue' });
 
     const survey = await surveyCluster(vault);
     expect(survey.nodes.map(node => node.state).sort()).toEqual(states);
-    expect(auditCluster(survey)).toContainEqual(expect.objectContaining({ id: 'AUD-1', status: 'fail' }));
+    expect(auditCluster(survey)).toContainEqual(expect.objectContaining({ id: 'AUD-1', result: 'fail' }));
 
     const needsRaft = { code: 'UNSUPPORTED_BY_SERVER', message: expect.stringMatching(/raft/) };
     await expect(removeNode(vault, 'node1')).rejects.toMatchObject(needsRaft);
