@@ -52,11 +52,18 @@ export async function until<Found>(
   throw new Error(`waited in vain for ${what}`);
 }
 
-export function leader(life: Beginning): Promise<string> {
-  return until(life, 'a leader', async () => {
-    for (const id of running(life)) if ((await ask(life, id, 'sys/leader')).is_self) return id;
+/** Asked first, since it usually still leads. */
+const lastLeader = new WeakMap<Beginning, string>();
+
+export async function leader(life: Beginning): Promise<string> {
+  const last = lastLeader.get(life);
+  const ids = [...running(life)].sort((a, b) => Number(b === last) - Number(a === last));
+  const found = await until(life, 'a leader', async () => {
+    for (const id of ids) if ((await ask(life, id, 'sys/leader')).is_self) return id;
     return undefined;
   });
+  lastLeader.set(life, found);
+  return found;
 }
 
 /** The leader's answer, whatever elections come between. */

@@ -16,6 +16,9 @@ const timing = {
   restoreMs: 0,
 };
 
+/** Timers fire late, as on a busy machine. That saves most polls. */
+const shortestWaitMs = 2000;
+
 /** The seed also chooses the product. Time moves only while somebody waits. */
 export async function fakeSite(seed: number): Promise<Site> {
   const flavor = flavors[seed % flavors.length] ?? flavors[0];
@@ -33,7 +36,7 @@ export async function fakeSite(seed: number): Promise<Site> {
     nowMs: now,
     monotonicMs: now,
     schedule(delayMs, callback) {
-      const dueMs = now() + delayMs;
+      const dueMs = now() + Math.max(delayMs, shortestWaitMs);
       const turn = setImmediate(() => {
         fake.clock.advance(Math.max(0, dueMs - now()));
         callback();

@@ -41,7 +41,8 @@ export interface Lives extends Pick<fc.Parameters, 'seed' | 'numRuns' | 'endOnFa
 const births: fc.Arbitrary<Birth> = fc.record({
   seed: fc.noShrink(fc.nat()),
   seal: fc.constantFrom('shamir', 'transit'),
-  custody: seldom.map(byHolders => (byHolders ? 'envelopes' : 'key file')),
+  // encrypting and opening envelopes costs as much as the rest of a life
+  custody: fc.nat(7).map(eighth => (eighth === 7 ? 'envelopes' : 'key file')),
   adminExpires: seldom,
 });
 

@@ -79,7 +79,7 @@ function mildestPlan(situation: RecoverySituation): RecoveryPlan {
     return plan(
       'wait',
       open,
-      `${open.length} of ${voters.length} voters are open and ${quorum} are enough; an election takes up to half a minute`,
+      `${open.length} of ${voters.length} voters are unsealed and ${quorum} are enough; an election takes up to half a minute`,
       [
         'wait 30 s and look again; if there is still no leader, check that the nodes reach each other on their cluster ports',
         ...(outside.length > 0
@@ -94,7 +94,7 @@ function mildestPlan(situation: RecoverySituation): RecoveryPlan {
     return plan(
       'unseal',
       sealed,
-      `${open.length} of ${voters.length} voters are open, ${quorum} are needed, and ${sealed.length} are only sealed`,
+      `${open.length} of ${voters.length} voters are unsealed, ${quorum} are needed, and ${sealed.length} are only sealed`,
       sealed.map(node => `unseal ${located(node, `at ${node.address}`)} with the cluster's key shares`),
     );
   }
@@ -105,7 +105,7 @@ function mildestPlan(situation: RecoverySituation): RecoveryPlan {
       away,
       `${quorum} of ${voters.length} voters are needed; those that do not answer still have their disks`,
       [
-        ...away.map(node => `start ${located(node, `(${node.address})`)}, or mend the network to it`),
+        ...away.map(node => `start ${located(node, `(${node.address})`)}, or fix the network to it`),
         ...[...sealed, ...away].map(node => `unseal ${node.id} with the cluster's key shares`),
       ],
     );
@@ -158,7 +158,7 @@ function withLeader({ nodes, sharesAtHand = true }: RecoverySituation, leader: T
       `${leader.id} leads; removed or empty: ${names(wiped)}`,
       wiped.flatMap(node => [
         node.state === 'removed'
-          ? `stop ${node.id}, delete ${storageOf(node)}, start it`
+          ? `stop ${node.id}, move ${storageOf(node)} aside, start it with an empty one`
           : `if the cluster still lists ${node.id}, remove it (removeNode): it is empty now`,
         `join ${node.id} to ${leader.address} and unseal it with the cluster's key shares`,
       ]),
@@ -173,7 +173,7 @@ function withLeader({ nodes, sharesAtHand = true }: RecoverySituation, leader: T
       lost.map(node => `put a new node in the place of ${node.id} (replaceNode), or remove it (removeNode)`),
     );
   }
-  return plan('nothing', [], `${leader.id} leads and every node is open`, []);
+  return plan('nothing', [], `${leader.id} leads and every node is unsealed`, []);
 }
 
 /** A node whose id is not known goes by its address, which is not repeated. */
@@ -188,7 +188,7 @@ function separateClusters(nodes: readonly TroubledNode[], clusterIds: readonly s
     `the nodes belong to ${clusterIds.length} clusters; no step may mix them`,
     [
       ...clusterIds.map(id => `cluster ${id}: ${names(nodes.filter(node => node.clusterId === id))}`),
-      'find out which of them holds the data that counts; take a snapshot of each that is open',
+      'find out which of them holds the data that counts; take a snapshot of each that is unsealed',
       'stop the nodes of the other, keep their data directories, and plan again with the nodes of one cluster',
     ],
   );

@@ -33,7 +33,7 @@ export function fromSurvivors(
       `copy ${storageOf(best)} away, as it is`,
       ...(wasRemoved
         ? [
-            `delete ${storageOf(best)}/raft/raft.db, where it stands that it was removed; the data is in vault.db and stays`,
+            `delete ${storageOf(best)}/raft/raft.db, which records that it was removed; the data is in vault.db and stays`,
           ]
         : []),
       `write this to ${storageOf(best)}/raft/peers.json, owned by the server's user: ${peersJson.trim()}`,
@@ -42,7 +42,7 @@ export function fromSurvivors(
       `read a secret that you know, then take a snapshot`,
       ...rest.map(
         node =>
-          `stop ${node.id}, delete ${storageOf(node)}, start it, join it to ${best.address} and unseal it`,
+          `stop ${node.id}, move ${storageOf(node)} aside, start it with an empty one, join it to ${best.address} and unseal it`,
       ),
       'join new nodes until there are three voters again, and wait until autopilot calls them healthy',
     ],
@@ -74,12 +74,12 @@ export function fromNothing({ nodes, snapshot, sharesAtHand = true }: RecoverySi
       [
         `verify ${snapshot.place} once more (verifySnapshot)`,
         ...(first?.state === 'removed'
-          ? [`stop ${target}, move ${storageOf(first)} away, which has the data of back then, and start it`]
+          ? [`stop ${target}, move ${storageOf(first)} away, which has its earlier data, and start it`]
           : []),
-        `initialize ${target} as a new cluster of one node and keep its root token for the next step`,
-        `restore ${snapshot.place} on it with force (restoreSnapshot, force: true); it seals itself`,
+        `initialize ${target} as a new cluster of one node, with the snapshot's product and seal and no older version; keep its root token for the next step`,
+        `restore ${snapshot.place} on it with force (restoreSnapshot, force: true); with a Shamir seal it seals itself`,
         `restart ${target}: until then it refuses even the right key shares`,
-        `unseal ${target} with the key shares of the lost cluster, as they were on ${snapshot.takenAt}`,
+        `unseal ${target} with the key shares of the lost cluster, as they were on ${snapshot.takenAt}; with auto-unseal it needs that cluster's KMS key instead`,
         'read a secret that you know',
         'join the other nodes, each with an empty data directory, and unseal them',
       ],

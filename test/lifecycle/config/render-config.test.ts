@@ -26,6 +26,15 @@ const render = (changes: object): string => renderServerConfig({ ...facts, ...ch
 const at = (apiAddress: string): object => ({ nodes: [{ id: 'a', apiAddress }] });
 
 describe('renderServerConfig', () => {
+  it.each([
+    [{}, 'disable_unauthed_generate_root_endpoints = false'],
+    [{ product: 'vault', auditFiles: undefined }, 'enable_unauthenticated_access = ["generate-root"]'],
+  ])('lets shares alone make a root token only when asked: %j', (product, line) => {
+    expect(render(product)).not.toContain(line);
+    expect(render({ ...product, generateRootWithoutToken: true })).toContain(line);
+    expect(() => render({ ...product, generateRootWithoutToken: 'false' })).toThrow('generateRootWithoutToken');
+  });
+
   it('lets a node join all others, and not itself', () => {
     expect(render({}).match(/(?<=leader_api_addr = ).*/g)).toEqual([
       '"https://b.example:8200"',

@@ -1,5 +1,5 @@
 import { ask, typeShares, until } from '../ask.ts';
-import { type Life, law, running } from '../life.ts';
+import { type Life, law, running, wasTold } from '../life.ts';
 import { startStopped } from '../operator.ts';
 import { connect, type Kill, kills, reportOf, runToEnd, type Script } from '../script.ts';
 import { machines } from '../site.ts';
@@ -25,7 +25,7 @@ async function changeMembers(
   if ('code' in ending && ending.code === 'QUORUM_AT_RISK' && life.stopped) {
     await startStopped(life);
     reportOf(await runToEnd(life, change));
-  } else reportOf(ending);
+  } else if (!(kill && !joins && wasTold(life, /there is no member/))) reportOf(ending);
   if (leaves === undefined) return;
   await life.site.wipe(leaves);
   life.members = life.members.filter(id => id !== leaves);

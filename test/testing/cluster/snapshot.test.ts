@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { verifySnapshot } from '../../../src/raft/archive/index.ts';
@@ -226,3 +227,16 @@ function flipped(tar: Buffer): Buffer {
   tar[at] = (tar[at] as number) ^ 1;
   return tar;
 }
+
+// Written by the fake before it knew auto-unseal: seed 1, one share, and the secret kv/a.
+it('restores a snapshot of an earlier release of the fake, also over a restart', async () => {
+  const { cluster, init, restore, read } = bringUp('openbao-2.7');
+  const earlier = readFileSync(new URL('earlier-fake.snap', import.meta.url));
+  expect(await restore(new Uint8Array(earlier))).toEqual([204, undefined]);
+  for (const { id, fetch } of cluster.nodes) {
+    cluster.restart(id);
+    await fetch('/v1/sys/unseal', { method: 'PUT', body: JSON.stringify({ key: init.keys[0] }) });
+  }
+  cluster.elect('node1');
+  expect(await read('kv/a')).toEqual({ word: 'earlier' });
+});
