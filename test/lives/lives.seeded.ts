@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import { fakeSite } from './fake-site.ts';
 import { allSteps, playLives } from './play.ts';
+import { today } from './product.ts';
 
 const numRuns = Number(process.env['VAULT_LIFECYCLE_LIVES'] ?? 100);
 const situations = [
@@ -15,9 +16,27 @@ const situations = [
   'restore across a rekey',
 ];
 
-it(`${numRuns} lives of 30 steps keep the four laws, and meet every situation`, { timeout: numRuns * 10_000 }, async () => {
+it(`${numRuns} lives of 30 steps keep the four laws, and meet every situation`, {
+  timeout: numRuns * 10_000,
+}, async () => {
   const { 'whole life': whole, ...met } = await playLives({ site: fakeSite, numRuns });
   console.table(met);
   expect(whole).toBe(numRuns);
   expect(Object.keys(met).sort()).toEqual([...allSteps.map(({ name }) => name), ...situations].sort());
+});
+
+it.each([
+  ['restoreSnapshot', ['rekey', 'restore'], /law 1: void shares open/],
+  ['rekeyCluster', ['rekey'], /law 2: the shares of a kept backup were destroyed/],
+  ['bootstrapCluster', ['months pass'], /law 3: the administrator cannot log in/],
+  ['bootstrapCluster', ['rekey', 'bootstrap again'], /law 4: a bootstrap passes/],
+] as const)('a %s that gives no advice breaks a law in lives of %j', async (name, only, broken) => {
+  const silent = async (...given: unknown[]) => {
+    const forced = name === 'restoreSnapshot' ? [...given.slice(0, 2), { force: true }] : given;
+    return { ...(await Reflect.apply(today[name], undefined, forced)), nextSteps: [] };
+  };
+  const product = { ...today, [name]: silent };
+  await expect(
+    playLives({ site: fakeSite, product, only, length: 4, seed: 1, endOnFailure: true }),
+  ).rejects.toThrow(broken);
 });

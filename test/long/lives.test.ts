@@ -11,9 +11,19 @@ describeOnServers('the lives of the fake, shorter', flavor => {
   });
   afterAll(() => kms?.stop());
 
-  it.concurrent.for([1, 2, 3, 4, 5, 6, 7, 8, 9, 10])('life %i keeps the four laws', { timeout: 1_800_000, retry: 0 }, async (seed, { expect }) => {
-    const met = await playLives({ site: () => serverSite(flavor, kms), seed, length: 8, numRuns: 1, endOnFailure: true });
-    console.log(`life ${seed}: ${Object.keys(met).join(', ')}`);
-    expect(met['whole life']).toBe(1);
-  });
+  it.concurrent.for([1, 2, 3, 4, 5, 6, 7, 8, 9, 10])(
+    'life %i keeps the four laws',
+    { timeout: 1_800_000, retry: 0 },
+    async (seed, { expect }) => {
+      const met = await playLives({
+        site: () => serverSite(flavor, kms),
+        seed,
+        length: 8,
+        numRuns: 1,
+        endOnFailure: true,
+      });
+      console.log(`life ${seed}: ${Object.keys(met).join(', ')}`);
+      expect(met['whole life']).toBe(1);
+    },
+  );
 });

@@ -32,7 +32,9 @@ describe('renderServerConfig', () => {
   ])('lets shares alone make a root token only when asked: %j', (product, line) => {
     expect(render(product)).not.toContain(line);
     expect(render({ ...product, generateRootWithoutToken: true })).toContain(line);
-    expect(() => render({ ...product, generateRootWithoutToken: 'false' })).toThrow('generateRootWithoutToken');
+    expect(() => render({ ...product, generateRootWithoutToken: 'false' })).toThrow(
+      'generateRootWithoutToken',
+    );
   });
 
   it('lets a node join all others, and not itself', () => {

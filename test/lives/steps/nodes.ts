@@ -25,7 +25,7 @@ async function changeMembers(
   if ('code' in ending && ending.code === 'QUORUM_AT_RISK' && life.stopped) {
     await startStopped(life);
     reportOf(await runToEnd(life, change));
-  } else if (!(kill && !joins && wasTold(life, /there is no member/))) reportOf(ending);
+  } else if (!(kill && wasTold(life, /there is no member/))) reportOf(ending);
   if (leaves === undefined) return;
   await life.site.wipe(leaves);
   life.members = life.members.filter(id => id !== leaves);
