@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import type { VaultClient } from '../../src/client.ts';
 import type { ClusterNode } from '../../src/cluster/cluster-node.ts';
-import type { Beginning } from './life.ts';
+import { type Beginning, wasTold } from './life.ts';
 import type { Site } from './site.ts';
 
 export interface Kill {
@@ -70,16 +70,20 @@ export async function runScript<Report>(
   }
 }
 
-/** Runs a script again if it was killed, as the manual says. */
+/** What an election that nobody asked for can cause. Lives on the fake must never meet it. */
+const unsteady = ['NOT_CONVERGED', 'NO_ACTIVE_NODE', 'TIMEOUT'];
+
+/** Runs a script again if it was killed or the cluster was unsteady, as the manual says. */
 export async function runToEnd<Report>(
   life: Beginning,
   work: (script: Script, again: { readonly takeOver: boolean }) => Promise<Report>,
   kill?: Kill,
 ): Promise<Ending<Report>> {
   const first = await runScript(life, script => work(script, { takeOver: false }), kill);
-  if (!('killed' in first)) return first;
-  life.met('killed script');
-  life.heard.push('(killed)');
+  if ('report' in first) return first;
+  if ('code' in first && (!unsteady.includes(first.code) || wasTold(life, /is not empty/))) return first;
+  life.met('code' in first ? 'unsteady cluster' : 'killed script');
+  life.heard.push('(second run)');
   await life.site.pass(2000);
   return await runScript(life, script => work(script, { takeOver: true }));
 }

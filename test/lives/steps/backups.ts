@@ -25,7 +25,10 @@ async function restore(life: Life, backup: Backup, force: boolean, kill?: Kill):
     ({ vault }) => product.restoreSnapshot(vault, () => store.read(backup.name), { force }),
     kill,
   );
-  if ('killed' in ending) return await afterKilledRestore(life, backup, force);
+  if ('killed' in ending || ('code' in ending && wasTold(life, /run this again/))) {
+    life.met('killed' in ending ? 'killed restore' : 'unsteady cluster');
+    return await afterInterruption(life, backup, force);
+  }
   if ('code' in ending && !force && wasTold(life, /"force"/)) return await restore(life, backup, true, kill);
   const { shares, nodes } = reportOf(ending);
   noteGeneration(life.valid, shares?.previousMark);
@@ -42,17 +45,19 @@ async function restore(life: Life, backup: Backup, force: boolean, kill?: Kill):
 }
 
 /** Nothing was reported, so this is "A restore was interrupted" of docs/recovery.md. */
-async function afterKilledRestore(life: Life, backup: Backup, force: boolean): Promise<void> {
-  life.met('killed restore');
+async function afterInterruption(life: Life, backup: Backup, force: boolean): Promise<void> {
   await life.site.pass(10_000);
   const statuses = await Promise.all(running(life).map(id => ask(life, id, 'sys/seal-status')));
+  const hasOldData = async (): Promise<boolean> => (await askLeader(life, 'secret/app')).data?.value === life.secret;
   const serves = statuses.every(({ sealed }) => sealed === false);
-  if (serves && (await askLeader(life, 'secret/app')).data?.value === life.secret)
+  if (serves && (await hasOldData()))
     return await restore(life, backup, force);
   if (life.stopped) life.neededByStopped = [...life.neededByStopped, life.valid];
   life.valid = backup.set;
   life.seal = backup.seal;
-  if (!serves) await restartAndUnseal(life, running(life));
+  if (serves) return;
+  await restartAndUnseal(life, running(life));
+  if (await hasOldData()) await restore(life, backup, force);
 }
 
 export const backupSteps: readonly Step[] = [
@@ -84,6 +89,7 @@ export const backupSteps: readonly Step[] = [
         life.met('restore across a migration');
         await startStopped(life);
       }
+      await writeSecret(life, 'before the restore');
       await restore(life, backup, false, kill);
       life.secret = backup.secret;
       life.logins['admin'] = backup.admin;
