@@ -46,9 +46,17 @@ export function shareSteps({ valid, mark, previousMark }: RestoredShares): strin
   const doubt = valid === 'unknown' ? ', and it is unknown whether they are the same as before' : '';
   return [
     `the key shares of the snapshot's time${inBrackets(mark)} count now${doubt}. Prove them with rehearseShares before you restart a node that works`,
+    ...(lacksUnsealKeyCopy(mark)
+      ? ['restart every node that stayed unsealed, one at a time, before any backup, join or root key rotation: until then it uses the unseal key from before the restore']
+      : []),
     `keep the shares from before the restore${inBrackets(previousMark)}: backups of their time need them, and so may a node that missed the restore`,
     'if a holder has left or a share was exposed since the snapshot, that share works again: run rekeyCluster',
   ];
+}
+
+/** Running nodes take a restored unseal key from `core/shamir-kek`. A cluster that began with auto-unseal has none. */
+function lacksUnsealKeyCopy(mark: KeyMark | undefined): boolean {
+  return mark?.seal === 'shamir' && /^0+-/.test(mark.generation ?? '');
 }
 
 /** Names the seal that opens a snapshot, with the key of its KMS. */

@@ -55,7 +55,6 @@ async function afterInterruption(life: Life, backup: Backup, force: boolean): Pr
   if (life.stopped) life.neededByStopped = [...life.neededByStopped, life.valid];
   life.valid = backup.set;
   life.seal = backup.seal;
-  if (serves) return;
   await restartAndUnseal(life, running(life));
   if (await hasOldData()) await restore(life, backup, force);
 }

@@ -21,11 +21,20 @@ async function changeMembers(
     await life.site.start(joins, life.seal);
     life.members = [...life.members, joins];
   }
-  const ending = await runToEnd(life, change, kill);
-  if ('code' in ending && ending.code === 'QUORUM_AT_RISK' && life.stopped) {
+  let ending = await runToEnd(life, change, kill);
+  if ('code' in ending && ending.code === 'QUORUM_AT_RISK') {
+    if (life.stopped === undefined) life.met('unsteady cluster');
     await startStopped(life);
-    reportOf(await runToEnd(life, change));
-  } else if (!(kill && wasTold(life, /there is no member/))) reportOf(ending);
+    ending = await runToEnd(life, change);
+  }
+  // On a busy machine, a node of Vault can mark itself as removed while it joins.
+  if ('code' in ending && joins && wasTold(life, /was removed from its cluster/)) {
+    life.met('unsteady cluster');
+    await life.site.wipe(joins);
+    await life.site.start(joins, life.seal);
+    ending = await runToEnd(life, change);
+  }
+  if (!wasTold(life, /there is no member/)) reportOf(ending);
   if (leaves === undefined) return;
   await life.site.wipe(leaves);
   life.members = life.members.filter(id => id !== leaves);
