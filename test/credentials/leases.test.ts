@@ -1,4 +1,4 @@
-import { beforeAll, beforeEach, expect, it } from 'vitest';
+import { beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import { database, pgPool } from '../../src/engines/database/index.ts';
 import { openSession, type Session, tokenMethod } from '../../src/index.ts';
 import { LeaseSet } from '../../src/secrets/index.ts';
@@ -37,12 +37,14 @@ it('a listener that fails keeps its user, and makes the lease unusable when that
   const lease = await issue();
   const first = lease.data;
   let failure: Error | undefined = new Error('too many connections');
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
   lease.onChange(() => failure && Promise.reject(failure));
   await replaceToken();
   await world.clock.advance(39_000);
   expect([exists(first), lease.usable, lease.problem]).toEqual([true, true, failure]);
   await world.clock.advance(2000);
   expect([exists(first), lease.usable]).toEqual([false, false]);
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining('a listener failed'));
   failure = undefined;
   await world.clock.advance(30_000);
   expect([lease.usable, lease.problem]).toEqual([true, undefined]);

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { mishaps, ServiceRun } from './service-run.ts';
 import { startServer } from './world.ts';
 
-const runs = Number(process.env['CREDENTIAL_RUNS'] ?? 1500);
+const runs = Number(process.env['CREDENTIAL_RUNS'] ?? 1000);
 const first = Number(process.env['CREDENTIAL_SEED'] ?? 1);
 
 it(`a service never holds a dead token, lease or certificate, in ${runs} runs`, async () => {

@@ -78,28 +78,26 @@ export class ServiceRun {
       usable: () => session.health().ready,
       ready: () => session.vault.write('sys/capabilities-self', { paths: ['pki'] }).then(() => accessor),
     });
-    const onEvent = ({ type }: { readonly type: string }): void => {
-      if (type === 'listener-failed') this.#unreported--;
-    };
-    const leases = new LeaseSet(this.#chance.pick([session, session.vault]), { onEvent });
+    const onError = (): void => void this.#unreported--;
+    const leases = new LeaseSet(this.#chance.pick([session, session.vault]));
     const lease = await leases.issue<{ username: string }>('database/creds/app');
     this.#add({
       kind: 'lease',
       current: () => lease.data.username,
       usable: () => lease.usable,
       ready: async () => (await lease.ready()).username,
-      onChange: listener => lease.onChange(({ username }) => listener(username)),
+      onChange: listener => lease.onChange(({ username }) => listener(username), { onError }),
     });
     if (this.#chance.odds(0.7)) return leases; // keys take most of the time
     const role = this.#chance.pick(['plain', 'leased']);
     this.met.add(`${role} certificate`);
-    const tls = await certificate(session, { role, request: { common_name: 'localhost' }, onEvent });
+    const tls = await certificate(session, { role, request: { common_name: 'localhost' } });
     this.#add({
       kind: 'certificate',
       current: () => tls.current.serialNumber,
       usable: () => tls.health().ready,
       ready: async () => (await tls.ready()).serialNumber,
-      onChange: listener => tls.onChange(({ serialNumber }) => listener(serialNumber)),
+      onChange: listener => tls.onChange(({ serialNumber }) => listener(serialNumber), { onError }),
     });
     return leases;
   }

@@ -201,7 +201,9 @@ describe('a set of leases', () => {
     const first = lease.leaseId;
     let gone: () => void = () => {};
     lease.onChange(() => new Promise<void>(resolve => (gone = resolve)));
-    const unsubscribe = lease.onChange(() => Promise.reject(new Error('a fault of the listener')));
+    const unsubscribe = lease.onChange(() => Promise.reject(new Error('a fault of the listener')), {
+      onError() {},
+    });
     await clock.advance(0.8 * hour);
     expect(lease.leaseId).not.toBe(first);
     expect(leases.has(first)).toBe(true);

@@ -49,7 +49,7 @@ const loginAttempts = 3;
  * await pool.query('SELECT 1');
  * ```
  */
-export function pgPool<Config extends object, Pool extends object>(
+export function pgPool<Config extends object | undefined, Pool extends object>(
   Pool: new (config: Config) => Pool,
   credentials: PoolCredentials,
   config?: NoInfer<Config>,

@@ -15,7 +15,6 @@ export interface LeaseVersion<Data> {
 interface LeaseVersionsOptions<Data> {
   readonly clock: Clock;
   readonly revokeAfterMs: number;
-  readonly onListenerError: (error: unknown) => void;
   /** Called once for each replaced version, when nobody uses it any more. */
   readonly onUnused: (version: LeaseVersion<Data>) => void;
 }
@@ -58,8 +57,8 @@ export class LeaseVersions<Data> {
     for (const handover of [...this.#handovers]) handover.offer(this.newest);
   }
 
-  listen(listener: (data: Data) => unknown): () => void {
-    const { clock, onListenerError: onError } = this.#options;
+  listen(listener: (data: Data) => unknown, onError: (error: unknown) => void): () => void {
+    const { clock } = this.#options;
     const options = { clock, onError, onSettled: () => this.#dropUnused() };
     const handover =
       this.#listeners.get(listener) ?? new Handover(this.newest, ({ data }) => listener(data), options);

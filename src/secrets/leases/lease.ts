@@ -48,7 +48,7 @@ export interface Lease<Data = SecretData> {
   readonly problem: unknown;
   /**
    * Calls `listener` with new credentials. Calls never overlap, and the old credentials are not revoked until one has
-   * succeeded. A call that fails is reported as `listener-failed`, and repeated with the newest credentials.
+   * succeeded. A call that fails is reported, and repeated with the newest credentials.
    * Returns a function that unsubscribes the listener.
    */
   onChange(listener: (data: Data) => void | Promise<void>): () => void;
@@ -73,6 +73,11 @@ export interface RenewingLease<Data = SecretData> extends Lease<Data> {
   }): Promise<Data>;
   /** Keeps the credentials in `data` from being revoked when they are replaced, until you call the returned function. */
   hold(): () => void;
+  /** See {@link Lease.onChange}. `onError` gets each failure of the listener. Default: a warning on the console. */
+  onChange(
+    listener: (data: Data) => void | Promise<void>,
+    options?: { readonly onError?: ((error: unknown) => void) | undefined },
+  ): () => void;
 }
 
 /** What happens to a lease, for logs and metrics. Has the path of the credentials, never the credentials. */
@@ -82,7 +87,6 @@ export interface LeaseEvent {
     | 'renewed'
     | 'renewal-failed'
     | 'issue-failed'
-    | 'listener-failed'
     | 'expired'
     | 'lost'
     | 'revoked'

@@ -59,9 +59,15 @@ export class LiveLease<Data> implements RenewingLease<Data> {
     return this.#problem ?? this.#versions.failing[0]?.failure?.error;
   }
 
-  onChange(listener: (data: Data) => void | Promise<void>): () => void {
+  onChange(
+    listener: (data: Data) => void | Promise<void>,
+    options?: Parameters<RenewingLease['onChange']>[1],
+  ): () => void {
     if (typeof listener !== 'function') throw new InvalidInputError('listener', 'must be a function');
-    return this.#versions.listen(listener);
+    // Without the listener's error, which may quote the credentials.
+    const warn = (): void =>
+      console.warn(`${this.#name}: a listener failed and will be called again; see lease.problem`);
+    return this.#versions.listen(listener, options?.onError ?? warn);
   }
 
   hold(): () => void {
@@ -228,7 +234,6 @@ export class LiveLease<Data> implements RenewingLease<Data> {
     this.#issued ??= new LeaseVersions(arrived, {
       clock: host.vault.clock,
       revokeAfterMs: host.revokeAfterMs,
-      onListenerError: () => host.emit('listener-failed', this.#name, this.#expiresMs),
       onUnused: version => host.run(() => this.#discard(version)),
     });
     host.emit('issued', this.#name, this.#expiresMs);
