@@ -10,7 +10,18 @@ const startingWith = (prefix: string): string[] => pages.filter(page => page.sta
 
 /** A page that no group names appears under "More". */
 const groups: Readonly<Record<string, readonly string[]>> = {
-  Start: ['index', 'install', 'calls', 'secrets', 'service', 'logins', 'connections', 'testing'],
+  Start: [
+    'index',
+    'install',
+    'calls',
+    'secrets',
+    'load-config',
+    'service',
+    'logins',
+    'connections',
+    'transport',
+    'testing',
+  ],
   'Engines and access': [
     'transit',
     'certificates',
@@ -23,6 +34,7 @@ const groups: Readonly<Record<string, readonly string[]>> = {
   'Run a cluster': [
     'configuration',
     'bootstrap',
+    'adopting',
     'members',
     'watch',
     'survey',
