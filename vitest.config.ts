@@ -7,29 +7,32 @@ import { type FlavorId, selectedFlavors } from './test/servers/flavors.ts';
 const processors = availableParallelism();
 
 /**
- * `npm test`: unit tests, and the contract suite on the three fakes and on the newest OpenBao, with the active node first,
- * with a standby first, and behind a load balancer. With `--mode live`
- * (`npm run test:live`): the contract suite on all real servers, and the tests that need one. `--project` and
- * `VAULT_LIFECYCLE_SERVERS` narrow either down. `--mode long` (`npm run test:long`) runs what takes many minutes.
+ * What each `--mode` runs; `npm run test:MODE` calls it. `--project` narrows a mode down, and `VAULT_LIFECYCLE_SERVERS`
+ * chooses the real servers.
  */
+const modes: Readonly<Record<string, () => TestProjectInlineConfiguration[]>> = {
+  test: () => [unitProject(), ...fakeTargets.map(id => contractProject(id, 'leader'))],
+  slow: () => [slowProject(), ...fakeTargets.flatMap(throughOtherEntries)],
+  live: () => [
+    ...selectedFlavors().flatMap(id => [
+      liveProject(id),
+      contractProject(id, 'leader'),
+      ...throughOtherEntries(id),
+    ]),
+    harnessProject(),
+  ],
+  neighbours: () => [neighboursProject()],
+  long: () => selectedFlavors().map(longProject),
+};
+
 const config: ViteUserConfigFnObject = ({ mode }) => {
-  const live = mode === 'live';
-  if (live || mode === 'long') process.env['VAULT_LIFECYCLE_SERVERS'] ??= 'all';
-  const servers = selectedFlavors();
+  const projects = modes[mode];
+  if (projects === undefined)
+    throw new Error(`no mode "${mode}"; there are ${Object.keys(modes).join(', ')}`);
+  if (mode === 'live' || mode === 'long') process.env['VAULT_LIFECYCLE_SERVERS'] ??= 'all';
   return {
     test: {
-      projects:
-        mode === 'long'
-          ? servers.map(longProject)
-          : mode === 'neighbours'
-            ? [neighboursProject()]
-            : mode === 'seeded'
-              ? [seededProject()]
-              : [
-                  ...(live ? [] : [unitProject(), ...fakeTargets.flatMap(contractProjects)]),
-                  ...servers.flatMap(contractProjects),
-                  ...(live ? [harnessProject(), ...servers.map(liveProject)] : []),
-                ],
+      projects: projects(),
       reporters: ['default', './test/servers/vitest/not-run-reporter.ts', './test/summary-reporter.ts'],
     },
   };
@@ -42,7 +45,13 @@ function unitProject(): TestProjectInlineConfiguration {
     test: {
       name: 'unit',
       include: ['test/**/*.test.ts'],
-      exclude: ['**/node_modules/**', 'test/live/**', 'test/long/**', 'test/neighbours/**', 'test/promises/examples/**'],
+      exclude: [
+        '**/node_modules/**',
+        'test/live/**',
+        'test/long/**',
+        'test/neighbours/**',
+        'test/promises/examples/**',
+      ],
       setupFiles: ['test/property-seed.ts'],
       maxWorkers: processors,
       // Files of one worker share what they import, which takes a third of the time of this project otherwise.
@@ -86,11 +95,11 @@ const onServers = {
   sequence: { groupOrder: 1 },
 } satisfies TestProjectInlineConfiguration['test'];
 
-/** The whole suite with the active node first, and what is used through any node by the other ways. */
-function contractProjects(id: TargetId): readonly TestProjectInlineConfiguration[] {
+/** What is used through any node, once more with a standby first and behind a balancer. */
+function throughOtherEntries(id: TargetId): readonly TestProjectInlineConfiguration[] {
   // a balancer hides the active node of OpenBao 2.6, whose standbys cannot be told to wait for a write
   const entries: readonly Entry[] =
-    targets[id].line === 'openbao-2.6' ? ['leader', 'standby'] : ['leader', 'standby', 'balancer'];
+    targets[id].line === 'openbao-2.6' ? ['standby'] : ['standby', 'balancer'];
   return entries.map(entry => contractProject(id, entry));
 }
 
@@ -153,9 +162,14 @@ function neighboursProject(): TestProjectInlineConfiguration {
   };
 }
 
-/** Many seeded runs on the fake. */
-function seededProject(): TestProjectInlineConfiguration {
+/** Needs no server, but much processor time: many seeded runs, large inputs, compilers and whole programs. */
+function slowProject(): TestProjectInlineConfiguration {
   return {
-    test: { ...unitProject().test, name: 'seeded', include: ['test/**/*.seeded.ts'], testTimeout: 3_600_000 },
+    test: {
+      ...unitProject().test,
+      name: 'slow',
+      include: ['test/**/*.{slow,seeded}.ts'],
+      testTimeout: 3_600_000,
+    },
   };
 }

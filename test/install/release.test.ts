@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { problemsOf, type Release } from '../../scripts/release/problems.ts';
+import { needsProgram } from '../needs-program.ts';
 import { flavorIds, knownFlavorIds } from '../servers/flavors.ts';
 import { shell, userEnv } from './command.ts';
 import { matrix } from './matrix.ts';
@@ -63,7 +64,8 @@ describe('the name of the command, which is not our package,', () => {
     },
   );
 
-  it('goes to no package manager in any page, example, workflow or message', async () => {
+  it('goes to no package manager in any page, example, workflow or message', async context => {
+    needsProgram(context, 'git');
     const files = (await shell("git grep -l vault-fake -- ':!test'", root)).trim().split('\n');
     expect(files).toEqual(expect.arrayContaining(['docs/install.md', 'src/testing/launcher/launch.ts']));
     expect(files.filter(file => fetches.test(textOf(file)))).toEqual([]);
@@ -94,7 +96,8 @@ describe('a release', () => {
   });
 });
 
-it('the branch dist keeps its history, has no scripts, and grows only when the package changes', async () => {
+it('the branch dist keeps its history, has no scripts, and grows only when the package changes', async context => {
+  needsProgram(context, 'git', 'bash', 'tar');
   const folder = mkdtempSync(join(tmpdir(), 'dist-branch-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const run = (line: string) =>
