@@ -162,7 +162,7 @@ export const rotateRootRoutes: RouteTable = bySeal(routes);
 /** With auto-unseal, the ceremony of `rotate/root` is that of `rotate/recovery`. */
 function bySeal(withShamir: RouteTable): RouteTable {
   const entries = Object.entries(withShamir).map(([route, endpoint]) => {
-    const ceremony = withShamir[route.replace('/recovery/', '/root/')];
+    const ceremony = withShamir[route.replace('recovery', 'root')];
     if (!ceremony || !/\/(init|update|verify)$/.test(route)) return [route, endpoint];
     const run: typeof endpoint.run = call => {
       const node = nodeOf(call);
