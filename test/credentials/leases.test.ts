@@ -26,7 +26,8 @@ async function replaceToken(): Promise<void> {
 }
 
 it('ten services under random mishaps never hold a dead credential', async () => {
-  for (let seed = 1; seed <= 10; seed++) {
+  // In the last, the process is frozen while it waits for a certificate.
+  for (const seed of [1, 2, 3, 4, 5, 6, 7, 8, 9, 2439]) {
     const run = new ServiceRun(server, seed);
     await run.play();
     expect([...run.broken], `seed ${seed}`).toEqual([]);

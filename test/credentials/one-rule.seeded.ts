@@ -1,4 +1,4 @@
-// CREDENTIAL_RUNS=10000 npx vitest run --mode seeded test/credentials
+// CREDENTIAL_RUNS=10000 npx vitest run --mode slow test/credentials
 // CREDENTIAL_SEED is the first seed.
 import { expect, it } from 'vitest';
 import { mishaps, ServiceRun } from './service-run.ts';

@@ -122,8 +122,15 @@ export class LiveCertificate implements CertificateHandle {
       }),
     );
     const wait = { clock: this.#clock, signal, where: 'certificate' };
-    const found = await waitAtMost(timeoutMs, next, wait).finally(() => left.abort());
-    if (found) return found.value;
+    try {
+      // In short pieces, so that a freeze does not use up the time.
+      for (let leftMs = timeoutMs; leftMs > 0; leftMs -= 1000) {
+        const found = await waitAtMost(Math.min(leftMs, 1000), next, wait);
+        if (found) return found.value;
+      }
+    } finally {
+      left.abort();
+    }
     const message = `certificate: no valid one within ${timeoutMs} ms${cause ? `; ${cause.message}` : ''}`;
     throw new VaultError('TIMEOUT', message, { retryable: true, cause });
   }
