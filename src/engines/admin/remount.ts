@@ -1,6 +1,7 @@
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
+import { withOptions } from '../../http/with-options.ts';
 import type { LeaderReader } from '../../secrets/leader-reader.ts';
 import { Endpoints } from '../endpoints.ts';
 import { type BackgroundWorkOptions, pollOptions } from './background-work.ts';
@@ -24,8 +25,13 @@ export interface RemountOptions extends BackgroundWorkOptions {
  * await remount(vault, { from: 'secret', to: 'teams/payments' });
  * ```
  */
-export async function remount(vault: ClientOrSession<LeaderReader>, options: RemountOptions): Promise<void> {
+export async function remount(
+  vault: ClientOrSession<LeaderReader>,
+  plan: RemountOptions,
+  waiting?: Omit<RemountOptions, 'from' | 'to'>,
+): Promise<void> {
   const client = clientOf(vault);
+  const options = withOptions(plan, waiting);
   const body = { from: options?.from, to: options?.to };
   for (const [name, path] of Object.entries(body)) {
     if (typeof path !== 'string' || path === '')

@@ -2,6 +2,7 @@ import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError, type VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { refuseOptions } from '../../http/protective-options.ts';
+import { withOptions } from '../../http/with-options.ts';
 import { asFolder, concurrencyOf, isAboutPath } from '../kv/walk-folders.ts';
 import type { LeaderReader } from '../leader-reader.ts';
 import { mapInOrder } from '../map-in-order.ts';
@@ -30,6 +31,9 @@ export interface MoveFolderOptions extends CopyFolderOptions {
   readonly purge?: boolean | undefined;
 }
 
+/** These may stand in the plan or after it. */
+type RunOptions = Omit<ReadFolderOptions, 'onError'>;
+
 /** The target may be a session too. */
 type WithSession<Options> = Omit<Options, 'to'> & {
   readonly to: FolderPlace & { readonly vault?: ClientOrSession<LeaderReader> | undefined };
@@ -48,11 +52,12 @@ type WithSession<Options> = Omit<Options, 'to'> & {
  * await copyFolder(vault, { from: { mount: 'old', path: 'apps' }, to: { mount: 'secret', path: 'apps' } });
  * ```
  */
-export function copyFolder(
+export async function copyFolder(
   vault: ClientOrSession<LeaderReader>,
-  options: WithSession<CopyFolderOptions>,
+  plan: WithSession<CopyFolderOptions>,
+  options?: RunOptions,
 ): Promise<FolderReport> {
-  return transferFolder(vault, options, 'keep');
+  return await transferFolder(vault, withOptions(plan, options), 'keep');
 }
 
 /**
@@ -63,11 +68,12 @@ export function copyFolder(
  *
  * Token: also update on `delete/` at the source; with `purge`, delete on `metadata/` too; in version 1, delete.
  */
-export function moveFolder(
+export async function moveFolder(
   vault: ClientOrSession<LeaderReader>,
-  options: WithSession<MoveFolderOptions>,
+  plan: WithSession<MoveFolderOptions>,
+  options?: RunOptions,
 ): Promise<FolderReport> {
-  return transferFolder(vault, options, options?.purge === true ? 'purge' : 'delete');
+  return await transferFolder(vault, withOptions(plan, options), plan?.purge === true ? 'purge' : 'delete');
 }
 
 async function transferFolder(
