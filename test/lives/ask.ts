@@ -4,6 +4,7 @@ import { type Beginning, running } from './life.ts';
 interface Answer {
   /** 0 if there was none. */
   readonly status: number;
+  readonly errors?: readonly string[];
   readonly sealed?: boolean;
   readonly t?: number;
   readonly n?: number;
@@ -93,8 +94,8 @@ export async function typeShares(
   pause?: () => Promise<void>,
 ): Promise<boolean> {
   for (const key of shares) {
-    const { status, sealed } = await ask(life, id, 'sys/unseal', { key });
-    if (status === 0) throw new Error(`${id} does not answer`);
+    const { status, sealed, errors } = await ask(life, id, 'sys/unseal', { key });
+    if (status !== 200 && status !== 400) throw new Error(`${id} takes no shares: ${errors ?? 'no answer'}`);
     if (sealed !== true) return sealed === false;
     await pause?.();
   }

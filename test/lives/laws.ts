@@ -49,7 +49,7 @@ function sealLeader(life: Life): Promise<string> {
 async function tryAllSets(life: Life, id: string): Promise<void> {
   for (const { shares } of voidSets(life))
     law(1, !(await typeShares(life, id, shares)), 'void shares open a node');
-  law(1, await typeShares(life, id, life.valid.shares), 'the valid shares do not open a node');
+  law(1, await typeShares(life, id, life.valid.shares), `the valid shares do not open ${id}`);
 }
 
 async function checkBeliefs(life: Life): Promise<void> {

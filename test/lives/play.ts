@@ -75,7 +75,8 @@ export async function playLives(lives: Lives): Promise<Record<string, number>> {
       await fc.asyncModelRun(() => ({ model, real: undefined }), drawn);
       if (model.stepsLeft === 0) life.met('whole life');
     } catch (cause) {
-      throw new Error([messageOf(cause), ...life.heard].join('\n  told: '), { cause });
+      const story = [messageOf(cause), ...life.heard].join('\n  told: ');
+      throw new Error(`${story}\n${life.site.logs?.() ?? ''}`, { cause });
     } finally {
       await life.site.close();
       rmSync(life.folder, { recursive: true });

@@ -34,6 +34,7 @@ export async function serverSite(flavor: Flavor, kms: TransitSeal): Promise<Site
     },
     pass: ms => setTimeout(Math.min(ms, 10_000)),
     aside: check => check(),
+    logs: () => cluster.logTails(40),
     close: cluster.stop,
   };
   await Promise.all(machines.map(site.wipe));

@@ -19,5 +19,7 @@ export interface Site {
   pass(ms: number): Promise<void>;
   /** Runs a check. A fake forgets what that did, so that its processes grow old; real servers cannot. */
   aside(check: () => Promise<void>): Promise<void>;
+  /** The ends of the servers' logs. */
+  logs?(): string;
   close(): Promise<void>;
 }
