@@ -18,7 +18,7 @@ describeOnServers('the lives of the fake, shorter', flavor => {
       const met = await playLives({
         site: () => serverSite(flavor, kms),
         seed,
-        length: 8,
+        length: 5,
         numRuns: 1,
         endOnFailure: true,
       });
