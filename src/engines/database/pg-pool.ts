@@ -7,6 +7,8 @@ type Callback = (error: unknown, client?: PgClient, release?: Release) => void;
 /** What is used of `pg.Client`. */
 interface PgClient {
   readonly connectionParameters: object;
+  /** `pg.native` has none. */
+  readonly connection?: { on(event: 'errorMessage', listener: (error: { code: string }) => void): void };
   release: Release;
   connect(callback: Callback): void;
   once(event: 'end', listener: () => void): void;
@@ -29,6 +31,9 @@ const defaultLifetimeSeconds = 300;
 
 /** A password can be rotated between reading and using it. */
 const loginAttempts = 3;
+
+/** A dropped user's connections stay open. Their queries find no privilege, no table, no function or no role. */
+const droppedUserCodes = ['42501', '42P01', '42883', '42704'];
 
 /**
  * Returns a pool of `pg` that lasts as long as the process, while its database user or password changes. Pass it to an
@@ -88,9 +93,12 @@ function withLogin({ Client, options }: PgPool, nextLogin: ReturnType<typeof poo
         const { username: user, password } = login.data ?? {};
         // `pg` would fall back on PGUSER and ~/.pgpass.
         if (!user) throw new InvalidInputError('credentials', 'must have a username and a password');
-        for (const target of [this, this.connectionParameters]) Object.assign(target, { user, password });
+        this.#set({ user, password });
         logins.set(this, login);
         this.once('end', login.release);
+        this.connection?.on('errorMessage', ({ code }) => {
+          if (droppedUserCodes.includes(code)) login.suspect?.();
+        });
         await new Promise<void>((resolve, reject) =>
           super.connect(error => (error ? reject(error) : resolve())),
         );
@@ -98,7 +106,13 @@ function withLogin({ Client, options }: PgPool, nextLogin: ReturnType<typeof poo
         if (isRejectedLogin(error)) login.rejected();
         login.release();
         throw error;
+      } finally {
+        this.#set({ password: null }); // `pg` attaches the client to errors
       }
+    }
+
+    #set(fields: object): void {
+      for (const target of [this, this.connectionParameters]) Object.assign(target, fields);
     }
   };
 }

@@ -19,6 +19,8 @@ export interface PoolLogin {
   release(): void;
   /** Call it when the database rejected them. The next login then asks the server. */
   rejected(): void;
+  /** Call it when a query failed as if the user were gone. Asks the server in the background. */
+  suspect?(): void;
 }
 
 type NextLogin = (signal: AbortSignal | undefined) => Promise<PoolLogin>;
@@ -46,6 +48,9 @@ function leasedLogins(lease: RenewingLease<DatabaseCredentials>): NextLogin {
       release: lease.hold(),
       rejected() {
         doubted = data;
+      },
+      suspect() {
+        if (lease.data === data) lease.ready({ verify: true, timeoutMs: 1 }).catch(() => {});
       },
     };
   };
