@@ -20,7 +20,7 @@ export class Handover<Value> {
   readonly #options: HandoverOptions;
   #taken: Value;
   #newest: Value;
-  #call: { readonly value: Value } | undefined;
+  #call: { readonly value: Value; readonly startedMs: number } | undefined;
   #failure: { readonly error: unknown; readonly value: Value; readonly count: number } | undefined;
   #running: Promise<void> | undefined;
   #cancelRetry: (() => void) | undefined;
@@ -42,6 +42,12 @@ export class Handover<Value> {
   /** Set from a failed call until one succeeds. */
   get failure(): { readonly error: unknown } | undefined {
     return this.#failure;
+  }
+
+  /** Whether the listener fails, or its call has taken more than a second. */
+  get lags(): boolean {
+    const callMs = this.#call === undefined ? 0 : this.#options.clock.monotonicMs() - this.#call.startedMs;
+    return this.#failure !== undefined || callMs > 1000;
   }
 
   /** Whether the listener has this value, is changing to it, or may have changed to it before it failed. */
@@ -75,7 +81,7 @@ export class Handover<Value> {
   async #deliver(value: Value): Promise<void> {
     const { clock, onError, onSettled, retryMs } = this.#options;
     const listener = this.#listener;
-    this.#call = { value };
+    this.#call = { value, startedMs: clock.monotonicMs() };
     try {
       await (async () => listener(value))();
       this.#taken = value;

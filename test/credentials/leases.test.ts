@@ -1,5 +1,5 @@
 import { beforeAll, beforeEach, expect, it, vi } from 'vitest';
-import { database, pgPool } from '../../src/engines/database/index.ts';
+import { certificate, database, pgPool } from '../../src/engines/index.ts';
 import { openSession, type Session, tokenMethod } from '../../src/index.ts';
 import { LeaseSet } from '../../src/secrets/index.ts';
 import { ServiceRun } from './service-run.ts';
@@ -49,6 +49,38 @@ it('a listener that fails keeps its user, and makes the lease unusable when that
   failure = undefined;
   await world.clock.advance(30_000);
   expect([lease.usable, lease.problem]).toEqual([true, undefined]);
+});
+
+it('a listener that hangs makes the lease unusable when its user expires', async () => {
+  const lease = await issue();
+  const first = lease.data;
+  lease.onChange(() => new Promise(() => {}));
+  await replaceToken();
+  await world.clock.advance(41_000);
+  expect([exists(first), exists(lease.data), lease.usable]).toEqual([false, true, false]);
+});
+
+it('a listener finds the lease usable when it is called after a freeze, and may be undefined', async () => {
+  const lease = await issue();
+  const seen: boolean[] = [];
+  lease.onChange(undefined as never);
+  lease.onChange(() => void seen.push(lease.usable));
+  world.clock.freeze(3_600_000);
+  await lease.ready();
+  expect([seen, lease.problem]).toEqual([[true], undefined]);
+});
+
+it('the warning about a failed listener does not quote its error', async () => {
+  const warn = vi
+    .spyOn(console, 'warn')
+    .mockImplementation(() => {})
+    .mockClear();
+  await using tls = await certificate(session, { role: 'plain', request: { common_name: 'localhost' } });
+  for (const each of [tls, await issue()]) each.onChange(() => Promise.reject(new Error('hunter2')));
+  await tls.renew();
+  await replaceToken();
+  expect(warn).toHaveBeenCalledTimes(2);
+  expect(String(warn.mock.calls)).not.toContain('hunter2');
 });
 
 it('a replaced user is revoked revokeAfterMs after its last hold', async () => {

@@ -3,7 +3,6 @@ import { checkTimeLimit } from '../../core/check-number.ts';
 import { type Clock, dateOf } from '../../core/clock.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { EventFeed } from '../../core/event-feed.ts';
-import { messageOf } from '../../core/is-error.ts';
 import { onAbort } from '../../core/on-abort.ts';
 import { abortable, waitAtMost } from '../../core/wait.ts';
 import { classifyRenewal } from '../../renewal/classify-failure.ts';
@@ -290,8 +289,9 @@ function classify(error: VaultError): Failure {
   return failure.kind === 'refused' || code === 'PROTOCOL' ? { kind: 'denied', code } : failure;
 }
 
-function warn(error: unknown): void {
-  console.warn(`certificate: a listener of onChange failed: ${messageOf(error)}`);
+/** Without the listener's error, which may quote the key. */
+function warn(): void {
+  console.warn('certificate: a listener failed and will be called again; pass onError to get the error');
 }
 
 function closedError(): VaultError {

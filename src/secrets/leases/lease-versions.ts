@@ -34,9 +34,9 @@ export class LeaseVersions<Data> {
     this.#options = options;
   }
 
-  /** The listeners whose last call failed. */
-  get failing(): readonly Handover<LeaseVersion<Data>>[] {
-    return [...this.#listeners.values()].filter(({ failure }) => failure !== undefined);
+  /** The listeners that fail or hang. */
+  get lagging(): readonly Handover<LeaseVersion<Data>>[] {
+    return [...this.#listeners.values()].filter(({ lags }) => lags);
   }
 
   /** Whether an answer repeats one of the versions. The id does not tell: a mock may give one to all credentials. */

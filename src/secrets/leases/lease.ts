@@ -36,7 +36,7 @@ export interface Lease<Data = SecretData> {
   readonly expiresAt: Date | undefined;
   /**
    * Whether they work now, as far as this process can know. False once they or their token have ended, and while a
-   * listener that fails is left with credentials that have ended.
+   * listener that fails or takes over a second is left with credentials that have ended.
    */
   readonly usable: boolean;
   /**

@@ -51,18 +51,19 @@ export class LiveLease<Data> implements RenewingLease<Data> {
 
   get usable(): boolean {
     this.#host.catchUp();
-    const { newest, failing } = this.#versions;
-    return this.#works(newest) && failing.every(({ taken }) => this.#works(taken));
+    const { newest, lagging } = this.#versions;
+    return this.#works(newest) && lagging.every(({ taken }) => this.#works(taken));
   }
 
   get problem(): unknown {
-    return this.#problem ?? this.#versions.failing[0]?.failure?.error;
+    return this.#problem ?? this.#versions.lagging.find(({ failure }) => failure)?.failure?.error;
   }
 
   onChange(
     listener: (data: Data) => void | Promise<void>,
     options?: Parameters<RenewingLease['onChange']>[1],
   ): () => void {
+    if (!listener) return () => {};
     if (typeof listener !== 'function') throw new InvalidInputError('listener', 'must be a function');
     // Without the listener's error, which may quote the credentials.
     const warn = (): void =>
