@@ -91,9 +91,9 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
     const { openWithinMs = 30_000, signal } = this.#options;
     try {
       signal?.throwIfAborted();
-      checkNumber('openWithinMs', openWithinMs);
+      checkNumber('openWithinMs', openWithinMs, { min: 0 });
       this.#renewal.step({ type: 'open' });
-      await this.#wait(undefined, openWithinMs, false);
+      if (openWithinMs > 0) await this.#wait(undefined, openWithinMs, false);
     } catch (error) {
       if (signal?.aborted) throw abortedError(signal, 'openSession');
       throw error;

@@ -58,9 +58,11 @@ export function healthOf(
   const expiresAt = dateOf(state.token?.expiresMs ?? never);
   const nextAt = dateOf(state.plan.atMs);
   const since = dateOf(state.sinceMs) as Date;
+  const opening = state.lastSerial === 0;
+  const silence = opening ? 'the first login is running' : 'the token expired before there was a new one';
   const reason: HealthReason = {
     code: state.trouble?.code ?? 'SESSION_EXPIRED',
-    message: lastError === undefined ? 'the token expired before there was a new one' : messageOf(lastError),
+    message: lastError === undefined ? silence : messageOf(lastError),
   };
   // The token may have expired since the last event, so this looks at the time as well.
   if (state.closed) return { state: 'closed', ready: false, since, what: 'the session is closed' };
@@ -70,6 +72,10 @@ export function healthOf(
   }
   if (ready && state.work === undefined) {
     return { state: 'fresh', ready, since, what: 'the token works', expiresAt, nextAt };
+  }
+  if (opening) {
+    const what = `there is no token yet: ${reason.message}`;
+    return { state: 'expired', ready: false, since, what, reason, nextAt };
   }
   if (state.condition === 'renewing') {
     const what = `the token is being ${state.work?.kind === 'renew' ? 'renewed' : 'replaced'}`;

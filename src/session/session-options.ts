@@ -8,7 +8,10 @@ import type { SessionEvent } from './session-event.ts';
 export interface SessionOptions {
   /** The lifetime to ask for at a renewal, for example `1h`. By default the server decides. */
   readonly increment?: Duration | undefined;
-  /** How long `openSession` keeps trying while the server is unreachable, sealed or has no leader. Default 30 000. */
+  /**
+   * How long `openSession` keeps trying while the server is unreachable, sealed or has no leader. Default 30 000. With 0
+   * it returns at once, and requests wait for the login.
+   */
   readonly openWithinMs?: number | undefined;
   /** How long a request waits for a token if there is none. Make it longer than one login may take. Default 15 000. */
   readonly waitMs?: number | undefined;

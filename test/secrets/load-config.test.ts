@@ -84,10 +84,20 @@ it.each<[string, StandardSchema]>([
   ['throws it', z.object({ a: z.string().transform(text => JSON.parse(text)) })],
   ['makes it a key', z.object({ a: z.preprocess(text => ({ [`${text}`]: '' }), numbers) })],
   ['makes it a key of its parent', z.preprocess(({ a }: { a: string }) => ({ [a]: '' }), numbers)],
+  [
+    'makes a part of it a key of its parent',
+    z.preprocess(({ list }: { list: string }) => ({ [list.slice(2).toUpperCase()]: '' }), numbers),
+  ],
 ])('the error has no value although the schema %s', async (_, schema) => {
-  const error = await failure(loaded(schema, { a: 'hunter2' }));
+  const error = await failure(loaded(schema, { a: 'hunter2', list: 'x,hunter2-b' }));
   expect(error.name).toBe('ConfigError');
   expect(shown(error)).not.toMatch(/hunter2/i);
+});
+
+it('names a missing field whose name is also in a value', async () => {
+  const schema = z.object({ port: z.coerce.number(), env: z.enum(['test']) });
+  const error = await failure(loaded(schema, { dsn: 'host=envoy port=5432' }));
+  expect(error).toMatchObject({ fields: [{ field: 'port' }, { field: 'env' }] });
 });
 
 it('reads all secrets at once, and only their data without watch', async () => {
@@ -165,6 +175,8 @@ it.each([
   ['from[0]', { from: [null] }],
   ['version', { from: { path: 'secret/a', version: 2 } }],
   ['schema', { schema: {} }],
+  ['fallback', { fallback: '/etc/app.json' }],
+  ['from[0].fallback', { from: { path: 'secret/a', fallback: {} } }],
   ['watch', { watch: 'false' }],
   ['onChange', { onChange: true }],
   ['intervalMs', { intervalMs: Number.NaN }],

@@ -21,7 +21,7 @@ export function isOutage(error: unknown): error is { readonly code: VaultErrorCo
 }
 
 /** The longest that a read with a fallback waits for the server. */
-const patienceMs = 1500;
+export const patienceMs = 1500;
 /** A failure that takes this long delays readers. */
 const noticeableMs = 200;
 /** After this long without a request, nobody knows whether an outage lasts. */

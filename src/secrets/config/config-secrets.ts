@@ -4,6 +4,7 @@ import { NotFoundError, PermissionDeniedError } from '../../http/error-from-resp
 import { refuseOptions } from '../../http/protective-options.ts';
 import { parseRoute } from '../../http/route.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
+import { isOutage } from '../cache/outage.ts';
 import { SecretChanges } from '../watch/secret-changes.ts';
 import type { Layer } from './merge-layers.ts';
 
@@ -25,7 +26,9 @@ export function configSecrets(from: readonly ConfigPath[], reading: Reading): ()
   const readers = from.map((each, index) => secretReader(`from[${index}]`, each, reading));
   return async () => {
     const reads = readers.map(read => read());
-    await Promise.allSettled(reads); // a late answer must not arrive during the next check
+    // A late answer must not arrive during the next check, and an outage must not hide a refusal.
+    for (const read of await Promise.allSettled(reads))
+      if (read.status === 'rejected' && !isOutage(read.reason)) throw read.reason;
     const layers = await Promise.all(reads);
     const missing = layers.filter(({ value, optional }) => value === undefined && !optional);
     if (missing.length > 0) throw missingError(missing.map(({ secret }) => secret));
@@ -42,6 +45,8 @@ function secretReader(
   const secret = typeof path === 'string' ? path.replace(/^\//, '') : '';
   if (!/^[^/]+(?:\/[^/]+)+$/.test(secret)) throw notASecret(where);
   refuseOptions(given, 'version', 'wrapTtl');
+  if (Object(given).fallback !== undefined)
+    throw new InvalidInputError(`${where}.fallback`, 'must be beside "from", as one for all secrets');
   buildPath(parseRoute(route), { from: secret }, undefined);
   let changes: SecretChanges | undefined;
   return async () => {

@@ -5,8 +5,9 @@ import { onAbort } from '../../core/on-abort.ts';
 import { waitFor } from '../../core/wait.ts';
 import { Poller } from '../watch/poller.ts';
 import type { PollOptions, WatchHandle, WatchSource } from '../watch/watch-types.ts';
+import { outageOf, readFallback } from './config-fallback.ts';
 import { type ConfigPath, configSecrets } from './config-secrets.ts';
-import { mergeLayers } from './merge-layers.ts';
+import { isRecord, type Layer, mergeLayers } from './merge-layers.ts';
 import type { StandardSchema } from './standard-schema.ts';
 import { validateLayers } from './validate-layers.ts';
 
@@ -15,6 +16,11 @@ export interface LoadConfigOptions<Config> extends PollOptions {
   readonly from: ConfigPath | readonly ConfigPath[];
   /** Any Standard Schema, such as one of zod or valibot. */
   readonly schema: StandardSchema<Config>;
+  /**
+   * What to start with in place of all secrets, if the server is unreachable or takes over 1.5 seconds: an object, a
+   * function, or `fallbackFile` of `./node`, as for a cached read. The schema checks it.
+   */
+  readonly fallback?: object | (() => object | Promise<object>) | undefined;
   /** Polls for changes. Default false. */
   readonly watch?: boolean | undefined;
   /** Called after `current` has changed, one call at a time. A call that fails is reported and repeated. */
@@ -34,6 +40,14 @@ interface Version<Config> {
   readonly config: Config;
   /** The merged secrets that it was made of. */
   readonly json: string;
+}
+
+interface Start<Config> {
+  readonly version: Version<Config>;
+  /** The first read, which goes on after a fallback. */
+  readonly reading: Promise<Layer[]>;
+  /** Why `version` is the fallback, if it is. */
+  readonly outage?: unknown;
 }
 
 /**
@@ -65,15 +79,29 @@ export async function loadConfig<Config>(
   const all = { ...wanted, ...options };
   const poller = new Poller('loadConfig', source, all);
   checkOptions(all);
-  const { from, schema, watch = false, onChange } = all;
+  const { from, schema, fallback, watch = false, onChange } = all;
   const { vault, call, report } = poller;
   const read = configSecrets([from ?? []].flat(), { vault, call, dataOnly: !watch });
+  const { clock } = poller.client;
 
-  async function load(last?: Version<Config>): Promise<Version<Config>> {
-    const layers = await read();
+  async function load(reading: Promise<Layer[]>, last?: Version<Config>): Promise<Version<Config>> {
+    const layers = await reading;
     const json = stringifyJson(mergeLayers(layers));
     if (json === last?.json) return last;
     return { json, config: await waitFor(validateLayers(schema, layers), { ...call, where: 'loadConfig' }) };
+  }
+
+  async function start(): Promise<Start<Config>> {
+    const reading = read();
+    const outage = fallback && (await outageOf(reading, clock));
+    if (outage) {
+      try {
+        return { version: await load(waitFor(readFallback(fallback), call)), reading, outage };
+      } catch (error) {
+        if (!poller.closed) report.fallbackFailed(error);
+      }
+    }
+    return { version: await load(reading), reading };
   }
 
   async function deliver({ config }: Version<Config>): Promise<void> {
@@ -81,20 +109,25 @@ export async function loadConfig<Config>(
     report.delivered();
   }
 
-  async function check(): Promise<void> {
-    const next = await load(version);
+  async function check(reading = read()): Promise<void> {
+    const next = await load(reading, version);
     if (next === version) return;
     version = next;
     report.emit({ type: 'changed' });
     listener.offer(next);
   }
 
-  let version = await poller.open(load);
+  const first = await poller.open(start);
+  let { version } = first;
   const listener = new Handover(version, deliver, {
-    clock: poller.client.clock,
+    clock,
     onError: error => report.listenerFailed(error),
   });
   onAbort(call.signal, () => void listener.close());
+  if (first.outage) {
+    report.fellBack(first.outage);
+    void poller.pollOnce(() => check(first.reading));
+  }
   if (watch) void poller.poll(check, { keepAlive: false });
   // Not enumerable, so that loggers do not see it.
   return Object.defineProperty(poller.handle(check), 'current', {
@@ -107,6 +140,8 @@ function checkOptions<Config>(options: LoadConfigOptions<Config>): void {
     throw new InvalidInputError('schema', 'must be a Standard Schema, such as z.object({ … }) of zod');
   if (typeof (options.watch ?? false) !== 'boolean')
     throw new InvalidInputError('watch', 'must be true or false');
+  if (typeof options.fallback !== 'function' && !isRecord(options.fallback ?? {}))
+    throw new InvalidInputError('fallback', 'must be an object or a function, such as fallbackFile(path)');
   for (const name of ['onChange', 'onEvent', 'onError'] as const) {
     if (options[name] !== undefined && typeof options[name] !== 'function')
       throw new InvalidInputError(name, 'must be a function');

@@ -46,15 +46,19 @@ function wrongField(all: readonly Layer[], path: readonly PropertyKey[], issue: 
   return { field, secrets: secretsOf(layers), problem };
 }
 
-/** Whether a key that no secret has is a name from the schema, and not a value that became a key. */
+/** Whether a key that no secret has is a name from the schema, and not a part of a value that became a key. */
 function isMissingField(layers: readonly Layer[], key: PropertyKey, { message }: SchemaIssue): boolean {
   const parent = mergeLayers(layers);
-  return isRecord(parent) && (/received undefined$/.test(message) || !hasValue(parent, String(key)));
+  return isRecord(parent) && (/received (undefined|NaN)$/.test(message) || !hasValue(parent, String(key)));
 }
 
 function hasValue(data: unknown, text: string): boolean {
-  if (typeof data !== 'object' || data === null) return String(data) === text;
+  if (typeof data !== 'object' || data === null) return wordsOf(String(data)).includes(wordsOf(text));
   return Object.values(data).some(each => hasValue(each, text));
+}
+
+function wordsOf(text: string): string {
+  return ` ${text.toLowerCase()} `.replace(/[^\p{L}\p{N}]+/gu, ' ');
 }
 
 function secretsOf(layers: readonly Layer[]): string[] {

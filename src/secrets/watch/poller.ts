@@ -72,6 +72,11 @@ export class Poller {
     forget();
   }
 
+  /** Runs one check in the background. Never rejects. */
+  async pollOnce(check: Check): Promise<void> {
+    await this.#enqueue(check).catch((error: unknown) => this.closed || this.report.pollFailed(error));
+  }
+
   /** Returns the methods that the caller gets. */
   handle(check: Check): WatchHandle & { check: Check } {
     const { feed } = this.report;

@@ -47,6 +47,18 @@ export class WatchReport {
     this.#inBackground('check', error, `keeps its last value: ${messageOf(error)}`);
   }
 
+  /** The server has not confirmed the first value. */
+  fellBack(outage: unknown): void {
+    this.#checkedMs = 0;
+    this.checkFailed(outage);
+    this.#inBackground('check', outage, `starts with its fallback: ${messageOf(outage)}`);
+  }
+
+  fallbackFailed(error: unknown): void {
+    this.checkFailed(error);
+    this.#inBackground('check', error, `cannot use its fallback: ${messageOf(error)}`);
+  }
+
   delivered(): void {
     this.#failing.delete('listener');
   }

@@ -38,7 +38,7 @@ export interface WatchHealth {
   readonly ready: boolean;
   /** `degraded`: the last check failed, or the last call of `onChange`. */
   readonly state: 'fresh' | 'degraded' | 'closed';
-  /** When the server last confirmed `current`. */
+  /** When the server last confirmed `current`. The start of 1970 for a fallback. */
   readonly checkedAt: Date;
 }
 

@@ -1,0 +1,90 @@
+import { expect, it, vi } from 'vitest';
+import { z } from 'zod';
+import { appRole, openSession } from '../../src/index.ts';
+import { loadConfig } from '../../src/secrets/index.ts';
+import { hookedFake } from '../engines/hooked-fake.ts';
+import { failure } from '../failure.ts';
+import { VirtualClock } from '../virtual-clock.ts';
+
+function setUp(delayMs = 0) {
+  const clock = new VirtualClock();
+  const { fake, vault } = hookedFake(
+    async (_, send) => {
+      if (delayMs > 0) await new Promise<void>(resolve => clock.schedule(delayMs, resolve));
+      return await send();
+    },
+    { clock, retry: { attempts: 1 } },
+  );
+  fake.seed({
+    kv: { 'secret/a': { n: 1 } },
+    policies: { app: 'path "secret/+/a" { capabilities = ["read"] }' },
+    approle: { app: { role_id: 'app', secret_id: 'right', token_policies: ['app'] } },
+  });
+  const schema = z.object({ n: z.number() });
+  return {
+    clock,
+    fake,
+    vault,
+    options: { from: 'secret/a', schema, fallback: { n: 0 }, onChange: vi.fn(), onError: vi.fn() },
+    seal: (path = '*') => fake.faults.on({ path }).respond(503, { errors: ['Vault is sealed'] }),
+    open: (secretId = 'right') =>
+      openSession(vault, appRole({ roleId: 'app', secretId }), { openWithinMs: 0 }),
+  };
+}
+
+it('a service starts in an outage, and changes to its secrets afterwards', async () => {
+  const { clock, fake, options, seal, open } = setUp();
+  seal();
+  const session = await open();
+  const loading = loadConfig(session, { ...options, watch: true });
+  await clock.advance(1500);
+  const config = await loading;
+  expect(config.current).toEqual({ n: 0 });
+  expect(config.health()).toEqual({ ready: true, state: 'degraded', checkedAt: new Date(0) });
+  expect(session.health()).toMatchObject({ ready: false, what: expect.stringContaining('no token yet') });
+  expect(options.onError).toHaveBeenCalledOnce();
+
+  await clock.advance(60_000);
+  fake.faults.clear();
+  await clock.advance(30_000);
+  expect([config.current.n, config.health().state, session.health().ready]).toEqual([1, 'fresh', true]);
+  seal('secret/*');
+  await clock.advance(30_000);
+  expect(options.onChange.mock.calls).toEqual([[{ n: 1 }]]);
+  await session.close();
+  expect(clock.timers).toBe(0);
+});
+
+it('the answer of a slow server replaces the fallback, also without watch', async () => {
+  const { clock, vault, options } = setUp(900);
+  const loading = loadConfig(vault, options);
+  await clock.advance(1500);
+  const config = await loading;
+  expect(config.current.n).toBe(0);
+  await clock.advance(10_000);
+  expect([config.current.n, config.health().state]).toEqual([1, 'fresh']);
+});
+
+it('a fallback hides no answer of the server', async () => {
+  const { vault, options, seal, open } = setUp();
+  expect((await loadConfig(await open(), options)).current.n).toBe(1);
+  const codeOf = async (...args: Parameters<typeof loadConfig>) => (await failure(loadConfig(...args))).code;
+  expect(await codeOf(vault, { ...options, from: 'secret/b' })).toBe('NOT_FOUND');
+  expect(await codeOf(vault, { ...options, schema: z.object({ n: z.literal(0) }) })).toBe('INVALID_INPUT');
+  expect(await codeOf(await open('wrong'), options)).toBe('CREDENTIALS_REJECTED');
+  seal('secret/data/a');
+  expect(await codeOf(await open(), { ...options, from: ['secret/a', 'secret/b'] })).toBe(
+    'PERMISSION_DENIED',
+  );
+});
+
+it.each([
+  ['n must be a number (fallback)', () => ({ n: 'hunter2' })],
+  ['fallback: ', () => JSON.parse('hunter2')],
+])('a bad fallback is reported without its values: %s', async (words, fallback) => {
+  const { vault, options, seal } = setUp();
+  seal();
+  expect((await failure(loadConfig(vault, { ...options, fallback }))).code).toBe('SEALED');
+  expect(String(options.onError.mock.calls)).toContain(words);
+  expect(String(options.onError.mock.calls)).not.toContain('hunter2');
+});
