@@ -1,6 +1,7 @@
 import { beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import { certificate, database, pgPool } from '../../src/engines/index.ts';
 import { openSession, type Session, tokenMethod } from '../../src/index.ts';
+import { rotateSecretId } from '../../src/lifecycle/credentials/rotate-secret-id.ts';
 import { LeaseSet } from '../../src/secrets/index.ts';
 import { ServiceRun } from './service-run.ts';
 import { type Server, startServer, World } from './world.ts';
@@ -184,4 +185,12 @@ it('pgPool refuses another class, and a lease that was not awaited', async () =>
   expect(() => pgPool(class {}, lease as never)).toThrow('await leases.issue');
   const user = await lease;
   expect(() => pgPool(class {}, user)).toThrow('must be the class Pool');
+});
+
+it('a protective option that cannot be obeyed is refused', async () => {
+  const wrapped = { wrapTtl: '1m' } as never;
+  expect(() => new LeaseSet(session, wrapped)).toThrow('wrapTtl');
+  await expect(openSession(world.vault, tokenMethod('root'), wrapped)).rejects.toThrow('wrapTtl');
+  const rotating = rotateSecretId(session, { role: 'app', store() {} }, { planOnly: true } as never);
+  await expect(rotating).rejects.toThrow('planOnly');
 });

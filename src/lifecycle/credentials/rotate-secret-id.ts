@@ -8,6 +8,7 @@ import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.t
 import { messageOf } from '../../core/is-error.ts';
 import { Secret } from '../../core/secret.ts';
 import { refuseOptions } from '../../http/protective-options.ts';
+import { withOptions } from '../../http/with-options.ts';
 import type { CallOptions } from '../../routes.ts';
 import { proveSecretId, untilKnown } from './prove-secret-id.ts';
 
@@ -50,11 +51,12 @@ export interface RotatedSecretId {
  */
 export async function rotateSecretId(
   source: ClientOrSession<VaultClient>,
-  options: RotateSecretIdOptions,
+  plan: RotateSecretIdOptions,
+  more?: CallOptions,
 ): Promise<RotatedSecretId> {
   const vault = clientOf(source);
-  refuseOptions(options, 'planOnly', 'wrapTtl');
-  const { role, mount = 'approle', old, request, store, signal, timeoutMs } = options;
+  for (const each of [plan, more]) refuseOptions(each, 'planOnly', 'wrapTtl');
+  const { role, mount = 'approle', old, request, store, signal, timeoutMs } = withOptions(plan, more);
   if (typeof store !== 'function')
     throw new InvalidInputError('store', 'must be a function that stores the new secret_id');
   if (timeoutMs !== undefined) checkTimeLimit('timeoutMs', timeoutMs);

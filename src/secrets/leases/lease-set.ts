@@ -53,6 +53,7 @@ export class LeaseSet implements AsyncDisposable {
 
   constructor(source: LeaseClient | LeaseHolder, options: LeaseSetOptions = {}) {
     const { concurrency = 8, increment, revokeAfterMs = 0, signal, onEvent } = options;
+    refuseOptions(options, 'wrapTtl');
     checkInteger('concurrency', concurrency, { min: 1 });
     checkNumber('revokeAfterMs', revokeAfterMs, { min: 0, unit: 'milliseconds' });
     const incrementMs =
