@@ -1,6 +1,8 @@
 import type { VaultClient } from '../../client.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
+import { eitherSignal } from '../../core/either-signal.ts';
 import { isVaultError } from '../../core/errors.ts';
+import { notify } from '../../core/notify.ts';
 import { onAbort } from '../../core/on-abort.ts';
 import type { ClusterEvent } from './cluster-view.ts';
 import { watchChanges } from './watch-changes.ts';
@@ -14,10 +16,16 @@ import {
 import { watchProblems } from './watch-problems.ts';
 import { WatchedNode } from './watched-node.ts';
 
+/** `close()` ends the loop over the events, also while it waits for one. */
+type Watch<Event> = AsyncGenerator<Event, void, undefined> & AsyncDisposable & { close(): Promise<void> };
+
+type EitherOptions = WatchEventOptions | (WatchClusterOptions & { readonly format?: undefined });
+
 /**
  * Watches a cluster until the signal fires, and yields one event when a problem begins and one when it ends: no leader, a
  * node that is sealed or unreachable, a lost voter, a quorum at risk, lag, skew, a hanging audit device, an old backup. Every event
- * has its time, the cluster's id and a severity. It keeps the process alive until the signal fires or your loop ends.
+ * has its time, the cluster's id and a severity. It keeps the process alive until the signal fires, you call `close()`,
+ * or your loop ends.
  *
  * A poll costs one request for each node, and every other poll two more for the leader. None is retried. Answers are
  * reported as they come, so a slow node holds back only the verdict on whether there is exactly one leader.
@@ -46,7 +54,7 @@ import { WatchedNode } from './watched-node.ts';
 export function watchCluster(
   vault: ClientOrSession<VaultClient>,
   options: WatchEventOptions,
-): AsyncGenerator<WatchEvent, void, undefined>;
+): Watch<WatchEvent>;
 /**
  * Watches a cluster until the signal fires, and yields each change once, without time or severity. Most problems have no
  * event for their end.
@@ -59,26 +67,43 @@ export function watchCluster(
   vault: ClientOrSession<VaultClient>,
   options?: WatchClusterOptions,
 ): AsyncGenerator<ClusterEvent, void, undefined>;
-export async function* watchCluster(
+export function watchCluster(
   vault: ClientOrSession<VaultClient>,
-  options: WatchEventOptions | (WatchClusterOptions & { readonly format?: undefined }) = {},
+  options: EitherOptions = {},
+): AsyncGenerator<WatchEvent | ClusterEvent, void, undefined> {
+  const closing = new AbortController();
+  const events = watchUntil(closing.signal, vault, options);
+  const close = async (): Promise<void> => {
+    closing.abort();
+    await events.return();
+  };
+  return Object.assign(events, { close, [Symbol.asyncDispose]: close });
+}
+
+async function* watchUntil(
+  closed: AbortSignal,
+  vault: ClientOrSession<VaultClient>,
+  options: EitherOptions,
 ): AsyncGenerator<WatchEvent | ClusterEvent, void, undefined> {
   const client = clientOf(vault);
   checkWatchOptions(options);
-  const { signal } = options;
   const { nodeTimeoutMs } = watchSettings(options);
   const nodes = client.nodes.map(address => new WatchedNode(client.withNode(address), nodeTimeoutMs));
   const end = (): void => {
     for (const node of nodes) node.end();
   };
-  const forget = signal === undefined ? undefined : onAbort(signal, end);
+  const { signal, forget } = eitherSignal(closed, options.signal);
+  onAbort(signal, end);
   try {
-    if (options.format === undefined) yield* watchChanges(nodes, client.clock, options);
-    else yield* watchProblems(nodes, client.clock, options);
+    if (options.format === undefined) return yield* watchChanges(nodes, client.clock, { ...options, signal });
+    for await (const event of watchProblems(nodes, client.clock, { ...options, signal })) {
+      notify(options.onEvent, event);
+      yield event;
+    }
   } catch (error) {
-    if (!isVaultError(error, 'ABORTED') || signal?.aborted !== true) throw error;
+    if (!isVaultError(error, 'ABORTED') || !signal.aborted) throw error;
   } finally {
-    forget?.();
+    forget();
     end();
   }
 }

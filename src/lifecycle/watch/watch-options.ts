@@ -1,7 +1,7 @@
 import { checkNumber, checkTimeLimit } from '../../core/check-number.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import type { ClusterView, WatchLimits } from './cluster-view.ts';
-import type { WatchStatus } from './watch-event.ts';
+import type { WatchEvent, WatchStatus } from './watch-event.ts';
 
 export interface WatchClusterOptions {
   /** Time between two polls. Default 5000. */
@@ -19,6 +19,8 @@ export interface WatchClusterOptions {
 export interface WatchEventOptions extends Omit<WatchClusterOptions, 'onView'> {
   /** The version of the events' schema. */
   readonly format: 1;
+  /** Called with each event before your loop gets it. Nothing is polled without a loop. */
+  readonly onEvent?: ((event: WatchEvent) => void) | undefined;
   /** Called after every poll and every late answer, whether anything changed or not. Its errors are ignored. */
   readonly onStatus?: ((status: WatchStatus) => void) | undefined;
 }

@@ -174,3 +174,22 @@ describe('watchCluster with format 1', () => {
     expect(fetch).not.toHaveBeenCalled();
   });
 });
+
+it('passes events to onEvent, and close() ends a loop that waits for the next poll', async () => {
+  const fetch = async () =>
+    Response.json({ initialized: true, sealed: true, standby: true }, { status: 503 });
+  const reported: WatchEvent[] = [];
+  const yielded: WatchEvent[] = [];
+  const watching = watchCluster(new VaultClient({ address: 'https://a', fetch }), {
+    format: 1,
+    intervalMs: 3_600_000,
+    onEvent: event => reported.push(event),
+  });
+  const loop = (async () => {
+    for await (const event of watching) yielded.push(event);
+  })();
+  await vi.waitUntil(() => yielded.length > 0, { timeout: 20_000 });
+  await watching.close();
+  await loop;
+  expect(reported).toEqual(yielded);
+});
