@@ -1,4 +1,5 @@
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
+import { refuseMisplaced, refuseOptions } from '../http/protective-options.ts';
 import { recordName } from '../http/record-name.ts';
 import type { Requester } from '../routes.ts';
 import { callOperation, type OperationOptions, type Verb } from './call-operation.ts';
@@ -19,12 +20,12 @@ export type EngineApi<Name extends EngineName> = {
   readonly [Word in keyof Engines[Name]]: CallPath<Engines[Name][Word]>;
 };
 
-/** Where an engine stands. Some have a place that is always the same, and KV has none that is usual. */
+/** The mount of an engine, alone or as an option. Some engines have a fixed one, and KV has no default. */
 type Place<Name> = Name extends 'sys' | 'identity' | 'cubbyhole' | 'auth/token'
   ? []
   : Name extends 'kv1' | 'kv2'
-    ? [options: { readonly mount: string }]
-    : [options?: { readonly mount?: string | undefined }];
+    ? [options: string | { readonly mount: string }]
+    : [options?: string | { readonly mount?: string | undefined }];
 
 /**
  * Returns every operation of an engine, typed: paths complete in an editor, and so do their fields and answers.
@@ -47,9 +48,12 @@ type Place<Name> = Name extends 'sys' | 'identity' | 'cubbyhole' | 'auth/token'
 export function api<Name extends EngineName>(
   vault: ClientOrSession<Requester>,
   engine: Name,
-  ...[{ mount } = {}]: Place<Name>
+  ...[options]: Place<Name>
 ): EngineApi<Name> {
   const client = clientOf(vault);
+  refuseMisplaced('options', options, 'wrapTtl');
+  refuseOptions(options, 'planOnly', 'cas');
+  const mount = typeof options === 'string' ? options : options?.mount;
   // An error names the route: with its parameters, and without their values.
   const [type = ''] = /\w+$/.exec(engine) ?? [];
   const place = mount === undefined ? `/${engine}` : `/${engine.slice(0, -type.length)}{+${type}}`;

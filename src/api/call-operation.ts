@@ -1,4 +1,5 @@
 import type { Envelope } from '../core/envelope.ts';
+import { InvalidInputError } from '../core/errors.ts';
 import { type ListAnswer, listAll } from '../http/list-all.ts';
 import { isEmptyList } from '../http/list-keys.ts';
 import type { CallOptions, RequestOptions } from '../http/route.ts';
@@ -44,14 +45,29 @@ export async function callOperation(vault: Requester, call: OperationCall): Prom
     const { body, stream } = await vault.send({ ...options, route, params, [place]: sent, needs });
     return stream ?? inEnvelope(body);
   };
-  const { limit } = Object(fields) as { readonly limit?: unknown };
+  if (place === 'body') refuseLooseCas(call);
   try {
-    if ((verb !== 'list' && verb !== 'scan') || limit !== undefined) return await send(fields);
-    return await listAll(page => send({ ...fields, ...page }) as Promise<ListAnswer>);
+    if (!wantsAllNames(call)) return await send(fields);
+    return await listAll(page => send({ ...fields, limit: undefined, ...page }) as Promise<ListAnswer>);
   } catch (error) {
     if (verb === 'list' && isEmptyList(error)) return inEnvelope({ keys: [] });
     throw error;
   }
+}
+
+/** Servers also take a read with `list=true` for a list, and a `limit` of 0 for none. */
+function wantsAllNames({ verb, fields }: OperationCall): boolean {
+  const { list, scan, limit } = Object(fields) as Readonly<Record<string, unknown>>;
+  const byQuery = verb === 'read' && [list, scan].some(flag => /^(?:true|1)$/i.test(String(flag)));
+  return (verb === 'list' || verb === 'scan' || byQuery) && Number(limit ?? 0) <= 0;
+}
+
+/** KV version 2 ignores a `cas` beside `data`, and overwrites the secret. */
+function refuseLooseCas({ path, params, fields }: OperationCall): void {
+  const { data, cas, options } = Object(fields) as Readonly<Record<string, unknown>>;
+  if (cas === undefined || typeof data !== 'object' || Object(options).cas !== undefined) return;
+  if (String(path === '/{+path}' ? params['path'] : path).includes('/data/'))
+    throw new InvalidInputError('cas', 'has no effect beside "data"; pass { data, options: { cas } }');
 }
 
 function inEnvelope(body: unknown): Envelope {

@@ -114,6 +114,38 @@ describe('what a server says of itself', () => {
   });
 });
 
+it('a cas in the wrong place overwrites nothing', async () => {
+  await root.kv(mount).write('guarded', { n: 1 });
+  const fields = { data: { n: 2 }, cas: 0 };
+  const refused = { code: 'INVALID_INPUT' };
+  await expect(root.write(`${mount}/data/guarded`, fields)).rejects.toMatchObject(refused);
+  await expect(
+    api(root, 'kv2', { mount }).write('data/{+path}', { path: 'guarded', ...fields }),
+  ).rejects.toMatchObject(refused);
+  await expect(
+    root.kv(mount).write('guarded', { n: 2 }, { options: { cas: 0 } } as object),
+  ).rejects.toMatchObject(refused);
+  await root.write(`${mount}/data/guarded`, { data: { n: 2 }, options: { cas: 1 } });
+});
+
+it('takes the mount as the engines do, and no wrapTtl beside it', async () => {
+  expect((await api(root, 'kv2', mount).read('config')).data).toHaveProperty('max_versions');
+  const options = { mount, wrapTtl: '1m' };
+  expect(() => api(root, 'kv2', options)).toThrow('options.wrapTtl');
+});
+
+it.each(['wrapTTL', 'wrap_ttl'])('%s is refused, so that nothing comes in clear', async name => {
+  await expect(root.read(`${mount}/config`, {}, { [name]: '1m' })).rejects.toThrow('is called "wrapTtl"');
+  await expect(root.read(`${mount}/config`, { [name]: '1m' })).rejects.toThrow(`query.${name}`);
+});
+
+it('the cubbyhole stores fields that are named like options', async () => {
+  const [path, data] = [`cubbyhole/${unique('fields')}`, { planOnly: true, wrapTtl: '1m' }];
+  await root.write(path, data);
+  expect((await root.read(path)).data).toEqual(data);
+  await root.delete(path);
+});
+
 describe('under a page limit', () => {
   const names = [...'abcdefg'];
   const openbao = target().line.startsWith('openbao');
@@ -137,6 +169,12 @@ describe('under a page limit', () => {
     expect((await vault.request('LIST /{+kv2}/metadata/{+path}', { params })).data.keys).toEqual(names);
     expect((await vault.list(`${mount}/metadata/none`)).data.keys).toEqual([]);
     expect((await vault.list('sys/policies/acl')).data.keys).toContain('default');
+  });
+
+  it('so does a list that is written as for curl, or with a limit that means none', async () => {
+    const path = `${mount}/metadata/many`;
+    expect((await vault.read(path, { list: true })).data).toEqual({ keys: names });
+    for (const limit of [0, -1]) expect((await vault.list(path, { limit })).data.keys).toEqual(names);
   });
 
   it.runIf(openbao)('a scan is whole too, and a limit of the caller is obeyed', async () => {

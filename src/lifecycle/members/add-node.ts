@@ -65,8 +65,8 @@ export async function addNode(
 
 /** Refuses options that stand in the wrong argument. */
 export function checkPlaces(node: ClusterNode, join: Join, options: AddOptions): void {
-  refuseMisplaced('node', node, 'planOnly');
-  refuseMisplaced('join', join, 'planOnly');
+  refuseMisplaced('node', node, 'planOnly', 'dryRun');
+  refuseMisplaced('join', join, 'planOnly', 'dryRun');
   checkNonVoter(join, options);
 }
 

@@ -48,7 +48,7 @@ export async function replaceNode(
   const client = clientOf(vault);
   const { oldId, node, join } = change;
   const { onProgress } = options;
-  refuseMisplaced('change', change, 'planOnly');
+  refuseMisplaced('change', change, 'planOnly', 'dryRun');
   checkPlaces(node, join, options);
   if (oldId === node.id) {
     throw new InvalidInputError(

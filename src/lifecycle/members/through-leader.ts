@@ -4,16 +4,18 @@ import { expectRaft } from '../../cluster/expect-raft.ts';
 import { findLeader, leaderAmong, leaderWentAway } from '../../cluster/find-leader.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
+import { refuseMisspelt } from '../../http/protective-options.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { MembershipOptions } from './membership-options.ts';
 
-/** Returns the leader that a change goes through. Refuses a bad `timeoutMs`, and a cluster without raft. */
+/** Returns the leader that a change goes through. Refuses bad options, and a cluster without raft. */
 export async function raftLeader(
   vault: VaultClient,
   where: string,
   options: CallOptions,
 ): Promise<VaultClient> {
   checkWaits(options, 'timeoutMs');
+  refuseMisspelt(options, 'planOnly');
   const { signal, timeoutMs = 120_000 } = options;
   const leader = await leaderAmong(vault, { signal, timeoutMs });
   await expectRaft(leader, where, { signal });

@@ -8,6 +8,7 @@ import { onAbort } from '../../core/on-abort.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import { waitAtMost, waitFor } from '../../core/wait.ts';
 import { type ApprovalPendingError, approvalOf, type PendingApproval } from '../../http/approval-pending.ts';
+import { refuseOptions } from '../../http/protective-options.ts';
 import type { Requester } from '../../routes.ts';
 import type { SecretData } from '../routes.ts';
 import { CacheEntry, type CacheKeeping } from './cache-entry.ts';
@@ -71,6 +72,7 @@ export class SecretCache {
   };
 
   constructor(source: CacheClient | CacheHolder, options: SecretCacheOptions = {}) {
+    refuseOptions(options, 'wrapTtl');
     const {
       ttlMs = 60_000,
       maxAgeMs = ttlMs,

@@ -8,5 +8,11 @@ export function checkKvOptions(options: unknown, ...refused: readonly Protective
     const problem = 'must be an object, such as { version: 2 }, { cas: 2 } or { versions: [2] }';
     throw new InvalidInputError('options', problem);
   }
+  // The form of the HTTP API.
+  if (Object(options).options?.cas !== undefined && Object(options).cas === undefined)
+    throw new InvalidInputError(
+      'options.cas',
+      'has no effect here; pass { cas } without "options" around it',
+    );
   refuseOptions(options, ...refused);
 }
