@@ -6,7 +6,10 @@ export function checkWaits<Options extends object>(
   ...names: (keyof Options & `${string}Ms`)[]
 ): void {
   for (const name of names) {
-    if (options[name] !== undefined)
-      checkNumber(name, options[name], { min: 0, max: Number.POSITIVE_INFINITY, unit: 'milliseconds' });
+    const value: unknown = options[name];
+    if (value === undefined) continue;
+    // What is left of a deadline may be negative, and means one try.
+    if (name === 'timeoutMs' && typeof value === 'number' && value < 0) continue;
+    checkNumber(name, value, { min: 0, max: Number.POSITIVE_INFINITY, unit: 'milliseconds' });
   }
 }

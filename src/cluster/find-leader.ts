@@ -6,8 +6,6 @@ import { searchLeader } from './leader-search.ts';
 import { type LeaderView, noLeader } from './no-leader.ts';
 import { type SealedCluster, sealedCluster } from './sealed-cluster.ts';
 
-export { askForLeader, isActive } from './leader-search.ts';
-
 export interface FindLeaderOptions {
   readonly signal?: AbortSignal | undefined;
   /** How long to wait for an election to end. Default 0: ask once. */

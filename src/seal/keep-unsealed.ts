@@ -1,5 +1,6 @@
 import type { VaultClient } from '../client.ts';
 import { eachNode } from '../cluster/ask-nodes.ts';
+import { checkWaits } from '../cluster/check-waits.ts';
 import { oneNode } from '../cluster/one-node.ts';
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import { eitherSignal } from '../core/either-signal.ts';
@@ -7,7 +8,7 @@ import { InvalidInputError, isVaultError } from '../core/errors.ts';
 import { isError } from '../core/is-error.ts';
 import { notify } from '../core/notify.ts';
 import { sleep } from '../core/wait.ts';
-import { checkOptions, checkWait } from './check-options.ts';
+import { checkOptions } from './check-options.ts';
 import { RefusedSets } from './shares/refused-sets.ts';
 import type { ShareSource } from './shares/share-source.ts';
 import { unsealOnce } from './unseal-node.ts';
@@ -113,7 +114,7 @@ async function keepAllUnsealed(
     );
   }
   checkOptions(options);
-  checkWait('intervalMs', options.intervalMs);
+  checkWaits(options, 'intervalMs');
   const { signal, forget } = eitherSignal(closed, options.signal);
   await Promise.all(clients.map(node => keepOneUnsealed(node, options, signal))).finally(forget);
 }

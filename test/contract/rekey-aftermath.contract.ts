@@ -116,6 +116,16 @@ describe('what a rekey leaves behind', () => {
     expect([await store.loadMark?.(), (await store.load())?.keys]).toEqual([mark, shares]);
   });
 
+  it('leaves the other fields of a secret as they are when it marks them', async () => {
+    const path = unique('keys');
+    const data = { unseal_keys_hex: shares, note: 'copied from the safe' };
+    const leader = root.withReads('leader');
+    await leader.kv('safe').write(path, data);
+    const mark = await readClusterMark(root);
+    await vaultKeyStore(leader, 'safe', path).saveMark?.(mark);
+    expect((await leader.kv('safe').get(path)).data).toEqual({ ...data, mark });
+  });
+
   it.each(['rehearsal', 'root token', 'old shares', 'new shares'])(
     'is named when the token ends while people type: %s',
     async moment => {

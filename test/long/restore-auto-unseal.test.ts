@@ -84,13 +84,12 @@ describeOnServers('backups of a cluster that was migrated to auto-unseal', flavo
     });
   });
 
-  it('bring old recovery shares back only by force', slow, async () => {
+  it('bring old recovery shares back, and say so', slow, async () => {
     const keyStore = memoryStore();
     await rekeyCluster(root, { shares, secret_shares: 5, secret_threshold: 3, keyStore });
     laterShares = keyStore.keys?.recovery_keys ?? [];
-    await expect(restoreSnapshot(root, underKms)).rejects.toThrow('made under other recovery keys');
     expect((await rehearseShares(root, laterShares)).proven).toHaveLength(5);
-    expect(await restoreSnapshot(root, underKms, { force: true })).toMatchObject({
+    expect(await restoreSnapshot(root, underKms)).toMatchObject({
       state: 'applied',
       shares: { valid: 'snapshot' },
     });

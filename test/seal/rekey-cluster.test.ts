@@ -162,3 +162,8 @@ it('reports a mark that cannot be saved, and still says that the new shares are 
   const { valid, nextSteps } = await rekeyCluster(vault, { ...scheme, shares: keys, keyStore });
   expect([valid, nextSteps?.at(-1)]).toEqual(['new', expect.stringContaining('could not save their mark')]);
 });
+
+it('tries once when nothing is left of a deadline', async () => {
+  const { vault, keys } = openCluster();
+  expect((await rehearseShares(vault, keys, { timeoutMs: -1 })).proven).toHaveLength(5);
+});

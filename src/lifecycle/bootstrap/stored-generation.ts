@@ -65,9 +65,12 @@ async function tryShares(
   const rootKey = (await readCoreRecords(leader, run.call.signal))?.get('core/hsm/barrier-unseal-keys');
   if (rootKey === undefined) return 'unknown';
   try {
-    const opened = await openSealedSums(rootKey, await importUnsealKey(unsealKeyOf(shares)));
-    if (!('code' in opened)) return 'same';
-    return opened.code === 'sealed-sums-refused' ? 'different' : 'unknown';
+    const bytes = unsealKeyOf(shares);
+    const unsealKey = await importUnsealKey(bytes).finally(() => bytes.fill(0));
+    const opened = await openSealedSums(rootKey, unsealKey);
+    if ('code' in opened) return opened.code === 'sealed-sums-refused' ? 'different' : 'unknown';
+    opened.fill(0); // the root key
+    return 'same';
   } catch (error) {
     if (!isVaultError(error)) throw error;
     return 'unknown'; // not clear shares, so nothing is known of them

@@ -1,6 +1,6 @@
 import type { VaultClient } from '../../client.ts';
 import { askNodes, eachNode, patientNodeTimeoutMs } from '../../cluster/ask-nodes.ts';
-import { askForLeader } from '../../cluster/find-leader.ts';
+import { askForLeader } from '../../cluster/leader-search.ts';
 import type { LeaderView } from '../../cluster/no-leader.ts';
 import { systemClock } from '../../core/clock.ts';
 import { isVaultError } from '../../core/errors.ts';

@@ -17,7 +17,7 @@ export interface RestoreProgress {
 
 export interface RestoreSnapshotOptions {
   /**
-   * Accepts a snapshot of other key shares or another seal. Afterwards those of the snapshot count. Keep the present ones
+   * Accepts a snapshot of other unseal shares or another seal. Afterwards those of the snapshot count. Keep the present ones
    * for the backups that were taken under them.
    */
   readonly force?: boolean | undefined;

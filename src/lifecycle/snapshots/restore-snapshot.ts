@@ -37,7 +37,7 @@ const where = 'restoreSnapshot';
  * OpenBao takes a snapshot, restores nothing and seals itself. Should the source give other bytes the second time,
  * the upload is broken off before its end.
  *
- * The snapshot is also compared with the cluster first. Other key shares or another seal need `force`, and a newer server
+ * The snapshot is also compared with the cluster first. Other unseal shares or another seal need `force`, and a newer server
  * or the other product `allowVersionMismatch`. The report says which shares count afterwards.
  *
  * Wire: `POST /sys/storage/raft/snapshot` or `snapshot-force` on the leader, sent once; `GET /sys/leader`,

@@ -185,6 +185,9 @@ export function holderFiles(
     async loadMark() {
       return (await savedList())?.mark;
     },
+    async loadChecks() {
+      return Object.values((await savedList())?.checks ?? {});
+    },
     async hasOtherHolders() {
       const saved = await savedList();
       return saved !== undefined && !hasSameHolders(saved, planned);

@@ -1,6 +1,6 @@
 import { askNode } from '../../cluster/ask-nodes.ts';
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
-import { isActive } from '../../cluster/find-leader.ts';
+import { isActive } from '../../cluster/leader-search.ts';
 import { isVaultError } from '../../core/errors.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 

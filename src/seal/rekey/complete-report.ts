@@ -13,7 +13,7 @@ import { untilReplicated } from './until-replicated.ts';
 /** Records what a rekey has changed, and says what is left. Failures become next steps: they must not hide `valid`. */
 export async function completeReport(
   run: RekeyRun,
-  { valid, detail, earlier }: RekeyOutcome,
+  { valid, detail, earlier, isStoreUnproven }: RekeyOutcome,
 ): Promise<RekeyReport> {
   const { vault, plan, before, call } = run;
   if (valid === 'old') {
@@ -29,9 +29,17 @@ export async function completeReport(
         .then(readClusterMark)
         .catch(() => undefined)
     : before;
+  const areUnopened = plan.keyStore?.init !== undefined && plan.newShares === undefined;
   const nextSteps = [
-    ...stepsAfterRekey({ before, earlier, missed, isComplete, compromised: Boolean(plan.compromised) }),
-    ...(await recordMark(plan.keyStore, mark)),
+    ...stepsAfterRekey({
+      before,
+      areUnopened,
+      earlier,
+      missed,
+      isComplete,
+      compromised: Boolean(plan.compromised),
+    }),
+    ...(isStoreUnproven ? [] : await recordMark(plan.keyStore, mark)),
     ...(await recordDate(run, mark, areNew)),
   ];
   return { valid, detail, mark, previousMark: areNew ? before : undefined, missedNodes: missed, nextSteps };

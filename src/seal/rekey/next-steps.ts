@@ -6,17 +6,21 @@ interface RekeyFacts extends Replication, Pick<RekeyOutcome, 'earlier'> {
   /** The mark that the cluster had when this run began. */
   readonly before: KeyMark;
   readonly compromised: boolean;
+  /** The shares went to holders, and were proven without them. */
+  readonly areUnopened: boolean;
 }
 
 /** Says what is left to do once the new shares are valid. */
 export function stepsAfterRekey(facts: RekeyFacts): string[] {
-  const { before, earlier, missed, isComplete, compromised } = facts;
+  const { before, earlier, missed, isComplete, compromised, areUnopened } = facts;
   const byKms = before.seal !== 'shamir';
   const old = earlier === 'finished' ? 'the old shares' : `the old shares (${describeMark(before)})`;
   const why = byKms ? 'restoring one makes them valid again' : 'only they open those';
   return [
     earlier === 'finished' &&
       'This run made no new shares. To replace the current ones, run it with an empty key store.',
+    areUnopened &&
+      'No holder has shown a new share in this run. Have them open their files, and run rehearseShares before any restart.',
     missed.length > 0 &&
       `${missed.join(', ')} may have missed the rekey. Unseal such a node with the old shares once, and let it catch up. Then restart it, and unseal it with the new shares.`,
     !isComplete &&

@@ -21,6 +21,8 @@ export interface RekeyReport {
 export interface RekeyOutcome extends Pick<RekeyReport, 'valid' | 'detail'> {
   /** What an earlier run had done with the new shares. */
   readonly earlier?: 'stored' | 'finished' | undefined;
+  /** Nothing shows that the valid shares are those of the key store, so it must not get their mark. */
+  readonly isStoreUnproven?: boolean;
 }
 
 /** The end of a rekey that worked. */

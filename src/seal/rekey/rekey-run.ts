@@ -49,7 +49,7 @@ export async function replaceShares(run: RekeyRun, stored: readonly string[]): P
   const fresh = stored.length > 0 ? stored : plan.newShares;
   return fresh === undefined
     ? await judgeByOldShares(vault, plan, call)
-    : await resumeRekey(vault, plan, fresh, call);
+    : await resumeRekey(vault, plan, fresh, before, call);
 }
 
 /** Returns `false` if the store holds keys already. */

@@ -1,18 +1,18 @@
 import type { VaultClient } from '../../client.ts';
 import { onActiveNode } from '../../cluster/active-node.ts';
-import { InvalidInputError, VaultError } from '../../core/errors.ts';
-import { reveal } from '../../core/secret.ts';
+import { VaultError } from '../../core/errors.ts';
 import { currentScheme } from '../current-scheme.ts';
-import { belongsTo, findWorkingShares, thresholdOf } from '../shares/find-working-shares.ts';
-import { parsePastedShare } from '../shares/pasted-share.ts';
+import type { KeyMark } from '../marks/key-mark.ts';
+import { findWorkingShares, thresholdOf } from '../shares/find-working-shares.ts';
 import type { ShareIntake, TakenShare } from '../shares/share-intake.ts';
-import type { KeyShare, ShareSource } from '../shares/share-source.ts';
+import type { ShareSource } from '../shares/share-source.ts';
 import { openIntake, takeShares } from '../shares/take-shares.ts';
 import { checkAllCame, saveAgain } from './new-shares.ts';
-import { RekeyAttempt, type RekeyCall, type Scheme } from './rekey-attempt.ts';
+import { RekeyAttempt, type RekeyCall } from './rekey-attempt.ts';
 import type { RekeyPlan } from './rekey-plan.ts';
 import { newSharesAreValid, type RekeyOutcome } from './rekey-report.ts';
 import { rekeyRoutes } from './rekey-routes.ts';
+import { checkEnvelopes, refuseCurrentShares, refuseExposedStore, refuseOtherPlan } from './used-store.ts';
 import { stopIfAborted, type Verification, verifyNewShares } from './verify-new-shares.ts';
 
 /** Resumes after a run that ended when the new shares were stored, with those shares. */
@@ -20,6 +20,7 @@ export async function resumeRekey(
   vault: VaultClient,
   plan: RekeyPlan,
   newShares: ShareSource,
+  before: KeyMark,
   call: RekeyCall,
 ): Promise<RekeyOutcome> {
   const place = plan.keyStore?.name ?? '';
@@ -36,16 +37,19 @@ export async function resumeRekey(
     const verdict = await judge(vault, plan, fresh, { ...call, signal });
     await fresh.closeSource();
     // What holders supply says nothing about the store: they may have opened the wrong envelopes.
-    if (verdict === 'of another key' && newShares !== plan.newShares) return ofAnotherKey(place);
-    if (typeof verdict === 'string') return await judgeByOldShares(vault, plan, call);
+    const wereRead = newShares !== plan.newShares;
+    if (typeof verdict === 'string')
+      return await judgeByOldShares(vault, plan, call, wereRead && verdict === 'of another key');
     await refuseOtherPlan(plan, await currentScheme(vault, { ...call, signal }));
     await refuseCurrentShares(plan, verdict);
-    const earlier = outcome === 'unknown' ? 'stored' : 'finished';
-    return newSharesAreValid(
-      call,
-      `an earlier run had finished the rekey; its shares are in ${place}`,
-      earlier,
-    );
+    const finished = 'an earlier run had finished the rekey';
+    const detail = `${finished}; its shares are in ${place}`;
+    if (outcome === 'unknown') return newSharesAreValid(call, detail, 'stored');
+    const areStored = wereRead || (await checkEnvelopes(plan, verdict, before));
+    await refuseExposedStore(plan, before);
+    if (areStored) return newSharesAreValid(call, detail, 'finished');
+    const doubt = `${finished}: "newShares" are valid. Check that they came from ${place}`;
+    return { ...newSharesAreValid(call, doubt, 'finished'), isStoreUnproven: true };
   } finally {
     await fresh.close();
   }
@@ -67,6 +71,7 @@ async function finishRekey(
   await refuseOtherPlan(plan, plan);
   await takeShares(fresh, shares, call.onEvent);
   checkAllCame(fresh.taken, plan, 'nothing was changed, and the rekey still waits for all of them');
+  await checkEnvelopes(plan, fresh.taken);
   await saveAgain(plan);
   stopIfAborted(call);
   return await verifyNewShares(api, fresh.taken.slice(0, threshold));
@@ -96,11 +101,16 @@ async function judge(
   }
 }
 
-/** Tries the current shares when the store cannot be read. If they fail, that proves nothing about any others. */
+/**
+ * Tries the current shares. If they fail, that proves nothing about any others.
+ *
+ * @param isStoreVoid - The shares of the store were read, and do not open the cluster.
+ */
 export async function judgeByOldShares(
   vault: VaultClient,
   plan: RekeyPlan,
   call: RekeyCall,
+  isStoreVoid = false,
 ): Promise<RekeyOutcome> {
   const place = plan.keyStore?.name ?? '';
   const { secret_threshold: threshold, secret_shares } = await currentScheme(vault, call);
@@ -110,7 +120,15 @@ export async function judgeByOldShares(
     await takeShares(old, threshold, call.onEvent);
     if (old.taken.length >= threshold) {
       const found = await findWorkingShares(old, threshold, set => attempt.submit(set));
-      if (found.good !== undefined) return notEmpty(place);
+      if (found.good !== undefined) return isStoreVoid ? ofAnotherKey(place) : notEmpty(place);
+    }
+    if (isStoreVoid) {
+      // The interrupted run may have used up the source.
+      if (old.taken.length === 0) return ofAnotherKey(place);
+      throw new VaultError(
+        'NOT_CONVERGED',
+        `${call.where}: neither "shares" nor those in ${place} open the cluster. Keep both. Find the shares of the last rekey or restore, and prove them with rehearseShares before any restart`,
+      );
     }
     throw new VaultError(
       'NOT_CONVERGED',
@@ -134,43 +152,4 @@ function ofAnotherKey(place: string): RekeyOutcome {
     valid: 'old',
     detail: `the shares in ${place} do not open the cluster: they are from an interrupted rekey, an older one, or another cluster. Keep them, and start again with an empty key store`,
   };
-}
-
-/** The shares of an earlier rekey do not fulfil a plan that has changed since. */
-async function refuseOtherPlan(plan: RekeyPlan, { secret_shares, secret_threshold }: Scheme): Promise<void> {
-  if (secret_shares !== plan.secret_shares || secret_threshold !== plan.secret_threshold)
-    throw hasCurrentShares(plan);
-  if (await plan.keyStore?.hasOtherHolders?.())
-    throw new InvalidInputError(
-      'keyStore',
-      `${plan.keyStore?.name} has shares for other holders than those of this plan. Nothing was changed; keep it, and use an empty key store for the new ones`,
-    );
-}
-
-/** A place with the current shares is the wrong one: they would be taken for the new ones, and proven valid. */
-async function refuseCurrentShares(plan: RekeyPlan, set: readonly TakenShare[]): Promise<void> {
-  // One share is not enough to tell, because it may be mistyped. A source may be people, so it is not asked for all.
-  let left = Array.isArray(plan.shares) ? plan.shares.length : set.length;
-  for await (const share of plan.shares) {
-    if (isOfSet(share, set)) throw hasCurrentShares(plan);
-    if (--left === 0) return;
-  }
-}
-
-function isOfSet(share: KeyShare, set: readonly TakenShare[]): boolean {
-  const bytes = parsePastedShare(
-    reveal(typeof share === 'object' && 'holder' in share ? share.share : share),
-  );
-  try {
-    return belongsTo(set, { name: '', bytes });
-  } finally {
-    bytes.fill(0);
-  }
-}
-
-function hasCurrentShares({ keyStore }: RekeyPlan): InvalidInputError {
-  return new InvalidInputError(
-    'keyStore',
-    `${keyStore?.name} has the current shares; use an empty key store for the new ones, and keep this one as long as backups need it`,
-  );
 }

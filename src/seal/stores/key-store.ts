@@ -35,6 +35,8 @@ export interface KeyStore {
   saveMark?(mark: KeyMark): Promise<void>;
   /** The mark of the saved keys; `undefined` when it is unknown. */
   loadMark?(): Promise<KeyMark | undefined>;
+  /** The `shareCheck` of each saved share, from a store that only holders can open. Empty when they are unknown. */
+  loadChecks?(): Promise<readonly string[]>;
   /** Names the cluster that the keys will unseal. A store inside that cluster then refuses `prepare` and `save`. */
   excludeCluster?(clusterId: string): Promise<void>;
   /** Returns whether the keys that are there were saved for other people than those of this store. */

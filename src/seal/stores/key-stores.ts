@@ -1,9 +1,9 @@
+import { checkWaits } from '../../cluster/check-waits.ts';
 import { checkInteger } from '../../core/check-number.ts';
 import { type Clock, systemClock } from '../../core/clock.ts';
 import { InvalidInputError, VaultError, type VaultErrorOptions } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { waitAtMost } from '../../core/wait.ts';
-import { checkWait } from '../check-options.ts';
 import { compareShares } from '../marks/key-mark.ts';
 import { chooseKeys, type Found } from './choose-keys.ts';
 import { hideKeys } from './hide-keys.ts';
@@ -80,7 +80,7 @@ export function keyStores(
   );
   if (stores.length === 0) throw new InvalidInputError('stores', 'must have at least one store');
   checkInteger('atLeast', atLeast, { min: 1, max: stores.length });
-  checkWait('timeoutMs', timeoutMs);
+  checkWaits(options, 'timeoutMs');
   refuseSamePlace(stores);
   refuseOtherSchemes(stores);
 
@@ -160,12 +160,18 @@ export function keyStores(
       return keys;
     },
     async saveMark(mark) {
-      await askAgreeing(store => store.saveMark?.(mark));
+      await askAgreeing(async store => {
+        // A generation is final, and envelopes in the list may be of another one.
+        if ((await store.loadMark?.())?.generation === undefined) await store.saveMark?.(mark);
+      });
     },
     async loadMark() {
       const marks = await askAgreeing(store => store.loadMark?.());
       if (marks.some(one => marks.some(other => compareShares(one, other) === 'different'))) return undefined;
       return marks.find(mark => mark.generation !== undefined) ?? marks[0];
+    },
+    async loadChecks() {
+      return (await ask(async store => await store.loadChecks?.())).flatMap(({ value }) => value ?? []);
     },
     async excludeCluster(clusterId) {
       await ask(async store => await store.excludeCluster?.(clusterId));
@@ -200,6 +206,7 @@ function opening(store: Promise<KeyStore>, at: number): KeyStore {
     load: async () => await (await store).load(),
     saveMark: async mark => await (await store).saveMark?.(mark),
     loadMark: async () => await (await store).loadMark?.(),
+    loadChecks: async () => (await (await store).loadChecks?.()) ?? [],
     excludeCluster: async clusterId => await (await store).excludeCluster?.(clusterId),
     hasOtherHolders: async () => (await (await store).hasOtherHolders?.()) ?? false,
   };

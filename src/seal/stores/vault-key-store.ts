@@ -2,7 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
-import { type KeyMark, parseMark } from '../marks/key-mark.ts';
+import { parseMark } from '../marks/key-mark.ts';
 import { compareKeys } from './compare-keys.ts';
 import { type ClusterKeys, type KeyStore, KeysExistError } from './key-store.ts';
 import { checkClusterKeys } from './parse-cluster-keys.ts';
@@ -15,7 +15,7 @@ interface Content {
   /** For check-and-set; 0 when there never was anything. */
   readonly version: number;
   readonly keys: ClusterKeys | undefined;
-  readonly mark?: KeyMark | undefined;
+  readonly data?: Readonly<Record<string, unknown>>;
 }
 
 /**
@@ -52,7 +52,7 @@ export function vaultKeyStore(source: ClientOrSession<VaultClient>, mount: strin
     return {
       version: metadata.version,
       keys: free ? undefined : checkClusterKeys(data, name),
-      mark: parseMark(data['mark']),
+      data,
     };
   };
 
@@ -127,11 +127,11 @@ export function vaultKeyStore(source: ClientOrSession<VaultClient>, mount: strin
       return (await look()).keys;
     },
     async saveMark(mark) {
-      const { keys, version } = await look();
-      if (keys !== undefined) await kv.write(path, { ...keys, mark: parseMark(mark) }, { cas: version });
+      const { keys, data, version } = await look();
+      if (keys !== undefined) await kv.write(path, { ...data, mark: parseMark(mark) }, { cas: version });
     },
     async loadMark() {
-      return (await look()).mark;
+      return parseMark((await look()).data?.['mark']);
     },
   };
 }

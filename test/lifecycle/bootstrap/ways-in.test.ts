@@ -96,7 +96,7 @@ it('a file that has all shares of the holders in clear is named', async () => {
     load: async () => stored,
   });
   const { nextSteps } = await server().run({ ...administrator()(everything), onKeys });
-  expect(nextSteps).toEqual([expect.stringMatching(/^clearFile has every key share in clear/)]);
+  expect(nextSteps).toEqual([expect.stringMatching(/^clearFile has key shares in clear.*Do not delete it/)]);
 });
 
 it('a store that cannot save the mark is named, and the bootstrap finishes', async () => {

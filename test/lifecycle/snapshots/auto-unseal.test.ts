@@ -3,6 +3,7 @@ import { VaultClient } from '../../../src/client.ts';
 import { restoreDrill } from '../../../src/lifecycle/snapshots/restore-drill.ts';
 import { restoreSnapshot } from '../../../src/lifecycle/snapshots/restore-snapshot.ts';
 import { saveSnapshot } from '../../../src/lifecycle/snapshots/save-snapshot.ts';
+import { rehearseShares } from '../../../src/seal/shares/rehearse-shares.ts';
 import { createFakeCluster } from '../../../src/testing/index.ts';
 import { movingClock } from '../../moving-clock.ts';
 import { MemoryStore } from '../memory-store.ts';
@@ -29,11 +30,13 @@ async function backedUp(seed: number) {
   return { root, token, shares, source: () => store.read('a') };
 }
 
-it('a snapshot of another cluster with the same KMS key needs force, since it replaces the recovery shares', async () => {
-  const { source } = await backedUp(1);
+it('a new cluster with the same KMS key takes a snapshot without force, and the report names the shares', async () => {
+  const { source, token, shares } = await backedUp(1);
   const { root } = await backedUp(2);
-  await expect(restoreSnapshot(root, source)).rejects.toThrow('made under other recovery keys');
-  expect((await restoreSnapshot(root, source, { force: true })).shares?.valid).toBe('snapshot');
+  const report = await restoreSnapshot(root, source);
+  expect(report).toMatchObject({ state: 'applied', shares: { valid: 'snapshot' }, differences: ['shares'] });
+  expect(report.nextSteps[0]).toMatch(/snapshot's time .2 of 3 recovery shares.* count now/);
+  expect((await rehearseShares(root.withToken(token), shares ?? [])).proven).toHaveLength(3);
 });
 
 it('a token that may not read a snapshot restores one, and is told that the shares are unknown', async () => {
@@ -58,6 +61,7 @@ it("a drill restarts the server, and passes only with the snapshot's recovery sh
       canary: async node => (await node.auth.token.lookupSelf()).policies.includes('root'),
     });
   };
-  expect((await drill(shares)).steps.map(({ step }) => step)).toContain('restart');
+  const printed = shares?.map((share, at) => `Recovery Key ${at + 1}: ${share}`);
+  expect((await drill(printed)).steps.map(({ step }) => step)).toContain('restart');
   await expect(drill((await backedUp(2)).shares)).rejects.toMatchObject({ step: 'unseal' });
 });
