@@ -33,9 +33,9 @@ export function checkPgpKey(key: unknown, where: string, nowMs: number = Date.no
   if (typeof key !== 'string' || key === '')
     throw refusal('must be the base64 text of a binary PGP public key');
   if (key.startsWith('keybase:'))
-    throw refusal('is a Keybase name, which only the CLI looks up; give the key itself');
+    throw refusal('is a Keybase name, which only the CLI looks up; pass the key itself');
   if (key.includes('-----BEGIN'))
-    throw refusal('is armored; give the base64 of the binary key (gpg --export ID | base64 -w0)');
+    throw refusal('is armored; pass the base64 of the binary key (gpg --export ID | base64 -w0)');
   let bytes: Uint8Array;
   try {
     bytes = fromBase64(key);

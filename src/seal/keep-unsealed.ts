@@ -8,6 +8,7 @@ import { InvalidInputError, isVaultError } from '../core/errors.ts';
 import { isError } from '../core/is-error.ts';
 import { notify } from '../core/notify.ts';
 import { sleep } from '../core/wait.ts';
+import { withOptions } from '../http/with-options.ts';
 import { checkOptions } from './check-options.ts';
 import { RefusedSets } from './shares/refused-sets.ts';
 import type { ShareSource } from './shares/share-source.ts';
@@ -81,9 +82,10 @@ export interface KeepUnsealedOptions {
 export function keepUnsealed(
   nodes: Nodes,
   options: KeepUnsealedOptions,
+  more?: { readonly signal?: AbortSignal | undefined },
 ): Promise<void> & AsyncDisposable & { close(): Promise<void> } {
   const closing = new AbortController();
-  const running = keepAllUnsealed(nodes, options, closing.signal);
+  const running = keepAllUnsealed(nodes, options, more, closing.signal);
   const close = async (): Promise<void> => {
     closing.abort();
     await running;
@@ -95,9 +97,11 @@ type Nodes = ClientOrSession<VaultClient> | readonly ClientOrSession<VaultClient
 
 async function keepAllUnsealed(
   nodes: Nodes,
-  options: KeepUnsealedOptions,
+  plan: KeepUnsealedOptions,
+  more: object | undefined,
   closed: AbortSignal,
 ): Promise<void> {
+  const options = withOptions(plan, more);
   const clients = Array.isArray(nodes)
     ? nodes.map((node, at) => clientOf<VaultClient>(node, `nodes[${at}]`))
     : eachNode(clientOf(nodes as ClientOrSession<VaultClient>, 'nodes'));

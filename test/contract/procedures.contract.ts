@@ -173,7 +173,7 @@ describe('bootstrapCluster', () => {
     const error = await failureOf(bootstrapCluster(nodes, { ...basicPlan, onKeys: () => {} }));
     expect(error).toBeInstanceOf(NotConvergedError);
     expect((error as NotConvergedError).missing).toEqual([
-      `key shares: ${subject.nodes[0]?.address} is sealed. Get them from their holders or from whoever initialized it, and give them as "shares". ` +
+      `key shares: ${subject.nodes[0]?.address} is sealed. Get them from their holders or from whoever initialized it, and pass them as "shares". ` +
         'If the cluster was never used and its keys were never stored, stop this node, move its data directory aside, start it with an empty one, and run this again',
     ]);
     const tokenless = await failureOf(
@@ -327,7 +327,7 @@ describe('bootstrapCluster', () => {
     for (const node of subject.nodes) await node.start();
     const error = await failureOf(bootstrapCluster(nodes, { ...lasting, onKeys: () => {} }));
     expect(error.code).toBe('SEALED');
-    expect(error.message).toContain('give them as "shares"');
+    expect(error.message).toContain('pass them as "shares"');
     const [first, second] = nodes as [ClusterNode, ClusterNode];
     const joining = joinNode(second, { member: first.vault.withToken('s.any'), shares: keys?.keys ?? [] });
     const unjoined = await failureOf(joining);

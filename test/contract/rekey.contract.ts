@@ -101,7 +101,7 @@ describe('rekeyCluster', () => {
     expect((await rekeyCluster(root, { ...plan, shares: old })).valid).toBe('new');
     shares = store.keys?.keys ?? [];
     const unclear = await failure(rekeyCluster(root, { ...plan, shares: old.slice(0, 3) }));
-    expect(unclear.message).toMatch(/memory is not empty.* give them as "newShares"/);
+    expect(unclear.message).toMatch(/memory is not empty.* pass them as "newShares"/);
     // Shares that fail prove nothing about the store, whichever of the two they are given as.
     for (const newShares of [undefined, old])
       expect((await failure(rekeyCluster(root, { ...plan, shares: old, newShares }))).code).toBe(

@@ -86,7 +86,7 @@ export function checkPlan(plan: BootstrapPlan): void {
   if (typeof plan.onKeys !== 'function' && (plan.onKeys !== undefined || plan.keyStore === undefined)) {
     throw new InvalidInputError(
       'onKeys',
-      'must be a function that stores the keys, or give a "keyStore"; without either they would be lost',
+      'must be a function that stores the keys, or pass a "keyStore"; without either they would be lost',
     );
   }
   const sealedKeys = (plan.init.pgp_keys ?? []).length > 0;

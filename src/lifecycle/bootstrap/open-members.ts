@@ -55,7 +55,7 @@ function noShares(node: ClusterNode, code: VaultErrorCode): NotConvergedError {
   return new NotConvergedError(
     'bootstrapCluster',
     [
-      `key shares: ${addressOf(node)} is sealed. Get them from their holders or from whoever initialized it, and give them as "shares". ` +
+      `key shares: ${addressOf(node)} is sealed. Get them from their holders or from whoever initialized it, and pass them as "shares". ` +
         'If the cluster was never used and its keys were never stored, stop this node, move its data directory aside, start it with an empty one, and run this again',
     ],
     { code },

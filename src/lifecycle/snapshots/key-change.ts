@@ -16,8 +16,8 @@ export interface RestoredShares {
 /**
  * Returns which key shares will count once the server has accepted the snapshot.
  *
- * @throws {@link VaultError} `RESTORE_NOT_APPLIED` if shares or seal would change without `force`. With auto-unseal, servers
- * do not refuse other recovery shares themselves.
+ * @throws {@link VaultError} `RESTORE_NOT_APPLIED` if unseal shares or the seal would change without `force`. Other
+ * recovery shares are only reported: the KMS key still opens the data, and a new cluster always has other ones.
  */
 export function checkKeyChange(
   mark: KeyMark | undefined,
@@ -28,7 +28,8 @@ export function checkKeyChange(
   const valid = compared === 'different' ? 'snapshot' : compared;
   const shares = { valid, mark, previousMark } as const;
   if (force) return shares;
-  if (mark !== undefined && previousMark !== undefined && (valid === 'snapshot' || changesSeal(shares)))
+  const changesUnsealShares = valid === 'snapshot' && mark?.seal === 'shamir';
+  if (mark !== undefined && previousMark !== undefined && (changesUnsealShares || changesSeal(shares)))
     throw needsForce(mark, previousMark);
   // With a Shamir seal, the server accepts only what its present key opens. Generations that leave a doubt
   // overrule that: after a migration back to Shamir, servers check with the key from before the first migration.
@@ -45,9 +46,11 @@ export function shareSteps({ valid, mark, previousMark }: RestoredShares): strin
   if (valid === 'same') return [];
   const doubt = valid === 'unknown' ? ', and it is unknown whether they are the same as before' : '';
   return [
-    `the key shares of the snapshot's time${inBrackets(mark)} count now${doubt}. Prove them with rehearseShares before you restart a node that works`,
+    `the key shares of the snapshot's time${inBrackets(mark)} count now${doubt}. Prove them with rehearseShares before you restart a node that works. Tokens and logins are those of that time too`,
     ...(lacksUnsealKeyCopy(mark)
-      ? ['restart every node that stayed unsealed, one at a time, before any backup, join or root key rotation: until then it uses the unseal key from before the restore']
+      ? [
+          'restart every node that stayed unsealed, one at a time, before any backup, join or root key rotation: until then it uses the unseal key from before the restore',
+        ]
       : []),
     `keep the shares from before the restore${inBrackets(previousMark)}: backups of their time need them, and so may a node that missed the restore`,
     'if a holder has left or a share was exposed since the snapshot, that share works again: run rekeyCluster',
@@ -65,10 +68,9 @@ export function describeSeal({ seal, sealKey }: KeyMark): string {
 }
 
 function needsForce(mark: KeyMark, present: KeyMark): VaultError {
-  const keys = mark.seal === 'shamir' ? 'other unseal keys' : 'other recovery keys';
   return new VaultError(
     'RESTORE_NOT_APPLIED',
-    `restoreSnapshot: the snapshot was made under ${mark.seal === present.seal ? keys : 'another seal'} than this cluster has now; nothing was changed. ` +
+    `restoreSnapshot: the snapshot was made under ${mark.seal === present.seal ? 'other unseal keys' : 'another seal'} than this cluster has now; nothing was changed. ` +
       `It needs ${describeSeal(mark)} and ${describeMark(mark)}; the cluster has ${describeSeal(present)} and ${describeMark(present)}. ` +
       'Make sure that you have what it needs, take a backup, then set "force". Afterwards the shares of the snapshot\'s time count, also those of holders who have left',
   );

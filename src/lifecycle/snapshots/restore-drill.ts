@@ -3,7 +3,7 @@ import { checkWaits } from '../../cluster/check-waits.ts';
 import { addressOf, checkNodes } from '../../cluster/cluster-node.ts';
 import { findLeader, leaderWentAway } from '../../cluster/find-leader.ts';
 import { systemClock } from '../../core/clock.ts';
-import { isVaultError, VaultError } from '../../core/errors.ts';
+import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { pollUntil } from '../../core/poll.ts';
 import type { Secret } from '../../core/secret.ts';
@@ -64,7 +64,12 @@ class Drill {
 
   async run(): Promise<RestoreDrillReport> {
     await this.#step('verify', () => this.#verify());
-    const servers = await this.#step('start', async () => await this.#plan.start());
+    const servers = await this.#step('start', async () => {
+      const started = await this.#plan.start();
+      if (typeof started?.stop !== 'function')
+        throw new InvalidInputError('start', 'must return { nodes, stop }');
+      return started;
+    });
     try {
       const snapshot = await this.#bringUp(servers.nodes);
       const recoveryMs = this.#steps.reduce((sum, { ms }) => sum + ms, 0);

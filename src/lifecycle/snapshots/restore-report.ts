@@ -63,15 +63,16 @@ export function notApplied(
   uploadedTo: string,
   { leader }: ApplyView,
 ): VaultError {
-  const change = leader?.address === uploadedTo ? '' : ` and went away, and ${leader?.address} leads now`;
+  const change =
+    leader?.address === uploadedTo ? '' : ` and became unreachable, and ${leader?.address} leads now`;
   const problem = {
     sealed:
       `${uploadedTo} sealed itself while it applied the snapshot; restart it and unseal it with the keys of the snapshot's time. ` +
       'If it has the data from before then, run this again',
-    lost: `${uploadedTo} took the snapshot and went away before the others had it. ${leader?.address} leads now, with the data from before; run this again`,
+    lost: `${uploadedTo} took the snapshot and became unreachable before the others had it. ${leader?.address} leads now, with the data from before; run this again`,
     unknown:
       `${uploadedTo} took the snapshot${change}. Whether it has the snapshot cannot be told, ` +
-      'since this token may not write to its cubbyhole: look at the data, or give a "probe"',
+      'since this token may not write to its cubbyhole: check the data, or pass a "probe"',
   }[outcome];
   return new VaultError('RESTORE_NOT_APPLIED', `${where}: ${problem}`);
 }

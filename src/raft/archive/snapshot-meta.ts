@@ -56,7 +56,7 @@ function metaOf(json: unknown): SnapshotMeta {
   };
   const version = count('Version');
   if (version > 1) throw new MetaError(`Version ${version} is newer than what can be read here (1)`);
-  if (typeof fields.ID !== 'string') throw new MetaError('ID is not a text');
+  if (typeof fields.ID !== 'string') throw new MetaError('ID is not a string');
   const servers = fieldsOf(fields.Configuration, 'Configuration').Servers ?? [];
   if (!Array.isArray(servers)) throw new MetaError('Configuration.Servers is not a list');
   return {

@@ -132,7 +132,7 @@ export async function judgeByOldShares(
     }
     throw new VaultError(
       'NOT_CONVERGED',
-      `${call.where}: ${place} is not empty, and "shares" were not proven to open the cluster. Keep both. If an earlier run stored new shares there, let all their holders open them, and give them as "newShares". Otherwise check "shares", and use an empty key store`,
+      `${call.where}: ${place} is not empty, and "shares" were not proven to open the cluster. Keep both. If an earlier run stored new shares there, let all their holders open them, and pass them as "newShares". Otherwise check "shares", and use an empty key store`,
     );
   } finally {
     await old.close();

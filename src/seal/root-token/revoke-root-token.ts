@@ -1,6 +1,7 @@
 import type { VaultClient } from '../../client.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
+import { withOptions } from '../../http/with-options.ts';
 import { checkOptions } from '../check-options.ts';
 import { revokeSurely } from './with-root-token.ts';
 
@@ -26,8 +27,10 @@ export interface RevokeRootTokenOptions {
  */
 export async function revokeRootToken(
   source: ClientOrSession<VaultClient>,
-  options: Omit<RevokeRootTokenOptions, 'successor'> & { readonly successor: ClientOrSession<VaultClient> },
+  plan: Omit<RevokeRootTokenOptions, 'successor'> & { readonly successor: ClientOrSession<VaultClient> },
+  more?: { readonly signal?: AbortSignal | undefined },
 ): Promise<void> {
+  const options = withOptions(plan, more);
   const root = clientOf(source, 'root');
   checkOptions(options);
   const { signal } = options;

@@ -1,6 +1,8 @@
 import { VaultError } from '../../core/errors.ts';
+import { parseShare } from '../../shamir/share-text.ts';
 import { compareKeys } from './compare-keys.ts';
-import type { ClusterKeys } from './key-store.ts';
+import type { ClusterKeys, KeyStore } from './key-store.ts';
+import { shareCheck } from './share-check.ts';
 import { type KeyStoreProblem, listProblems } from './store-problem.ts';
 
 export interface Found {
@@ -34,4 +36,13 @@ export function chooseKeys(
   }
   const token = best.find(({ keys }) => keys.root_token !== undefined)?.keys.root_token;
   return { keys: { ...first.keys, ...(token !== undefined && { root_token: token }) }, others };
+}
+
+/** Returns whether the check codes of a store show that it does not have these keys. */
+export async function hasOtherEnvelopes(store: KeyStore, keys: ClusterKeys): Promise<boolean> {
+  const share = keys.keys?.[0] ?? keys.recovery_keys?.[0];
+  const checks = await store.loadChecks?.();
+  if (share === undefined || !checks?.length) return false;
+  const bytes = parseShare(share);
+  return !checks.includes(await shareCheck(bytes).finally(() => bytes.fill(0)));
 }

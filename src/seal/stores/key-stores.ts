@@ -5,7 +5,7 @@ import { InvalidInputError, VaultError, type VaultErrorOptions } from '../../cor
 import { notify } from '../../core/notify.ts';
 import { waitAtMost } from '../../core/wait.ts';
 import { compareShares } from '../marks/key-mark.ts';
-import { chooseKeys, type Found } from './choose-keys.ts';
+import { chooseKeys, type Found, hasOtherEnvelopes } from './choose-keys.ts';
 import { hideKeys } from './hide-keys.ts';
 import { type ClusterKeys, type KeyStore, KeysExistError } from './key-store.ts';
 import { type KeyStoreProblem, listProblems } from './store-problem.ts';
@@ -91,11 +91,13 @@ export function keyStores(
   };
 
   /** Asks the stores that have the keys which `load` returns, or cannot be read. An outvoted store has another mark. */
-  const askAgreeing = async <Value>(work: (store: KeyStore) => Promise<Value> | undefined) => {
+  const askAgreeing = async <Value>(
+    work: (store: KeyStore, keys: ClusterKeys) => Promise<Value> | undefined,
+  ) => {
     const found = foundIn(await ask(store => store.load()));
     const { keys, others } = found.length > 0 ? chooseKeys(found, atLeast) : { keys: {}, others: [] };
     const answers = await ask(async store =>
-      others.some(other => other.store === store.name) ? undefined : await work(store),
+      others.some(other => other.store === store.name) ? undefined : await work(store, keys),
     );
     report(problemsOf(answers, keys));
     return answers.flatMap(({ value }) => value ?? []);
@@ -160,9 +162,9 @@ export function keyStores(
       return keys;
     },
     async saveMark(mark) {
-      await askAgreeing(async store => {
-        // A generation is final, and envelopes in the list may be of another one.
-        if ((await store.loadMark?.())?.generation === undefined) await store.saveMark?.(mark);
+      await askAgreeing(async (store, keys) => {
+        const isMarked = (await store.loadMark?.())?.generation !== undefined;
+        if (!isMarked && !(await hasOtherEnvelopes(store, keys))) await store.saveMark?.(mark);
       });
     },
     async loadMark() {

@@ -65,3 +65,8 @@ it("a drill restarts the server, and passes only with the snapshot's recovery sh
   expect((await drill(printed)).steps.map(({ step }) => step)).toContain('restart');
   await expect(drill((await backedUp(2)).shares)).rejects.toMatchObject({ step: 'unseal' });
 });
+
+it('a drill says what "start" must return', async () => {
+  const { source } = await backedUp(1);
+  await expect(restoreDrill({ source, start: async () => {} } as never)).rejects.toThrow('{ nodes, stop }');
+});

@@ -429,7 +429,7 @@ describe('a restore whose leader goes away right after it', () => {
       };
     const error = await failure(restored('dead', 'the others', {}, markless));
     expect(error.code).toBe('RESTORE_NOT_APPLIED');
-    expect(error.message).toContain('look at the data, or give a "probe"');
+    expect(error.message).toContain('check the data, or pass a "probe"');
     const probed: string[] = [];
     const probe = async (node: VaultClient) => probed.push(node.nodes[0] as string) > 0;
     expect(await restored('dead', 'the others', { probe }, markless)).toMatchObject({ state: 'applied' });

@@ -79,8 +79,11 @@ it('does not mark envelopes of which nothing is known', async () => {
 it('keeps the mark of old envelopes that are listed beside the current key file', async () => {
   const { file, envelopes, rekey } = site();
   const { made: shares, mark } = await rekey(envelopes('old'));
-  await rekey(await file('current'), { shares });
-  await rekey(keyStores([file('current'), envelopes('old')]), { shares });
+  await failure(rekey(envelopes('cancelled'), { shares, newShares: [] }));
+  const current = await rekey(keyStores([file('current'), envelopes('new')]), { shares });
+  await rekey(keyStores([file('current'), envelopes('old'), envelopes('cancelled')]), { shares });
+  expect(await envelopes('new').loadMark?.()).toEqual(current.mark);
+  expect((await envelopes('cancelled').loadMark?.())?.generation).toBeUndefined();
   expect(await envelopes('old').loadMark?.()).toEqual(mark);
 });
 
