@@ -1,3 +1,4 @@
+import type { VaultError } from '../core/errors.ts';
 import type { ResponseError } from './error-from-response.ts';
 import type { Repeat } from './route.ts';
 
@@ -59,9 +60,9 @@ export interface Call {
   readonly repeat?: Repeat | undefined;
   /**
    * Is called when an answer was lost. Return the body of that answer if the request was carried out, or `undefined`
-   * to send it again.
+   * to send it again. If it throws, the request ends with `failure`.
    */
-  readonly findLost?: (() => Promise<unknown>) | undefined;
+  readonly findLost?: ((failure?: VaultError) => Promise<unknown>) | undefined;
   /** If false, the request is retried only on another node, without waiting. */
   readonly retryWaits?: boolean | undefined;
   /** Fields that a successful answer must have, for example `data.keys`. */

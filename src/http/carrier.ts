@@ -4,7 +4,7 @@ import { notify } from '../core/notify.ts';
 import { sleep } from '../core/wait.ts';
 import type { Call, HttpEvent, Reply, TokenAuthority } from './call.ts';
 import { Consistency, type Reads, type Way } from './consistency.ts';
-import type { ResponseError } from './error-from-response.ts';
+import { errorFromResponse, type ResponseError } from './error-from-response.ts';
 import { calledOffUnsent, failureFromTransport, RequestFailedError } from './failures.ts';
 import { asksToWrap, checkNamespace, mergeHeaders } from './headers.ts';
 import { failsNode, leaderOutOfReach, notPassedOn } from './node-failures.ts';
@@ -162,7 +162,8 @@ export class Carrier {
     const patient = ofCluster && (this.#reached || retry.beforeContact === true);
     const [nodes, waits] = [outgoing.origins.length, call.retryWaits !== false];
     const mayBeBalancer = this.#mayBeBalancer(outgoing);
-    return new Tries({ retry, repeat, nodes, patient, mayBeBalancer, waits, clock, random });
+    const writes = changes(outgoing.method);
+    return new Tries({ retry, repeat, writes, nodes, patient, mayBeBalancer, waits, clock, random });
   }
 
   #delayAfter(tries: Tries, error: FailedTry, attempt: number, lost: boolean): number {
@@ -219,10 +220,10 @@ export class Carrier {
         carried = false;
         this.#reached = true;
         if (response.status < 300 || !isRedirect(response.status)) {
-          return this.#conclude(call, { response, text, exchange, outgoing, token }, way, startedMs);
+          return this.#conclude(call, { response, text, exchange, outgoing, headers }, way, startedMs);
         }
         if (way?.search !== undefined) this.#selector.activeNodeLeft();
-        ofStandby = way?.headers !== undefined || (response.status === 307 && this.#mayBeBalancer(outgoing));
+        ofStandby = response.status === 307 && (way?.headers !== undefined || this.#mayBeBalancer(outgoing));
         place = this.#redirected(call, response, place, hops);
       } catch (thrown) {
         const failure = carried ? failureFromTransport(thrown, { ...exchange, signal: call.signal }) : thrown;
@@ -290,9 +291,20 @@ export class Carrier {
   async #askNode(route: string, origin: string): Promise<unknown> {
     const options = { ...this.options, onEvent: undefined };
     const timeoutMs = Math.min(longestAskMs, options.timeoutMs);
-    const accept = route === 'GET /sys/health' ? isStandbyStatus : undefined;
+    const accept = route === 'GET /sys/health' ? isStateOfNode : undefined;
     const call = { route, origins: [origin], repeat: 'never', timeoutMs, accept } as const;
-    return (await new Carrier(options).carry(call)).body;
+    const { status, body } = await new Carrier(options).carry(call);
+    if (status < 300 || 'version' in Object(body)) return body;
+    // Rate limits and gateways use the same statuses.
+    throw errorFromResponse({
+      route,
+      node: origin,
+      attempts: 1,
+      status,
+      errors: [],
+      warnings: [],
+      requestId: undefined,
+    });
   }
 
   /** Returns the time if there is an observer, and 0 otherwise. */
@@ -311,15 +323,15 @@ export class Carrier {
   }
 }
 
-/** The statuses of `sys/health` for the kinds of standby. */
-function isStandbyStatus(status: number): boolean {
-  return status === 429 || (status >= 472 && status <= 474);
+/** The statuses of `sys/health` for a sealed node and the kinds of standby. */
+function isStateOfNode(status: number): boolean {
+  return status === 429 || status === 503 || (status >= 472 && status <= 474);
 }
 
 /** Returns the lost answer of a request that was carried out. Throws the failure if that cannot be found out. */
 async function findLost(call: Call, failure: VaultError): Promise<unknown> {
   try {
-    return await call.findLost?.();
+    return await call.findLost?.(failure);
   } catch {
     throw failure;
   }

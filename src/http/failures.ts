@@ -74,6 +74,7 @@ export function failureFromTransport(error: unknown, where: Where): VaultError {
 }
 
 function adviceOn(why: string, trust: boolean, unsent: boolean): string {
+  if (why === 'ERR_NOCK_NO_MATCH') return 'no mock matches this request';
   if (!trust) {
     return unsent
       ? 'nothing was sent; check that the server is running and the address is right'

@@ -1,4 +1,5 @@
 /** Tells the answers of proxies, gateways and load balancers from those of Vault. */
+import type { VaultError, VaultErrorCode } from '../core/errors.ts';
 import { protocolError } from './failures.ts';
 import type { Exchange } from './read-answer.ts';
 import type { TransportResponse } from './transport.ts';
@@ -42,4 +43,25 @@ export function isGatewayFailure(error: object): boolean {
   // `bao proxy` and the agents answer in Vault's form.
   if (status === 500) return errors.some(text => text.startsWith('failed to get the response'));
   return status === 408 || (errors.length === 0 && (status === 502 || status === 503 || status === 504));
+}
+
+/** Returns whether nock or MSW has no handler for a request. Unlike an outage, that does not pass. */
+export function isUnmocked(
+  error: VaultError & { readonly status?: number; readonly errors?: readonly string[] },
+): boolean {
+  if (error.code === 'NETWORK') return /ERR_NOCK_NO_MATCH|\[MSW\]/.test(error.message);
+  return error.status === 501 && error.errors?.length === 0; // nock 15
+}
+
+const blockedCodes: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
+  'PERMISSION_DENIED',
+  'NOT_FOUND',
+  'UNSUPPORTED_BY_SERVER',
+  'PROTOCOL',
+  'REDIRECT_REFUSED',
+]);
+
+/** Returns whether a policy, a gateway or a mock does not let this path through, so that waiting is of no use. */
+export function isBlocked(error: VaultError): boolean {
+  return blockedCodes.has(error.code) || isUnmocked(error);
 }

@@ -1,21 +1,24 @@
 import { RequestFailedError } from './failures.ts';
 import type { NodeQuestions } from './node-questions.ts';
+import type { Outgoing } from './outgoing.ts';
 import type { Exchange } from './read-answer.ts';
+import { changes } from './route.ts';
 
 /**
  * Refuses requests to a namespace if the server has none. The community edition of Vault ignores the namespace header
  * and would use the root namespace instead.
  */
 export class NamespaceCheck {
-  /** True once there is nothing more to find out. */
+  /** True once it is known that the cluster has namespaces. */
   passed = false;
 
   /**
-   * If no node answers, this attempt goes ahead, and the next one asks again.
+   * While no node answers, a read goes ahead. A change does not: it could overwrite a secret of the root namespace.
    *
-   * @throws {@link RequestFailedError} `UNSUPPORTED_BY_SERVER` when the cluster has no namespaces. Nothing was sent.
+   * @throws {@link RequestFailedError} `UNSUPPORTED_BY_SERVER` when the cluster has no namespaces, or why a change
+   *   must wait. Nothing was sent.
    */
-  async check(questions: NodeQuestions, origins: readonly string[], exchange: Exchange): Promise<void> {
+  async check(questions: NodeQuestions, { origins, method }: Outgoing, exchange: Exchange): Promise<void> {
     const first = await questions.facts(exchange.node);
     // The first node too: behind a load balancer, the next connection leads to another.
     const answers =
@@ -30,6 +33,12 @@ export class NamespaceCheck {
         retryable: false,
       });
     }
-    this.passed ||= answers.some(facts => facts !== 'unanswered');
+    this.passed ||= answers.some(facts => typeof facts === 'object');
+    const cause = questions.whyNoFacts;
+    if (cause !== undefined && changes(method) && answers.every(facts => facts === 'unanswered')) {
+      const message = `${exchange.route}: nothing was sent, since no node said whether it has namespaces: ${cause.message}`;
+      const { code, retryable } = cause;
+      throw new RequestFailedError(code, message, { ...exchange, unsent: true, retryable, cause });
+    }
   }
 }

@@ -1,4 +1,5 @@
-import { isVaultError } from '../core/errors.ts';
+import { isVaultError, type VaultError } from '../core/errors.ts';
+import { isBlocked } from './intermediary.ts';
 
 type Route = 'GET /sys/leader' | 'GET /sys/health';
 
@@ -17,6 +18,7 @@ export interface NodeFacts {
 }
 
 interface HealthBody {
+  readonly sealed?: boolean;
   readonly version?: string;
   readonly cluster_id?: string;
   /** Only Vault sends it. */
@@ -59,6 +61,11 @@ export class NodeQuestions {
     return facts;
   }
 
+  /** Why {@link facts} was last `unanswered`. */
+  get whyNoFacts(): VaultError | undefined {
+    return this.#health.lastFailure;
+  }
+
   /** Returns true if the node is known to obey an index. Sends nothing. */
   obeysIndex(origin: string): boolean {
     return this.#obeying.has(origin);
@@ -78,12 +85,9 @@ export class NodeQuestions {
 
   async #askFacts(origin: string): Promise<NodeFacts | NoAnswer> {
     const health = await this.#health.ask(origin);
-    // A rate limit has the status of a standby.
-    if (health === 'unanswered' || (health !== 'blocked' && 'errors' in health)) {
-      this.#facts.delete(origin);
-      return 'unanswered';
-    }
-    if (health === 'blocked') return health;
+    // A sealed node does not name its cluster.
+    if (health === 'unanswered' || (health !== 'blocked' && health.sealed)) this.#facts.delete(origin);
+    if (typeof health === 'string') return health;
     const facts = factsOf(health);
     if (facts.obeysIndex) this.#obeying.add(origin);
     return facts;
@@ -105,6 +109,7 @@ class Question<Body extends object> {
   readonly #inBackground = new Set<string>();
   #state: 'usual' | 'timed-out' | 'dropped' = 'usual';
   #answers = 0;
+  lastFailure: VaultError | undefined;
 
   constructor(send: (origin: string) => Promise<unknown>) {
     this.#send = send;
@@ -135,9 +140,9 @@ class Question<Body extends object> {
       // If another node answered meanwhile, this node hangs, and not the path.
       if (error.code === 'TIMEOUT' && this.#state === 'usual' && this.#answers === answersBefore)
         this.#state = 'timed-out';
-      return blockedCodes.has(error.code) ? 'blocked' : 'unanswered';
+      if (isBlocked(error) || error.code === 'INVALID_REQUEST') return 'blocked';
+      this.lastFailure = error;
+      return 'unanswered';
     }
   }
 }
-
-const blockedCodes: ReadonlySet<string> = new Set(['PROTOCOL', 'PERMISSION_DENIED', 'NOT_FOUND']);

@@ -53,7 +53,7 @@ export class NodeSelector {
     const { route, node } = exchange;
     const questions = this.#questions;
     if (this.#mustCheckNamespace(outgoing)) {
-      await waitFor(this.#namespaces.check(questions, outgoing.origins, exchange), { signal, where: route });
+      await waitFor(this.#namespaces.check(questions, outgoing, exchange), { signal, where: route });
     }
     if (!this.#mustFindNode(reads)) return undefined;
     const way = this.#consistency.way(node, { ...exchange, origins: outgoing.origins, reads, questions });
@@ -76,6 +76,8 @@ export class NodeSelector {
     error: VaultError & { readonly unsent?: boolean },
     node: string,
   ): void {
+    // A gateway that refuses this too may have refused the questions only for a moment.
+    if (error.code === 'PROTOCOL' || error.code === 'REDIRECT_REFUSED') this.#questions.forget(node);
     if (changes(method) && !ofNode && error.unsent !== true && unclear.has(error.code)) {
       this.#consistency.unsure(node);
     }

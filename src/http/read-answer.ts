@@ -26,8 +26,8 @@ export interface Answer {
   readonly text: string | undefined;
   readonly exchange: Exchange;
   readonly outgoing: Outgoing;
-  /** The token that the request was sent with. */
-  readonly token: string | undefined;
+  /** The headers that the request was sent with. */
+  readonly headers: Readonly<Record<string, string>>;
 }
 
 /** What an answer means to the caller: a reply or an error. */
@@ -39,16 +39,19 @@ export interface Outcome {
 
 /** Returns the reply in an answer, or the error that it stands for. Throws when the answer is not Vault's. */
 export function readAnswer(call: Call, answer: Answer, clock: Clock): Outcome {
-  const { response, text, exchange, outgoing, token } = answer;
+  const { response, text, exchange, outgoing, headers } = answer;
   const { status } = response;
   const good = status >= 200 && status < 300;
-  // 503 is a state to a health check, but not if it comes with the page of a proxy.
+  // 429 and 503 are states to a health check, but not if they come with the page of a proxy.
   const isProxyPage =
-    !good && isGatewayFailure({ status }) && Boolean(text) && parseObject(text ?? '') === undefined;
+    !good &&
+    (status === 429 || isGatewayFailure({ status })) &&
+    Boolean(text) &&
+    parseObject(text ?? '') === undefined;
   const accepted = good || (!isProxyPage && call.accept?.(status) === true);
   const body = text === undefined ? undefined : readBody(text, response, accepted, exchange);
   const said = stringsOf(body, 'warnings');
-  const warnings = said.length === 0 ? said : redact(said, token, call.body);
+  const warnings = said.length === 0 ? said : redact(said, headers, call.body);
   const held = good && isWrapped(body) ? heldBack(body, outgoing, outgoing.headers) : undefined;
   if (held !== undefined) {
     return { body, warnings, result: new ApprovalPendingError(exchange, held, warnings) };
@@ -65,7 +68,7 @@ export function readAnswer(call: Call, answer: Answer, clock: Clock): Outcome {
   const fields = {
     ...exchange,
     status,
-    errors: redact(spoken, token, call.body),
+    errors: redact(spoken, headers, call.body),
     warnings,
     requestId: stringOf(body, 'request_id'),
     retryAfterMs: parseRetryAfter(response.header('retry-after'), clock.nowMs()),

@@ -15,14 +15,21 @@ const secretKeys = new Set([
   'root_token_pgp_key',
 ]);
 
+const secretHeaders = /token|auth|key|secret|cookie|jwt|mfa/i;
+
 /**
  * Removes the secrets that we sent from the server's messages. Some servers repeat a rejected value (`expected type
  * 'string', got ..., value: '...'`).
  */
-export function redact(texts: readonly string[], token: string | undefined, body: unknown): string[] {
+export function redact(
+  texts: readonly string[],
+  headers: Readonly<Record<string, string>>,
+  body: unknown,
+): string[] {
   if (texts.length === 0) return [];
   const secrets = new Set<string>();
-  if (token !== undefined) secrets.add(token);
+  for (const [name, value] of Object.entries(headers))
+    collect(value.replace(/^(?:Bearer|Basic) +/i, ''), secretHeaders.test(name), secrets);
   collect(body, false, secrets);
   // Longer secrets first: one secret can be a part of another.
   const longestFirst = [...secrets].sort((a, b) => b.length - a.length);

@@ -20,8 +20,8 @@ export function isRedirect(status: number): boolean {
 }
 
 /**
- * Returns where a redirect leads. Throws if that is not a known node, which would get the token, or if it leads from
- * https to http.
+ * Returns where a redirect leads. Throws if that is not the API of a known node, since it would get the token, or if it
+ * leads from https to http.
  */
 export function followRedirect(
   route: string,
@@ -54,6 +54,12 @@ export function followRedirect(
     throw new RedirectRefusedError(
       `${route}: ${from.origin} redirects to ${to.origin}, which is not among the nodes of this client; ` +
         `add it to "nodes" if it belongs to the cluster. Nothing was sent there`,
+    );
+  }
+  if (!to.pathname.includes('/v1/')) {
+    throw new RedirectRefusedError(
+      `${route}: ${from.origin} redirects to a page outside the API; if a gateway needs credentials, ` +
+        'pass them as "headers" of the client. Nothing was sent there',
     );
   }
   return target;

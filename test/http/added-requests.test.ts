@@ -15,10 +15,10 @@ const handlers: Readonly<Record<string, ScriptedAnswer>> = {
 };
 
 /** A client of mocks that know only the program's own paths. */
-function mocked(otherwise: () => ScriptedAnswer | Error | Promise<never>) {
+function mocked(otherwise: () => ScriptedAnswer | Error | Promise<never>, namespace = '') {
   const transport = scriptedTransport(({ method, path }) => handlers[`${method} ${path}`] ?? otherwise());
   const clock = manualClock();
-  const vault = new VaultClient({ address, nodes: [other], namespace: 'team', transport, clock });
+  const vault = new VaultClient({ address, nodes: [other], namespace, transport, clock });
   return { vault, clock, sent: transport.sent };
 }
 
@@ -57,7 +57,10 @@ test('questions that have timed out are not waited for again', async () => {
 });
 
 test('derived clients share the version of a mount within one namespace', async () => {
-  const { vault, sent } = mocked(() => ({ body: { data: { type: 'kv', options: { version: '2' } } } }));
+  const { vault, sent } = mocked(
+    () => ({ body: { data: { type: 'kv', options: { version: '2' } } } }),
+    'team',
+  );
   for (const client of [
     vault,
     vault.withToken('a'),
@@ -111,4 +114,27 @@ test('a KV write leaves the seeded ids of the fake as they were released', async
   await vault.auth.token.create({});
   await vault.kv('secret').write('a', {});
   expect((await vault.auth.token.create({})).accessor).toMatch(/7mc36J$/);
+});
+
+describe.each([
+  ['nock 13 and 14', networkError('ERR_NOCK_NO_MATCH')],
+  ['nock 15', { status: 501 }],
+  ['MSW', new Error('[MSW] Cannot bypass a request')],
+])('without a handler in %s', (_, unhandled) => {
+  test('vault.secrets writes to version 2, also in a namespace', async () => {
+    const { vault, sent } = mocked(() => unhandled, 'team');
+    await vault.secrets('secret').write('app', {});
+    expect(sent.at(-1)).toMatchObject({ method: 'POST', path: '/v1/secret/data/app' });
+  });
+
+  test('one mocked "sealed" is enough for SEALED', async () => {
+    const transport = scriptedTransport(
+      { status: 204 },
+      { status: 503, body: { errors: ['Vault is sealed'] } },
+      unhandled,
+    );
+    const vault = new VaultClient({ address, transport, clock: manualClock() });
+    await vault.write('kv/a');
+    await expect(vault.read('kv/a')).rejects.toMatchObject({ code: 'SEALED' });
+  });
 });

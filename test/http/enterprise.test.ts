@@ -13,7 +13,10 @@ function enterprise({ allowsForwarding = false } = {}) {
   const transport = scriptedTransport(({ origin, method, path, headers }) => {
     const performance_standby = origin === standby;
     if (path === '/v1/sys/health')
-      return { status: performance_standby ? 473 : 200, body: { performance_standby, enterprise: true } };
+      return {
+        status: performance_standby ? 473 : 200,
+        body: { performance_standby, version: '1.21.0+ent', enterprise: true },
+      };
     if (path === '/v1/sys/leader')
       return { body: { ha_enabled: true, is_self: origin === active, performance_standby } };
     const forwards = 'X-Vault-Forward' in headers;

@@ -2,7 +2,7 @@ import { inspect } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { Secret, VaultClient, type VaultClientOptions } from '../../src/index.ts';
 import { manualClock } from './manual-clock.ts';
-import { type Step, scriptedTransport } from './scripted-transport.ts';
+import { networkError, type Step, scriptedTransport } from './scripted-transport.ts';
 
 const [one, two] = ['http://node1:8200', 'http://node2:8200'];
 const secret = { body: { data: { data: { colour: 'blue' }, metadata: { version: 1 } } } };
@@ -120,6 +120,13 @@ describe('the headers of a client', () => {
     expect(inspect(vault, { showHidden: true, depth: 9 })).not.toContain('CANARY');
   });
 
+  test('are not shown when a gateway repeats its credentials', async () => {
+    const { get } = open([{ status: 401, body: { errors: ['bad: CANARY-1, CANARY-2 of billing'] } }], {
+      headers: { Authorization: 'Bearer CANARY-1', 'X-Api-Key': 'CANARY-2', 'X-Team': 'billing' },
+    });
+    await expect(get()).rejects.toThrow('bad: [not shown], [not shown] of billing');
+  });
+
   test.each([
     { 'x-vault-token': 'a' },
     { 'X-Vault-Wrap-TTL': '5m' },
@@ -130,4 +137,21 @@ describe('the headers of a client', () => {
   ])('cannot be %o', headers => {
     expect(() => open([], { headers: headers as never })).toThrow(/^headers/);
   });
+});
+
+test.each([302, 307])(
+  "a gateway's %i to its login page gets neither the token nor the data",
+  async status => {
+    const { vault, sent } = open([
+      { status, headers: { location: '/login?next=/v1/kv/a' } },
+      { status: 200 },
+    ]);
+    await expect(vault.kv1('kv').write('a', {})).rejects.toMatchObject({ code: 'REDIRECT_REFUSED' });
+    expect(sent).toHaveLength(1);
+  },
+);
+
+test('a write that may have arrived is not called unsent because its last attempt was', async () => {
+  const { vault } = open([{ status: 502 }, networkError('ECONNREFUSED', 'connect')]);
+  await expect(vault.kv1('kv').write('a', {})).rejects.toMatchObject({ status: 502, unsent: false });
 });

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { VaultClient } from '../../src/client.ts';
+import { TransportTimeout } from '../../src/http/transport.ts';
 import { manualClock } from './manual-clock.ts';
 import { networkError, type ScriptedAnswer, scriptedTransport } from './scripted-transport.ts';
 
@@ -48,17 +49,51 @@ test.each([
   expect(paths()).toEqual(['/sys/health', '/kv/a', '/kv/a']);
 });
 
-test('a question without an answer fails no request, and is asked again before the next', async () => {
-  const broken = networkError('ECONNRESET');
-  const transport = scriptedTransport(
-    broken,
-    { status: 502, body: '<html>' },
-    { status: 204 },
-    { body: community },
-  );
-  const kv = new VaultClient({ address: 'http://node1:8200', transport, namespace: 'team' }).kv1('kv');
-  await kv.write('a', {});
+function inNamespace(...steps: readonly (ScriptedAnswer | Error)[]) {
+  const transport = scriptedTransport(...steps);
+  const vault = new VaultClient({
+    address: 'http://node1:8200',
+    transport,
+    namespace: 'team',
+    clock: manualClock(),
+  });
+  return { kv: vault.kv1('kv'), methods: () => transport.sent.map(({ method }) => method) };
+}
+
+test.each([
+  ['a broken connection', networkError('ECONNRESET')],
+  ['a timeout', new TransportTimeout(2000)],
+  ["a proxy's page", { status: 502, body: '<html>' }],
+  ["a gateway's JSON", { status: 503, body: { message: 'no upstream' } }],
+  ["a proxy's rate limit", { status: 429, body: '<html>' }],
+  ["a gateway's rate limit", { status: 429, body: { message: 'slow down' } }],
+  ["Vault's rate limit", { status: 429, body: { errors: ['rate limit quota exceeded'] } }],
+])('after %s in place of the answer, a write waits for it, and a read does not', async (_, outage) => {
+  const without = inNamespace(outage, outage, { body: community });
+  await expect(without.kv.write('a', {})).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_SERVER' });
+  expect(without.methods()).not.toContain('POST');
+
+  const openBao = inNamespace(outage, outage, { body: { version: '2.7.2' } }, { status: 204 });
+  await openBao.kv.write('a', {});
+  expect(openBao.methods()).toEqual(['GET', 'GET', 'GET', 'POST']);
+
+  const lasting = open(outage).team.kv1('kv');
+  expect(await lasting.read('a')).toEqual({});
+  await expect(lasting.delete('a')).rejects.toMatchObject({ unsent: true, retryable: true });
+});
+
+test('a gateway that had no route at all is asked again', async () => {
+  const { kv } = inNamespace({ status: 404 }, { status: 404 }, { body: community });
+  await expect(kv.read('a')).rejects.toMatchObject({ code: 'PROTOCOL' });
   await expect(kv.write('a', {})).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_SERVER' });
+});
+
+test('a write to a sealed node fails as it does without a namespace', async () => {
+  const { kv } = inNamespace(
+    { status: 503, body: { version: '2.7.2', sealed: true } },
+    { status: 503, body: { errors: ['Vault is sealed'] } },
+  );
+  await expect(kv.write('a', {})).rejects.toMatchObject({ code: 'SEALED', attempts: 1 });
 });
 
 test('the other nodes are asked when the first does not answer', async () => {

@@ -225,6 +225,15 @@ test('headers go with every request', async () => {
   expect(await vault.sys.sealStatus()).toEqual({ sealed: true });
 });
 
+test("a client's header replaces that of the environment in any letter case", async () => {
+  const { origin } = await loopback(({ headersDistinct }, response) =>
+    response.end(JSON.stringify(headersDistinct)),
+  );
+  const options = fromEnv({ VAULT_ADDR: origin, VAULT_HEADERS: '{"authorization":"old"}' });
+  const vault = new VaultClient({ ...options, headers: { Authorization: 'new' } });
+  expect((await vault.send({ route: 'GET /kv/a' })).body).toMatchObject({ authorization: ['new'] });
+});
+
 test('without an argument the process is asked', () => {
   for (const name of Object.keys(process.env)) if (/^(?:VAULT|BAO)_/.test(name)) vi.stubEnv(name, undefined);
   expect(() => fromEnv()).toThrow('BAO_ADDR or VAULT_ADDR');

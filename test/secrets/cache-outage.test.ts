@@ -53,6 +53,22 @@ describe('a read with a fallback', () => {
     ]);
   });
 
+  it('gets it while a gateway redirects to a page of its own', async () => {
+    const { kv } = await inOutage({ status: 302, headers: { location: 'http://status.example' } });
+    expect((await kv.get('app', grey)).from).toBe('fallback');
+  });
+
+  it('gets the secret while only an old request for another one hangs', async () => {
+    const { clock, server, kv } = await inOutage(new Promise<never>(() => {}));
+    await Promise.all([kv.get('app', grey), clock.advance(2000)]);
+    server.answer = secret;
+    await kv.get('second');
+    expect([(await kv.get('app', grey)).from, (await kv.get('third', grey)).from]).toEqual([
+      'fallback',
+      'server',
+    ]);
+  });
+
   it('that fails goes on waiting for the server', async () => {
     const { clock, server, kv } = await inOutage(refused);
     const read = kv.get('app', { fallback: () => Promise.reject(new Error('no file')) });

@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { VaultClient } from '../../src/client.ts';
+import { TransportTimeout } from '../../src/http/transport.ts';
 import { createFakeVault } from '../../src/testing/index.ts';
+import { scriptedTransport } from '../http/scripted-transport.ts';
 
 const setUp = (retry?: { attempts: number }) => {
   const fake = createFakeVault({ seed: 7 });
@@ -92,5 +94,47 @@ describe('a KV write whose answer is lost', () => {
     other.loseAnswer('POST');
     const writing = other.vault.withToken(client_token).kv('secret').write('app', { colour: 'blue' });
     await expect(writing).rejects.toMatchObject({ code: 'NETWORK' });
+  });
+});
+
+describe.each([
+  ['the client', new TransportTimeout(1000)],
+  ['a proxy', { status: 504 }],
+])('a KV write that is still under way when %s stops waiting', (_, timeout) => {
+  /** The first write reaches the server after this many later requests. */
+  function overtakenBy(requests: number) {
+    const { fake, kv } = setUp();
+    let held: Parameters<typeof fake.transport>[0] | undefined;
+    let passed = 0;
+    const arrive = async () => await (await fake.transport(held!)).text();
+    const transport: typeof fake.transport = async request => {
+      if (held === undefined && request.method === 'POST') {
+        held = request;
+        return await scriptedTransport(timeout)(request);
+      }
+      if (held !== undefined && passed++ === requests) await arrive();
+      return await fake.transport(request);
+    };
+    const vault = new VaultClient({ address: fake.url, transport, token: fake.keys.root, random: () => 0 });
+    return { kv: vault.kv('secret'), arrive, versions: async () => (await kv.get('app')).metadata.version };
+  }
+
+  it('is found although a read overtook it', async () => {
+    const { kv, versions } = overtakenBy(1);
+    expect([(await kv.write('app', {})).version, await versions()]).toEqual([1, 1]);
+  });
+
+  it('is not sent again', async () => {
+    const { kv, arrive, versions } = overtakenBy(100);
+    await expect(kv.write('app', {})).rejects.toMatchObject({ unsent: false });
+    await arrive();
+    expect(await versions()).toBe(1);
+  });
+
+  it('is sent again with cas, which lets only one of the two through', async () => {
+    const { kv, arrive, versions } = overtakenBy(100);
+    await kv.write('app', {}, { cas: 0 });
+    await arrive();
+    expect(await versions()).toBe(1);
   });
 });

@@ -5,7 +5,7 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { parseJson } from '../../core/json.ts';
 import { Secret } from '../../core/secret.ts';
 import { parseAddress } from '../../http/build-url.ts';
-import { checkHeaders, checkNamespace, checkToken } from '../../http/headers.ts';
+import { checkHeaders, checkNamespace, checkToken, mergeHeaders } from '../../http/headers.ts';
 import type { Transport } from '../../http/transport.ts';
 import { decodeText } from '../files/decode-text.ts';
 import { readSmallFileSync } from '../files/read-small-file.ts';
@@ -74,7 +74,7 @@ function connectionFrom(
 }
 
 function withHeaders(transport: Transport, headers: Readonly<Record<string, string>>): Transport {
-  return request => transport({ ...request, headers: { ...headers, ...request.headers } });
+  return request => transport({ ...request, headers: mergeHeaders(headers, request.headers) });
 }
 
 function headersOf(setting: Setting | undefined): Readonly<Record<string, string>> | undefined {

@@ -9,7 +9,6 @@ import {
   type TransportRequest,
   type TransportResponse,
   TransportTimeout,
-  transportErrorCode,
 } from '../../http/transport.ts';
 import type { ConnectionExpiry } from './connection-expiry.ts';
 import type { Destination } from './destination.ts';
@@ -59,6 +58,7 @@ function send(target: Target, request: TransportRequest): Promise<TransportRespo
     const headers = headersOf(request, target);
     const outgoing = agent.request({ protocol, hostname: host, port, socketPath, method, path, headers });
     let incoming: IncomingMessage | undefined;
+    const isUnsent = trackSending(outgoing);
     const timer = new RequestTimer({
       timeoutMs: request.timeoutMs,
       totalTimeoutMs: request.totalTimeoutMs,
@@ -68,15 +68,13 @@ function send(target: Target, request: TransportRequest): Promise<TransportRespo
         reject(reason); // a request that waits for a connection would tell its end only when it gets one
         (incoming ?? outgoing).destroy(reason instanceof Error ? reason : new Error('aborted by the caller'));
       },
-      isUnsent: () => !isConnected(outgoing),
+      isUnsent,
     });
     timer.again();
     outgoing.on('error', error => {
       timer.stop();
       // Without a connection (a handshake may break off with ECONNRESET too) nothing was sent.
-      // The sockets of nock never connect, and a missing handler is not worth the 30 s of an election.
-      if (!isConnected(outgoing) && transportErrorCode(error) !== 'ERR_NOCK_NO_MATCH')
-        Object.assign(error, { unsent: true });
+      if (isUnsent()) Object.assign(error, { unsent: true });
       else if (error !== timer.reason) Object.assign(error, { unsent: false });
       const { advice } = target;
       if (advice !== undefined && provablyUnsent(error)) Object.assign(error, { advice });
@@ -107,9 +105,19 @@ function headersOf({ method, headers, body }: TransportRequest, target: Target):
   return Object.fromEntries(byName.values());
 }
 
-function isConnected(outgoing: ClientRequest): boolean {
-  const socket = outgoing.socket as (Socket & { readonly secureConnecting?: boolean }) | null;
-  return socket !== null && !socket.connecting && socket.secureConnecting !== true;
+/** Returns a function that says whether nobody can have the request yet. A mock takes it while still "connecting". */
+function trackSending(outgoing: ClientRequest): () => boolean {
+  let written = false;
+  outgoing.once('finish', () => {
+    written = outgoing.socket?.destroyed === false;
+  });
+  return () => {
+    const socket = outgoing.socket as (Socket & { readonly secureConnecting?: boolean }) | null;
+    if (socket === null) return !written;
+    // The sockets of nock 14 and MSW 2 confirm no write before they answer.
+    if (written || 'passthrough' in socket) return false;
+    return socket.connecting || socket.secureConnecting === true;
+  };
 }
 
 function responseOf(

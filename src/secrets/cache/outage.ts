@@ -11,6 +11,7 @@ const outageCodes: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
   'RATE_LIMITED',
   'STALE_INDEX',
   'PROTOCOL',
+  'REDIRECT_REFUSED',
   'SESSION_EXPIRED',
   'LOGIN_FAILED', // perhaps a lockout, which others may have caused
 ]);
@@ -31,6 +32,7 @@ const rememberMs = 30_000;
 export class Outage {
   readonly #clock: Clock;
   #untilMs = Number.NEGATIVE_INFINITY;
+  #answeredMs = Number.NEGATIVE_INFINITY;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -42,15 +44,16 @@ export class Outage {
     return nowMs < this.#untilMs ? 0 : startedMs + patienceMs - nowMs;
   }
 
-  /** Call this when a request has taken too long. */
-  overdue(): void {
-    this.#untilMs = this.#clock.monotonicMs() + rememberMs;
+  /** Call this when a request has taken too long. It shows no outage if another has been answered since. */
+  overdue(startedMs: number): void {
+    if (this.#answeredMs < startedMs + patienceMs) this.#untilMs = this.#clock.monotonicMs() + rememberMs;
   }
 
   /** Call this when a request has ended. A quick failure, as of a sealed server, is no reason to stop waiting. */
   ended(startedMs: number, error?: unknown): void {
+    if (!isOutage(error)) this.#answeredMs = this.#clock.monotonicMs();
     const tookMs = this.#clock.monotonicMs() - startedMs;
-    if (isOutage(error) && tookMs >= noticeableMs) this.overdue();
+    if (isOutage(error) && tookMs >= noticeableMs) this.overdue(startedMs);
     else this.#untilMs = Number.NEGATIVE_INFINITY;
   }
 }

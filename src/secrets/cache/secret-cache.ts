@@ -203,7 +203,7 @@ export class SecretCache {
     const waitMs = this.#outage.waitMs(startedMs);
     const options = { clock: this.#clock, signal, where: 'secretCache' };
     if ((waitMs > 0 || signal?.aborted) && (await waitAtMost(waitMs, done, options))) return true;
-    this.#outage.overdue();
+    this.#outage.overdue(startedMs);
     return false;
   }
 

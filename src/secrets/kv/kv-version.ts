@@ -2,7 +2,7 @@ import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors
 import { waitFor } from '../../core/wait.ts';
 import { buildPath } from '../../http/build-url.ts';
 import type { Call } from '../../http/call.ts';
-import { isGatewayFailure } from '../../http/intermediary.ts';
+import { isBlocked, isGatewayFailure } from '../../http/intermediary.ts';
 import { parseRoute } from '../../http/route.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { type KnownMount, type KvVersion, knownMount } from './known-versions.ts';
@@ -80,18 +80,10 @@ export async function askVersion(
     knownMount(client, mount).version = version;
     return version;
   } catch (error) {
-    if (isVaultError(error) && denials.has(error.code)) return 'denied';
+    if (isVaultError(error) && isBlocked(error)) return 'denied';
     throw error;
   }
 }
-
-const denials: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
-  'PERMISSION_DENIED',
-  'NOT_FOUND',
-  'UNSUPPORTED_BY_SERVER',
-  'PROTOCOL',
-  'REDIRECT_REFUSED',
-]);
 
 const busyCodes: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
   'TIMEOUT',

@@ -1,6 +1,6 @@
 import { checkInteger } from '../../core/check-number.ts';
 import { checkStorable } from '../../core/check-storable.ts';
-import { InvalidInputError, isVaultError } from '../../core/errors.ts';
+import { InvalidInputError, isVaultError, type VaultError } from '../../core/errors.ts';
 import type { Kv2Secret, Kv2VersionInfo, SecretInput } from '../routes.ts';
 import { findLostWrite, type LostWrite } from './find-lost-write.ts';
 
@@ -10,7 +10,7 @@ interface WriteCall {
     readonly options?: { readonly cas: number };
   };
   /** See `Call.findLost`. */
-  readonly findLost: () => Promise<{ readonly data: Kv2VersionInfo } | undefined>;
+  readonly findLost: (failure?: VaultError) => Promise<{ readonly data: Kv2VersionInfo } | undefined>;
 }
 
 /**
@@ -25,11 +25,28 @@ export function writeCall(write: LostWrite, read: () => Promise<Kv2Secret<object
   checkStorable('data', data, true);
   return {
     body: cas === undefined ? { data } : { data, options: { cas: checkInteger('cas', cas, { min: 0 }) } },
-    findLost: async () => {
-      const found = findLostWrite(write, await newest(read));
-      return found && { data: found };
+    findLost: async failure => {
+      // A write that has timed out may still be running, and a read can overtake it. Only `cas` would stop a second one.
+      const mayDouble = cas === undefined && failure !== undefined && isTimeout(failure);
+      for (let reads = mayDouble ? readsAfterTimeout : 1; reads > 0; reads--) {
+        const found = findLostWrite(write, await newest(read));
+        if (found !== undefined) return { data: found };
+      }
+      if (mayDouble) throw failure;
+      return undefined;
     },
   };
+}
+
+const readsAfterTimeout = 3;
+
+/** Returns whether the client or a proxy has stopped waiting for a request that it had sent. */
+function isTimeout({
+  code,
+  status,
+  unsent,
+}: VaultError & { readonly status?: number; readonly unsent?: boolean }): boolean {
+  return (code === 'TIMEOUT' && !unsent) || status === 408 || status === 504;
 }
 
 async function newest(read: () => Promise<Kv2Secret<object>>): Promise<Kv2Secret<object> | undefined> {

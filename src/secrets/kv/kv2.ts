@@ -100,7 +100,8 @@ export class Kv2 {
    * Before the first write to a mount, the client asks the server for the version of the engine.
    *
    * Wire: `POST /{kv2}/data/{path}`. Token: create or update. Retried: yes. If an answer is lost, this reads the
-   * secret to find out whether it was written. Without the permission to read, the write then fails.
+   * secret to find out whether it was written. Without the permission to read, the write then fails. After a
+   * timeout, only a write with `cas` is sent again.
    *
    * @throws {@link InvalidInputError} if JSON would change the data. `where` is the path of the field.
    * @throws {@link InvalidRequestError} `CHECK_AND_SET_FAILED` if `cas` is not the newest version.

@@ -1,6 +1,7 @@
 /** Handlers as people write them by hand, and the libraries that serve them. */
 
-type Handler = (token: unknown, body: { data?: object }) => readonly [status: number, body?: object];
+type Answer = readonly [status: number, body?: object];
+type Handler = (token: unknown, body: { data?: object }) => Answer | Promise<Answer>;
 type Route = readonly [method: 'get' | 'post', path: string, Handler];
 
 /** Starts a library. Returns a function that stops it. */
@@ -32,6 +33,7 @@ export function handlers(calls: Set<string>): readonly Route[] {
       () => ifStored({ current_version: stored.length, versions: versions() }),
     ],
     ['post', '/v1/auth/token/revoke-self', () => [204]],
+    ['post', '/v1/hangs', () => new Promise(() => {})],
   ];
   return routes.map(([method, path, handler]) => [
     method,
@@ -44,7 +46,7 @@ export function handlers(calls: Set<string>): readonly Route[] {
   ]);
 }
 
-async function answer(handler: Handler, request: Request): Promise<ReturnType<Handler>> {
+async function answer(handler: Handler, request: Request): Promise<Answer> {
   return handler(request.headers.get('x-vault-token'), JSON.parse((await request.text()) || '{}'));
 }
 

@@ -81,6 +81,10 @@ async function mocked(): Promise<Observed> {
     await runService(vault, 'counter');
     // A request without a handler fails soon.
     await assert.rejects(vault.read('unknown'), ({ attempts }) => attempts <= 4);
+    const client = vault.withToken('mocked');
+    await client.withNamespace('team').secrets('secret').write('counter', { count: 4 });
+    // A write that a handler has got is not repeated.
+    await assert.rejects(client.write('hangs', {}, { timeoutMs: 500 }), { code: 'TIMEOUT', unsent: false });
     stop();
     await reachServer(vault);
     requests.push(...calls);
