@@ -2,6 +2,7 @@ import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
 import { sources } from '../public-api.ts';
 import { allMethods } from './methods.ts';
+import type { Change } from './sample-arguments.ts';
 import {
   allExports,
   checker,
@@ -35,7 +36,9 @@ it('the exports and methods are found', () => {
   expect(namesOf(withClient)).toEqual(
     expect.arrayContaining(['transit', 'listFolder', 'LeaseSet', 'addNode', 'certificate']),
   );
-  expect(namesOf(handles)).toEqual(expect.arrayContaining(['openSession', 'watchSecret', 'backupSchedule']));
+  expect(namesOf(handles)).toEqual(
+    expect.arrayContaining(['openSession', 'watchSecret', 'backupSchedule', 'keepUnsealed', 'watchCluster']),
+  );
   expect(namesOf(allMethods)).toEqual(
     expect.arrayContaining(['vault.kv.get', 'vault.auth.token.roles.list', 'transit.keys.rotate']),
   );
@@ -115,8 +118,7 @@ describe('an option that protects is obeyed or refused', () => {
     String(parameters.findLastIndex(({ type }) => has(type, 'timeoutMs')));
 
   /** They change nothing that a dry run would spare. Every other procedure must know `planOnly`. */
-  const harmless =
-    /^(?:assert|find|list|load|read|survey|verify|watch)|^(?:saveSnapshot|restoreDrill|secretCache)$/;
+  const harmless = /^(?:assert|find|list|load|read|survey|verify|watch)/;
   const procedures = called.filter(
     one =>
       (/\/src\/(?:seal|lifecycle)\//.test(one.file) ||
@@ -126,7 +128,8 @@ describe('an option that protects is obeyed or refused', () => {
   );
   const places = procedures.flatMap(one =>
     one.parameters.flatMap(({ name, type }, index) =>
-      /^(?:options|plan|join|change)$/.test(name) && !has(type, 'planOnly')
+      (/^(?:options|plan|join|change|request|retention)$/.test(name) || has(type, 'signal')) &&
+      !has(type, 'planOnly')
         ? [[name, one.name, one, String(index)] as const]
         : [],
     ),
@@ -137,6 +140,55 @@ describe('an option that protects is obeyed or refused', () => {
       change: { path: [index, 'planOnly'], value: true },
     });
     expect(verdict(outcome, 'planOnly')).toBe('refused');
+  });
+
+  /** The last argument also says what is wanted, so a caller may well pass options after it. */
+  const withoutOptions = procedures.filter(
+    ({ parameters }) => parameters.length === 2 && parameters[1]?.optional === false,
+  );
+  it.each(named(withoutOptions))('planOnly and signal after the last argument of %s', async (_, one) => {
+    const outcome = await tryCall(one, { untilSent: true, change: { path: ['2', 'planOnly'], value: true } });
+    expect(verdict(outcome, 'planOnly')).toBe('refused');
+    const change = { path: ['2', 'signal'], value: AbortSignal.abort() };
+    expect((await tryCall(one, { untilSent: true, change })).sent).toEqual([]);
+  });
+
+  const withOption = (one: Signature, name: string, value: unknown): Change => ({
+    path: [String(one.parameters.findLastIndex(({ type }) => has(type, 'signal'))), name],
+    value,
+  });
+
+  const isDryRun = (one: Signature): boolean =>
+    optionsOf(one).some(({ name, optional }) => name === 'planOnly' && !optional);
+  it.each(named(procedures.filter(one => takes(one, 'signal') && !isDryRun(one))))(
+    'dryRun of %s',
+    async (_, one) => {
+      const outcome = await tryCall(one, { untilSent: true, change: withOption(one, 'dryRun', true) });
+      expect(verdict(outcome, 'dryRun')).toBe('refused');
+    },
+  );
+
+  const sending = called.filter(
+    one => takes(one, 'signal') && (withClient.includes(one) || procedures.includes(one)),
+  );
+
+  it.each(named(sending))('a signal that has fired keeps %s from sending', async (_, one) => {
+    const outcome = await tryCall(one, {
+      untilSent: true,
+      change: withOption(one, 'signal', AbortSignal.abort()),
+    });
+    expect(outcome.sent).toEqual([]);
+    if (outcome.error !== undefined) expect(outcome.error).toMatchObject({ code: 'ABORTED' });
+  });
+
+  /** They return no secret that could come in clear. Any other function must know `wrapTtl`. */
+  const withoutSecrets = `addNode backupSchedule copyFolder demoteNode findLeader findRootTokens joinNode
+    keepUnsealed migrateSeal moveFolder patchMetadata promoteNode readKeyAges remount removeNode replaceNode
+    restoreDrill restoreSnapshot revokeRootToken surveyCluster watchCluster`.split(/\s+/);
+  const withSecrets = sending.filter(({ name }) => !withoutSecrets.includes(name));
+  it.each(named(withSecrets))('wrapTtl of the function %s', async (_, one) => {
+    const outcome = await tryCall(one, { untilSent: true, change: withOption(one, 'wrapTtl', '1h') });
+    expect(verdict(outcome, 'wrapTtl')).toBe('refused');
   });
 
   it.each(named(allMethods))('planOnly and cas of %s', async (_, method) => {

@@ -53,8 +53,10 @@ export function sampleArguments(signature: Signature, samples: Samples, change?:
     return { ...(sample(field) as object), [name]: changed(inner, rest) };
   };
 
-  return signature.parameters.map((field, index) => {
+  const values = signature.parameters.map((field, index) => {
     if (change?.path[0] === String(index)) return changed(field, change.path.slice(1));
     return isWanted(field) ? sample(field) : undefined;
   });
+  const [position, name = ''] = change?.path ?? [];
+  return position === String(values.length) ? [...values, { [name]: change?.value }] : values;
 }

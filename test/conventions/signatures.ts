@@ -15,7 +15,7 @@ export interface Field {
 export interface Signature {
   readonly name: string;
   readonly parameters: readonly Field[];
-  /** Awaited. */
+  /** Awaited, unless the promise itself is a handle. */
   readonly result: ts.Type;
 }
 
@@ -29,7 +29,7 @@ export function signatureOf(name: string, signature: ts.Signature): Signature {
   return {
     name,
     parameters: signature.parameters.map(fieldOf),
-    result: checker.getAwaitedType(result) ?? result,
+    result: has(result, 'close') ? result : (checker.getAwaitedType(result) ?? result),
   };
 }
 

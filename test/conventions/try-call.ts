@@ -63,7 +63,9 @@ export async function tryCall(callee: Callee, { change, untilSent }: Trial = {})
   const call = 'on' in callee ? await callee.on(vault) : await load(callee);
   sent = [];
   try {
-    const value = await call(...values);
+    const returned = call(...values);
+    if (!untilSent && 'close' in Object(returned)) return { value: returned, sent, wrapped };
+    const value = await returned;
     // A generator checks its arguments when it is first asked.
     return { value: (await Object(value).next?.()) ?? value, sent, wrapped };
   } catch (error) {
