@@ -50,6 +50,11 @@ describe.each([
     expect([sent.map(({ origin }) => origin), clock.delays]).toEqual([[one, two, two], []]);
   });
 
+  test('a health check goes to the next node too', async () => {
+    const { vault } = open([page, { body: { initialized: true } }], { nodes: [two] });
+    expect((await vault.sys.health()).state).toBe('active');
+  });
+
   test('a read is repeated for retry.forMs', async () => {
     const { get, clock } = open([page], { retry: { forMs: 20_000 } });
     await expect(get()).rejects.toMatchObject({ status: page.status, retryable: true });

@@ -50,7 +50,7 @@ describe('health', () => {
     [{ status: 503, body: '' }, 'answered 503; is there another service'],
     [{ status: 200, body: { status: 'ok' } }, 'answered 200; is there another service'],
     [{ status: 429, body: { errors: ['rate limit'] } }, 'answered 429; is there another service'],
-    [{ status: 503, body: '<html>' }, "which is not Vault's JSON"],
+    [{ status: 200, body: '<html>' }, "which is not Vault's JSON"],
   ] as const)('is not taken from what is not Vault: %j', async (answer, message) => {
     await expect(open(answer).vault.sys.health()).rejects.toMatchObject({ code: 'PROTOCOL' });
     await expect(open(answer).vault.sys.health()).rejects.toThrow(message);
