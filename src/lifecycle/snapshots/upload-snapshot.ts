@@ -30,7 +30,7 @@ export async function upload(
     if (stands(error)) throw error;
     const foreign = /could not verify hash file/.test(error.message);
     const advice = foreign
-      ? 'it was made under other unseal keys than this cluster has now; nothing was changed. "force" restores it all the same, and then only the key shares and the seal of its time open this cluster. Make sure that you have them, and take a backup first'
+      ? 'it was made under other unseal keys than this cluster has now; nothing was changed. "force" restores it all the same, and then only the key shares and the seal of its time open this cluster. Make sure that you have them, and take a backup first. With auto-unseal it needs another KMS key, which recovery shares cannot replace'
       : isRefusal(error)
         ? 'the server refused it; nothing was changed'
         : 'the connection broke in the middle; whether the server has the whole of it is unknown, look at its data before you go on';
