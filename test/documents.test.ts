@@ -139,6 +139,11 @@ describe('the documents', () => {
     expect(dead.map(({ target }) => target)).toEqual([]);
   });
 
+  it.each(pages.filter(isPacked))('%s has no line of a program that would wrap on the site', page => {
+    const blocks = textOf(page).match(/^( *)```(?:ts|js)\n.*?^\1```$/gms) ?? [];
+    expect(blocks.flatMap(block => block.split('\n')).filter(line => line.length > 84)).toEqual([]);
+  });
+
   it('are all found from the README', () => {
     const linked = linksOf('README.md').map(({ file }) => file);
     expect(pages.filter(page => page.startsWith('docs') && !linked.includes(page))).toEqual([]);

@@ -379,7 +379,7 @@ describe('a rate limit', () => {
 
   it('answers like a configured quota, byte for byte', async () => {
     const answer = async (limit: (vault: FakeVault) => Promise<unknown>): Promise<unknown[]> => {
-      const vault = createFakeVault();
+      const vault = createFakeVault({ now: () => Date.UTC(2026, 0) });
       vault.clock.freeze();
       await limit(vault);
       const ask = (): Promise<Response> =>
