@@ -2,6 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import { onActiveNode } from '../../cluster/active-node.ts';
 import { VaultError } from '../../core/errors.ts';
 import { currentScheme } from '../current-scheme.ts';
+import { SharesRejectedError } from '../errors.ts';
 import type { KeyMark } from '../marks/key-mark.ts';
 import { findWorkingShares, thresholdOf } from '../shares/find-working-shares.ts';
 import type { ShareIntake, TakenShare } from '../shares/share-intake.ts';
@@ -125,8 +126,8 @@ export async function judgeByOldShares(
     if (isStoreVoid) {
       // The interrupted run may have used up the source.
       if (old.taken.length === 0) return ofAnotherKey(place);
-      throw new VaultError(
-        'NOT_CONVERGED',
+      throw new SharesRejectedError(
+        vault.nodes[0] as string,
         `${call.where}: neither "shares" nor those in ${place} open the cluster. Keep both. Find the shares of the last rekey or restore, and prove them with rehearseShares before any restart`,
       );
     }

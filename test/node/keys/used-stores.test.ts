@@ -44,7 +44,7 @@ it('does not call the old shares valid when a later rekey has replaced both sets
   const plan = { secret_shares: 5, secret_threshold: 3 };
   const { made } = await rekey(await file('a'), plan);
   const last = await rekey(await file('b'), { ...plan, shares: made });
-  expect((await failure(rekey(await file('a'), plan))).message).toContain('neither "shares" nor');
+  expect((await failure(rekey(await file('a'), plan))).code).toBe('SHARES_REJECTED');
   expect((await rekey(await file('a'), { ...plan, shares: last.made })).valid).toBe('old');
 });
 
