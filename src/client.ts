@@ -13,6 +13,7 @@ import type { Call, Reply, TokenAuthority } from './http/carrier.ts';
 import type { Reads } from './http/consistency.ts';
 import { checkNamespace } from './http/headers.ts';
 import { hasPages, type ListAnswer, listAll } from './http/list-all.ts';
+import { refuseSurplus } from './http/protective-options.ts';
 import type { CallOptions, RequestOptions } from './http/route.ts';
 import { Raft } from './raft/raft.ts';
 import type {
@@ -108,7 +109,9 @@ export class VaultClient implements Requester {
    *
    * @param mount - The path of the engine, for example `secret`.
    */
-  kv(mount: string): Kv2 {
+  kv(mount: string): Kv2;
+  kv(mount: string, surplus?: unknown): Kv2 {
+    refuseSurplus(surplus);
     return new Kv2(this, mount);
   }
 
@@ -121,7 +124,9 @@ export class VaultClient implements Requester {
    * await vault.kv1('old').write('app/db', { password: 'hunter2' });
    * ```
    */
-  kv1(mount: string): Kv1 {
+  kv1(mount: string): Kv1;
+  kv1(mount: string, surplus?: unknown): Kv1 {
+    refuseSurplus(surplus);
     return new Kv1(this, mount);
   }
 
@@ -133,7 +138,9 @@ export class VaultClient implements Requester {
    * const { data } = await vault.secrets('team').get<{ password: string }>('app/db');
    * ```
    */
-  secrets(mount: string): AnyKv {
+  secrets(mount: string): AnyKv;
+  secrets(mount: string, surplus?: unknown): AnyKv {
+    refuseSurplus(surplus);
     return new AnyKv(this, mount);
   }
 
@@ -277,7 +284,9 @@ export class VaultClient implements Requester {
    * const { body } = await vault.send({ route: 'GET /pki/cert/{serial}', params: { serial: 'ca' } });
    * ```
    */
-  send(call: Call): Promise<Reply> {
+  send(call: Call): Promise<Reply>;
+  send(call: Call, surplus?: unknown): Promise<Reply> {
+    refuseSurplus(surplus);
     return this.#scope.carrier.carry(call, this.#scope);
   }
 

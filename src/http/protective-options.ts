@@ -45,6 +45,11 @@ export function refuseMisplaced(where: string, argument: unknown, ...names: read
   }
 }
 
+/** Throws for such an option after the last argument of a method, where `vault.read(path, fields, options)` has it. */
+export function refuseSurplus(surplus: unknown): void {
+  if (surplus !== undefined) refuseMisplaced('last argument', surplus, 'wrapTtl', 'cas', 'planOnly');
+}
+
 /** The body of these routes is the caller's own data, whose fields can have any name. */
 function storesBody({ route, params }: Call): boolean {
   const path = route.endsWith(' /{+path}') ? ` /${params?.['path']}` : route;

@@ -21,7 +21,7 @@ test('01-bootstrap makes a cluster of three servers and stores the keys', { time
     const path = join(folder, 'keys.json');
     const nodes = cluster.nodes.map(({ id }, index) => `${id}=${urls[index]}`);
     const { stdout } = await program('01-bootstrap.ts', path, ...nodes);
-    expect(stdout).toContain('revoke-root done  every node denies a look-up with it');
+    expect(stdout).toContain('revoke-root done  every node rejects it');
     const keys = JSON.parse(readFileSync(path, 'utf8')) as { keys: string[] };
     expect(keys.keys).toHaveLength(5);
     expect(statSync(path).mode & 0o777).toBe(0o600);

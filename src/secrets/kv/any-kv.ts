@@ -1,4 +1,5 @@
 import { isVaultError } from '../../core/errors.ts';
+import { refuseSurplus } from '../../http/protective-options.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import type { KvSecret, SecretData, SecretInput } from '../routes.ts';
 import { checkKvOptions } from './check-kv-options.ts';
@@ -27,10 +28,13 @@ export class AnyKv {
   }
 
   /** Returns the newest data of a secret. Throws `NOT_FOUND` if there is no such secret, or if it is deleted. */
-  async get<Data extends object = SecretData>(
+  get<Data extends object = SecretData>(path: string, options?: CallOptions): Promise<AnyKvSecret<Data>>;
+  async get<Data extends object>(
     path: string,
     options?: CallOptions,
+    surplus?: unknown,
   ): Promise<AnyKvSecret<Data>> {
+    refuseSurplus(surplus);
     checkKvOptions(options, 'wrapTtl');
     const [requester, mount] = [this.#requester, this.#mount];
     const read = async (kv: Kv1 | Kv2): Promise<AnyKvSecret<Data>> =>

@@ -3,6 +3,7 @@ import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import type { Call } from '../../http/call.ts';
 import { type ResponseError, UnsupportedByServerError } from '../../http/error-from-response.ts';
 import { listKeys } from '../../http/list-keys.ts';
+import { refuseSurplus } from '../../http/protective-options.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import type { SecretData, SecretInput } from '../routes.ts';
 import { checkKvOptions } from './check-kv-options.ts';
@@ -25,7 +26,9 @@ export class Kv1 {
    *
    * @throws {@link NotFoundError} if there is no such secret.
    */
-  async read<Data extends object = SecretData>(path: string, options?: CallOptions): Promise<Data> {
+  read<Data extends object = SecretData>(path: string, options?: CallOptions): Promise<Data>;
+  async read<Data extends object>(path: string, options?: CallOptions, surplus?: unknown): Promise<Data> {
+    refuseSurplus(surplus);
     checkKvOptions(options, 'wrapTtl', 'version');
     const call = { ...this.#at(path, options), needs: ['data'] };
     return (await told(this.#requester.request('GET /{+kv1}/{+path}', call))).data as Data;

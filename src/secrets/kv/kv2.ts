@@ -9,6 +9,7 @@ import {
 } from '../../http/error-from-response.ts';
 import { checkRefusal } from '../../http/intermediary.ts';
 import { type ListOptions, listPages, type PageQuery } from '../../http/list-keys.ts';
+import { refuseSurplus } from '../../http/protective-options.ts';
 import type { CallArguments, CallOf, CallOptions, KnownRoute, ReplyOf, Requester } from '../../routes.ts';
 import type {
   Kv2Config,
@@ -68,10 +69,13 @@ export class Kv2 {
    * returns its metadata and {@link undelete} restores its data.
    * @throws {@link VaultError} `UNSUPPORTED_BY_SERVER` if the engine has version 1, like every method here.
    */
-  async get<Data extends object = SecretData>(
+  get<Data extends object = SecretData>(path: string, options?: Kv2ReadOptions): Promise<KvSecret<Data>>;
+  async get<Data extends object>(
     path: string,
     options?: Kv2ReadOptions,
+    surplus?: unknown,
   ): Promise<KvSecret<Data>> {
+    refuseSurplus(surplus);
     const { secret, node } = await this.#load<Data>(path, options);
     if (secret.data !== null) return secret as KvSecret<Data>;
     const { version, destroyed, deletion_time } = secret.metadata;
@@ -87,10 +91,13 @@ export class Kv2 {
    *
    * @throws {@link NotFoundError} if there never was such a secret or version.
    */
-  async read<Data extends object = SecretData>(
+  read<Data extends object = SecretData>(path: string, options?: Kv2ReadOptions): Promise<Kv2Secret<Data>>;
+  async read<Data extends object>(
     path: string,
     options?: Kv2ReadOptions,
+    surplus?: unknown,
   ): Promise<Kv2Secret<Data>> {
+    refuseSurplus(surplus);
     return (await this.#load<Data>(path, options)).secret;
   }
 

@@ -17,8 +17,8 @@ export const lawMutants: readonly LawMutant[] = [
   {
     file: 'cluster/quorum.ts',
     what: 'a non-voter can be elected',
-    from: 'node => group.peer(node.id)?.voter && takesPart(group, node)',
-    to: 'node => group.peer(node.id) && takesPart(group, node)',
+    from: 'group.peer(node.id)?.voter &&',
+    to: 'group.peer(node.id) &&',
   },
   {
     file: 'cluster/election.ts',
