@@ -158,7 +158,8 @@ export async function unsealOnce(
         intervalMs: 100,
         lookMs: 5000,
         signal,
-        missing: () => `${node} took the shares and is still sealed; check its log`,
+        missing: () =>
+          `${node} took the shares and is still sealed; check its log. A node that joins after a rekey can try them before it has the new key: run this again`,
       },
     );
     return { ...opened, wrongShares };

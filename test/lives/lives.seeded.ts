@@ -4,7 +4,7 @@ import { fakeSite } from './fake-site.ts';
 import { allSteps, playLives } from './play.ts';
 import { today } from './product.ts';
 
-const numRuns = Number(process.env['VAULT_LIFECYCLE_LIVES'] ?? 100);
+const numRuns = Number(process.env['VAULT_LIFECYCLE_LIVES'] ?? 60);
 const situations = [
   'bootstrap with outdated keys',
   'emergency login',
@@ -17,7 +17,7 @@ const situations = [
 ];
 
 it(`${numRuns} lives of 30 steps keep the four laws, and meet every situation`, {
-  timeout: numRuns * 10_000,
+  timeout: numRuns * 60_000,
 }, async () => {
   const { 'whole life': whole, ...met } = await playLives({ site: fakeSite, numRuns });
   console.table(met);

@@ -79,13 +79,15 @@ export async function runToEnd<Report>(
   work: (script: Script, again: { readonly takeOver: boolean }) => Promise<Report>,
   kill?: Kill,
 ): Promise<Ending<Report>> {
-  const first = await runScript(life, script => work(script, { takeOver: false }), kill);
-  if ('report' in first) return first;
-  if ('code' in first && (!unsteady.includes(first.code) || wasTold(life, /is not empty/))) return first;
-  life.met('code' in first ? 'unsteady cluster' : 'killed script');
-  life.heard.push('(second run)');
-  await life.site.pass(2000);
-  return await runScript(life, script => work(script, { takeOver: true }));
+  for (let run = 1; ; run++) {
+    const takeOver = run > 1;
+    const ending = await runScript(life, script => work(script, { takeOver }), takeOver ? undefined : kill);
+    if ('report' in ending || run === 3) return ending;
+    if ('code' in ending && (!unsteady.includes(ending.code) || wasTold(life, /is not empty/))) return ending;
+    life.met('code' in ending ? 'unsteady cluster' : 'killed script');
+    life.heard.push('(another run)');
+    await life.site.pass(2000);
+  }
 }
 
 /** The report of a script that had no reason to fail. */
