@@ -168,7 +168,7 @@ function slowProject(): TestProjectInlineConfiguration {
     test: {
       ...unitProject().test,
       name: 'slow',
-      include: ['test/**/*.{slow,seeded}.ts'],
+      include: ['test/**/*.slow.ts'],
       testTimeout: 3_600_000,
     },
   };

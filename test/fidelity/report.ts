@@ -118,7 +118,7 @@ npx tsx test/fidelity/run.ts --recorded               # compares with the record
 npx tsx test/fidelity/run.ts --record --report        # new recordings, new figures
 \`\`\`
 
-The unit tests compare the fake with the recordings, and fail when a figure falls.
+The slow tests compare the fake with the recordings, and fail when a figure falls.
 
 ## Recorded on
 

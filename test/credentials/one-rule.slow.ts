@@ -1,11 +1,11 @@
-// CREDENTIAL_RUNS=10000 npx vitest run --mode slow test/credentials
-// CREDENTIAL_SEED is the first seed.
+// VAULT_LIFECYCLE_TRIALS=10000 npx vitest run --mode slow test/credentials
+// VAULT_LIFECYCLE_SEED is the first seed.
 import { expect, it } from 'vitest';
 import { mishaps, ServiceRun } from './service-run.ts';
 import { startServer } from './world.ts';
 
-const runs = Number(process.env['CREDENTIAL_RUNS'] ?? 1000);
-const first = Number(process.env['CREDENTIAL_SEED'] ?? 1);
+const runs = Number(process.env['VAULT_LIFECYCLE_TRIALS'] ?? 1000);
+const first = Number(process.env['VAULT_LIFECYCLE_SEED'] ?? 1);
 
 it(`a service never holds a dead token, lease or certificate, in ${runs} runs`, async () => {
   const broken: Record<string, { runs: number; firstSeed: number }> = {};
