@@ -30,7 +30,7 @@ const derived = /^core\/(versions\/|upgrade\/|cluster\/local\/name$)/;
 /** How long standbys can read a new key of the keyring with the one before. */
 const upgradeMs = 120_000;
 
-/** All entries of the storage, sorted by name. It draws no random bytes, so that seeded ids do not depend on backups. */
+/** All entries of the storage, sorted by name. */
 export function snapshotEntries(store: Store, rootKey: Uint8Array, { facts, clock }: World): RawEntry[] {
   const terms = openKeyring(store, rootKey)?.terms;
   if (terms === undefined) throw new Error('the keyring does not open with the root key in use');
@@ -53,6 +53,12 @@ export function snapshotEntries(store: Store, rootKey: Uint8Array, { facts, cloc
   const name = store.get<{ readonly name: string }>('core/cluster/local/info')?.name;
   if (!facts.openbao) made.set('core/cluster/local/name', Buffer.from(JSON.stringify({ name, id: '' })));
   return [...made].map(([key, value]) => ({ key, value })).sort((a, b) => (a.key < b.key ? -1 : 1));
+}
+
+/** Draws a nonce for each encrypted entry and one for the sums. The released ids of a seed count on that. */
+export function advanceSeed(store: Store, { random }: World): void {
+  const encrypted = [...store.entries()].filter(([name]) => !sealRecordNames.includes(name));
+  random.bytes(12 * (encrypted.length + 1));
 }
 
 /** Replaces the storage by the entries of a snapshot. Encrypted ones stay encrypted until `openSealedEntries`. */

@@ -4,7 +4,7 @@ import type { FakeNode } from '../../cluster/fake-node.ts';
 import { removePeer } from '../../cluster/join.ts';
 import { nodeOf } from '../../cluster/node-of.ts';
 import type { AutopilotConfig, RaftGroup } from '../../cluster/raft-group.ts';
-import { packEntries, snapshotEntries } from '../../cluster/snapshot-entries.ts';
+import { advanceSeed, packEntries, snapshotEntries } from '../../cluster/snapshot-entries.ts';
 import type { Answer } from '../../endpoint/answer.ts';
 import type { Covering } from '../../endpoint/covering.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
@@ -198,6 +198,7 @@ function takeSnapshot(call: AnyCall): Answer {
   const { world, state } = node;
   const { unsealKey, rootKey } = state;
   if (unsealKey === undefined || rootKey === undefined) throw refuse('Vault is sealed', 503);
+  advanceSeed(group.store, world);
   const body = writeArchive(
     {
       index: group.index(),

@@ -1,0 +1,20 @@
+import { expect, it } from 'vitest';
+import { VaultClient } from '../../src/index.ts';
+import { unsealNode } from '../../src/lifecycle/index.ts';
+import { createFakeCluster } from '../../src/testing/index.ts';
+
+it.each(['openbao-2.7', 'vault-1.21'] as const)(
+  'a seeded %s keeps its released ids after a snapshot',
+  async flavor => {
+    const fake = createFakeCluster({ nodes: 1, seed: 7, flavor });
+    const node = new VaultClient({ address: fake.node('node1').url, transport: fake.transport });
+    const { keys, root_token } = await node.sys.init({ secret_shares: 1, secret_threshold: 1 });
+    await unsealNode(node, keys);
+    fake.clock.advance('30s');
+    const vault = node.withToken(root_token);
+
+    await new Response(await vault.raft.snapshot()).arrayBuffer();
+    // What commit 31feabf gave for the same requests.
+    expect((await vault.auth.token.create()).accessor.slice(-6)).toBe('dGfVcS');
+  },
+);
