@@ -1,5 +1,5 @@
 import type { VaultClient } from '../../client.ts';
-import { isVaultError } from '../../core/errors.ts';
+import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import type { RekeyResult } from '../../sys/key-routes.ts';
 import { currentScheme } from '../current-scheme.ts';
@@ -42,6 +42,7 @@ export interface RekeyRun {
 /** Makes new shares valid, or resumes the run whose shares are in the key store. */
 export async function replaceShares(run: RekeyRun, stored: readonly string[]): Promise<RekeyOutcome> {
   const { vault, plan, call, before } = run;
+  if (stored.length === 0) checkNewShares(plan.newShares ?? []);
   if (before.clusterId) await plan.keyStore?.excludeCluster?.(before.clusterId);
   if (stored.length === 0 && (await prepareStore(plan))) return await makeShares(run);
   run.mayBeValid = true;
@@ -50,6 +51,12 @@ export async function replaceShares(run: RekeyRun, stored: readonly string[]): P
   return fresh === undefined
     ? await judgeByOldShares(vault, plan, call)
     : await resumeRekey(vault, plan, fresh, before, call);
+}
+
+/** They are read last. By then the store is used up, and the holders have their letters. */
+function checkNewShares(source: ShareSource): void {
+  if (!Array.isArray(source) && !(Symbol.asyncIterator in Object(source)))
+    throw new InvalidInputError('newShares', 'must be an array or an async iterable of key shares');
 }
 
 /** Returns `false` if the store holds keys already. */
