@@ -92,20 +92,6 @@ export class ShareIntake {
     return undefined;
   }
 
-  /**
-   * Asks until there are as many shares as the threshold.
-   *
-   * @throws {@link InvalidInputError} when the source has fewer.
-   */
-  async fill(onShare?: (share: TakenShare) => void): Promise<void> {
-    const { threshold } = this.#options;
-    while (this.#taken.length < threshold) {
-      const share = await this.next();
-      if (share === undefined) throw this.tooFew();
-      onShare?.(share);
-    }
-  }
-
   /** The error for a source that has fewer shares than the threshold. */
   tooFew(hint?: string): InvalidInputError {
     const { threshold } = this.#options;
