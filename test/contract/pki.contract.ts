@@ -252,10 +252,13 @@ it('certificate ends with its root, also below an intermediate that was asked to
 it("certificate is renewed by the server's time if the client's clock is a day behind", async () => {
   const { connect, rootToken, mount, root } = await setUp();
   const clock = { ...root.clock, nowMs: () => root.clock.nowMs() - 86_400_000 };
-  await using tls = await certificate(connect({ token: rootToken, clock, random: () => 0.5 }), {
-    mount,
-    role: 'web',
-    request,
-  });
+  await using tls = await certificate(
+    connect({ token: rootToken, clock, random: () => 0.5, reads: 'leader' }),
+    {
+      mount,
+      role: 'web',
+      request,
+    },
+  );
   expect(Math.round((Number(tls.health().renewsAt) - clock.nowMs()) / 60_000)).toBe(40);
 });

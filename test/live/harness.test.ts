@@ -183,7 +183,8 @@ it('a run says on its last line which tests did not run, and why; with CI=true i
   onTestFinished(() => rmSync(place, { recursive: true, force: true }));
   const project = fileURLToPath(new URL('../../', import.meta.url));
   cpSync(join(project, 'test/servers'), join(place, 'test/servers'), { recursive: true });
-  cpSync(join(project, 'package.json'), join(place, 'package.json'));
+  for (const file of ['package.json', 'test/needs-program.ts'])
+    cpSync(join(project, file), join(place, file));
   symlinkSync(join(project, 'node_modules'), join(place, 'node_modules'));
   const run = (env: Record<string, string>): Promise<{ stdout: string; code?: number }> =>
     promisify(execFile)(
