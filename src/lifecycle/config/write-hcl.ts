@@ -14,11 +14,7 @@ function literal(value: Value): string {
 export function attributes(values: Attributes): string {
   const present = Object.entries(values).filter(([, value]) => value !== undefined);
   const width = Math.max(...present.map(([name]) => name.length));
-  return present
-    .map(
-      ([name, value]) => `${name.padEnd(width)} = ${literal(value)}\n`,
-    )
-    .join('');
+  return present.map(([name, value]) => `${name.padEnd(width)} = ${literal(value)}\n`).join('');
 }
 
 /** Writes a block with its attributes and inner blocks. `head` must not contain a user's string. */

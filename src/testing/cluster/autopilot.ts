@@ -1,7 +1,7 @@
-import { raftIndex } from './applied-write.ts';
 import { struct } from '../wire/go-json-write.ts';
 import { goDuration, goTime } from '../wire/go-time.ts';
 import type { Json, JsonObject } from '../wire/json.ts';
+import { raftIndex } from './applied-write.ts';
 import type { Peer, RaftGroup } from './raft-group.ts';
 import { statusChanged } from './status-changed.ts';
 import type { World } from './world.ts';

@@ -48,10 +48,10 @@ async function restore(life: Life, backup: Backup, force: boolean, kill?: Kill):
 async function afterInterruption(life: Life, backup: Backup, force: boolean): Promise<void> {
   await life.site.pass(10_000);
   const statuses = await Promise.all(running(life).map(id => ask(life, id, 'sys/seal-status')));
-  const hasOldData = async (): Promise<boolean> => (await askLeader(life, 'secret/app')).data?.value === life.secret;
+  const hasOldData = async (): Promise<boolean> =>
+    (await askLeader(life, 'secret/app')).data?.value === life.secret;
   const serves = statuses.every(({ sealed }) => sealed === false);
-  if (serves && (await hasOldData()))
-    return await restore(life, backup, force);
+  if (serves && (await hasOldData())) return await restore(life, backup, force);
   if (life.stopped) life.neededByStopped = [...life.neededByStopped, life.valid];
   life.valid = backup.set;
   life.seal = backup.seal;

@@ -276,6 +276,6 @@ test('parsing never throws anything but a ServerConfigError', { timeout: 3_600_0
     'fuzz inputs of the HCL reader',
     `${trials.toLocaleString('en')}, seed ${seed}`,
     trials >= 1_000_000,
-    `VAULT_LIFECYCLE_TRIALS=${trials} npx vitest run --project unit test/testing/hcl-config/read-server-config.test.ts`,
+    `VAULT_LIFECYCLE_TRIALS=${trials} npx vitest run --project unit test/testing/server-config/read-server-config.test.ts`,
   );
 });
