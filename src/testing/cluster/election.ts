@@ -1,6 +1,6 @@
 import type { FakeNode } from './fake-node.ts';
 import { reloadNamespaces } from './namespace-seals.ts';
-import { electable } from './quorum.ts';
+import { electable, voting } from './quorum.ts';
 import type { RaftGroup } from './raft-group.ts';
 import { statusChanged } from './status-changed.ts';
 import type { World } from './world.ts';
@@ -34,7 +34,9 @@ export function elect(world: World, group: RaftGroup, atMs: number, forced?: str
     winner.kill();
     return;
   }
-  const votes = candidates.filter(node => node === winner || !world.faults.brokenDisk(node.id)).length;
+  const votes = voting(world, group).filter(
+    node => node === winner || !world.faults.brokenDisk(node.id),
+  ).length;
   if (broken === 'full' || (forced === undefined && votes < group.quorum())) {
     state.electionAtMs = whenMissed(world, atMs);
     return;

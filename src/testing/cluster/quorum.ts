@@ -17,13 +17,14 @@ export function hasQuorum(world: World, group: RaftGroup, node: FakeNode): boole
   return reached >= group.quorum();
 }
 
-/** Voters that could win an election now, including those that stepped down a moment ago. None has missed a change of keys. */
-export function electable(world: World, group: RaftGroup): readonly FakeNode[] {
+/** Voters that reach a quorum. */
+export function voting(world: World, group: RaftGroup): readonly FakeNode[] {
   return world.nodes.filter(
-    node =>
-      group.peer(node.id)?.voter &&
-      node.state.oldRecords === undefined &&
-      takesPart(group, node) &&
-      hasQuorum(world, group, node),
+    node => group.peer(node.id)?.voter && takesPart(group, node) && hasQuorum(world, group, node),
   );
+}
+
+/** Voters that could win an election now, including those that just stepped down. One that missed a change of keys only votes. */
+export function electable(world: World, group: RaftGroup): readonly FakeNode[] {
+  return voting(world, group).filter(node => node.state.oldRecords === undefined);
 }

@@ -150,8 +150,8 @@ function applyRestore(world: World, group: RaftGroup): void {
   for (const { group: its, state } of world.nodes) {
     if (its === group && state.fed && state.appliedAt !== undefined) state.appliedAt = group.store.writes;
   }
+  for (const node of world.nodes) if (node.group === group && !node.state.sealed) node.core.forget();
   for (const node of members) {
-    node.core.forget();
     // standbys go on reporting the recovery scheme that they started with
     if (node.isActive || !node.unsealsItself) node.state.seal = sealConfig(group.store);
     node.state.restoredOtherSeal = hasOtherSeal(node);

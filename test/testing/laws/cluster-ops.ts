@@ -179,7 +179,9 @@ async function write(rig: ClusterRig, id: string): Promise<void> {
   const known = rig.chance.pick(rig.secrets.heldBy(key)).version;
   const cas = rig.chance.odds(0.5) ? known + (rig.chance.odds(0.15) ? 1 : 0) : undefined;
   const isCurrent = rig.cluster.flavor === 'openbao-2.7' && rig.chance.odds(0.7);
-  const mayBeBehind = rig.openbao && !isCurrent && rig.cluster.leader()?.id !== id;
+  // The index of a write whose answer was lost is unknown, so no standby waits for it.
+  const hasIndex = isCurrent && rig.secrets.heldBy(key).length === 1;
+  const mayBeBehind = rig.openbao && !hasIndex && rig.cluster.leader()?.id !== id;
   const body = { data: { word }, ...(cas !== undefined && { options: { cas } }) };
   const reply = isCurrent
     ? await rig.askCurrent(id, 'POST', `kv/data/${key}`, body)
@@ -210,10 +212,12 @@ async function read(rig: ClusterRig, id: string): Promise<void> {
 
 /** Reads a key; what it says must be possible. */
 export async function readSecret(rig: ClusterRig, id: string, key: string): Promise<Held | undefined> {
+  // A standby's answer may be on its way while that node is elected.
+  const led = rig.cluster.leader()?.id === id;
   const reply = await rig.ask(id, 'GET', `kv/data/${key}`);
   const found = heldIn(reply);
   if (found === undefined) return undefined;
-  const local = rig.openbao && rig.cluster.leader()?.id !== id;
+  const local = rig.openbao && !(led && rig.cluster.leader()?.id === id);
   if (!local) rig.secrets.read(key, found);
   if (local || rig.openbao) rig.secrets.readOn(id, key, found);
   return found;
