@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import type { Transport } from '../../src/http/transport.ts';
 import {
@@ -62,13 +62,19 @@ async function unsealKeyOf(subject: ReadySubject): Promise<Uint8Array> {
 describe('on a cluster of three', () => {
   let subject: ReadySubject;
   let other: ReadySubject;
-  beforeAll(async () => {
+  const start = async (): Promise<void> => {
     subject = await startReady({ nodes: 3 });
     other = await startReady({ shares: 3, threshold: 2 });
-  });
-  afterAll(async () => {
+  };
+  const stop = async (): Promise<void> => {
     await subject.stop();
     await other.stop();
+  };
+  beforeAll(start);
+  afterAll(stop);
+  // Vault sometimes hangs for good at the start of a restore. A second try needs servers that work.
+  beforeEach(async ({ task }) => {
+    if (task.result?.retryCount) await stop().then(start);
   });
 
   /** A client whose first node is a standby. */

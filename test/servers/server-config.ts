@@ -55,8 +55,9 @@ export function renderServerConfig(
       ...(timing === 'quick'
         ? [
             'performance_multiplier = 1',
-            'autopilot_reconcile_interval = "500ms"',
-            'autopilot_update_interval = "500ms"',
+            // Not 500 ms: a leader that stops waits that long, and then holds a lock that a running round of autopilot needs.
+            'autopilot_reconcile_interval = "530ms"',
+            'autopilot_update_interval = "530ms"',
           ]
         : []),
     ],
