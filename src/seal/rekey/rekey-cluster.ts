@@ -4,7 +4,6 @@ import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { notify } from '../../core/notify.ts';
 import { ceremonyCall } from '../ceremony.ts';
 import type { CeremonyListener } from '../ceremony-event.ts';
-import { SharesRejectedError } from '../errors.ts';
 import { readClusterMark } from '../marks/read-cluster-mark.ts';
 import { checkStoreScheme } from '../stores/store-scheme.ts';
 import { completeReport } from './complete-report.ts';
