@@ -84,6 +84,9 @@ ${register.length === 0 ? 'None.' : register.map(divergence).join('\n')}
 Each has the last result of its command. Run the command with \`VAULT_LIFECYCLE_FIGURES=write\` to put a new one here.
 [bench/fake.md](bench/fake.md) has the speed of the fake.
 
+Each result is of the fake at its date. Today the cluster run with seed 1403 breaks a law: a node that has just stopped
+leading can answer a read without its own last write.
+
 ${figureNames
   .filter(name => !isSpeed(figures[name]))
   .map(name => evidence(name, figures[name]))
