@@ -53,7 +53,9 @@ export class PoliciesApi {
    * await vault.sys.policies.write('app', 'path "secret/data/app/*" { capabilities = ["read"] }');
    * ```
    *
-   * Wire: `POST /sys/policies/acl/{name}`; `GET /sys/health` first for those fields. Token: update.
+   * For those fields it first asks `GET /sys/health` which product answers.
+   *
+   * Wire: `POST /sys/policies/acl/{name}`. Token: update.
    * Retried: yes, unless `cas` is given.
    *
    * @throws {@link InvalidRequestError} with the message of the parser, or with the code `CHECK_AND_SET_FAILED`.
