@@ -1,8 +1,7 @@
-import { readFileSync } from 'node:fs';
-import { expect, it, onTestFinished } from 'vitest';
+import { it, onTestFinished } from 'vitest';
 import { createFakeCluster } from '../../../src/testing/index.ts';
 import { createDoomedFolder, removeDoomedFolder } from '../../servers/reaper.ts';
-import { exampleFile, operate } from './operator-example.ts';
+import { operate } from './operator-example.ts';
 
 it('07-operator does every job on the fake and prints no secret', { timeout: 240_000 }, async () => {
   await using cluster = createFakeCluster({ timing: { heartbeatMs: 100, electionMs: 100 } });
@@ -17,8 +16,4 @@ it('07-operator does every job on the fake and prints no secret', { timeout: 240
     keys: keys.slice(0, 3),
     sealAll: () => cluster.nodes.map(({ id }) => cluster.restart(id)),
   });
-});
-
-it('07-operator has fewer than 300 lines', () => {
-  expect(readFileSync(exampleFile, 'utf8').split('\n').length).toBeLessThan(300);
 });

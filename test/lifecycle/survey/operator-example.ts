@@ -1,13 +1,7 @@
-import { execFile } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { buildSync } from 'esbuild';
 import { expect } from 'vitest';
-
-export const exampleFile: string = fileURLToPath(
-  new URL('../../../examples/07-operator.ts', import.meta.url),
-);
+import { operatorIn } from '../../examples/run-operator.ts';
 
 interface Operated {
   readonly folder: string;
@@ -20,33 +14,7 @@ interface Operated {
 
 /** Runs every command of the operator's example against an unsealed cluster of three. */
 export async function operate({ folder, addresses, token, keys, sealAll }: Operated): Promise<void> {
-  const program = join(folder, 'operator.mjs');
-  buildSync({
-    entryPoints: [exampleFile],
-    bundle: true,
-    platform: 'node',
-    format: 'esm',
-    target: 'node20',
-    outfile: program,
-  });
-  let printed = '';
-  const run = (
-    words: string,
-    { input = '', env = {} } = {},
-  ): Promise<{ code: unknown; out: string; err: string }> =>
-    new Promise(resolve => {
-      const args = [
-        program,
-        '--timeout=60',
-        ...words.split(' '),
-        ...addresses.map(address => `--node=${address}`),
-      ];
-      const options = { cwd: folder, env: { HOME: folder, VAULT_TOKEN: token, ...env } };
-      execFile(process.execPath, args, options, (error, out, err) => {
-        printed += out + err;
-        resolve({ code: error?.code ?? 0, out, err });
-      }).stdin?.end(input);
-    });
+  const { run, printed } = operatorIn(folder, { addresses, token });
 
   const status = await run('status', { env: { FORCE_COLOR: '1', NO_COLOR: '1' } });
   expect(status).toMatchObject({ code: 0, out: expect.stringMatching(/^node\d +http\S+ +active +\d/m) });
@@ -93,5 +61,5 @@ export async function operate({ folder, addresses, token, keys, sealAll }: Opera
     out: '',
     err: 'Error: backup takes one path; see --help\n',
   });
-  expect([token, ...keys, ...made].some(secret => printed.includes(secret))).toBe(false);
+  expect([token, ...keys, ...made].some(secret => printed().includes(secret))).toBe(false);
 }
