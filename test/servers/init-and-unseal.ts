@@ -18,19 +18,26 @@ export interface InitializedCluster {
  */
 export async function initAndUnseal(
   cluster: ServerCluster,
-  options: { shares?: number; threshold?: number } = {},
+  options: { shares?: number; threshold?: number; autoUnseal?: boolean } = {},
 ): Promise<InitializedCluster> {
-  const { shares = 1, threshold = 1 } = options;
+  const { shares = 1, threshold = 1, autoUnseal = false } = options;
   const { first, nodes } = cluster;
   const answer = must(
     'init',
     await plainRequest(first, 'PUT', 'sys/init', {
-      body: { secret_shares: shares, secret_threshold: threshold },
+      body: autoUnseal
+        ? { recovery_shares: shares, recovery_threshold: threshold }
+        : { secret_shares: shares, secret_threshold: threshold },
     }),
-  ) as { keys: string[]; keys_base64: string[]; root_token: string };
-  const initialized = { keys: answer.keys, keysBase64: answer.keys_base64, rootToken: answer.root_token };
+  ) as Record<`${'' | 'recovery_'}keys${'' | '_base64'}`, string[]> & { root_token: string };
+  const field = autoUnseal ? 'recovery_keys' : 'keys';
+  const initialized = {
+    keys: answer[field],
+    keysBase64: answer[`${field}_base64`],
+    rootToken: answer.root_token,
+  };
   cluster.hide(...initialized.keys, ...initialized.keysBase64, initialized.rootToken);
-  const enough = initialized.keys.slice(0, threshold);
+  const enough = autoUnseal ? [] : initialized.keys.slice(0, threshold);
   await unsealWith(first, enough);
   await waitUntil(`${first.id} is active`, async () => {
     return (await plainRequest(first, 'GET', 'sys/health')).status === 200;

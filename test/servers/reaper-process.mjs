@@ -1,6 +1,6 @@
 // Outlives the process that starts servers. It reads folder names from standard input, `+folder` and `-folder`,
 // one a line; when the input ends, its parent is gone, however it went. Then it kills every process whose command
-// line names a configuration in a folder still on the list, paused ones too, and removes the folders.
+// line names a folder still on the list as its own, paused ones too, and removes the folders.
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { createInterface } from 'node:readline';
@@ -17,7 +17,9 @@ for await (const line of createInterface({ input: process.stdin })) {
 const deadline = Date.now() + 10_000;
 while (folders.size > 0 && Date.now() < deadline) {
   const left = commandLines().filter(({ args }) =>
-    [...folders].some(folder => ['-config', '-config-file'].some(flag => args.includes(`${flag}=${folder}`))),
+    [...folders].some(folder =>
+      ['-config', '-config-file', '-dir'].some(flag => args.includes(`${flag}=${folder}`)),
+    ),
   );
   for (const { pid } of left) kill(pid);
   if (left.length === 0) break;

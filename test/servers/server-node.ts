@@ -2,6 +2,7 @@ import type { ChildProcess } from 'node:child_process';
 import { spawn } from 'node:child_process';
 import { closeSync, existsSync, fstatSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { type FlavorId, serverBinary } from './flavors.ts';
 import { plainRequest } from './plain-request.ts';
 import { redactText } from './redact-text.ts';
 import type { NodePlan } from './server-config.ts';
@@ -22,7 +23,7 @@ export class ServerNode {
   readonly logPath: string;
   /** Where a file audit device with the relative path `audit.log` writes on this node. */
   readonly auditLogPath: string;
-  readonly #binary: string;
+  #binary: string;
   readonly #secrets: ReadonlySet<string>;
   readonly #env: Readonly<Record<string, string>> | undefined;
   #child: ChildProcess | undefined;
@@ -104,6 +105,11 @@ export class ServerNode {
   async restart(): Promise<void> {
     await this.stop();
     await this.start();
+  }
+
+  /** Replaces the program, as a package manager does. A process that runs keeps its version until it restarts. */
+  install(flavor: FlavorId): void {
+    this.#binary = serverBinary(flavor);
   }
 
   /** Freezes the process (SIGSTOP): connections stay open and nothing answers. */
