@@ -1,0 +1,67 @@
+import type { VaultClient } from '../../client.ts';
+import { onActiveNode } from '../../cluster/active-node.ts';
+import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
+import { sessionOf } from '../../core/session-link.ts';
+import { waitFor } from '../../core/wait.ts';
+import { openSession } from '../../session/open-session.ts';
+import type { Session } from '../../session/session.ts';
+import { type UpgradeRun, where } from './upgrade-run.ts';
+
+/** Whoever may write policies can get every other right. */
+const anyPolicy = 'sys/policies/acl/any';
+
+/**
+ * Logs in as an administrator: with `admin`, or again with the caller's session. A plain token can only be looked up.
+ *
+ * @param rootNeedsToken - The upgrade takes away the last resort, a root token from the key shares alone.
+ */
+export async function checkAdmin(run: UpgradeRun, rootNeedsToken: boolean): Promise<void> {
+  const { vault, plan, call } = run;
+  if (plan.admin !== undefined) {
+    await using session = await explained(
+      openSession(vault.withToken(undefined), plan.admin, { signal: call.signal }),
+    );
+    await checkToken(run, session.vault, rootNeedsToken);
+  } else if (plan.to !== undefined) {
+    const session = sessionOf<Session>(vault);
+    if (session !== undefined) await explained(waitFor(session.login(), call));
+    await checkToken(run, vault, rootNeedsToken);
+  }
+}
+
+async function checkToken(run: UpgradeRun, admin: VaultClient, rootNeedsToken: boolean): Promise<void> {
+  const call = { signal: run.call.signal };
+  const { rights, token } = await onActiveNode(admin, run.call, async leader => ({
+    rights: (await leader.sys.capabilities.self([anyPolicy], call))[anyPolicy] ?? [],
+    token: await leader.auth.token.lookupSelf(call),
+  }));
+  if (!rights.includes('root') && !rights.includes('update')) {
+    const who = run.plan.admin === undefined ? 'the token of the client' : 'this one';
+    throw new InvalidInputError(
+      'admin',
+      `must be the login of an administrator; ${who} may not write policies`,
+    );
+  }
+  const fromLogin = !token.path.startsWith('auth/token/');
+  const isKeptForGood = run.plan.admin !== undefined && token.expire_time === null;
+  if (rootNeedsToken && !fromLogin && !isKeptForGood) {
+    throw new InvalidInputError(
+      'admin',
+      `must be the login of an administrator: in ${run.plan.to} the key shares alone no longer make a root token, so nobody may get in once this token is gone. If you keep a root token that never expires, pass tokenMethod(token)`,
+    );
+  }
+  if (!fromLogin || sessionOf(admin) === undefined)
+    run.unchecked.add(
+      'whether an administrator can log in: only a token was tried. Keep it until one has, or pass a login as "admin"',
+    );
+}
+
+async function explained<Result>(login: Promise<Result>): Promise<Result> {
+  try {
+    return await login;
+  } catch (cause) {
+    if (!isVaultError(cause) || cause.code === 'ABORTED') throw cause;
+    const message = `${where}: the administrator cannot log in (${cause.message}). Fix that login, or pass another as "admin"`;
+    throw new VaultError('LOGIN_FAILED', message, { cause });
+  }
+}

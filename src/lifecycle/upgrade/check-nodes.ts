@@ -1,0 +1,134 @@
+import { expectOneCluster } from '../../cluster/expect-one-cluster.ts';
+import { expectRaftStorage } from '../../cluster/expect-raft.ts';
+import { InvalidInputError, VaultError } from '../../core/errors.ts';
+import { productOf } from '../../core/product.ts';
+import type { SealStatus } from '../../sys/routes.ts';
+import {
+  describeNode,
+  graceMs,
+  isUnsealed,
+  type NodeState,
+  needsShares,
+  readNodes,
+  readUntil,
+} from './node-states.ts';
+import { type UpgradeRun, where } from './upgrade-run.ts';
+import { changesBetween, type Product, unknownBetween, type VersionChange } from './version-changes.ts';
+import { compareVersions, isNewer, matchesVersion } from './versions.ts';
+
+export interface CheckedNodes {
+  readonly nodes: readonly NodeState[];
+  readonly product: Product;
+  readonly hasNamespaces: boolean;
+  /** The status of the node with the oldest version. */
+  readonly oldest: SealStatus;
+  readonly changes: readonly VersionChange[];
+}
+
+/** The checks that need neither a token nor a leader. */
+export async function checkNodes(run: UpgradeRun): Promise<CheckedNodes> {
+  const { vault, plan, call } = run;
+  const nodes = await readUntil(
+    run,
+    () => readNodes(run),
+    seen => seen.every(node => isUnsealed(node) || needsShares(node)),
+    graceMs,
+  );
+  const statuses = nodes.flatMap(({ status }) => status ?? []);
+  const [oldest] = statuses.sort((one, other) => compareVersions(one.version, other.version));
+  if (oldest === undefined || !canContinue(run, nodes)) throw notAllUp(nodes);
+  await expectOneCluster(vault, where, call);
+  checkVersions(
+    statuses.map(({ version }) => version),
+    plan.to,
+  );
+
+  const { address } = nodes.find(({ status }) => status === oldest) as NodeState;
+  const health = await vault.withNode(address).sys.health({ signal: call.signal });
+  const product = productOf(health);
+  const changes = changesBetween(product, oldest.version, plan.to ?? oldest.version);
+  for (const gap of plan.to === undefined ? [] : unknownBetween(product, oldest.version, plan.to))
+    run.unchecked.add(gap);
+  for (const status of statuses) checkSealAndStorage(run, status, changes);
+  expectRaftStorage(nodes, where, 'Back that storage up with its own tools, and restart the nodes yourself');
+  const hasNamespaces =
+    product === 'openbao' ? compareVersions(oldest.version, '2.3.0') >= 0 : health.enterprise === true;
+  return { nodes, product, hasNamespaces, oldest, changes };
+}
+
+export function isUpgraded({ plan: { to } }: UpgradeRun, { status }: NodeState): boolean {
+  return to !== undefined && matchesVersion(status?.version, to);
+}
+
+/** Whether an earlier run can have restarted this node, and ended before it sent the shares. */
+export function awaitsUnseal(run: UpgradeRun, node: NodeState): boolean {
+  return needsShares(node) && (run.plan.to === undefined || isUpgraded(run, node));
+}
+
+/** An interrupted run leaves one node out of service at most. */
+function canContinue(run: UpgradeRun, nodes: readonly NodeState[]): boolean {
+  const [out, second] = nodes.filter(node => !isUnsealed(node));
+  if (out === undefined) return true;
+  if (second !== undefined || out.status?.initialized === false) return false;
+  return awaitsUnseal(run, out) || run.takeOver || nodes.some(node => isUpgraded(run, node));
+}
+
+export function notAllUp(nodes: readonly NodeState[]): VaultError {
+  const out = nodes.filter(node => !isUnsealed(node));
+  const hint =
+    out.length === 1 && nodes.length > 2
+      ? '. If an earlier run stopped this one, set "takeOver" to restart it'
+      : '';
+  return new VaultError(
+    'NOT_CONVERGED',
+    `${where}: ${out.map(describeNode).join(', ')}. No node was restarted. Start and unseal every member, or remove those that are lost${hint}`,
+  );
+}
+
+function checkVersions(versions: readonly string[], to: string | undefined): void {
+  const distinct = [...new Set(versions)];
+  if (to === undefined) {
+    if (distinct.length === 1) return;
+    throw new InvalidInputError(
+      'to',
+      `is required, because the nodes run ${distinct.join(' and ')}; finish that upgrade first`,
+    );
+  }
+  if (distinct.includes(''))
+    throw new VaultError(
+      'UNSUPPORTED_BY_SERVER',
+      `${where}: a node hides its version; use a listener without "redact_version"`,
+    );
+  const newer = distinct.find(version => isNewer(version, to));
+  if (newer === undefined) return;
+  throw new InvalidInputError(
+    'to',
+    `${to} is a downgrade from ${newer}, and may never become active on the newer data. To go back, restore the backup from before the upgrade on empty servers`,
+  );
+}
+
+function checkSealAndStorage(
+  { plan, unchecked }: UpgradeRun,
+  status: SealStatus,
+  changes: readonly VersionChange[],
+): void {
+  const { type, storage_type = 'raft' } = status;
+  if (status.migration)
+    throw new VaultError(
+      'CLUSTER_MISMATCH',
+      `${where}: a seal migration is in progress; finish it with migrateSeal first`,
+    );
+  if (changes.some(({ removed }) => removed.storage?.includes(storage_type)))
+    throw new VaultError(
+      'UNSUPPORTED_BY_SERVER',
+      `${where}: ${plan.to} does not start with "${storage_type}" storage. Move the data to raft with "operator migrate" first`,
+    );
+  if (!changes.some(({ removed }) => removed.seal?.includes(type))) return;
+  if (plan.sealPlugin !== true) {
+    throw new VaultError(
+      'UNSUPPORTED_BY_SERVER',
+      `${where}: ${plan.to} has no built-in seal "${type}", and would not start. Add its plugin to the configuration and set "sealPlugin", or change the seal with migrateSeal`,
+    );
+  }
+  unchecked.add(`whether the plugin for the seal "${type}" works. The first node will show it`);
+}

@@ -1,0 +1,77 @@
+import { onActiveNode } from '../../cluster/active-node.ts';
+import { VaultError } from '../../core/errors.ts';
+import type { RaftServer } from '../../raft/routes.ts';
+import type { HaNode } from '../../sys/routes.ts';
+import { bare, hostOf } from '../survey/match-members.ts';
+import { graceMs, isUnsealed, type NodeState, readUntil } from './node-states.ts';
+import { type UpgradeRun, where } from './upgrade-run.ts';
+
+/** A raft member, as it was when the run began. */
+export interface MemberState extends NodeState {
+  readonly id: string;
+  readonly voter: boolean;
+}
+
+/** Gives each node its `node_id`, which no node tells. Refuses a client that does not have exactly the members. */
+export async function identifyMembers(
+  run: UpgradeRun,
+  nodes: readonly NodeState[],
+): Promise<readonly MemberState[]> {
+  const { signal } = run.call;
+  const { servers, members } = await readUntil(
+    run,
+    () =>
+      onActiveNode(run.vault, run.call, async leader => {
+        const { servers } = await leader.raft.configuration({ signal });
+        const heard = await leader.sys.haStatus({ signal });
+        return { servers, members: pair(nodes, servers, heard, run.plan.addresses ?? {}) };
+      }),
+    seen => seen.servers.length !== nodes.length || seen.members.length === nodes.length,
+    graceMs,
+  );
+  if (servers.length === nodes.length && members.length === nodes.length) return members;
+  const ids = servers.map(server => server.node_id).join(', ');
+  throw new VaultError(
+    'CLUSTER_MISMATCH',
+    `${where}: the members ${ids} do not match the client's nodes ${run.vault.nodes.join(', ')}. Give it one address for each member, and no load balancer. If the cluster knows its nodes by other names, pass "addresses"`,
+  );
+}
+
+/** Returns the nodes that fit exactly one member, by the best evidence first. */
+function pair(
+  nodes: readonly NodeState[],
+  servers: readonly RaftServer[],
+  heard: readonly HaNode[],
+  given: Readonly<Record<string, string>>,
+): MemberState[] {
+  const apiAddresses = new Map(heard.map(node => [bare(node.cluster_address), bare(node.api_address)]));
+  const rules: ((node: NodeState, server: RaftServer) => boolean)[] = [
+    (node, server) => bare(node.address) === bare(given[server.node_id] ?? ''),
+    (node, server) => bare(node.address) === apiAddresses.get(server.address),
+    (node, server) =>
+      machineOf(node) === machineOf(server) &&
+      servers.every(other => other === server || machineOf(other) !== machineOf(server)),
+    (node, server) => machineOf(node) === server.node_id,
+    // The leader forgets a node that is down. An address that serves could be that of a load balancer.
+    node => !isUnsealed(node) || nodes.length === 1,
+  ];
+  const paired = new Map<NodeState, RaftServer>();
+  const free = new Set(servers);
+  for (const fits of rules) {
+    for (const node of nodes) {
+      const [server, second] = [...free].filter(one => fits(node, one));
+      if (paired.has(node) || server === undefined || second !== undefined) continue;
+      paired.set(node, server);
+      free.delete(server);
+    }
+  }
+  return nodes.flatMap(node => {
+    const server = paired.get(node);
+    return server === undefined ? [] : [{ ...node, id: server.node_id, voter: server.voter }];
+  });
+}
+
+/** An IP address, or a host name without its domain. */
+function machineOf({ address }: { readonly address: string }): string {
+  return hostOf(address).replace(/^([a-z][^.]*)\..*/, '$1');
+}

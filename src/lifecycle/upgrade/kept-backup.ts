@@ -1,0 +1,47 @@
+import { isVaultError } from '../../core/errors.ts';
+import type { BackupManifest } from '../backups/backup-manifest.ts';
+import type { BackupStore } from '../backups/backup-store.ts';
+import { takeBackup } from '../backups/take-backup.ts';
+import { findGoodBackup } from '../backups/verify-backup.ts';
+import type { UpgradeRun } from './upgrade-run.ts';
+
+/** Takes and verifies a backup that no schedule prunes. */
+export function takeKeptBackup(run: UpgradeRun): Promise<BackupManifest | undefined> {
+  return amongKept(run, store => takeBackup(run.vault, store, { signal: run.call.signal }));
+}
+
+/** Returns the newest one that an earlier run of this upgrade took, after verifying it again. */
+export async function findKeptBackup(
+  run: UpgradeRun,
+  clusterId: string | undefined,
+): Promise<BackupManifest | undefined> {
+  try {
+    return await amongKept(
+      run,
+      async store => (await findGoodBackup(store, { clusterId, signal: run.call.signal })).manifest,
+    );
+  } catch (error) {
+    if (isVaultError(error, 'SNAPSHOT_INVALID')) return undefined;
+    throw error;
+  }
+}
+
+/**
+ * Schedules ignore a name with a dot before its date, such as `before-2.7.2.vault-20260314T015900Z.snap`. A flag in the
+ * manifest would not stop those that run an earlier release of this package.
+ */
+async function amongKept(
+  { plan: { backup: store, to = 'restart' } }: UpgradeRun,
+  work: (kept: BackupStore) => Promise<BackupManifest>,
+): Promise<BackupManifest | undefined> {
+  if (store === undefined) return undefined;
+  const prefix = `before-${to.replace('+', '-')}.`;
+  const manifest = await work({
+    list: async () =>
+      (await store.list()).filter(name => name.startsWith(prefix)).map(name => name.slice(prefix.length)),
+    put: name => store.put(prefix + name),
+    read: name => store.read(prefix + name),
+    delete: name => store.delete(prefix + name),
+  });
+  return { ...manifest, snapshot: prefix + manifest.snapshot };
+}

@@ -1,0 +1,74 @@
+import type { VaultClient } from '../../client.ts';
+import { askNode, eachNode } from '../../cluster/ask-nodes.ts';
+import { isActive } from '../../cluster/leader-search.ts';
+import { sleep } from '../../core/wait.ts';
+import type { SealStatus } from '../../sys/routes.ts';
+import type { UpgradeRun } from './upgrade-run.ts';
+
+/** What a node says of itself. */
+export interface NodeState {
+  readonly address: string;
+  /** `undefined` if it gave no usable answer; `problem` then says why. */
+  readonly status: SealStatus | undefined;
+  readonly problem: string | undefined;
+  readonly active: boolean;
+  /** `undefined` unless it is unsealed. */
+  readonly appliedIndex: bigint | undefined;
+}
+
+export async function readNode(node: VaultClient, signal: AbortSignal | undefined): Promise<NodeState> {
+  const limits = { signal, nodeTimeoutMs: 5000 };
+  const {
+    address,
+    answer: status,
+    error,
+  } = await askNode(node, (_, call) => node.sys.sealStatus(call), limits);
+  const leader =
+    status?.sealed === false
+      ? (await askNode(node, (_, call) => node.sys.leader(call), limits)).answer
+      : undefined;
+  return {
+    address,
+    status,
+    problem: error?.message,
+    active: leader !== undefined && isActive(leader),
+    appliedIndex: leader && BigInt(leader.raft_applied_index ?? 0),
+  };
+}
+
+export function readNodes({ vault, call }: UpgradeRun): Promise<readonly NodeState[]> {
+  return Promise.all(eachNode(vault).map(node => readNode(node, call.signal)));
+}
+
+/** Reads until `isDone` or until the time is over, and returns the last result in both cases. */
+export async function readUntil<Seen>(
+  { vault: { clock }, call }: UpgradeRun,
+  read: () => Promise<Seen>,
+  isDone: (seen: Seen) => boolean,
+  limitMs: number = call.timeoutMs,
+): Promise<Seen> {
+  const endsMs = clock.monotonicMs() + Math.min(limitMs, call.timeoutMs);
+  for (let delayMs = 100; ; delayMs = Math.min(delayMs * 2, 1000)) {
+    const seen = await read();
+    if (isDone(seen) || clock.monotonicMs() >= endsMs) return seen;
+    await sleep(clock, delayMs, call);
+  }
+}
+
+/** Long enough for a node to start and reach its KMS, and for a standby to report to a new leader. */
+export const graceMs = 20_000;
+
+export function isUnsealed({ status }: NodeState): boolean {
+  return status?.sealed === false;
+}
+
+export function needsShares({ status }: NodeState): boolean {
+  return status?.sealed === true && status.initialized && !status.recovery_seal && !status.migration;
+}
+
+export function describeNode({ address, status, problem, active, appliedIndex }: NodeState): string {
+  if (status === undefined) return `${address} does not answer (${problem})`;
+  if (!status.initialized) return `${address} is not initialized`;
+  if (status.sealed) return `${address} is sealed`;
+  return `${address} is ${active ? 'active' : 'a standby'} at raft index ${appliedIndex ?? 'unknown'}`;
+}

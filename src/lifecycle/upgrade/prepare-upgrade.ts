@@ -1,0 +1,146 @@
+import { InvalidInputError, VaultError } from '../../core/errors.ts';
+import { SharesRejectedError } from '../../seal/errors.ts';
+import { rehearseShares } from '../../seal/shares/rehearse-shares.ts';
+import { unsealNode } from '../../seal/unseal-node.ts';
+import type { BackupManifest } from '../backups/backup-manifest.ts';
+import { quorumOf } from '../members/quorum.ts';
+import { QuorumAtRiskError } from '../members/quorum-at-risk-error.ts';
+import { checkAdmin } from './check-admin.ts';
+import { awaitsUnseal, type CheckedNodes, checkNodes, isUpgraded, notAllUp } from './check-nodes.ts';
+import { identifyMembers, type MemberState } from './identify-members.ts';
+import { findKeptBackup, takeKeptBackup } from './kept-backup.ts';
+import { isUnsealed, type NodeState } from './node-states.ts';
+import { proveReplication } from './prove-replication.ts';
+import { isDead, type Mount, readMounts } from './read-mounts.ts';
+import { type UpgradeRun, where } from './upgrade-run.ts';
+
+export interface PreparedUpgrade extends CheckedNodes {
+  readonly members: readonly MemberState[];
+  /** The members that still need a restart or their shares. */
+  readonly pending: readonly MemberState[];
+  /** The address of the leader. */
+  readonly leader: string;
+  readonly mounts: readonly Mount[];
+  readonly downtime: boolean;
+  readonly wrongShares: readonly string[];
+  readonly backup: BackupManifest | undefined;
+}
+
+/** Does all that comes before a node stops. Holders are asked for their shares only when the other checks have passed. */
+export async function prepareUpgrade(run: UpgradeRun): Promise<PreparedUpgrade> {
+  run.progress('check');
+  const checked = await checkNodes(run);
+  const { nodes, changes } = checked;
+  for (const node of nodes) if (isUpgraded(run, node) && isUnsealed(node)) run.finished.add(node.address);
+  if (run.finished.size < nodes.length && !checked.oldest.recovery_seal && run.plan.shares === undefined)
+    throw new InvalidInputError(
+      'shares',
+      'are required: a node with a Shamir seal is sealed after its restart',
+    );
+  await regainQuorum(run, nodes);
+
+  const members = await identifyMembers(run, nodes);
+  const pending = members.filter(({ address }) => !run.finished.has(address));
+  const downtime = checkDowntime(run, members, pending);
+  const mounts = await readMounts(run, checked.hasNamespaces);
+  checkMounts(run, mounts, checked);
+  await checkAdmin(
+    run,
+    changes.some(change => change.rootNeedsToken),
+  );
+  const leader = await proveReplication(run, members.filter(isUnsealed));
+  const wrongShares = pending.length > 0 ? await proveShares(run) : [];
+  const backup = await secureBackup(run, nodes.find(({ address }) => address === leader) as NodeState);
+  return { ...checked, members, pending, leader, mounts, downtime, wrongShares, backup };
+}
+
+/** A cluster of one or two nodes has no leader to ask until the node that an earlier run restarted is unsealed. */
+async function regainQuorum(run: UpgradeRun, nodes: readonly NodeState[]): Promise<void> {
+  const out = nodes.find(node => !isUnsealed(node));
+  if (out === undefined || nodes.length > 2) return;
+  if (run.planOnly || !awaitsUnseal(run, out)) throw notAllUp(nodes);
+  // The new version changes the data for good once it leads.
+  if (run.plan.to !== undefined && (await findKeptBackup(run, undefined)) === undefined)
+    throw new InvalidInputError(
+      'backup',
+      `has no backup from before ${run.plan.to}, so ${out.address} stays sealed. Start its old version, unseal it, and run this again`,
+    );
+  await unsealNode(run.vault.withNode(out.address), run.plan.shares ?? [], run.call);
+}
+
+/** Returns whether the cluster stops while one of the pending members restarts. */
+function checkDowntime(
+  run: UpgradeRun,
+  members: readonly MemberState[],
+  pending: readonly MemberState[],
+): boolean {
+  const stopped = pending.find(({ voter }) => voter);
+  const without = (gone?: MemberState) =>
+    quorumOf(members.map(member => ({ ...member, leader: member.active, healthy: member !== gone })));
+  const after = without(stopped);
+  if (stopped === undefined || after.failuresTolerated >= 0) return false;
+  if (run.planOnly || run.plan.allowDowntime === true) return true;
+  const refusals = ['a cluster of fewer than three voters has an outage during each restart'];
+  throw new QuorumAtRiskError(
+    {
+      change: { kind: 'remove', id: stopped.id },
+      before: without(),
+      after,
+      refusals,
+      leader: stopped.active,
+    },
+    'No node was restarted. Add voters, or set "allowDowntime" to accept that',
+    where,
+  );
+}
+
+function checkMounts(
+  { plan: { to }, unchecked }: UpgradeRun,
+  mounts: readonly Mount[],
+  { changes }: CheckedNodes,
+): void {
+  if (to === undefined) return;
+  const gone = mounts.filter(
+    mount =>
+      !mount.running_sha256 &&
+      !isDead(mount) &&
+      changes.some(({ removed }) => removed[mount.kind]?.includes(mount.type)),
+  );
+  if (gone.length > 0) {
+    throw new VaultError(
+      'UNSUPPORTED_BY_SERVER',
+      `${where}: ${to} has no built-in plugin for ${gone.map(({ path, type }) => `${path} (${type})`).join(', ')}. A write to such a mount can crash every upgraded standby. No node was restarted. Move it to an external plugin, or disable it, which deletes its data`,
+    );
+  }
+  for (const { path, running_sha256, deprecation_status = 'supported' } of mounts) {
+    if (running_sha256) unchecked.add(`whether the external plugin of ${path} runs on ${to}`);
+    else if (deprecation_status !== 'supported')
+      unchecked.add(`whether ${to} still runs ${path}: the server calls its plugin "${deprecation_status}"`);
+  }
+}
+
+/** Returns the holders whose share is wrong. */
+async function proveShares(run: UpgradeRun): Promise<readonly string[]> {
+  const { vault, plan, call, takeOver } = run;
+  if (plan.shares === undefined) return [];
+  run.progress('shares');
+  const { proven, wrong } = await rehearseShares(vault, plan.shares, { ...call, takeOver });
+  if (proven.length > 0) return wrong;
+  throw new SharesRejectedError(
+    vault.nodes[0] as string,
+    `${where}: the shares are of another cluster, or older than the last rekey. No node was restarted. Pass the current ones`,
+  );
+}
+
+/** Once the new version leads, a new backup is no way back. */
+async function secureBackup(run: UpgradeRun, leader: NodeState): Promise<BackupManifest | undefined> {
+  if (run.plan.backup === undefined) return undefined;
+  run.progress('backup');
+  if (!isUpgraded(run, leader)) return await takeKeptBackup(run);
+  const earlier = await findKeptBackup(run, leader.status?.cluster_id);
+  if (earlier === undefined)
+    run.unchecked.add(
+      `whether there is a way back: ${run.plan.to} leads already, and the store has no good backup of an earlier run`,
+    );
+  return earlier;
+}

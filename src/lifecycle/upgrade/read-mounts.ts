@@ -1,0 +1,44 @@
+import type { VaultClient } from '../../client.ts';
+import { onActiveNode } from '../../cluster/active-node.ts';
+import { isVaultError } from '../../core/errors.ts';
+import type { MountInfo, MountTable } from '../../sys/routes.ts';
+import type { UpgradeRun } from './upgrade-run.ts';
+
+export interface Mount extends MountInfo {
+  readonly kind: 'auth' | 'secret';
+  /** With its namespace, such as `team/auth/ldap/`. */
+  readonly path: string;
+}
+
+/** Returns the secrets engines and auth methods of all namespaces. */
+export function readMounts(run: UpgradeRun, hasNamespaces: boolean): Promise<readonly Mount[]> {
+  const call = { signal: run.call.signal };
+  const below = async (leader: VaultClient, namespace: string): Promise<Mount[]> => {
+    const vault = leader.withNamespace(namespace);
+    try {
+      const mounts = [
+        ...mountsOf(await vault.sys.mounts.list(call), 'secret', namespace),
+        ...mountsOf(await vault.sys.auth.list(call), 'auth', `${namespace}auth/`),
+      ];
+      const children = hasNamespaces ? (await vault.list('sys/namespaces', {}, call)).data.keys : [];
+      for (const child of children) mounts.push(...(await below(leader, namespace + child)));
+      return mounts;
+    } catch (error) {
+      if (!isVaultError(error, 'NAMESPACE_SEALED')) throw error;
+      run.unchecked.add(
+        `the mounts of the namespace ${namespace}: it is sealed. Unseal it with its own shares`,
+      );
+      return [];
+    }
+  };
+  return onActiveNode(run.vault, run.call, leader => below(leader, ''));
+}
+
+function mountsOf(table: MountTable, kind: Mount['kind'], prefix: string): Mount[] {
+  return Object.entries(table).map(([path, info]) => ({ ...info, kind, path: prefix + path }));
+}
+
+/** A mount whose plugin is missing is still listed, and answers every request with 404. */
+export function isDead(mount: Mount): boolean {
+  return mount.running_plugin_version === '' && !mount.running_sha256;
+}

@@ -1,0 +1,111 @@
+import { VaultError } from '../../core/errors.ts';
+import { messageOf } from '../../core/is-error.ts';
+import { productOf } from '../../core/product.ts';
+import { runAtMost, sleep } from '../../core/wait.ts';
+import { unsealNode } from '../../seal/unseal-node.ts';
+import type { CheckedNodes } from './check-nodes.ts';
+import type { MemberState } from './identify-members.ts';
+import {
+  describeNode,
+  graceMs,
+  isUnsealed,
+  type NodeState,
+  needsShares,
+  readNode,
+  readUntil,
+} from './node-states.ts';
+import { type UpgradeRun, where } from './upgrade-run.ts';
+import { matchesVersion } from './versions.ts';
+
+/** Calls the caller's `restart`, and waits until the old process is gone. */
+export async function restartNode(run: UpgradeRun, member: MemberState): Promise<void> {
+  const { id, address, status: before } = member;
+  run.progress('restart', id);
+  const wasSeenDown = await callRestart(run, member);
+  if (wasSeenDown || !isUnsealed(member)) return;
+  const isGone = (now: NodeState): boolean => !isUnsealed(now) || now.status?.version !== before?.version;
+  // With auto-unseal and the same version, the new process looks like the old one.
+  const canTell = run.plan.to !== undefined || !before?.recovery_seal;
+  const read = () => readNode(run.vault.withNode(address), run.call.signal);
+  if (isGone(await readUntil(run, read, isGone, canTell ? undefined : graceMs))) return;
+  if (canTell)
+    throw notBack(`${id} still runs ${before?.version} and is unsealed; check what "restart" does`);
+  run.unchecked.add(`whether ${id} restarted: it was never seen stopped or sealed`);
+}
+
+/** Checks the new process before it gets a share, and returns when it is unsealed. */
+export async function bringBack(
+  run: UpgradeRun,
+  { id, address }: MemberState,
+  { oldest, product }: CheckedNodes,
+): Promise<void> {
+  const { plan, call } = run;
+  const node = run.vault.withNode(address);
+  const wanted = plan.to ?? oldest.version;
+  const read = () => readNode(node, call.signal);
+  const started = await untilStarted(run, read, wanted);
+  const { status } = started;
+  if (status === undefined) throw notBack(`${id} did not come back: ${describeNode(started)}`);
+  if (!matchesVersion(status.version, wanted))
+    throw notBack(`${id} came back with ${status.version} instead of ${wanted}, and got no share`);
+  if (!status.initialized) throw notBack(`${id} came back without its data; check its storage path`);
+  if (status.migration || status.type !== oldest.type)
+    throw notBack(`${id} came back with another seal; use migrateSeal to change the seal`);
+  if (productOf(await node.sys.health({ signal: call.signal })) !== product)
+    throw notBack(`${id} came back as another product, and got no share`);
+
+  run.progress('unseal', id);
+  if (needsShares(started)) await unsealNode(node, plan.shares ?? [], call);
+  const opened = await readUntil(run, read, isUnsealed);
+  if (!isUnsealed(opened))
+    throw notBack(`${id} did not open its "${status.type}" seal: ${describeNode(opened)}`);
+}
+
+/** A process that is shutting down can still answer, as a sealed node of the old version. It gets some time to end. */
+async function untilStarted(
+  run: UpgradeRun,
+  read: () => Promise<NodeState>,
+  version: string,
+): Promise<NodeState> {
+  const answers = ({ status }: NodeState): boolean => status !== undefined;
+  const seen = await readUntil(
+    run,
+    read,
+    now => !answers(now) || matchesVersion(now.status?.version, version),
+    graceMs,
+  );
+  return answers(seen) ? seen : await readUntil(run, read, answers);
+}
+
+/** Returns whether the node was seen stopped or sealed meanwhile. Only a rolling restart needs to know. */
+async function callRestart(
+  { vault, plan, call }: UpgradeRun,
+  { id, address }: MemberState,
+): Promise<boolean> {
+  const node = vault.withNode(address);
+  const ended = new AbortController();
+  let wasSeenDown = false;
+  const watch = async ({ signal }: AbortController): Promise<void> => {
+    while (!wasSeenDown) {
+      await sleep(vault.clock, 100, { signal });
+      wasSeenDown = !isUnsealed(await readNode(node, signal));
+    }
+  };
+  const restart = async (signal: AbortSignal): Promise<void> => {
+    try {
+      await plan.restart({ id, address, vault: node }, { signal });
+    } catch (cause) {
+      throw notBack(`"restart" failed for ${id} (${messageOf(cause)})`, cause);
+    }
+  };
+  if (plan.to === undefined) watch(ended).catch(() => {});
+  const returned = await runAtMost(call.timeoutMs, restart, call).finally(() => ended.abort());
+  if (returned !== undefined) return wasSeenDown;
+  throw notBack(
+    `"restart" did not return for ${id} within ${call.timeoutMs} ms; it must not wait until the node is unsealed`,
+  );
+}
+
+function notBack(problem: string, cause?: unknown): VaultError {
+  return new VaultError('NOT_CONVERGED', `${where}: ${problem}`, { cause });
+}

@@ -1,0 +1,144 @@
+import type { VaultClient } from '../../client.ts';
+import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
+import { VaultError } from '../../core/errors.ts';
+import { notify } from '../../core/notify.ts';
+import { sleep } from '../../core/wait.ts';
+import { withReusableShares } from '../../seal/shares/reusable-shares.ts';
+import { checkAdmin } from './check-admin.ts';
+import { awaitsUnseal } from './check-nodes.ts';
+import type { MemberState } from './identify-members.ts';
+import { nextSteps, withWayBack } from './next-steps.ts';
+import { isUnsealed } from './node-states.ts';
+import { type PreparedUpgrade, prepareUpgrade } from './prepare-upgrade.ts';
+import { proveReplication } from './prove-replication.ts';
+import { isDead, readMounts } from './read-mounts.ts';
+import { bringBack, restartNode } from './restart-node.ts';
+import {
+  checkUpgradeOptions,
+  checkUpgradePlan,
+  type UpgradeOptions,
+  type UpgradePlan,
+  type UpgradeReport,
+} from './upgrade-plan.ts';
+import { type UpgradeRun, where } from './upgrade-run.ts';
+
+/**
+ * Upgrades a running cluster one node at a time, the leader last. Without `to` it is a rolling restart, for a new
+ * configuration or certificate. Clients notice one election.
+ *
+ * Before any node stops, it checks the members, the version, mounts, seal and storage, an administrator's login and the
+ * shares, and takes a backup that no schedule prunes. A node stops only when all others have just applied a new raft entry.
+ * If it is interrupted, run it again with `takeOver`: it skips the nodes that have the new version.
+ *
+ * Wire: `sys/seal-status`, `sys/leader`, `sys/health`, `sys/unseal`, `sys/wrapping/wrap`, and the paths that follow.
+ * Token: the policy `default`; read on `sys/storage/raft/configuration`, `sys/storage/raft/snapshot` and `sys/ha-status`;
+ * in each namespace, read on `sys/mounts` and `sys/auth` and list on `sys/namespaces`; and what {@link rehearseShares}
+ * needs. Retried: requests, after an election; `restart` never.
+ *
+ * @param vault - Has the address of every member, and no load balancer.
+ * @throws {@link VaultError} before any restart: `UNSUPPORTED_BY_SERVER` for a mount, seal or storage that is gone,
+ *   `INVALID_INPUT` for a downgrade, `NOT_CONVERGED` for a member that is down, `QUORUM_AT_RISK` for fewer than three
+ *   voters, `CLUSTER_MISMATCH`, `LOGIN_FAILED`, `SHARES_REJECTED`, `SNAPSHOT_NOT_TAKEN`. Later: `NOT_CONVERGED` or
+ *   `ABORTED`, with the way back.
+ *
+ * @example
+ * ```ts
+ * import { upgradeCluster } from '@org/vault-lifecycle/lifecycle';
+ * import { backupFolder } from '@org/vault-lifecycle/node';
+ *
+ * declare function deploy(id: string, version: string): Promise<void>;
+ *
+ * const { nextSteps } = await upgradeCluster(session, {
+ *   to: '2.7.2',
+ *   restart: node => deploy(node.id, '2.7.2'),
+ *   shares,
+ *   backup: backupFolder('backups'),
+ * });
+ * for (const step of nextSteps) console.log(step);
+ * ```
+ */
+export async function upgradeCluster(
+  vault: ClientOrSession<VaultClient>,
+  plan: UpgradePlan,
+  options: UpgradeOptions = {},
+): Promise<UpgradeReport> {
+  const client = clientOf(vault).withNamespace('');
+  const checked = checkUpgradePlan(plan);
+  const { signal, timeoutMs, pauseMs, onProgress, planOnly, takeOver } = checkUpgradeOptions(options);
+  return await withReusableShares(plan.shares, async shares => {
+    const run: UpgradeRun = {
+      vault: client,
+      plan: { ...checked, shares },
+      planOnly: Boolean(planOnly),
+      takeOver: takeOver === true,
+      call: { where, signal, timeoutMs },
+      finished: new Set(),
+      unchecked: new Set(),
+      progress: (step, id) =>
+        notify(onProgress, { step, id, done: run.finished.size, total: client.nodes.length }),
+    };
+    const prepared = await prepareUpgrade(run);
+    const { pending, leader, downtime, backup, wrongShares } = prepared;
+    const changed = !run.planOnly && pending.length > 0;
+    const order = changed ? await roll(run, prepared, pauseMs) : inOrder(pending, leader);
+    run.progress('finished');
+    const nodes = order.map(({ id, address, status }) => ({ id, address, version: status?.version }));
+    return {
+      changed,
+      nodes,
+      downtime,
+      backup,
+      wrongShares,
+      unchecked: [...run.unchecked],
+      nextSteps: nextSteps(run, prepared),
+    };
+  });
+}
+
+/** Restarts the pending members, and returns them in the order that it took. */
+async function roll(run: UpgradeRun, prepared: PreparedUpgrade, pauseMs: number): Promise<MemberState[]> {
+  const { members, pending } = prepared;
+  const done: MemberState[] = [];
+  try {
+    while (done.length < pending.length) {
+      if (done.length > 0) await sleep(run.vault.clock, pauseMs, run.call);
+      // A node may have died, or the leader changed, during the pause or the backup.
+      const leader = await proveReplication(
+        run,
+        members.filter(member => isUnsealed(member) || done.includes(member)),
+      );
+      const next = inOrder(pending, leader).find(member => !done.includes(member)) as MemberState;
+      // A rolling restart cannot know that a sealed node has the new configuration.
+      if (run.plan.to === undefined || !awaitsUnseal(run, next)) await restartNode(run, next);
+      await bringBack(run, next, prepared);
+      run.progress('catch-up', next.id);
+      await proveReplication(run, members);
+      run.finished.add(next.address);
+      done.push(next);
+    }
+    await checkMountsRun(run, prepared);
+    await checkAdmin(run, false);
+    return done;
+  } catch (error) {
+    throw withWayBack(error, run, prepared);
+  }
+}
+
+/** A node that is out of service comes first, and the leader last. */
+function inOrder(members: readonly MemberState[], leader: string): MemberState[] {
+  const rank = (member: MemberState): number => (isUnsealed(member) ? Number(member.address === leader) : -1);
+  return [...members].sort((one, other) => rank(one) - rank(other));
+}
+
+async function checkMountsRun(run: UpgradeRun, { mounts, hasNamespaces }: PreparedUpgrade): Promise<void> {
+  const deadBefore = new Set(mounts.filter(isDead).map(({ path }) => path));
+  const died = (await readMounts(run, hasNamespaces)).filter(
+    mount => isDead(mount) && !deadBefore.has(mount.path),
+  );
+  if (died.length === 0) return;
+  const paths = died.map(({ path, type }) => `${path} (${type})`).join(', ');
+  throw new VaultError(
+    'NOT_CONVERGED',
+    `${where}: every node is back, but the plugin of ${paths} does not run; install it`,
+  );
+}

@@ -1,0 +1,115 @@
+import type { ClusterNode } from '../../cluster/cluster-node.ts';
+import { checkNumber, checkTimeLimit } from '../../core/check-number.ts';
+import { InvalidInputError } from '../../core/errors.ts';
+import { refuseMisplaced, refuseMisspelt, refuseOptions } from '../../http/protective-options.ts';
+import type { ShareSource } from '../../seal/shares/share-source.ts';
+import type { AuthMethod } from '../../session/methods/auth-method.ts';
+import type { BackupManifest } from '../backups/backup-manifest.ts';
+import type { BackupStore } from '../backups/backup-store.ts';
+import { isVersion } from './versions.ts';
+
+export interface UpgradePlan {
+  /** The new version, such as `2.7.2`. Without it, every node restarts with the version that it has. */
+  readonly to?: string | undefined;
+  /**
+   * Ends the node's process with SIGTERM if it runs, and starts the new version on the same data. It must not return while
+   * the old process still answers, and must not wait until the new one is unsealed.
+   */
+  readonly restart: (
+    node: ClusterNode & { readonly address: string },
+    options: { readonly signal: AbortSignal },
+  ) => unknown;
+  /** Required with a Shamir seal. Recovery shares are only rehearsed. */
+  readonly shares?: ShareSource | undefined;
+  /** Where the backup goes. Required with `to`. It may be the store of a schedule, which will not prune this backup. */
+  readonly backup?: BackupStore | undefined;
+  /** How an administrator logs in. It is tried before and after. Default with `to`: the caller's own session or token. */
+  readonly admin?: AuthMethod | undefined;
+  /** Accepts a cluster of fewer than three voters, which is unavailable during each restart. */
+  readonly allowDowntime?: boolean | undefined;
+  /** Confirms that the new configuration has a plugin for a seal that is no longer built in. */
+  readonly sealPlugin?: boolean | undefined;
+  /** The address of each `node_id`. Only needed if the cluster knows its nodes by other names, as with forwarded ports. */
+  readonly addresses?: Readonly<Record<string, string>> | undefined;
+}
+
+export interface UpgradeOptions {
+  readonly signal?: AbortSignal | undefined;
+  /** Is called when a step begins, and at the end. */
+  readonly onProgress?: ((progress: UpgradeProgress) => void) | undefined;
+  /** Runs the checks and takes the backup, but restarts and unseals no node. */
+  readonly planOnly?: boolean | undefined;
+  /** How long each wait may take: for `restart`, and for a node to answer, unseal or catch up. Default 300 000. */
+  readonly timeoutMs?: number | undefined;
+  /** The pause between two nodes, in which load balancers notice that the first is back. Default 5000. */
+  readonly pauseMs?: number | undefined;
+  /** Clears what a killed run can leave behind: cancels an open rekey, and restarts one node that is down. */
+  readonly takeOver?: boolean | undefined;
+}
+
+export interface UpgradeProgress {
+  readonly step: 'check' | 'shares' | 'backup' | 'restart' | 'unseal' | 'catch-up' | 'finished';
+  /** The node that the step is about. */
+  readonly id?: string | undefined;
+  /** How many nodes are finished. */
+  readonly done: number;
+  readonly total: number;
+}
+
+export interface UpgradeReport {
+  /** Whether this run restarted or unsealed a node. */
+  readonly changed: boolean;
+  /** The nodes of this run in their order, each with the version that it had. With `planOnly`, those of the next run. */
+  readonly nodes: readonly {
+    readonly id: string;
+    readonly address: string;
+    readonly version: string | undefined;
+  }[];
+  /** Whether the cluster is unavailable while a voter restarts. */
+  readonly downtime: boolean;
+  /** The way back. `snapshot` is its name in the store. */
+  readonly backup: BackupManifest | undefined;
+  /** Holders whose share is wrong, or positions such as `shares[0]`. */
+  readonly wrongShares: readonly string[];
+  /** What could not be checked. Read it before you upgrade. */
+  readonly unchecked: readonly string[];
+  /** What is left to do, in order. */
+  readonly nextSteps: readonly string[];
+}
+
+/** Returns the options with their defaults. */
+export function checkUpgradeOptions(
+  options: UpgradeOptions,
+): UpgradeOptions & { readonly timeoutMs: number; readonly pauseMs: number } {
+  refuseMisspelt(options, 'planOnly');
+  refuseOptions(options, 'wrapTtl');
+  return {
+    ...options,
+    timeoutMs: checkTimeLimit('timeoutMs', options.timeoutMs ?? 300_000),
+    pauseMs: checkNumber('pauseMs', options.pauseMs ?? 5000, { min: 0, unit: 'milliseconds' }),
+  };
+}
+
+/** Returns the plan, with `to` as servers write it. */
+export function checkUpgradePlan(plan: UpgradePlan): UpgradePlan {
+  refuseMisplaced('plan', plan, 'planOnly', 'dryRun', 'signal', 'onProgress', 'takeOver');
+  if (typeof plan?.restart !== 'function')
+    throw new InvalidInputError('restart', 'must be a function that restarts one node');
+  const { shares, backup, admin } = plan;
+  const to = plan.to === undefined ? undefined : String(plan.to).trim().replace(/^v/, '');
+  if (to !== undefined && !isVersion(to))
+    throw new InvalidInputError(
+      'to',
+      'must be a full version, such as "2.7.2"; leave it out for a rolling restart',
+    );
+  if ((to !== undefined || backup !== undefined) && typeof backup?.put !== 'function')
+    throw new InvalidInputError(
+      'backup',
+      'must be a store, such as backupFolder(path); a backup is the only way back from an upgrade',
+    );
+  if (shares !== undefined && !Array.isArray(shares) && !(Symbol.asyncIterator in Object(shares)))
+    throw new InvalidInputError('shares', 'must be an array or an async iterable of key shares');
+  if (admin !== undefined && typeof admin?.login !== 'function')
+    throw new InvalidInputError('admin', 'must be a login method, such as appRole(…)');
+  return { ...plan, to };
+}
