@@ -32,7 +32,8 @@ const config: ViteUserConfigFnObject = ({ mode }) => {
   if (mode === 'live' || mode === 'long') process.env['VAULT_LIFECYCLE_SERVERS'] ??= 'all';
   return {
     test: {
-      projects: projects(),
+      // Without the cache, each project compiles all sources again.
+      projects: projects().map(({ test }) => ({ test: { ...test, experimental: { fsModuleCache: true } } })),
       reporters: ['default', './test/servers/vitest/not-run-reporter.ts', './test/summary-reporter.ts'],
     },
   };
@@ -137,6 +138,7 @@ function liveProject(id: FlavorId): TestProjectInlineConfiguration {
       name: `live:${id}`,
       include: ['test/live/**/*.test.ts'],
       exclude: harness,
+      isolate: false,
       env: { VAULT_LIFECYCLE_SERVERS: id },
       ...onServers,
     },

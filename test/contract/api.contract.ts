@@ -1,4 +1,4 @@
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { api } from '../../src/api/index.ts';
 import { database } from '../../src/engines/index.ts';
 import type { ServerInfo, VaultClient } from '../../src/index.ts';
@@ -218,6 +218,7 @@ it('what limits a new token is obeyed, or refused in the wrong argument', async 
   const { token } = root.auth;
   const role = unique('narrow');
   await token.roles.write(role, { allowed_policies: ['narrow'] });
+  onTestFinished(() => token.roles.delete(role));
   expect((await token.createWrapped({}, { ttl: '1m', role })).creation_path).toBe(
     `auth/token/create/${role}`,
   );
