@@ -38,7 +38,8 @@ export function prepare(
   checkProtectiveOptions(call, changes(parsed.method));
   if (call.timeoutMs !== undefined) checkTimeLimit('timeoutMs', call.timeoutMs);
   const path = buildPath(parsed, call.params, call.query);
-  const streams = call.expect === 'stream' || call.rawBody !== undefined;
+  // Beside a `body`, `rawBody` is the exact text of an ordinary request.
+  const streams = call.expect === 'stream' || (call.rawBody !== undefined && call.body === undefined);
   const ofNode = path.startsWith('/v1/sys/') && isNodeRoute(path);
   const isStatus = ofNode && isStatusRoute(path);
   const timeoutMs = call.timeoutMs ?? where.timeoutMs;
