@@ -34,4 +34,4 @@ export type {
   StubRequest,
 } from './faces/stub-engine.ts';
 export type { StateMark } from './front/state-mark.ts';
-export type { Flavor } from './wire/flavor.ts';
+export type { FakeFlavor, Flavor } from './wire/flavor.ts';

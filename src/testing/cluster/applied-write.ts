@@ -13,7 +13,7 @@ export function appliedWrite(node: FakeNode): number {
   if (state.appliedAt === undefined) {
     const { newest } = changes;
     const isUnderWay = newest !== undefined && !newest.known && now - newest.atMs < world.timing.standbyLagMs;
-    return isUnderWay ? newest.from : store.writes;
+    return isUnderWay && newest.by !== node.id ? newest.from : store.writes;
   }
   if (!state.fed) return state.appliedAt;
   const byCount = state.lag > 0 ? changes.endedBy(store.writes - state.lag) : store.writes;

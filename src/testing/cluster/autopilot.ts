@@ -4,6 +4,7 @@ import type { Json, JsonObject } from '../wire/json.ts';
 import { raftIndex } from './applied-write.ts';
 import type { Peer, RaftGroup } from './raft-group.ts';
 import { statusChanged } from './status-changed.ts';
+import { reportedVersion } from './versions.ts';
 import type { World } from './world.ts';
 
 /** The next change autopilot will make to a peer: promote, demote or remove it. */
@@ -101,7 +102,8 @@ export function autopilotState(world: World, group: RaftGroup): JsonObject {
     healthyAll &&= healthy;
     if (healthy && peer.voter) healthyVoters++;
     const knownTerm = leads || (reported && (downMs === undefined || healthy));
-    const away = world.nodes.find(node => node.id === peer.id && node.group === group && !node.state.fed);
+    const node = world.nodes.find(({ id }) => id === peer.id);
+    const away = node?.group === group && !node.state.fed;
     servers[peer.id] = struct({
       id: peer.id,
       name: peer.id,
@@ -109,11 +111,11 @@ export function autopilotState(world: World, group: RaftGroup): JsonObject {
       node_status: 'alive',
       last_contact: goDuration(lastContactMs),
       last_term: knownTerm ? state.term : 0,
-      last_index: knownTerm ? (away ? raftIndex(away) : group.index()) : 0,
+      last_index: knownTerm ? (away ? raftIndex(node) : group.index()) : 0,
       healthy,
       stable_since: goTime(Math.min(peer.stableSinceMs ?? state.activeSinceMs, now)),
       status: leads ? 'leader' : peer.voter ? 'voter' : 'non-voter',
-      version: world.facts.version,
+      version: node && (leads || reported || !world.facts.openbao) ? reportedVersion(node) : '',
       node_type: peer.wanted,
     });
   }

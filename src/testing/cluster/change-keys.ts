@@ -69,7 +69,8 @@ export function changeKeyringKey(node: FakeNode, core: ServerCore): void {
   const keys = keysInUse(node, core);
   if (keys === undefined) return;
   const { store, writes, keyring, newest, rootKey } = keys;
-  const { random, clock, facts } = node.world;
+  const { facts } = node;
+  const { random, clock } = node.world;
   const term = {
     term: newest.term + 1,
     key: toBase64(random.bytes(32)),

@@ -7,6 +7,8 @@ export interface Batch {
   /** The number of its last write. */
   write: number;
   atMs: number;
+  /** The node that was active. It has them, also after it has stopped leading. */
+  readonly by: string | undefined;
   /** The value of each key before it; `undefined` when there was none. */
   readonly before: Map<string, Json | undefined>;
   /** Whether it needed several raft entries: then standbys have it at once. */
@@ -37,10 +39,10 @@ export class ChangeLog {
     this.#isOpen = false;
   }
 
-  add(write: number, atMs: number, key: string, before: Json | undefined): void {
+  add(write: number, atMs: number, key: string, before: Json | undefined, by?: string): void {
     let batch = this.#isOpen ? this.newest : undefined;
     if (batch === undefined) {
-      batch = { from: write - 1, write, atMs, before: new Map(), known: false };
+      batch = { from: write - 1, write, atMs, by, before: new Map(), known: false };
       this.#batches.push(batch);
       this.#isOpen = true;
     }

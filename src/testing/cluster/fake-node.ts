@@ -1,6 +1,7 @@
 import { ServerCore } from '../server/server-core.ts';
 import { sealConfig } from '../storage/barrier.ts';
 import type { CoreStore } from '../storage/store.ts';
+import { type Facts, type FakeFlavor, factsOf } from '../wire/flavor.ts';
 import { applyDeclaredAudit } from './activate.ts';
 import { appliedWrite } from './applied-write.ts';
 import { elect } from './election.ts';
@@ -13,6 +14,7 @@ import { reloadUnsealKey } from './reload-keys.ts';
 import { canStart, hasOtherSeal, migrateKeys } from './seal-migration.ts';
 import { statusChanged } from './status-changed.ts';
 import { unsealItself } from './unseal.ts';
+import { lacksSeal, reportedVersion, upgradeData } from './versions.ts';
 import type { World } from './world.ts';
 
 /** One server process with its data directory: what it holds in memory, and which nodes it reaches. */
@@ -23,7 +25,8 @@ export class FakeNode {
   /** `host:port` of the cluster port. */
   readonly clusterAddress: string;
   readonly world: World;
-  state: NodeState = freshState();
+  state: NodeState;
+  #facts: Facts;
   #core: ServerCore | undefined;
   /** What `copy` returned last, and for which writes. */
   #copy: { readonly write: number; readonly writes: number; readonly core: ServerCore } | undefined;
@@ -31,9 +34,19 @@ export class FakeNode {
   constructor(world: World, id: string, url: string) {
     const { hostname, port } = new URL(url);
     this.world = world;
+    this.state = freshState(world.facts.flavor);
+    this.#facts = world.facts;
     this.id = id;
     this.url = url;
     this.clusterAddress = `${hostname}:${Number(port) + 1}`;
+  }
+
+  /** Of the version that it runs. */
+  get facts(): Facts {
+    const { flavor } = this.state;
+    if (this.#facts.flavor !== flavor)
+      this.#facts = { ...factsOf(flavor), systemTtls: this.#facts.systemTtls };
+    return this.#facts;
   }
 
   get group(): RaftGroup | undefined {
@@ -44,7 +57,7 @@ export class FakeNode {
   get core(): ServerCore {
     const { group, world } = this;
     if (group === undefined) throw new Error(`${this.id} is not initialized`);
-    if (this.#core?.store !== group.store) {
+    if (this.#core?.store !== group.store || this.#core.facts !== this.facts) {
       this.#core = this.#coreOver(group, group.store);
       this.#core.namespaces.closure = namespace => closureOf(this, namespace);
       this.#core.audit.fails = (device, phase) => world.auditFails(this.id, device, phase);
@@ -56,7 +69,7 @@ export class FakeNode {
     const { world } = this;
     return new ServerCore({
       store,
-      facts: world.facts,
+      facts: this.facts,
       random: world.random,
       clock: world.clock,
       activeSinceMs: () => group.state.activeSinceMs,
@@ -137,6 +150,7 @@ export class FakeNode {
     this.state.seal = this.group && sealConfig(this.group.store);
     reloadNamespaces(this);
     applyDeclaredAudit(this);
+    upgradeData(this);
   }
 
   sealNow(atMs: number = this.world.clock.now()): void {
@@ -157,6 +171,8 @@ export class FakeNode {
   kill(): void {
     const { world } = this;
     if (!this.state.alive) return;
+    const peer = this.group?.peer(this.id);
+    if (peer) peer.lastVersion = reportedVersion(this);
     this.state.alive = false;
     this.state.paused = false;
     world.onEvent({ atMs: world.clock.now(), kind: 'killed', node: this.id });
@@ -194,26 +210,29 @@ export class FakeNode {
   }
 
   /** Starts the process again on the same data. It ends at once if its configuration lacks the seal of the data. */
-  restart(configured: NodeState['configured'] = this.state.configured): void {
+  restart(seals?: NodeState['configured'], flavor: FakeFlavor = this.state.flavor): void {
     const { world } = this;
+    const configured = seals ?? this.state.configured;
+    const configuredFor = seals ? flavor : this.state.configuredFor;
     if (this.state.alive) this.kill();
     const { partition, cloggedUntilMs, group, raftBegun, removed, appliedAt, oldRecords } = this.state;
-    const disk = { group, raftBegun, removed, appliedAt, oldRecords, configured };
-    this.state = { ...freshState(), partition, cloggedUntilMs, ...disk };
+    const disk = { group, raftBegun, removed, appliedAt, oldRecords, configured, configuredFor };
+    this.#copy = undefined;
+    this.state = { ...freshState(flavor), partition, cloggedUntilMs, ...disk };
     this.state.seal = sealConfig(ownDisk(this));
     if (hasOtherSeal(this)) this.state.migration = {};
     world.onEvent({ atMs: world.clock.now(), kind: 'restarted', node: this.id });
     statusChanged(world);
-    if (canStart(this)) unsealItself(this);
+    if (canStart(this) && !lacksSeal(this)) unsealItself(this);
     else this.kill();
   }
 
   /** Deletes the data directory and starts the process again, uninitialized. */
   wipe(): void {
     const { world } = this;
-    const { partition, cloggedUntilMs, configured } = this.state;
+    const { partition, cloggedUntilMs, configured, flavor } = this.state;
     this.kill();
-    this.state = { ...freshState(), partition, cloggedUntilMs, configured };
+    this.state = { ...freshState(flavor), partition, cloggedUntilMs, configured };
     world.onEvent({ atMs: world.clock.now(), kind: 'restarted', node: this.id });
     statusChanged(world);
   }

@@ -1,3 +1,4 @@
+import { setUpBuiltIns } from '../server/built-ins.ts';
 import { PolicyStore } from '../server/policy-store.ts';
 import { TokenStore } from '../server/token-store.ts';
 import { initializeBarrier, type SealConfig } from '../storage/barrier.ts';
@@ -14,20 +15,25 @@ export interface Initialized {
 
 /** Initializes a new cluster on a node: keys, first mounts, built-in policies, root token. It stays sealed. */
 export function initialize(node: FakeNode, config: SealConfig): Initialized {
-  const { world } = node;
-  const { random, clock, facts } = world;
+  const { facts, world } = node;
+  const { random, clock } = world;
   const group = new RaftGroup();
   const { store } = group;
   node.state.group = world.addGroup(group);
   const { seal } = node.state.configured;
   node.state.seal = { type: seal.type, shares: config.shares, threshold: config.threshold };
   const keys = initializeBarrier(store, node.state.seal, random, clock.now(), kmsKey(seal));
-  store.put('core/cluster/local/info', { name: `vault-cluster-${random.hex(8)}`, id: random.uuid() });
+  store.put('core/cluster/local/info', {
+    name: `vault-cluster-${random.hex(8)}`,
+    id: random.uuid(),
+    versions: [{ version: facts.version, date: facts.date, atMs: clock.now() }],
+  });
   TokenStore.setUp(store, random);
   PolicyStore.setUp(store, facts, clock.now());
   const { core } = node;
   core.audit.setHeaders(facts.defaultAuditedHeaders);
   setUpMounts(node);
+  setUpBuiltIns(core);
   const entry = core.tokens.issueRoot();
   if (entry === undefined) throw new Error('the token store is not mounted');
   group.state.peers = [

@@ -1,4 +1,5 @@
 import type { SealConfig } from '../storage/barrier.ts';
+import type { FakeFlavor } from '../wire/flavor.ts';
 import type { Json } from '../wire/json.ts';
 import type { GenerateRootAttempt, RekeyAttempt } from './key-ceremony.ts';
 import { type FakeSeal, shamir } from './kms.ts';
@@ -6,6 +7,10 @@ import type { NamespaceSeal } from './namespace-seals.ts';
 
 /** What belongs to one node: its process, its seal, its view of the cluster. Plain data. */
 export interface NodeState {
+  /** The version that is installed. */
+  flavor: FakeFlavor;
+  /** The version that its `seal` blocks were written for. */
+  configuredFor: FakeFlavor;
   alive: boolean;
   paused: boolean;
   /** Nodes with the same number reach each other. */
@@ -83,8 +88,10 @@ export interface PendingJoin {
   readonly spent: boolean;
 }
 
-export function freshState(): NodeState {
+export function freshState(flavor: FakeFlavor): NodeState {
   return {
+    flavor,
+    configuredFor: flavor,
     alive: true,
     paused: false,
     partition: 0,

@@ -1,5 +1,6 @@
 import type { FakeNode } from './fake-node.ts';
 import type { RaftGroup } from './raft-group.ts';
+import { canLead } from './versions.ts';
 import type { World } from './world.ts';
 
 /** Whether a node takes part in raft: running, unsealed, and in the configuration. */
@@ -24,7 +25,10 @@ export function voting(world: World, group: RaftGroup): readonly FakeNode[] {
   );
 }
 
-/** Voters that could win an election now, including those that just stepped down. One that missed a change of keys only votes. */
+/**
+ * Voters that could win an election now, including those that just stepped down. One that missed a change of keys, or
+ * that is too old for the data, only votes.
+ */
 export function electable(world: World, group: RaftGroup): readonly FakeNode[] {
-  return voting(world, group).filter(node => node.state.oldRecords === undefined);
+  return voting(world, group).filter(node => node.state.oldRecords === undefined && canLead(node));
 }

@@ -19,6 +19,8 @@ export interface Peer {
   changedMs: number;
   /** Since when the active node has not heard from it. */
   downSinceMs: number | undefined;
+  /** The version that it had reported when its last process ended. */
+  lastVersion?: string;
 }
 
 export type AutopilotConfig = {

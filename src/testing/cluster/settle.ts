@@ -12,6 +12,7 @@ import { setBack } from './set-back.ts';
 import { openSealedEntries, putRestored } from './snapshot-entries.ts';
 import { statusChanged } from './status-changed.ts';
 import { unsealWith } from './unseal.ts';
+import { canLead, upgradeData } from './versions.ts';
 import type { World } from './world.ts';
 
 interface Due {
@@ -159,6 +160,9 @@ function applyRestore(world: World, group: RaftGroup): void {
   }
   const { rootKey } = members.find(node => !node.state.sealed)?.state ?? {};
   if (rootKey) openSealedEntries(group.store, rootKey);
+  const active = members.find(node => node.isActive);
+  if (active && canLead(active)) upgradeData(active);
+  else active?.sealNow(restore.atMs);
   const { activeId } = group.state;
   if (activeId !== undefined) startActive(world, group, activeId, restore.atMs);
   world.onEvent({ atMs: restore.atMs, kind: 'restored', node: activeId ?? '' });

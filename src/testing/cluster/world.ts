@@ -96,6 +96,7 @@ export interface AuditedLine extends AuditLine {
 
 /** What all nodes of one fake share: clock, randomness, addresses, clusters. */
 export interface World {
+  /** Of the flavor that nodes begin with. Ask a node for what differs between versions. */
   readonly facts: Facts;
   readonly clock: FakeClock;
   readonly random: Random;

@@ -1,4 +1,4 @@
-import type { Flavor } from '../wire/flavor.ts';
+import type { FakeFlavor } from '../wire/flavor.ts';
 import type { Answer } from './answer.ts';
 import type { Call, Endpoint, ParamsOf } from './engine.ts';
 import type { Fields, InputOf } from './fields.ts';
@@ -9,9 +9,9 @@ export interface EndpointSpec<R, F extends Fields> {
   readonly sudo?: boolean;
   readonly freeForm?: boolean;
   /** The flavors that have this route. Default: all. */
-  readonly only?: readonly Flavor[];
+  readonly only?: readonly FakeFlavor[];
   /** Fields that only some flavors have. The others ignore them with a warning. */
-  readonly fieldsOnly?: { readonly [N in keyof F]?: readonly Flavor[] };
+  readonly fieldsOnly?: { readonly [N in keyof F]?: readonly FakeFlavor[] };
   exists?(call: Call<InputOf<F>, ParamsOf<R>>): boolean;
   run(call: Call<InputOf<F>, ParamsOf<R>>): Answer | undefined;
 }

@@ -2,7 +2,7 @@ import type { Operation } from '../policy/decision.ts';
 import type { Mount } from '../records/mount.ts';
 import type { TokenEntry } from '../records/token.ts';
 import type { Storage } from '../storage/storage.ts';
-import type { Flavor } from '../wire/flavor.ts';
+import type { FakeFlavor } from '../wire/flavor.ts';
 import type { Answer, EngineLease, LoginGrant, RenewedLease, SecretLease } from './answer.ts';
 import type { Core } from './core.ts';
 import type { Fields, InputOf } from './fields.ts';
@@ -50,9 +50,9 @@ export interface Endpoint {
   /** Accepts members that are not fields, without a warning (KV 1, cubbyhole, wrapping/wrap). */
   readonly freeForm: boolean;
   /** The flavors that have this route. Absent: all. */
-  readonly only: readonly Flavor[] | undefined;
+  readonly only: readonly FakeFlavor[] | undefined;
   /** The flavors that have a field. Absent: all. The others ignore it with a warning. */
-  readonly fieldsOnly?: Readonly<Record<string, readonly Flavor[] | undefined>> | undefined;
+  readonly fieldsOnly?: Readonly<Record<string, readonly FakeFlavor[] | undefined>> | undefined;
   /**
    * Whether something exists at the path. Then a POST is `update`, otherwise `create`. Without this it is always
    * `update`.

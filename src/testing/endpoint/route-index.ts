@@ -1,5 +1,5 @@
 import type { Operation } from '../policy/decision.ts';
-import type { Flavor } from '../wire/flavor.ts';
+import type { FakeFlavor } from '../wire/flavor.ts';
 import type { Endpoint, Engine, RouteTable } from './engine.ts';
 
 /** Where a path below a mount leads. */
@@ -67,7 +67,7 @@ export class RouteIndex {
    * @param mountSegments - How many segments of each route name the mount: 1 for `/{kv2}`, 2 for `/auth/{approle}`.
    * @param names - Whether a segment may contain anything, or only what a plain name does.
    */
-  constructor(table: RouteTable, mountSegments: number, flavor: Flavor, names: 'any' | 'plain' = 'any') {
+  constructor(table: RouteTable, mountSegments: number, flavor: FakeFlavor, names: 'any' | 'plain' = 'any') {
     this.#mountSegments = mountSegments;
     this.#segment = names === 'any' ? '([^/]+)' : plainName;
     const patterns = new Map<string, Pattern>();
@@ -140,7 +140,7 @@ function headerSegment(path: string): string | undefined {
   return path.includes('/auditing/') ? '(.+)' : plainName;
 }
 
-function withFieldsOf(endpoint: Endpoint, flavor: Flavor): Endpoint {
+function withFieldsOf(endpoint: Endpoint, flavor: FakeFlavor): Endpoint {
   const { fields, fieldsOnly } = endpoint;
   if (fieldsOnly === undefined) return endpoint;
   const own = Object.entries(fields).filter(([name]) => fieldsOnly[name]?.includes(flavor) !== false);
@@ -180,11 +180,11 @@ function bySpecificity(a: Pattern, b: Pattern): number {
 }
 
 /** Weak, because engines that a test has mounted end with their fake. */
-const indexes = new WeakMap<Engine, Map<Flavor, RouteIndex>>();
+const indexes = new WeakMap<Engine, Map<FakeFlavor, RouteIndex>>();
 
 /** The routes of an engine, as a flavor has them. */
-export function routeIndexOf(engine: Engine, flavor: Flavor): RouteIndex {
-  const known = indexes.get(engine) ?? new Map<Flavor, RouteIndex>();
+export function routeIndexOf(engine: Engine, flavor: FakeFlavor): RouteIndex {
+  const known = indexes.get(engine) ?? new Map<FakeFlavor, RouteIndex>();
   indexes.set(engine, known);
   let index = known.get(flavor);
   if (index === undefined) {

@@ -1,15 +1,15 @@
 import type { Call } from '../endpoint/engine.ts';
 import type { Fields, FieldValue, InputOf } from '../endpoint/fields.ts';
-import type { Flavor } from '../wire/flavor.ts';
+import type { FakeFlavor } from '../wire/flavor.ts';
 import type { Json, JsonObject } from '../wire/json.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 
 /** A value for every field. */
 export type Settings<F extends Fields> = { readonly [Name in keyof F]: FieldValue<F[Name]> };
 
-export type FieldsOnly = Readonly<Record<string, readonly Flavor[]>>;
+export type FieldsOnly = Readonly<Record<string, readonly FakeFlavor[]>>;
 
-export const openbao: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6'];
+export const openbao: readonly FakeFlavor[] = ['openbao-2.7', 'openbao-2.6'];
 
 const zeroes: Readonly<Record<string, Json>> = { string: '', bool: false, int: 0, duration: 0, map: {} };
 

@@ -1,6 +1,6 @@
 import type { Call } from '../endpoint/engine.ts';
 import type { Fields, FieldType } from '../endpoint/fields.ts';
-import type { Flavor } from '../wire/flavor.ts';
+import { type FakeFlavor, vaultFlavors } from '../wire/flavor.ts';
 import type { Json, JsonObject } from '../wire/json.ts';
 import { mergeOldNames } from './old-token-fields.ts';
 import {
@@ -20,13 +20,13 @@ export type LoginSettings = TokenSettings & { readonly old: JsonObject; readonly
 /** The fields of the endpoint that writes such settings. */
 export function fieldsOf(table: SettingsTable): {
   readonly fields: Fields;
-  readonly fieldsOnly: Readonly<Record<string, readonly Flavor[]>>;
+  readonly fieldsOnly: Readonly<Record<string, readonly FakeFlavor[]>>;
 } {
   const rows = Object.entries(table);
   return {
     fields: { ...tokenFields, ...Object.fromEntries(rows.map(([name, [type]]) => [name, type])) },
     fieldsOnly: Object.fromEntries(
-      rows.filter(([, [, , only]]) => only).map(([name]) => [name, ['vault-1.21']]),
+      rows.filter(([, [, , only]]) => only).map(([name]) => [name, vaultFlavors]),
     ),
   };
 }

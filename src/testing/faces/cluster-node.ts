@@ -2,6 +2,7 @@ import type { FakeNode } from '../cluster/fake-node.ts';
 import { settle } from '../cluster/settle.ts';
 import { fakeFetch } from '../doors/fetch.ts';
 import type { Harness } from '../front/harness.ts';
+import type { FakeFlavor } from '../wire/flavor.ts';
 
 /** One node of a fake cluster. */
 export interface FakeClusterNode {
@@ -11,6 +12,8 @@ export interface FakeClusterNode {
   readonly clusterAddress: string;
   /** Reaches the whole cluster. A path without a host goes to this node. */
   readonly fetch: typeof globalThis.fetch;
+  /** The version that it runs. Every node of a fake has it. */
+  readonly flavor?: FakeFlavor;
   readonly alive: boolean;
   readonly sealed: boolean;
   readonly active: boolean;
@@ -25,6 +28,9 @@ export function clusterNode(harness: Harness, node: FakeNode): FakeClusterNode {
     },
     clusterAddress: node.clusterAddress,
     fetch: fakeFetch(harness, node),
+    get flavor(): FakeFlavor {
+      return node.state.flavor;
+    },
     get alive(): boolean {
       return node.state.alive;
     },

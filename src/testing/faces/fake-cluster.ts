@@ -18,13 +18,14 @@ import {
   wholeNumber,
 } from '../controls/check-argument.ts';
 import { type ClockStep, stepMs } from '../controls/fake-clock.ts';
+import { type FakeFlavor, type Flavor, factsOf, flavors } from '../wire/flavor.ts';
 import { clusterNode, type FakeClusterNode } from './cluster-node.ts';
 import { Fake, type FakeOptions } from './fake.ts';
 import { checkShares } from './fake-vault.ts';
 import { type LoadBalancing, loadBalancer } from './load-balancer.ts';
 import { aSeal, clusterRules } from './option-rules.ts';
 
-export interface FakeClusterOptions extends FakeOptions {
+export interface FakeClusterOptions<F extends FakeFlavor = Flavor> extends FakeOptions<F> {
   /** How many nodes to create, all uninitialized. Default 3. */
   readonly nodes?: number;
   /** The port of the first node on 127.0.0.1. Each further node has the tenth port after it. Default 8200. No port is opened. */
@@ -41,12 +42,12 @@ export interface FakeInitResult {
 }
 
 /** A cluster on integrated storage in this process. */
-export class FakeCluster extends Fake {
+export class FakeCluster<F extends FakeFlavor = Flavor> extends Fake<F> {
   readonly #handles = new WeakMap<FakeNode, FakeClusterNode>();
   readonly #basePort: number;
   readonly #seal: FakeSeal;
 
-  constructor(options: FakeClusterOptions = {}) {
+  constructor(options: FakeClusterOptions<F> = {}) {
     checkMembers('createFakeCluster', options, clusterRules());
     const { nodes = 3, basePort = 8200 } = options;
     const places = Array.from({ length: nodes }, (_, index) => placeOf(index, basePort));
@@ -107,22 +108,29 @@ export class FakeCluster extends Fake {
   /**
    * Starts a node on its data. It is sealed, unless it has an auto-unseal.
    *
-   * @param seals - Replaces the seals of its configuration, for a migration. `seal` is Shamir by default. A node whose
-   *   data is of an auto-unseal that is neither of the two does not start.
+   * @param changes - `flavor` installs another version of the same product. `seal` and `previousSeal` replace the seals
+   *   of its configuration, for a migration; `seal` is Shamir by default. With `flavor` alone, the seals stay. A node
+   *   whose data is of an auto-unseal that is neither of the two does not start.
    */
   restart(
     id: string,
-    seals?: { readonly seal?: FakeSeal | undefined; readonly previousSeal?: FakeSeal | undefined },
+    changes?: {
+      readonly flavor?: FakeFlavor | undefined;
+      readonly seal?: FakeSeal | undefined;
+      readonly previousSeal?: FakeSeal | undefined;
+    },
   ): void {
     // `ids.forEach(cluster.restart, cluster)` passes an index
-    if (typeof seals !== 'object') {
+    if (typeof changes !== 'object') {
       this.#changeNode('restart', id, node => node.restart());
       return;
     }
-    checkMembers('restart', seals, { seal: aSeal, previousSeal: aSeal });
-    const { seal = shamir, previousSeal = shamir } = structuredClone(seals);
+    const versions = flavors.filter(one => factsOf(one).product === this.harness.facts.product);
+    checkMembers('restart', changes, { flavor: oneOf(...versions), seal: aSeal, previousSeal: aSeal });
+    const { flavor, seal = shamir, previousSeal = shamir } = structuredClone(changes);
     const configured = previousSeal.type === 'shamir' ? { seal } : { seal, previousSeal };
-    this.#changeNode('restart', id, node => node.restart(configured));
+    const keepsSeals = 'flavor' in changes && !changes.seal && !changes.previousSeal;
+    this.#changeNode('restart', id, node => node.restart(keepsSeals ? undefined : configured, flavor));
   }
 
   /** Ends a node, deletes its data and starts it as a new one. */
@@ -160,7 +168,7 @@ export class FakeCluster extends Fake {
       if (group === undefined || !electable(this.harness, group).includes(node)) {
         throw new InvalidInputError(
           'elect',
-          `${id} cannot win an election; it must be running, unsealed, a voter, and reach a quorum`,
+          `${id} cannot win an election; it must be running, unsealed, a voter, new enough for the data, and reach a quorum`,
         );
       }
       elect(this.harness, group, this.clock.now(), id);
@@ -280,6 +288,11 @@ function placeOf(index: number, basePort: number): { readonly id: string; readon
  * Creates a Vault or OpenBao cluster on integrated storage in this process. Its nodes are uninitialized; `initAndUnseal()`
  * brings the cluster up in one step. They can be killed, partitioned, healed and joined like real ones.
  */
-export function createFakeCluster(options: FakeClusterOptions = {}): FakeCluster {
+export function createFakeCluster<F extends FakeFlavor = Flavor>(
+  options?: FakeClusterOptions<F>,
+): FakeCluster<Flavor | F>;
+/** The same, for the flavors of the first release. `ReturnType` and `Parameters` read this signature. */
+export function createFakeCluster(options?: FakeClusterOptions): FakeCluster;
+export function createFakeCluster(options: FakeClusterOptions<FakeFlavor> = {}): FakeCluster<FakeFlavor> {
   return new FakeCluster(options);
 }

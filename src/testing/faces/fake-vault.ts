@@ -9,10 +9,11 @@ import { checkMembers } from '../controls/check-argument.ts';
 import { fakeFetch } from '../doors/fetch.ts';
 import { rootNamespace } from '../server/root-namespace.ts';
 import { checkShareConfig } from '../sys/keys/check-share-config.ts';
+import type { FakeFlavor, Flavor } from '../wire/flavor.ts';
 import { Fake, type FakeOptions, openDiagnostics } from './fake.ts';
 import { vaultRules } from './option-rules.ts';
 
-export interface FakeVaultOptions extends FakeOptions {
+export interface FakeVaultOptions<F extends FakeFlavor = Flavor> extends FakeOptions<F> {
   /** `dev`: unsealed, with KV 2 at `secret/`. `sealed`: initialized and sealed. Default `dev`. */
   readonly state?: 'dev' | 'uninitialized' | 'sealed';
   /** The root token of a `dev` server, for example `root`. Default: a generated one. */
@@ -35,12 +36,12 @@ export interface FakeKeys {
 }
 
 /** One Vault or OpenBao server in this process. */
-export class FakeVault extends Fake {
+export class FakeVault<F extends FakeFlavor = Flavor> extends Fake<F> {
   readonly fetch: typeof globalThis.fetch;
   readonly keys: FakeKeys;
   readonly #node: FakeNode;
 
-  constructor(options: FakeVaultOptions = {}) {
+  constructor(options: FakeVaultOptions<F> = {}) {
     checkMembers('createFakeVault', options, vaultRules());
     const url = new URL(options.url ?? 'http://127.0.0.1:8200').origin;
     const dev = (options.state ?? 'dev') === 'dev';
@@ -80,7 +81,7 @@ export class FakeVault extends Fake {
     return this.#node.url;
   }
 
-  #initialize(state: 'dev' | 'sealed', options: FakeVaultOptions): FakeKeys {
+  #initialize(state: 'dev' | 'sealed', options: FakeVaultOptions<F>): FakeKeys {
     const dev = state === 'dev';
     const config = { shares: options.shares ?? (dev ? 1 : 5), threshold: options.threshold ?? (dev ? 1 : 3) };
     checkShares('createFakeVault', config);
@@ -134,6 +135,11 @@ export function checkShares(
  * MSW, or at a real port after `vault.listen()`. Control its time with `vault.clock` and make it fail with
  * `vault.faults`.
  */
-export function createFakeVault(options: FakeVaultOptions = {}): FakeVault {
+export function createFakeVault<F extends FakeFlavor = Flavor>(
+  options?: FakeVaultOptions<F>,
+): FakeVault<Flavor | F>;
+/** The same, for the flavors of the first release. `ReturnType` and `Parameters` read this signature. */
+export function createFakeVault(options?: FakeVaultOptions): FakeVault;
+export function createFakeVault(options: FakeVaultOptions<FakeFlavor> = {}): FakeVault<FakeFlavor> {
   return new FakeVault(options);
 }

@@ -20,7 +20,7 @@ import type { Listening, ListenOptions } from '../doors/listen.ts';
 import { fakeTransport } from '../doors/transport.ts';
 import { Harness } from '../front/harness.ts';
 import { markState, resetState, type StateMark } from '../front/state-mark.ts';
-import type { Facts, Flavor } from '../wire/flavor.ts';
+import type { Facts, FakeFlavor, Flavor } from '../wire/flavor.ts';
 import { type AuditTap, auditTap } from './audit-tap.ts';
 import { type Inspector, inspector } from './inspector.ts';
 import { type SeedState, seedState } from './seed-state.ts';
@@ -28,9 +28,9 @@ import { type DirectoryUsers, setDirectory } from './set-directory.ts';
 import { mountStub, type StubEngine, type StubHandler } from './stub-engine.ts';
 
 /** Options of both `createFakeVault` and `createFakeCluster`. */
-export interface FakeOptions {
+export interface FakeOptions<F extends FakeFlavor = Flavor> {
   /** The server to imitate. Default `openbao-2.7`. */
-  readonly flavor?: Flavor;
+  readonly flavor?: F;
   /** The source of everything random: the same seed gives the same ids and keys. Default: a new one each time. */
   readonly seed?: number | string;
   /** Returns the time in milliseconds since 1970. Default `Date.now`, so that fake timers work. */
@@ -66,7 +66,7 @@ export interface FakeOptions {
 }
 
 /** What a fake server and a fake cluster have in common. */
-export class Fake implements AsyncDisposable {
+export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
   protected readonly harness: Harness;
   readonly clock: FakeClock;
   readonly faults: Faults;
@@ -75,14 +75,15 @@ export class Fake implements AsyncDisposable {
   readonly inspect: Inspector;
   /** For the client's `transport` option. */
   readonly transport: Transport;
-  readonly flavor: Flavor;
+  /** The flavor that it was created with. */
+  readonly flavor: Flavor | F;
   /** The seed in use. Pass it as `seed` to repeat a run. */
   readonly seedUsed: number | string;
   #first: StateMark | undefined;
   readonly #listening = new Set<Listening>();
 
   constructor(
-    options: FakeOptions,
+    options: FakeOptions<F>,
     storage: StorageType,
     urls: readonly { readonly id: string; readonly url: string }[],
   ) {
@@ -267,7 +268,10 @@ export const openDiagnostics: Diagnostics = {
 
 const defaultTtl = '768h';
 
-function systemTtls({ defaultLeaseTtl, maxLeaseTtl }: FakeOptions): Facts['systemTtls'] | undefined {
+function systemTtls({
+  defaultLeaseTtl,
+  maxLeaseTtl,
+}: FakeOptions<FakeFlavor>): Facts['systemTtls'] | undefined {
   if (defaultLeaseTtl === undefined && maxLeaseTtl === undefined) return undefined;
   const seconds = (ttl: number | string, where: string): number =>
     typeof ttl === 'number' ? ttl : Math.floor(durationMs(ttl, where) / 1000);

@@ -16,6 +16,7 @@ import {
   type Rules,
   wholeNumber,
 } from '../controls/check-argument.ts';
+import { flavors } from '../wire/flavor.ts';
 import type { FakeOptions } from './fake.ts';
 import type { FakeClusterOptions } from './fake-cluster.ts';
 import type { FakeVaultOptions } from './fake-vault.ts';
@@ -49,7 +50,7 @@ export const aSeal: Rule = {
 
 function fakeRules(): Rules<FakeOptions> {
   return {
-    flavor: oneOf('openbao-2.7', 'openbao-2.6', 'vault-1.21'),
+    flavor: oneOf(...flavors),
     seed: either({ must: 'a number', accepts: value => Number.isFinite(value) }, aString),
     now: aFunction,
     unsupported: oneOf('throw', 'respond-501'),

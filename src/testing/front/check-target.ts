@@ -1,4 +1,4 @@
-import type { World } from '../cluster/world.ts';
+import type { FakeNode } from '../cluster/fake-node.ts';
 import { asksForHelp } from '../server/read-request.ts';
 import type { WireRequest, WireResponse } from '../wire/message.ts';
 import { checkBody, mostBodyBytes } from '../wire/parse-body.ts';
@@ -13,7 +13,7 @@ const folders = new Set(['/v1/sys/config/state', '/v1/sys/pprof']);
  * Answers what the HTTP server in front of Vault answers itself: unreadable paths and bodies, paths with empty or `..`
  * segments, and everything outside `/v1/`. Otherwise returns the path below `/v1/`, decoded.
  */
-export function checkTarget(wire: WireRequest, { facts, ui }: World): WireResponse | string {
+export function checkTarget(wire: WireRequest, { facts, world: { ui } }: FakeNode): WireResponse | string {
   const { target, body, method } = wire;
   const mark = target.indexOf('?');
   const encoded = mark === -1 ? target : target.slice(0, mark);

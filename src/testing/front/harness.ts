@@ -30,7 +30,7 @@ import { lazyParts, PartIsLoading } from '../endpoint/lazy-part.ts';
 import { expectPgp } from '../pgp/pgp.ts';
 import type { EngineCatalog } from '../server/engine-catalog.ts';
 import { DroppedConnection } from '../wire/dropped-connection.ts';
-import { type Facts, type Flavor, factsOf } from '../wire/flavor.ts';
+import { type Facts, type FakeFlavor, factsOf } from '../wire/flavor.ts';
 import type { WireOutcome, WireRequest } from '../wire/message.ts';
 import { jsonReply } from '../wire/reply.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
@@ -39,7 +39,7 @@ import { LeaveSignal } from './leave-signal.ts';
 import { serveRequest } from './serve-request.ts';
 
 export interface HarnessOptions {
-  readonly flavor: Flavor;
+  readonly flavor: FakeFlavor;
   readonly storage: StorageType;
   readonly seed: number | string;
   readonly now: (() => number) | undefined;
@@ -163,7 +163,8 @@ export class Harness implements World {
   addGroup(group: RaftGroup): number {
     const { store, changes } = group;
     store.afterWrite = (key, before) => {
-      if (this.nodes.length > 1) changes.add(store.writes, this.clock.now(), key, before);
+      if (this.nodes.length > 1)
+        changes.add(store.writes, this.clock.now(), key, before, group.state.activeId);
     };
     return this.groups.push(group) - 1;
   }

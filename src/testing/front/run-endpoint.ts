@@ -5,6 +5,7 @@ import type { Call } from '../endpoint/engine.ts';
 import { frameWarnings } from '../endpoint/frame-warnings.ts';
 import { endpointOf } from '../endpoint/route-index.ts';
 import { checkOwnSeal } from '../server/in-namespace.ts';
+import { isDead } from '../server/mount-table.ts';
 import { Refusal, refuse, refuseMulti } from '../wire/refusal.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 import { answerHelp } from './help/path-help.ts';
@@ -16,10 +17,13 @@ export function runEndpoint(exchange: LogicalExchange): Answer | undefined {
   const { path } = input;
   if (mount === undefined || isAboutClosedNamespace(exchange))
     throw refuse(`no handler for route ${JSON.stringify(path)}. route entry not found.`, 404);
+  if (isDead(mount))
+    throw refuse(`no handler for route ${JSON.stringify(path)}. route entry found, but backend is nil.`, 404);
   const engine = core.servingEngineOf(mount);
   if (engine === undefined) throw new UnsupportedByFake(`${wire.method} /${path} (a ${mount.type} mount)`);
   if (operation === 'help') {
-    const { facts, storageType, stubs, diagnostics } = node.world;
+    const { facts } = node;
+    const { storageType, stubs, diagnostics } = node.world;
     const isStub = stubs.has(mount.uuid);
     return answerHelp({
       facts,

@@ -11,7 +11,7 @@ import { parseGoBool } from '../wire/weak-decode.ts';
  * only the `list` parameter is checked.
  */
 export function sealedReply(node: FakeNode, wire: WireRequest, path: string): WireResponse {
-  const { facts } = node.world;
+  const { facts } = node;
   const reads = facts.openbao && (node.initialized || facts.flavor === 'openbao-2.6');
   if (facts.openbao && namespaceHeader(wire) !== '') return errorsReply(404, 'namespace not found');
   try {

@@ -13,7 +13,8 @@ import { onFaultyStorage } from './faulty-storage.ts';
  * `undefined` for every other path.
  */
 export function serveRaw(node: FakeNode, wire: WireRequest, path: string): WireResponse | undefined {
-  const { diagnostics, facts } = node.world;
+  const { facts } = node;
+  const { diagnostics } = node.world;
   const rawPath = withoutNamespace(node, wire, path);
   const opensMetrics = path === 'sys/metrics' && diagnostics.openMetrics && !node.state.sealed;
   const handler = opensMetrics ? openMetrics : rawHandler(rawPath, facts);

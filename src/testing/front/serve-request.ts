@@ -3,6 +3,7 @@ import type { FakeNode } from '../cluster/fake-node.ts';
 import { onActive } from '../cluster/on-active.ts';
 import { PassOnToActive } from '../cluster/pass-on-to-active.ts';
 import { settle } from '../cluster/settle.ts';
+import { crashStandbysWithout } from '../cluster/versions.ts';
 import type { Answer } from '../endpoint/answer.ts';
 import { type RouteHit, routeIndexOf } from '../endpoint/route-index.ts';
 import { checkLeaseId } from '../server/check-lease-id.ts';
@@ -71,7 +72,7 @@ function serveTarget(node: FakeNode, wire: WireRequest): WireOutcome {
   }
 
   // 5. The HTTP server in front refuses unreadable paths, redirects to clean ones, and answers outside of /v1/.
-  const path = checkTarget(wire, node.world);
+  const path = checkTarget(wire, node);
   if (typeof path !== 'string') return answered(path);
 
   // 6. A server that loads a restored snapshot does not answer until it is done.
@@ -166,7 +167,7 @@ function respond(exchange: LogicalExchange): WireResponse {
 }
 
 function answerOf(exchange: LogicalExchange): Answer | undefined {
-  const { core, input } = exchange;
+  const { core, input, mount, node } = exchange;
   const audit = (phase: 'request' | 'response', what: Audited): void => {
     if (core.audit.on) auditExchange(exchange, phase, what);
   };
@@ -183,7 +184,9 @@ function answerOf(exchange: LogicalExchange): Answer | undefined {
   }
   try {
     // 16. The endpoint runs.
+    const writes = node.group?.store.writes;
     let answer = runEndpoint(exchange);
+    if (mount && writes !== node.group?.store.writes) crashStandbysWithout(mount, node);
     if (answer && exchange.isList) answer = withoutEmptyKeys(answer);
 
     // 17. A login gets its token, a secret its lease, and the answer is wrapped if the client asked for it.

@@ -11,7 +11,7 @@ import { errorsReply } from '../wire/reply.ts';
 export function wantedIndex(node: FakeNode, wire: WireRequest): WireResponse | 'forward' | undefined {
   const { 'x-vault-index': index, 'x-vault-inconsistent': otherwise } = wire.headers;
   if (index === undefined && otherwise === undefined) return undefined;
-  if (!node.world.facts.tellsRaftIndex || asksForHelp(wire)) return undefined;
+  if (!node.facts.tellsRaftIndex || asksForHelp(wire)) return undefined;
   if (otherwise !== undefined && otherwise !== 'fail' && otherwise !== 'forward-active-node')
     return errorsReply(400, 'unknown value for "X-Vault-Inconsistent" header');
   const wanted = index ? readIndex(index) : {};

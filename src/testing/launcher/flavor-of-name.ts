@@ -1,14 +1,12 @@
 import { basename } from 'node:path';
-import type { Flavor } from '../wire/flavor.ts';
-
-const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
+import { type FakeFlavor, flavors } from '../wire/flavor.ts';
 
 export const flavorOfCommand = { vault: 'vault-1.21', bao: 'openbao-2.7' } as const;
 
 export interface CalledAs {
   /** `vault`, `bao`, or the launcher's own name. */
   readonly name: string;
-  readonly flavor: Flavor;
+  readonly flavor: FakeFlavor;
   /** A shim, such as pnpm's, has started the file itself: the command may have had any name. */
   readonly guessed: boolean;
 }

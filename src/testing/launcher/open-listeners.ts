@@ -3,6 +3,7 @@ import type { Listening } from '../doors/listen.ts';
 import type { TlsFiles } from '../doors/tls-files.ts';
 import type { FakeVault } from '../faces/fake-vault.ts';
 import type { ConfiguredListener } from '../server-config/index.ts';
+import type { FakeFlavor } from '../wire/flavor.ts';
 import { LauncherProblem } from './launcher-io.ts';
 import type { ServerLog } from './log-line.ts';
 import type { BannerListener } from './server-banner.ts';
@@ -20,7 +21,7 @@ export interface HostAndPort {
 
 /** Opens every listener. Throws the server's error if one fails. */
 export async function openListeners(
-  fake: FakeVault,
+  fake: FakeVault<FakeFlavor>,
   wanted: readonly WantedListener[],
   apiAddress: string | undefined,
   log: ServerLog,

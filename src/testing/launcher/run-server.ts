@@ -3,7 +3,7 @@ import type { StorageType } from '../cluster/world.ts';
 import { openDiagnostics } from '../faces/fake.ts';
 import { createFakeVault, type FakeVault } from '../faces/fake-vault.ts';
 import type { ServerConfig } from '../server-config/index.ts';
-import type { Facts } from '../wire/flavor.ts';
+import type { Facts, FakeFlavor } from '../wire/flavor.ts';
 import { type DevTls, makeDevTls } from './dev-tls.ts';
 import { followFake } from './follow-fake.ts';
 import { type LauncherIo, LauncherProblem } from './launcher-io.ts';
@@ -137,7 +137,12 @@ async function runOne(
   }
 }
 
-function makeFake(options: ServerOptions, facts: Facts, storage: StorageType, io: LauncherIo): FakeVault {
+function makeFake(
+  options: ServerOptions,
+  facts: Facts,
+  storage: StorageType,
+  io: LauncherIo,
+): FakeVault<FakeFlavor> {
   const { config, dev, flags, devRootToken } = options;
   const nodeId = serverEnv(facts, io, 'RAFT_NODE_ID') ?? config.storage?.nodeId;
   const starts = dev && flags.get('dev-skip-init') !== 'true';
@@ -187,7 +192,7 @@ function logStart(log: ServerLog, unsealed: boolean): void {
   }
 }
 
-async function useKv1(fake: FakeVault): Promise<void> {
+async function useKv1(fake: FakeVault<FakeFlavor>): Promise<void> {
   const headers = { 'X-Vault-Token': fake.keys.root };
   await fake.fetch('/v1/sys/mounts/secret', { method: 'DELETE', headers });
   const body = JSON.stringify({

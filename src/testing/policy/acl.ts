@@ -1,6 +1,6 @@
 import { isWeaker, matches, type PathPattern, type Wildcards, wildcardsOf } from '../../hcl/path-pattern.ts';
 import { anyNames } from '../wire/any-names.ts';
-import type { Flavor } from '../wire/flavor.ts';
+import { type FakeFlavor, vaultFlavors } from '../wire/flavor.ts';
 import type { JsonObject } from '../wire/json.ts';
 import { firstRule, mergeRule, type Rule, type Verdict } from './acl-rule.ts';
 import type { AclQuestion, Operation } from './decision.ts';
@@ -57,12 +57,12 @@ const shownOrder: readonly Capability[] = [
 
 /** The compiled policies of one token: finds the pattern for a path and what it allows. */
 export class CompiledAcl {
-  readonly #flavor: Flavor;
+  readonly #flavor: FakeFlavor;
   readonly #exact = new Map<string, Rule>();
   readonly #prefixes: { readonly prefix: string; readonly rule: Rule }[] = [];
   readonly #segments: SegmentRule[] = [];
 
-  constructor(blocks: readonly AclBlock[], flavor: Flavor) {
+  constructor(blocks: readonly AclBlock[], flavor: FakeFlavor) {
     this.#flavor = flavor;
     const byPattern = new Map<string, Rule>();
     for (const { policy, pattern, permissions } of blocks) {
@@ -114,7 +114,7 @@ export class CompiledAcl {
     const patterns = anyNames<JsonObject>();
     for (const { prefix, rule } of this.#prefixes)
       patterns[prefix] = shownRule(rule, shownCapabilities(rule));
-    if (this.#flavor === 'vault-1.21') {
+    if (vaultFlavors.includes(this.#flavor)) {
       for (const { rule } of this.#segments)
         patterns[rule.pattern] = shownRule(rule, shownCapabilities(rule));
     }
@@ -147,7 +147,7 @@ export class CompiledAcl {
     const trimmed = path.slice(0, -1);
     const exactTrimmed = this.#exact.get(trimmed);
     if (exactTrimmed !== undefined) return exactTrimmed;
-    return this.#flavor === 'vault-1.21'
+    return vaultFlavors.includes(this.#flavor)
       ? (this.#patternFor(trimmed) ?? this.#patternFor(path))
       : (this.#patternFor(path) ?? this.#patternFor(trimmed));
   }

@@ -1,5 +1,5 @@
 import { pathPattern } from '../../hcl/path-pattern.ts';
-import type { Facts, Flavor } from '../wire/flavor.ts';
+import type { Facts, FakeFlavor } from '../wire/flavor.ts';
 import type { JsonObject } from '../wire/json.ts';
 import { refuse } from '../wire/refusal.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
@@ -35,7 +35,7 @@ interface ReadPolicy extends ParsedPolicy {
 /** Parsed policies are cached, because every new fake starts with the same two. */
 const known = new Map<string, readonly PathBlock[]>();
 
-function blocksOf(text: string, flavor: Flavor): readonly PathBlock[] {
+function blocksOf(text: string, flavor: FakeFlavor): readonly PathBlock[] {
   const key = `${flavor} ${text}`;
   let blocks = known.get(key);
   if (blocks === undefined) {

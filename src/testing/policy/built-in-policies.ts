@@ -1,4 +1,4 @@
-import type { Facts } from '../wire/flavor.ts';
+import { type Facts, vaultFlavors } from '../wire/flavor.ts';
 
 // The texts are copied from `GET /sys/policies/acl/default` and `…/response-wrapping` on new servers
 // (OpenBao 2.7.2 and 2.6.2, Vault 1.21.0), to the byte: clients may compare them.
@@ -141,7 +141,7 @@ export function builtinPolicy(name: 'default' | 'response-wrapping', { flavor }:
   if (name === 'response-wrapping') {
     return flavor === 'openbao-2.7' ? wrapping + wrappingRevokeSelf : wrapping;
   }
-  return flavor === 'vault-1.21'
+  return vaultFlavors.includes(flavor)
     ? openingRules + oldRenew + middleRules + controlGroup + closingRules
     : openingRules + middleRules + closingRules;
 }

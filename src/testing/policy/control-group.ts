@@ -8,7 +8,7 @@ import {
   wrongNode,
 } from '../../hcl/decode-hcl.ts';
 import { HclError, type HclItem, type HclValue } from '../../hcl/hcl-tree.ts';
-import type { Flavor } from '../wire/flavor.ts';
+import { type FakeFlavor, vaultFlavors } from '../wire/flavor.ts';
 import { goQuote } from '../wire/go-quote.ts';
 import { multiError } from '../wire/refusal.ts';
 import type { Capability } from './policy.ts';
@@ -21,10 +21,10 @@ export function readControlGroup(
   group: HclValue | undefined,
   where: string,
   capabilities: ReadonlySet<Capability>,
-  flavor: Flavor,
+  flavor: FakeFlavor,
 ): ReadonlySet<string> | undefined {
   if (group === undefined) return undefined;
-  if (flavor === 'vault-1.21') {
+  if (vaultFlavors.includes(flavor)) {
     checkAsVault(group, where, capabilities);
     return undefined;
   }

@@ -1,10 +1,10 @@
 import type { HclPlain } from '../../hcl/decode-hcl.ts';
-import type { Flavor } from '../wire/flavor.ts';
+import { type FakeFlavor, vaultFlavors } from '../wire/flavor.ts';
 import type { Json } from '../wire/json.ts';
 
 /** Vault checks each item of a list, or of a string with commas. OpenBao checks the whole value. */
-export function looksInsideLists(flavor: Flavor): boolean {
-  return flavor === 'vault-1.21';
+export function looksInsideLists(flavor: FakeFlavor): boolean {
+  return vaultFlavors.includes(flavor);
 }
 
 /** Whether an allow list accepts a value. An empty list accepts everything. */

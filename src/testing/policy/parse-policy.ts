@@ -14,7 +14,7 @@ import { HclError, type HclItem, type HclObject, type HclValue } from '../../hcl
 import { parseHcl } from '../../hcl/parse-hcl.ts';
 import { pathPattern } from '../../hcl/path-pattern.ts';
 import { blockKeys, capabilityNames, oldStyle } from '../../hcl/policy-words.ts';
-import type { Flavor } from '../wire/flavor.ts';
+import type { FakeFlavor } from '../wire/flavor.ts';
 import { DurationError, parseServerDuration } from '../wire/go-duration.ts';
 import { goQuote } from '../wire/go-quote.ts';
 import { multiError } from '../wire/refusal.ts';
@@ -35,7 +35,14 @@ interface Dialect {
   readonly refusesDuplicates: boolean;
 }
 
-const dialects: Readonly<Record<Flavor, Dialect>> = {
+const vault: Dialect = {
+  blockKeys: new Set(blockKeys['vault-1.21']),
+  capabilities: new Set(capabilityNames['vault-1.21']),
+  prefixesEveryError: false,
+  refusesDuplicates: true,
+};
+
+const dialects: Readonly<Record<FakeFlavor, Dialect>> = {
   'openbao-2.7': {
     blockKeys: new Set(blockKeys['openbao-2.7']),
     capabilities: new Set(capabilityNames['openbao-2.7']),
@@ -48,18 +55,14 @@ const dialects: Readonly<Record<Flavor, Dialect>> = {
     prefixesEveryError: false,
     refusesDuplicates: false,
   },
-  'vault-1.21': {
-    blockKeys: new Set(blockKeys['vault-1.21']),
-    capabilities: new Set(capabilityNames['vault-1.21']),
-    prefixesEveryError: false,
-    refusesDuplicates: true,
-  },
+  'vault-2.0': vault,
+  'vault-1.21': vault,
 };
 
 const topKeys: ReadonlySet<string> = new Set(['name', 'path']);
 
 /** Parses a policy (HCL 1 or JSON) as this flavor does. Throws {@link PolicyError} with the server's words. */
-export function parsePolicyText(text: string, flavor: Flavor): PathBlock[] {
+export function parsePolicyText(text: string, flavor: FakeFlavor): PathBlock[] {
   const dialect = dialects[flavor];
   try {
     const items = parseHcl(text, dialect.refusesDuplicates);
@@ -107,7 +110,7 @@ function checkTemplate(name: string): void {
   }
 }
 
-function parseBlock(name: string, value: HclValue, dialect: Dialect, flavor: Flavor): PathBlock {
+function parseBlock(name: string, value: HclValue, dialect: Dialect, flavor: FakeFlavor): PathBlock {
   const where = `path ${goQuote(name)}:`;
   if (!isObject(value)) throw new PrefixedError(`${where} cannot check HCL keys of type ${goTypeOf(value)}`);
   const wrongKeys = unknownKeys(value.items, dialect.blockKeys);
@@ -187,7 +190,7 @@ function finishBlock(
   where: string,
   block: Decoded,
   dialect: Dialect,
-  flavor: Flavor,
+  flavor: FakeFlavor,
 ): PathBlock {
   const expiresMs = expiry(where, block.expiration);
   const pattern = pathPattern(name);

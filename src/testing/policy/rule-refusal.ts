@@ -1,4 +1,4 @@
-import type { Flavor } from '../wire/flavor.ts';
+import type { FakeFlavor } from '../wire/flavor.ts';
 import type { JsonObject } from '../wire/json.ts';
 import type { Rule } from './acl-rule.ts';
 import type { AclQuestion, Operation } from './decision.ts';
@@ -13,7 +13,7 @@ export function refusalOf(
   rule: Rule,
   needed: Capability,
   { operation, data, wrapTtl }: AclQuestion,
-  flavor: Flavor,
+  flavor: FakeFlavor,
 ): string | undefined {
   const where = rule.where;
   if (rule.capabilities.has('deny')) return `${where} denies`;
@@ -35,7 +35,12 @@ export function refusalOf(
   return parameterRefusal(rule, data, where, flavor);
 }
 
-function parameterRefusal(rule: Rule, data: JsonObject, where: string, flavor: Flavor): string | undefined {
+function parameterRefusal(
+  rule: Rule,
+  data: JsonObject,
+  where: string,
+  flavor: FakeFlavor,
+): string | undefined {
   const names = Object.keys(data);
   if (names.length === 0) return undefined;
   const looksInside = looksInsideLists(flavor);

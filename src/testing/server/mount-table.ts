@@ -4,6 +4,7 @@ import type { Mount, MountConfig } from '../records/mount.ts';
 import type { Storage } from '../storage/storage.ts';
 import type { CoreStore } from '../storage/store.ts';
 import type { Facts } from '../wire/flavor.ts';
+import { pluginVersion } from './shipped-plugins.ts';
 
 const prefix = 'core/mounts/';
 
@@ -68,9 +69,7 @@ export class MountTable implements Mounts {
       options: null,
       config: defaultMountConfig(isAuth),
       plugin_version: '',
-      running_plugin_version: /^(kv|jwt)$/.test(spec.type)
-        ? this.#facts.kvPluginVersion
-        : this.#facts.builtinPluginVersion,
+      running_plugin_version: pluginVersion(this.#facts, isAuth ? 'auth' : 'secret', spec.type),
       ...spec,
     };
     this.put(mount);
@@ -93,16 +92,30 @@ export class MountTable implements Mounts {
     this.#store.deletePrefix(storagePrefix(mount));
   }
 
+  /** A mount that another version made runs with the plugin of this one, or with none. */
+  #running(mount: Mount): Mount {
+    const version = pluginVersion(this.#facts, mount.class, mount.type);
+    if (mount.running_plugin_version === version) return mount;
+    return { ...mount, running_plugin_version: this.#facts.lacksPlugins.includes(mount.type) ? '' : version };
+  }
+
   #table(): Map<string, Mount> {
     const version = this.#store.version(prefix);
     if (version !== this.#version) {
       this.#byPath = new Map(
-        this.#store.keys(prefix).map(path => [path, this.#store.get<Mount>(prefix + path) as Mount]),
+        this.#store
+          .keys(prefix)
+          .map(path => [path, this.#running(this.#store.get<Mount>(prefix + path) as Mount)]),
       );
       this.#version = version;
     }
     return this.#byPath;
   }
+}
+
+/** Whether a mount is listed, but has no plugin in this version. */
+export function isDead(mount: Mount): boolean {
+  return mount.running_plugin_version === '';
 }
 
 export function defaultMountConfig(isAuth: boolean): MountConfig {

@@ -25,7 +25,8 @@ const routes = endpoints({
     fields: { type: 'string', description: 'string', options: 'kv-pairs', local: 'bool' },
     sudo: true,
     run(call) {
-      const { facts, unsafeAllowApiAudit } = nodeOf(call).world;
+      const { facts } = nodeOf(call);
+      const { unsafeAllowApiAudit } = nodeOf(call).world;
       if (facts.openbao && !unsafeAllowApiAudit) {
         throw refuse(
           'cannot enable audit device via API; use declarative, config-based audit device management instead',

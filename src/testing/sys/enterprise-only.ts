@@ -1,6 +1,6 @@
 import type { Tokens } from '../endpoint/core.ts';
 import type { Call, Endpoint, RouteTable } from '../endpoint/engine.ts';
-import type { Flavor } from '../wire/flavor.ts';
+import { type FakeFlavor, vaultFlavors } from '../wire/flavor.ts';
 import { type Refusal, refuse, refuseMulti } from '../wire/refusal.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 import { readRouteListing } from './route-listing.ts';
@@ -79,12 +79,12 @@ export function enterpriseOnlyRoutes(): RouteTable {
   return Object.fromEntries(
     Object.entries(readRouteListing(listing, refuseAll)).map(([route, endpoint]) => {
       // OpenBao has control groups too, from 2.7 on
-      const only: readonly Flavor[] = route.includes('/sys/control-group/')
-        ? ['openbao-2.7', 'vault-1.21']
-        : ['vault-1.21'];
+      const only: readonly FakeFlavor[] = route.includes('/sys/control-group/')
+        ? ['openbao-2.7', ...vaultFlavors]
+        : vaultFlavors;
       return [
         route,
-        only.length === 1 ? { ...endpoint, only } : { ...endpoint, only, fields: { accessor: 'string' } },
+        only === vaultFlavors ? { ...endpoint, only } : { ...endpoint, only, fields: { accessor: 'string' } },
       ];
     }),
   );

@@ -7,6 +7,7 @@ import type { TokenEntry } from '../records/token.ts';
 import { rootNamespace } from '../server/root-namespace.ts';
 import type { StoredLease } from '../server/secret-leases.ts';
 import type { ServerCore } from '../server/server-core.ts';
+import { vaultFlavors } from '../wire/flavor.ts';
 import { goTime } from '../wire/go-time.ts';
 import type { JsonObject } from '../wire/json.ts';
 import { refuse, refuseMulti } from '../wire/refusal.ts';
@@ -112,7 +113,7 @@ const oldRoutes: RouteTable = Object.fromEntries(
       'POST /sys/leases/revoke-prefix/{+prefix}',
       'POST /sys/leases/revoke-force/{+prefix}',
     ] as const
-  ).map(route => [route.replace('leases/', ''), { ...routes[route], only: ['vault-1.21'] }]),
+  ).map(route => [route.replace('leases/', ''), { ...routes[route], only: vaultFlavors }]),
 );
 
 /** Leases of tokens and of secrets. */

@@ -12,11 +12,10 @@ import {
   quotaRules,
 } from '../server/quota-rules.ts';
 import type { ServerCore } from '../server/server-core.ts';
+import { vaultFlavors } from '../wire/flavor.ts';
 import type { JsonObject } from '../wire/json.ts';
 import { refuse, refuseMulti } from '../wire/refusal.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
-
-const onlyVault = ['vault-1.21'] as const;
 
 /** Rate limits and their configuration. These editions have no limits for the number of leases. */
 export const quotaRoutes: RouteTable = endpoints({
@@ -118,15 +117,15 @@ export const quotaRoutes: RouteTable = endpoints({
       return undefined;
     },
   },
-  'LIST /sys/quotas/lease-count': { fields: {}, only: onlyVault, run: enterpriseOnly },
-  'GET /sys/quotas/lease-count/{name}': { fields: {}, only: onlyVault, run: enterpriseOnly },
+  'LIST /sys/quotas/lease-count': { fields: {}, only: vaultFlavors, run: enterpriseOnly },
+  'GET /sys/quotas/lease-count/{name}': { fields: {}, only: vaultFlavors, run: enterpriseOnly },
   'POST /sys/quotas/lease-count/{name}': {
     fields: {},
     freeForm: true,
-    only: onlyVault,
+    only: vaultFlavors,
     run: enterpriseOnly,
   },
-  'DELETE /sys/quotas/lease-count/{name}': { fields: {}, only: onlyVault, run: enterpriseOnly },
+  'DELETE /sys/quotas/lease-count/{name}': { fields: {}, only: vaultFlavors, run: enterpriseOnly },
 });
 
 type Place = Pick<QuotaRule, 'mountUuid' | 'mountPath' | 'suffix'>;

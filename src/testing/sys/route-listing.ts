@@ -1,7 +1,7 @@
 import type { Endpoint, RouteTable } from '../endpoint/engine.ts';
-import type { Flavor } from '../wire/flavor.ts';
+import { type FakeFlavor, vaultFlavors } from '../wire/flavor.ts';
 
-const openbao: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6'];
+const openbao: readonly FakeFlavor[] = ['openbao-2.7', 'openbao-2.6'];
 
 /**
  * Builds routes with the same handler from lines such as `GET POST /sys/x/{name} # vault sudo`. After `#`: the
@@ -22,10 +22,10 @@ function routesOf(line: string, run: (route: string) => Endpoint['run']): [strin
   const words = rule.split(' ');
   const path = words[words.length - 1] as string;
   const flags = notes.split(' ');
-  const only: Flavor[] = [
+  const only: FakeFlavor[] = [
     ...(flags.includes('openbao') ? openbao : []),
     ...(flags.includes('openbao-2.7') ? (['openbao-2.7'] as const) : []),
-    ...(flags.includes('vault') ? (['vault-1.21'] as const) : []),
+    ...(flags.includes('vault') ? vaultFlavors : []),
   ];
   return words.slice(0, -1).map(method => {
     const route = `${method} ${path}`;

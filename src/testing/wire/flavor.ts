@@ -1,11 +1,17 @@
 import type { JsonDialect } from './go-json-parse.ts';
 
-/** The servers that the fake can imitate. */
+/** The flavors of the first release. This type never grows, so a table with a row for each keeps compiling. */
 export type Flavor = 'openbao-2.7' | 'openbao-2.6' | 'vault-1.21';
+
+/** The servers that the fake can imitate. Later releases add members. */
+export type FakeFlavor = Flavor | 'vault-2.0';
+
+export const vaultFlavors: readonly FakeFlavor[] = ['vault-2.0', 'vault-1.21'];
+export const flavors: readonly FakeFlavor[] = ['openbao-2.7', 'openbao-2.6', ...vaultFlavors];
 
 /** Differences between the flavors. One member for each, so that endpoints do not compare names. */
 export interface Facts {
-  readonly flavor: Flavor;
+  readonly flavor: FakeFlavor;
   readonly openbao: boolean;
   readonly version: string;
   /** `commit_date` on OpenBao, `build_date` on Vault. */
@@ -36,6 +42,10 @@ export interface Facts {
   readonly wrapDisplayName: string;
   readonly kvPluginVersion: string;
   readonly builtinPluginVersion: string;
+  /** Types of mounts and seals that another version of the product has built in, and this one has not. */
+  readonly lacksPlugins: readonly string[];
+  /** It never becomes active on data where this version has been. */
+  readonly failsAfter?: string;
   /** `default_lease_ttl` and `max_lease_ttl` of the server's configuration, in seconds. */
   readonly systemTtls: { readonly defaultSeconds: number; readonly maxSeconds: number };
 }
@@ -55,7 +65,30 @@ const openbao = {
   systemTtls,
 } as const;
 
-const table: Readonly<Record<Flavor, Facts>> = {
+const vault = {
+  openbao: false,
+  dateMember: 'build_date',
+  product: 'Vault',
+  servicePrefix: 'hvs.',
+  batchPrefix: 'hvb.',
+  recoveryPrefix: 'hvr.',
+  longTokens: true,
+  mountType: true,
+  invalidTokenText: true,
+  jsonDialect: 'vault',
+  leaderAlwaysSaysIsSelf: true,
+  tellsRaftIndex: false,
+  checksServerId: true,
+  defaultAuditedHeaders: {
+    'correlation-id': { hmac: false },
+    'user-agent': { hmac: false },
+    'x-correlation-id': { hmac: false },
+  },
+  wrapDisplayName: '',
+  systemTtls,
+} as const;
+
+const table: Readonly<Record<FakeFlavor, Facts>> = {
   'openbao-2.7': {
     ...openbao,
     flavor: 'openbao-2.7',
@@ -69,6 +102,10 @@ const table: Readonly<Record<Flavor, Facts>> = {
     wrapDisplayName: 'token',
     kvPluginVersion: 'v2.7.2+builtin.bao',
     builtinPluginVersion: 'v2.7.2+builtin.bao',
+    lacksPlugins: [
+      ...['kerberos', 'ldap', 'openldap', 'radius'],
+      ...['alicloudkms', 'awskms', 'azurekeyvault', 'gcpckms', 'ocikms', 'pkcs11'],
+    ],
   },
   'openbao-2.6': {
     ...openbao,
@@ -83,36 +120,29 @@ const table: Readonly<Record<Flavor, Facts>> = {
     wrapDisplayName: '',
     kvPluginVersion: 'v2.6.2+builtin.bao',
     builtinPluginVersion: 'v2.6.2+builtin.bao',
+    lacksPlugins: [],
+    failsAfter: '2.7.2',
+  },
+  'vault-2.0': {
+    ...vault,
+    flavor: 'vault-2.0',
+    version: '2.0.1',
+    date: '2025-10-21T19:12:14Z',
+    kvPluginVersion: 'v0.25.0+builtin',
+    builtinPluginVersion: 'v2.0.1+builtin.vault',
+    lacksPlugins: [],
   },
   'vault-1.21': {
+    ...vault,
     flavor: 'vault-1.21',
-    openbao: false,
     version: '1.21.0',
-    dateMember: 'build_date',
     date: '2025-10-21T19:12:14Z',
-    product: 'Vault',
-    servicePrefix: 'hvs.',
-    batchPrefix: 'hvb.',
-    recoveryPrefix: 'hvr.',
-    longTokens: true,
-    mountType: true,
-    invalidTokenText: true,
-    jsonDialect: 'vault',
-    leaderAlwaysSaysIsSelf: true,
-    tellsRaftIndex: false,
-    checksServerId: true,
-    defaultAuditedHeaders: {
-      'correlation-id': { hmac: false },
-      'user-agent': { hmac: false },
-      'x-correlation-id': { hmac: false },
-    },
-    wrapDisplayName: '',
     kvPluginVersion: 'v0.25.0+builtin',
     builtinPluginVersion: 'v1.21.0+builtin.vault',
-    systemTtls,
+    lacksPlugins: ['agent_registry'],
   },
 };
 
-export function factsOf(flavor: Flavor): Facts {
+export function factsOf(flavor: FakeFlavor): Facts {
   return table[flavor];
 }

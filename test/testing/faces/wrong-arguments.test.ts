@@ -197,7 +197,7 @@ describe('a single fake', () => {
       { state: 'xx' },
     ],
     [
-      'createFakeVault.flavor: must be one of "openbao-2.7", "openbao-2.6", "vault-1.21", not this string',
+      'createFakeVault.flavor: must be one of "openbao-2.7", "openbao-2.6", "vault-2.0", "vault-1.21", not this string',
       { flavor: 'xx' },
     ],
     ['createFakeVault.url: must be a URL such as "http://127.0.0.1:8200", not this string', { url: 'xx' }],

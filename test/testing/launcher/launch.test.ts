@@ -47,7 +47,7 @@ describe('the name of the command', () => {
   test('an unknown flavor is reported', async () => {
     expect(await run('bao', ['version'], { VAULT_FAKE_FLAVOR: 'vault-2' })).toEqual([
       1,
-      'VAULT_FAKE_FLAVOR: must be one of openbao-2.7, openbao-2.6, vault-1.21\n',
+      'VAULT_FAKE_FLAVOR: must be one of openbao-2.7, openbao-2.6, vault-2.0, vault-1.21\n',
     ]);
   });
 

@@ -1,5 +1,6 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Engine } from '../../endpoint/engine.ts';
+import { vaultFlavors } from '../../wire/flavor.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { Refusal, refuse } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
@@ -80,7 +81,7 @@ const routes = endpoints({
       ocsp_cache_size: 'int',
       role_cache_size: 'int',
     },
-    fieldsOnly: { enable_metadata_on_failures: ['vault-1.21'], role_cache_size: ['vault-1.21'] },
+    fieldsOnly: { enable_metadata_on_failures: vaultFlavors, role_cache_size: vaultFlavors },
     run: ({ storage, input }) =>
       void storage.put('config', { ...storage.get<JsonObject>('config'), ...input }),
   },

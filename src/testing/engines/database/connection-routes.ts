@@ -4,6 +4,7 @@ import type { Call, Place, RouteTable } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
 import { frameWarnings } from '../../endpoint/frame-warnings.ts';
 import { shipsWith } from '../../server/shipped-plugins.ts';
+import { vaultFlavors } from '../../wire/flavor.ts';
 import { multiError, refuse } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { listPage, pageFields } from '../list-page.ts';
@@ -51,7 +52,7 @@ export const connectionRoutes: RouteTable = endpoints({
   'POST /{database}/rotate-root/{name}': { fields: {}, run: call => rotateRoot(call, call.params.name) },
   'POST /{database}/reload/{plugin_name}': {
     fields: {},
-    only: ['vault-1.21'],
+    only: vaultFlavors,
     run(call) {
       const { plugin_name } = call.params;
       const connections = call.storage

@@ -1,5 +1,6 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Engine } from '../../endpoint/engine.ts';
+import { vaultFlavors } from '../../wire/flavor.ts';
 import { refuseMulti } from '../../wire/refusal.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { limitsOf } from '../login-grant.ts';
@@ -17,7 +18,7 @@ const routes = endpoints({
   },
   'POST /auth/{+kubernetes}/config': {
     fields: configFields,
-    fieldsOnly: { use_annotations_as_alias_metadata: ['vault-1.21'] },
+    fieldsOnly: { use_annotations_as_alias_metadata: vaultFlavors },
     run: writeConfig,
   },
   'LIST /auth/{+kubernetes}/role': {

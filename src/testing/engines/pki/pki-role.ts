@@ -9,6 +9,7 @@ import {
   shownSettings,
   withZeroes,
 } from '../../engine-parts/settings.ts';
+import { vaultFlavors } from '../../wire/flavor.ts';
 import { refuse } from '../../wire/refusal.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { findIssuer } from './issuers.ts';
@@ -81,7 +82,7 @@ const fieldsOnly: FieldsOnly = {
   not_after_bound: openbao,
   not_before: openbao,
   not_before_bound: openbao,
-  serial_number_source: ['vault-1.21'],
+  serial_number_source: vaultFlavors,
 };
 
 export type Role = Settings<typeof appliedFields & typeof subjectFields>;

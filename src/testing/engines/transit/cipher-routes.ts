@@ -1,6 +1,7 @@
 import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import { vaultFlavors } from '../../wire/flavor.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
 import { refuse } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
@@ -15,8 +16,6 @@ import { putKey, storedKey, type TransitKey } from './transit-key.ts';
 import { upsertKey } from './upsert-key.ts';
 
 type Named = { readonly name: string };
-
-const vaultOnly = ['vault-1.21'] as const;
 
 const itemFields = {
   context: 'string',
@@ -159,13 +158,13 @@ function batchStatus(
 export const cipherRoutes: RouteTable = endpoints({
   'POST /{+transit}/encrypt/{name}': {
     fields: encryptFields,
-    fieldsOnly: { nonce: vaultOnly, padding_scheme: vaultOnly, iv: vaultOnly },
+    fieldsOnly: { nonce: vaultFlavors, padding_scheme: vaultFlavors, iv: vaultFlavors },
     exists: ({ storage, params }) => storedKey(storage, params.name) !== undefined,
     run: encrypt,
   },
   'POST /{+transit}/decrypt/{name}': {
     fields: decryptFields,
-    fieldsOnly: { nonce: vaultOnly, padding_scheme: vaultOnly },
+    fieldsOnly: { nonce: vaultFlavors, padding_scheme: vaultFlavors },
     run: decrypt,
   },
 });

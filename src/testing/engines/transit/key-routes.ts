@@ -2,6 +2,7 @@ import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import { ed25519Key } from '../../engine-parts/ed25519.ts';
+import { vaultFlavors } from '../../wire/flavor.ts';
 import { decodeBase64, toBase64 } from '../../wire/go-base64.ts';
 import { refuse, refuseMulti } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
@@ -40,7 +41,6 @@ export const shortestRotation = 3600;
 export const periodTooShort = 'auto rotate period must be 0 to disable or at least an hour';
 
 const openbaoOnly = ['openbao-2.7', 'openbao-2.6'] as const;
-const vaultOnly = ['vault-1.21'] as const;
 
 const createFields = {
   type: 'string',
@@ -187,11 +187,11 @@ export const keyRoutes: RouteTable = endpoints({
     fields: createFields,
     fieldsOnly: {
       external_key_ref: ['openbao-2.7'],
-      managed_key_name: vaultOnly,
-      managed_key_id: vaultOnly,
-      parameter_set: vaultOnly,
-      hybrid_key_type_pqc: vaultOnly,
-      hybrid_key_type_ec: vaultOnly,
+      managed_key_name: vaultFlavors,
+      managed_key_id: vaultFlavors,
+      parameter_set: vaultFlavors,
+      hybrid_key_type_pqc: vaultFlavors,
+      hybrid_key_type_ec: vaultFlavors,
     },
     run: create,
   },
@@ -200,8 +200,8 @@ export const keyRoutes: RouteTable = endpoints({
     fields: { external_key_ref: 'string', managed_key_name: 'string', managed_key_id: 'string' },
     fieldsOnly: {
       external_key_ref: ['openbao-2.7'],
-      managed_key_name: vaultOnly,
-      managed_key_id: vaultOnly,
+      managed_key_name: vaultFlavors,
+      managed_key_id: vaultFlavors,
     },
     run: rotate,
   },

@@ -1,5 +1,5 @@
 import type { CurveName } from '../../engine-parts/ecdsa.ts';
-import type { Flavor } from '../../wire/flavor.ts';
+import { type FakeFlavor, vaultFlavors } from '../../wire/flavor.ts';
 
 /** How a type encrypts: with associated data, with RSA, or not at all. */
 export type AeadName = 'aes-128-gcm' | 'aes-256-gcm' | 'chacha20-poly1305' | 'xchacha20-poly1305';
@@ -62,8 +62,8 @@ export function keyType(name: KeyTypeName): KeyTypeFacts {
 }
 
 /** Whether a flavor supports keys of this type. */
-export function isKeyType(name: string, flavor: Flavor): name is KeyTypeName {
-  return Object.hasOwn(types, name) && !(name === 'xchacha20-poly1305' && flavor === 'vault-1.21');
+export function isKeyType(name: string, flavor: FakeFlavor): name is KeyTypeName {
+  return Object.hasOwn(types, name) && !(name === 'xchacha20-poly1305' && vaultFlavors.includes(flavor));
 }
 
 /** The type for a number in a backup. */

@@ -1,6 +1,7 @@
 import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import { vaultFlavors } from '../../wire/flavor.ts';
 import { decodeBase64, toBase64 } from '../../wire/go-base64.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
 import { refuse, refuseMulti } from '../../wire/refusal.ts';
@@ -16,8 +17,6 @@ import { readTextBatch } from './text-batch.ts';
 import type { TransitKey } from './transit-key.ts';
 
 type Named = { readonly name: string };
-
-const vaultOnly = ['vault-1.21'] as const;
 
 interface RewrapInput {
   readonly ciphertext?: string;
@@ -153,9 +152,9 @@ export const rewrapRoutes: RouteTable = endpoints({
       batch_input: 'any',
     },
     fieldsOnly: {
-      decrypt_padding_scheme: vaultOnly,
-      encrypt_padding_scheme: vaultOnly,
-      nonce: vaultOnly,
+      decrypt_padding_scheme: vaultFlavors,
+      encrypt_padding_scheme: vaultFlavors,
+      nonce: vaultFlavors,
     },
     run: rewrap,
   },
@@ -169,8 +168,8 @@ export const rewrapRoutes: RouteTable = endpoints({
       padding_scheme: 'string',
     },
     fieldsOnly: {
-      nonce: vaultOnly,
-      padding_scheme: vaultOnly,
+      nonce: vaultFlavors,
+      padding_scheme: vaultFlavors,
       associated_data: ['openbao-2.7', 'openbao-2.6'],
     },
     run: dataKey,

@@ -1,6 +1,7 @@
 import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import { vaultFlavors } from '../../wire/flavor.ts';
 import type { Json } from '../../wire/json.ts';
 import { refuse } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
@@ -82,14 +83,13 @@ const signFields = {
   batch_input: 'any',
 } as const;
 
-const vaultOnly = ['vault-1.21'] as const;
 const signSpec = {
   fields: { ...signFields, key_version: 'int' },
-  fieldsOnly: { signature_context: vaultOnly },
+  fieldsOnly: { signature_context: vaultFlavors },
 } as const;
 const verifySpec = {
   fields: { ...signFields, signature: 'string', hmac: 'string', cmac: 'string', mac_length: 'int' },
-  fieldsOnly: { signature_context: vaultOnly, cmac: vaultOnly, mac_length: vaultOnly },
+  fieldsOnly: { signature_context: vaultFlavors, cmac: vaultFlavors, mac_length: vaultFlavors },
 } as const;
 
 export const signRoutes: RouteTable = endpoints({

@@ -4,7 +4,7 @@ import type { Endpoint, Engine, RouteTable } from '../../endpoint/engine.ts';
 import { type RouteHit, RouteIndex, type RoutePattern, routeIndexOf } from '../../endpoint/route-index.ts';
 import type { Mount } from '../../records/mount.ts';
 import { rawHandler } from '../../sys/raw-handlers.ts';
-import type { Facts, Flavor } from '../../wire/flavor.ts';
+import { type Facts, type FakeFlavor, vaultFlavors } from '../../wire/flavor.ts';
 import { Refusal, refuseMulti } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { helpOpenapi } from './help-openapi.ts';
@@ -109,7 +109,7 @@ function isGuess({ segments, operations }: HelpPath): boolean {
   return segments.join('/') !== 'wrapping/wrap' && [...operations.values()].some(({ freeForm }) => freeForm);
 }
 
-function patternOf(engine: Engine, flavor: Flavor, path: string): RoutePattern | undefined {
+function patternOf(engine: Engine, flavor: FakeFlavor, path: string): RoutePattern | undefined {
   const raw = engine.type === 'system' ? rawIndex(flavor).pattern(path) : undefined;
   return raw ?? routeIndexOf(engine, flavor).pattern(path);
 }
@@ -134,9 +134,9 @@ function describe({ segments, methods }: RoutePattern): HelpPath {
   };
 }
 
-const rawIndexes = new Map<Flavor, RouteIndex>();
+const rawIndexes = new Map<FakeFlavor, RouteIndex>();
 
-function rawIndex(flavor: Flavor): RouteIndex {
+function rawIndex(flavor: FakeFlavor): RouteIndex {
   const known = rawIndexes.get(flavor) ?? new RouteIndex(rawTable(), 1, flavor);
   rawIndexes.set(flavor, known);
   return known;
@@ -145,7 +145,7 @@ function rawIndex(flavor: Flavor): RouteIndex {
 /** The endpoints that also work sealed. Help describes them as part of `sys/`. */
 function rawTable(): RouteTable {
   const run = (): undefined => undefined;
-  const only = ['vault-1.21'] as const;
+  const only = vaultFlavors;
   const open = { unauthenticated: true, run };
   return endpoints({
     'GET /sys/health': {

@@ -15,8 +15,8 @@ export function otpLength({ world }: FakeNode): number {
 
 /** Starts an attempt. The answer has `otp` only if the server generated it. */
 export function startGenerateRoot(node: FakeNode, otp: string, pgpKey: string): { readonly otp: string } {
-  const { state, world } = node;
-  const { facts, random } = world;
+  const { facts, state, world } = node;
+  const { random } = world;
   if (otp !== '' && Buffer.byteLength(otp) !== otpLength(node)) {
     throw refuse(facts.openbao ? 'OTP string has incorrect length' : 'OTP string is wrong length');
   }

@@ -25,12 +25,7 @@ const putAttempt: Handler = (node, wire) => {
   const isEmpty = Buffer.from(wire.body).toString().trim() === '';
   const body = isEmpty
     ? {}
-    : parseRawBody(
-        wire.body,
-        'GenerateRootInitRequest',
-        { otp: 'string', pgp_key: 'string' },
-        node.world.facts,
-      );
+    : parseRawBody(wire.body, 'GenerateRootInitRequest', { otp: 'string', pgp_key: 'string' }, node.facts);
   const { otp } = startGenerateRoot(node, (body['otp'] ?? '') as string, (body['pgp_key'] ?? '') as string);
   return attemptReply(node, otp);
 };
@@ -45,7 +40,7 @@ const update: Handler = (node, wire) => {
     wire.body,
     'GenerateRootUpdateRequest',
     { key: 'string', nonce: 'string' },
-    node.world.facts,
+    node.facts,
   );
   const key = (body['key'] ?? '') as string;
   if (key === '') throw refuse("'key' must be specified in request body as JSON");

@@ -20,7 +20,7 @@ export function getInit(node: FakeNode): WireResponse {
 }
 
 export function putInit(node: FakeNode, wire: WireRequest): WireResponse {
-  const { facts } = node.world;
+  const { facts } = node;
   const body = parseRawBody(
     wire.body,
     'InitRequest',

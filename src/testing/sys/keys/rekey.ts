@@ -35,7 +35,7 @@ const putRekey: Handler = (node, wire) => {
       backup: 'bool',
       require_verification: 'bool',
     },
-    node.world.facts,
+    node.facts,
   );
   const shares = Number(body['secret_shares'] ?? 0);
   const threshold = Number(body['secret_threshold'] ?? 0);
@@ -56,7 +56,7 @@ const putRekey: Handler = (node, wire) => {
 
 const deleteRekey: Handler = (node, wire) => {
   const { state, world } = node;
-  const body = parseRawBody(wire.body, 'RekeyDeleteRequest', { nonce: 'string' }, world.facts);
+  const body = parseRawBody(wire.body, 'RekeyDeleteRequest', { nonce: 'string' }, node.facts);
   const { rekey } = state;
   const isYoung = rekey !== undefined && world.clock.now() - rekey.startedMs < nonceNeededMs;
   if (isYoung && body['nonce'] !== rekey.nonce) throw refuse('invalid request');
@@ -206,7 +206,7 @@ function readPart(
   wire: WireRequest,
   type: string,
 ): { readonly part: Uint8Array; readonly nonce: string } {
-  const body = parseRawBody(wire.body, type, { key: 'string', nonce: 'string' }, node.world.facts);
+  const body = parseRawBody(wire.body, type, { key: 'string', nonce: 'string' }, node.facts);
   const text = (body['key'] ?? '') as string;
   if (text === '') throw refuse("'key' must be specified in request body as JSON");
   const part = readKeyPart(text);

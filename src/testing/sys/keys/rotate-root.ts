@@ -8,7 +8,7 @@ import type { Covering } from '../../endpoint/covering.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import { type ShareProblem, wrongRecoveryKey } from '../../storage/open-by-shares.ts';
-import type { Facts, Flavor } from '../../wire/flavor.ts';
+import type { Facts, FakeFlavor } from '../../wire/flavor.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { refuse } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
@@ -62,7 +62,7 @@ const routes = endpoints({
       const pgpKeys = input.pgp_keys ?? [];
       if (node.state.rekey !== undefined) throw refuse('rotation already in progress');
       const problem = checkShareConfig({ shares, threshold, pgpKeys });
-      if (problem !== undefined) throw refuse(configProblem(problem, node.world.facts));
+      if (problem !== undefined) throw refuse(configProblem(problem, node.facts));
       const verificationRequired = input.require_verification ?? false;
       startRekey(node, {
         shares,
@@ -298,7 +298,7 @@ function configProblem(problem: string, { flavor }: Facts): string {
 }
 
 /** The addresses of two Go errors in the released binaries, which appear instead of their text. */
-function addressOf(error: 'EOF' | 'unexpected EOF', flavor: Flavor): string {
+function addressOf(error: 'EOF' | 'unexpected EOF', flavor: FakeFlavor): string {
   const first = flavor === 'openbao-2.7' ? 0x8114f50 : 0x8cec330;
   return `0x${(error === 'EOF' ? first : first + 16).toString(16)}`;
 }

@@ -20,12 +20,12 @@ function sealStatusReply(node: FakeNode): WireResponse {
 }
 
 export function unseal(node: FakeNode, wire: WireRequest): WireResponse {
-  const { state, world } = node;
+  const { state } = node;
   const body = parseRawBody(
     wire.body,
     'UnsealRequest',
     { key: 'string', reset: 'bool', migrate: 'bool' },
-    world.facts,
+    node.facts,
   );
   if (body['reset'] === true) {
     if (!state.sealed) throw refuse('vault is unsealed');

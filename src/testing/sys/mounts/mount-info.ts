@@ -1,7 +1,16 @@
 import type { Mount } from '../../records/mount.ts';
+import { isDead } from '../../server/mount-table.ts';
 import type { JsonObject } from '../../wire/json.ts';
 
-const builtIn = new Set(['system', 'identity', 'cubbyhole', 'token', 'ns_token', 'database']);
+const builtIn = new Set([
+  'system',
+  'identity',
+  'cubbyhole',
+  'token',
+  'ns_token',
+  'database',
+  'agent_registry',
+]);
 
 export function isDeprecated({ type }: Mount): boolean {
   return type === 'ad' || type === 'pcf';
@@ -13,7 +22,7 @@ export function mountInfo(mount: Mount): JsonObject {
   return {
     accessor: mount.accessor,
     config: mount.config,
-    deprecation_status: builtIn.has(mount.type.replace(/^ns_/, '')) ? undefined : status,
+    deprecation_status: isDead(mount) || builtIn.has(mount.type.replace(/^ns_/, '')) ? undefined : status,
     description: mount.description,
     external_entropy_access: mount.external_entropy_access,
     local: mount.local,

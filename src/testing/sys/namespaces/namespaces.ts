@@ -6,6 +6,7 @@ import type { Call, Endpoint, RouteTable } from '../../endpoint/engine.ts';
 import type { NamespaceEntry } from '../../server/namespace-store.ts';
 import type { ServerCore } from '../../server/server-core.ts';
 import { anyNames } from '../../wire/any-names.ts';
+import { vaultFlavors } from '../../wire/flavor.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
 import { refuse, refuseMulti } from '../../wire/refusal.ts';
 import { giveOut, readPgpKeys } from '../keys/pgp-shares.ts';
@@ -198,7 +199,7 @@ function onlyEnterpriseHas(...methods: readonly string[]): Record<string, Endpoi
     unauthenticated: false,
     sudo: false,
     freeForm: true,
-    only: ['vault-1.21'],
+    only: vaultFlavors,
     exists: undefined,
     run() {
       throw refuse('enterprise-only feature', 404);

@@ -3,13 +3,12 @@ import { endpoints } from '../../endpoint/endpoints.ts';
 import type { RouteTable } from '../../endpoint/engine.ts';
 import { noList } from '../../endpoint/no-list.ts';
 import { type PluginType, pluginNames } from '../../server/shipped-plugins.ts';
+import { vaultFlavors } from '../../wire/flavor.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
 import { refuse, refuseMulti } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { pluginInfo, pluginTypes, pluginVersion } from './plugin-catalog.ts';
 import { reloadMounts, reloadPlugin } from './plugin-reload.ts';
-
-const vault = ['vault-1.21'] as const;
 
 const registerFields = {
   sha256: 'string',
@@ -99,20 +98,20 @@ const routes = endpoints({
   },
   'POST /sys/plugins/reload/{type}/{name}': {
     fields: { scope: 'string' },
-    only: vault,
+    only: vaultFlavors,
     run: call => reloadPlugin(call, call.params.name),
   },
-  'GET /sys/plugins/pins': { fields: {}, only: vault, run: () => ({ data: { pinned_versions: [] } }) },
+  'GET /sys/plugins/pins': { fields: {}, only: vaultFlavors, run: () => ({ data: { pinned_versions: [] } }) },
   'GET /sys/plugins/pins/{type}/{name}': {
     fields: {},
-    only: vault,
+    only: vaultFlavors,
     run() {
       throw refuseMulti('no pinned version for this plugin', 404);
     },
   },
   'POST /sys/plugins/pins/{type}/{name}': {
     fields: { version: 'string' },
-    only: vault,
+    only: vaultFlavors,
     run({ core, input, params }) {
       const { version = '' } = input;
       const { type, name } = params;
@@ -125,23 +124,27 @@ const routes = endpoints({
       );
     },
   },
-  'DELETE /sys/plugins/pins/{type}/{name}': { fields: {}, only: vault, run: () => ({ data: null }) },
-  'GET /sys/plugins/runtimes/catalog': { fields: {}, only: vault, run: () => ({ data: { runtimes: [] } }) },
+  'DELETE /sys/plugins/pins/{type}/{name}': { fields: {}, only: vaultFlavors, run: () => ({ data: null }) },
+  'GET /sys/plugins/runtimes/catalog': {
+    fields: {},
+    only: vaultFlavors,
+    run: () => ({ data: { runtimes: [] } }),
+  },
   'LIST /sys/plugins/runtimes/catalog': {
     fields: {},
-    only: vault,
+    only: vaultFlavors,
     sudo: true,
     run: () => ({ data: { runtimes: [] }, listsOther: true }),
   },
   'GET /sys/plugins/runtimes/catalog/container/{name}': {
     fields: {},
-    only: vault,
+    only: vaultFlavors,
     sudo: true,
     run: () => undefined,
   },
   'POST /sys/plugins/runtimes/catalog/container/{name}': {
     fields: {},
-    only: vault,
+    only: vaultFlavors,
     sudo: true,
     run() {
       throw new UnsupportedByFake('a runtime for plugins');
@@ -149,7 +152,7 @@ const routes = endpoints({
   },
   'DELETE /sys/plugins/runtimes/catalog/container/{name}': {
     fields: {},
-    only: vault,
+    only: vaultFlavors,
     sudo: true,
     run() {
       throw refuseMulti('plugin runtime not found');

@@ -7,7 +7,7 @@ import { errorsReply, jsonReply } from '../../wire/reply.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 
 export function raftJoin(node: FakeNode, wire: WireRequest): WireResponse {
-  const { facts } = node.world;
+  const { facts } = node;
   const body = readBody(node, wire);
   const text = (name: string): string => (body[name] ?? '') as string;
   if (text('auto_join') !== '') {
@@ -41,7 +41,7 @@ export function raftJoin(node: FakeNode, wire: WireRequest): WireResponse {
 }
 
 function readBody(node: FakeNode, wire: WireRequest) {
-  const { facts } = node.world;
+  const { facts } = node;
   const shape = {
     leader_api_addr: 'string',
     leader_ca_cert: 'string',

@@ -9,6 +9,7 @@ import type { Answer } from '../../endpoint/answer.ts';
 import type { Covering } from '../../endpoint/covering.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import { vaultFlavors } from '../../wire/flavor.ts';
 import { struct } from '../../wire/go-json-write.ts';
 import { goDuration } from '../../wire/go-time.ts';
 import type { Json } from '../../wire/json.ts';
@@ -38,7 +39,7 @@ const routes = endpoints({
     run: configuration,
   },
   // Vault has this path for disaster recovery, with the same answers
-  'POST /sys/storage/raft/configuration': { fields: {}, only: ['vault-1.21'], run: configuration },
+  'POST /sys/storage/raft/configuration': { fields: {}, only: vaultFlavors, run: configuration },
   'POST /sys/storage/raft/remove-peer': {
     fields: { server_id: 'string', dr_operation_token: 'string' },
     run(call) {
@@ -54,7 +55,7 @@ const routes = endpoints({
       const { node, group } = raftOf(call);
       const id = serverId(call.input.server_id);
       const peer = group.peer(id);
-      if (peer === undefined && node.world.facts.checksServerId) {
+      if (peer === undefined && node.facts.checksServerId) {
         throw refuseMulti(`server ${id} not found in raft configuration`);
       }
       if (peer === undefined || (peer.voter && peer.wanted !== 'non-voter')) {
@@ -74,8 +75,7 @@ const routes = endpoints({
       const id = serverId(call.input.server_id);
       const peer = group.peer(id);
       if (peer === undefined) {
-        if (node.world.facts.checksServerId)
-          throw refuseMulti(`server ${id} not found in raft configuration`);
+        if (node.facts.checksServerId) throw refuseMulti(`server ${id} not found in raft configuration`);
         return undefined;
       }
       if (!peer.voter && peer.wanted === 'non-voter') throw refuseMulti('server is already a non-voter');
@@ -106,7 +106,7 @@ const routes = endpoints({
         max_trailing_logs: config.max_trailing_logs,
         min_quorum: config.min_quorum,
       };
-      if (!node.world.facts.openbao) data['disable_upgrade_migration'] = false;
+      if (!node.facts.openbao) data['disable_upgrade_migration'] = false;
       return { data };
     },
   },
@@ -122,7 +122,7 @@ const routes = endpoints({
     },
     run(call) {
       const { node, group } = raftOf(call);
-      if (call.input.disable_upgrade_migration !== undefined && !node.world.facts.openbao) {
+      if (call.input.disable_upgrade_migration !== undefined && !node.facts.openbao) {
         throw refuse('disable_upgrade_migration is only available in Vault Enterprise');
       }
       const next = merge(group.autopilot(), call.input);
@@ -209,7 +209,7 @@ function takeSnapshot(call: AnyCall): Answer {
     snapshotEntries(group.store, rootKey, world),
     unsealKey,
     world.clock.now(),
-    world.facts,
+    node.facts,
   );
   return {
     raw: {
@@ -228,7 +228,7 @@ function restore(call: AnyCall, force: boolean): Answer {
     unsealKey: state.unsealKey ?? new Uint8Array(32),
     byKms: node.unsealsItself,
     force,
-    facts: world.facts,
+    facts: node.facts,
   });
   if (!node.isActive) {
     node.sealNow();

@@ -3,12 +3,12 @@ import type { Core } from '../../endpoint/core.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { RouteTable } from '../../endpoint/engine.ts';
 import { allEntities } from '../../server/entity-records.ts';
+import { vaultFlavors } from '../../wire/flavor.ts';
 import { struct } from '../../wire/go-json-write.ts';
 import { refuse } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 
 const openbao = ['openbao-2.7', 'openbao-2.6'] as const;
-const vault = ['vault-1.21'] as const;
 const configKey = 'sys/counters/activity/config';
 
 type Config = { readonly enabled: 'default' | 'enable' | 'disable'; readonly retention_months: number };
@@ -33,7 +33,7 @@ const routes = endpoints({
   },
   'GET /sys/internal/counters/activity': {
     fields: { start_time: 'time', end_time: 'time', limit_namespaces: 'int', current_billing_period: 'bool' },
-    only: vault,
+    only: vaultFlavors,
     run({ core, input }) {
       if (Object.keys(input).length > 0)
         throw new UnsupportedByFake('sys/internal/counters/activity of a time');
@@ -41,16 +41,20 @@ const routes = endpoints({
     },
   },
   // nothing is counted while the activity log is off, as on Community servers
-  'GET /sys/internal/counters/activity/monthly': { fields: {}, only: vault, run: () => ({ status: 204 }) },
+  'GET /sys/internal/counters/activity/monthly': {
+    fields: {},
+    only: vaultFlavors,
+    run: () => ({ status: 204 }),
+  },
   'GET /sys/internal/counters/activity/export': {
     fields: { start_time: 'time', end_time: 'time', format: 'string' },
-    only: vault,
+    only: vaultFlavors,
     sudo: true,
     run: () => ({ status: 204 }),
   },
   'GET /sys/internal/counters/config': {
     fields: {},
-    only: vault,
+    only: vaultFlavors,
     run({ core }) {
       const { enabled, retention_months } = configOf(core);
       return {
@@ -67,7 +71,7 @@ const routes = endpoints({
   },
   'POST /sys/internal/counters/config': {
     fields: { enabled: 'string', retention_months: 'int', default_report_months: 'int' },
-    only: vault,
+    only: vaultFlavors,
     run: ({ core, input }) => setConfig(core, input.enabled, input.retention_months),
   },
 });

@@ -7,7 +7,7 @@ import { emptyReply, jsonReply } from '../../wire/reply.ts';
 import { parseGoBool } from '../../wire/weak-decode.ts';
 
 export function health(node: FakeNode, wire: WireRequest): WireResponse {
-  const { facts } = node.world;
+  const { facts } = node;
   if (facts.openbao && (wire.headers['x-vault-namespace'] ?? '') !== '') {
     throw refuse('operation unavailable in namespaces');
   }
@@ -29,8 +29,7 @@ function healthHead(node: FakeNode, query: URLSearchParams): WireResponse {
 }
 
 function healthStatus(node: FakeNode, query: URLSearchParams): number {
-  const { state, world } = node;
-  const { facts } = world;
+  const { facts, state } = node;
   const code = (name: string, usual: number): number => {
     const text = query.get(name);
     if (text === null) return usual;
@@ -74,8 +73,8 @@ function connectionHealthy(node: FakeNode): boolean {
 }
 
 function healthBody(node: FakeNode): JsonObject {
-  const { state, world, group } = node;
-  const { facts, clock, storageType } = world;
+  const { facts, state, world, group } = node;
+  const { clock, storageType } = world;
   const opened = !state.sealed && group !== undefined ? group.cluster() : undefined;
   const now = clock.now();
   const informed =

@@ -16,7 +16,7 @@ const routes = endpoints({
   'GET /sys/host-info': {
     fields: {},
     run(call) {
-      const { openbao } = nodeOf(call).world.facts;
+      const { openbao } = nodeOf(call).facts;
       const nowSeconds = Math.floor(call.core.now() / 1000);
       return {
         data: {

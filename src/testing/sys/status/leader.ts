@@ -7,8 +7,8 @@ import { refuse } from '../../wire/refusal.ts';
 import { jsonReply } from '../../wire/reply.ts';
 
 export function leader(node: FakeNode): WireResponse {
-  const { state, world, group } = node;
-  const { facts, storageType } = world;
+  const { facts, state, world, group } = node;
+  const { storageType } = world;
   if (storageType !== 'raft') {
     if (facts.openbao) return jsonReply(200, { ha_enabled: false });
     return jsonReply(

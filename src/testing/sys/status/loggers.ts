@@ -136,8 +136,8 @@ function levelNamed(asked: string | undefined): string {
 }
 
 /** Sorted. Every mount has a logger. */
-function loggers({ core, world }: FakeNode): readonly string[] {
-  const { facts, storageType } = world;
+function loggers({ core, facts, world }: FakeNode): readonly string[] {
+  const { storageType } = world;
   const mounts = core.mounts.all().map(({ class: kind, type, accessor }) => {
     return `${kind === 'auth' ? 'auth' : 'secrets'}.${type}.${accessor}`;
   });

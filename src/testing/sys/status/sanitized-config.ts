@@ -12,8 +12,8 @@ const routes = endpoints({
 export const sanitizedConfigRoutes: RouteTable = routes;
 
 function sanitized(node: FakeNode): JsonObject {
-  const { world } = node;
-  const { facts, ui, diagnostics } = world;
+  const { facts, world } = node;
+  const { ui, diagnostics } = world;
   const dev = isDev(node);
   const apiAddress = dev ? '' : node.url;
   const clusterAddress = dev ? '' : `https://${node.clusterAddress}`;

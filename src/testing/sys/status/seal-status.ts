@@ -4,8 +4,8 @@ import type { JsonObject } from '../../wire/json.ts';
 
 /** The answer of seal-status and unseal. */
 export function sealStatus(node: FakeNode): JsonObject {
-  const { state, world, group } = node;
-  const { facts, storageType } = world;
+  const { facts, state, world, group } = node;
+  const { storageType } = world;
   const opened = !state.sealed && group !== undefined ? group.cluster() : undefined;
   // written out, because copying objects takes longer than the rest of the answer
   if (facts.openbao) {

@@ -2,6 +2,7 @@ import { hostname } from 'node:os';
 import { changeKeyringKey, type KeysInUse, keysInUse } from '../../cluster/change-keys.ts';
 import type { FakeNode } from '../../cluster/fake-node.ts';
 import { coreOf, nodeOf } from '../../cluster/node-of.ts';
+import { versionHistory } from '../../cluster/version-history.ts';
 import type { Covering } from '../../endpoint/covering.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
@@ -60,14 +61,17 @@ const routes = endpoints({
   'LIST /sys/version-history': {
     fields: {},
     run(call) {
-      const { facts } = call.core;
-      const whole = keysInUse(nodeOf(call));
-      const info = {
-        timestamp_installed: goTime(Math.floor((whole?.keyring.terms[0]?.installMs ?? 0) / 1000) * 1000),
-        previous_version: null,
-        [facts.dateMember]: facts.date,
-      };
-      return { data: { keys: [facts.version], key_info: { [facts.version]: info } } };
+      const { facts, store } = nodeOf(call).core;
+      const history = versionHistory(store);
+      const infos = history.map(({ version, date, atMs }, index) => [
+        version,
+        {
+          timestamp_installed: goTime(Math.floor(atMs / 1000) * 1000),
+          previous_version: history[index - 1]?.version ?? null,
+          [facts.dateMember]: date,
+        },
+      ]);
+      return { data: { keys: history.map(({ version }) => version), key_info: Object.fromEntries(infos) } };
     },
   },
 }) satisfies Covering<StatusRoutes>;
@@ -101,8 +105,8 @@ function haNode(node: FakeNode): Json {
     cluster_address: `https://${node.clusterAddress}`,
     active_node: isActive,
     last_echo: echo,
-    version: world.facts.version,
-    upgrade_version: world.storageType === 'raft' ? world.facts.version : undefined,
+    version: node.facts.version,
+    upgrade_version: world.storageType === 'raft' ? node.facts.version : undefined,
     ...(!world.facts.openbao && {
       echo_duration_ms: 0,
       clock_skew_ms: 0,

@@ -1,9 +1,10 @@
 import type { Core } from '../../endpoint/core.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { RouteTable } from '../../endpoint/engine.ts';
+import { vaultFlavors } from '../../wire/flavor.ts';
 import { refuse } from '../../wire/refusal.ts';
 
-const only = ['vault-1.21'] as const;
+const only = vaultFlavors;
 const flagsKey = 'core/activation-flags';
 
 const routes = endpoints({

@@ -1,0 +1,42 @@
+import type { Mount } from '../records/mount.ts';
+import { setUpBuiltIns } from '../server/built-ins.ts';
+import type { FakeNode } from './fake-node.ts';
+import { hasStandbyReads } from './standby-reads.ts';
+import { addVersion, hasBeenActive } from './version-history.ts';
+
+/** The first active node of a version notes it, and adds what that version comes with. */
+export function upgradeData({ core, facts }: FakeNode): void {
+  if (hasBeenActive(core.store, facts.version)) return;
+  addVersion(core.store, facts, core.now());
+  setUpBuiltIns(core);
+}
+
+/** Whether the node's version can be active on its data. OpenBao 2.6 cannot load a policy that 2.7 has rewritten. */
+export function canLead({ facts: { failsAfter }, group }: FakeNode): boolean {
+  return failsAfter === undefined || group === undefined || !hasBeenActive(group.store, failsAfter);
+}
+
+/** Whether its configuration counts on a built-in seal that its version no longer has. */
+export function lacksSeal({ facts, state }: FakeNode): boolean {
+  return state.configuredFor !== facts.flavor && facts.lacksPlugins.includes(state.configured.seal.type);
+}
+
+/** The version that the active node knows of a node. A new process reports only after it is unsealed. */
+export function reportedVersion({ facts, group, id, isActive, state, world }: FakeNode): string {
+  const hasReported = (state.heardFromActiveMs ?? Number.POSITIVE_INFINITY) <= world.clock.now();
+  if (isActive || (state.alive && hasReported)) return facts.version;
+  return group?.peer(id)?.lastVersion ?? facts.version;
+}
+
+/** Called after a write to a mount. A standby of OpenBao that lacks its plugin panics when it applies the write. */
+export function crashStandbysWithout({ type }: Mount, { facts, group, world }: FakeNode): void {
+  if (!hasStandbyReads(world) || facts.lacksPlugins.includes(type)) return;
+  const doomed = world.nodes.filter(
+    node =>
+      node.state.flavor !== facts.flavor &&
+      node.group === group &&
+      node.state.fed &&
+      node.facts.lacksPlugins.includes(type),
+  );
+  for (const node of doomed) node.kill();
+}
