@@ -77,6 +77,7 @@ try {
     `restored on a throw-away server: the shares open the snapshot (${report.snapshot.sealedSums}) and the server, ` +
       `and the value is there; ${(report.recoveryMs / 1000).toFixed(1)} s in all`,
   );
+  for (const step of report.nextSteps ?? []) console.log(`next: ${step}`);
 } finally {
   await cluster.stop();
   rmSync(folder, { recursive: true });

@@ -71,4 +71,6 @@ export interface RestoreDrillReport {
   readonly steps: readonly { readonly step: DrillStep; readonly ms: number }[];
   /** From the first step to the canary: what a recovery takes when everything is at hand. */
   readonly recoveryMs: number;
+  /** What the drill did not prove, and what to keep. `restoreDrill` always sets it. */
+  readonly nextSteps?: readonly string[];
 }

@@ -13,6 +13,7 @@ import { rehearseShares } from '../../seal/shares/rehearse-shares.ts';
 import { unsealNode } from '../../seal/unseal-node.ts';
 import { joinNode } from '../members/join-node.ts';
 import { DrillFailedError } from './drill-failed-error.ts';
+import { stepsAfterDrill } from './drill-next-steps.ts';
 import { initialize } from './initialize-drill-node.ts';
 import { describeSeal } from './key-change.ts';
 import type {
@@ -74,7 +75,8 @@ class Drill {
       const snapshot = await this.#bringUp(servers.nodes);
       const recoveryMs = this.#steps.reduce((sum, { ms }) => sum + ms, 0);
       await this.#step('stop', async () => await servers.stop());
-      return { snapshot, nodes: servers.nodes.map(addressOf), steps: this.#steps, recoveryMs };
+      const nextSteps = stepsAfterDrill(this.#mark, this.#plan.shares?.length ?? 0);
+      return { snapshot, nodes: servers.nodes.map(addressOf), steps: this.#steps, recoveryMs, nextSteps };
     } catch (error) {
       await servers.stop().catch(() => {});
       throw error;

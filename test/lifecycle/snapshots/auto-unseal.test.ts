@@ -62,7 +62,13 @@ it("a drill restarts the server, and passes only with the snapshot's recovery sh
     });
   };
   const printed = shares?.map((share, at) => `Recovery Key ${at + 1}: ${share}`);
-  expect((await drill(printed)).steps.map(({ step }) => step)).toContain('restart');
+  const { steps, nextSteps } = await drill(printed);
+  expect(steps.map(({ step }) => step)).toContain('restart');
+  expect(nextSteps).toEqual([
+    expect.stringContaining('keep the seal "'),
+    expect.stringContaining('lastDrillAt'),
+  ]);
+  expect((await drill(undefined)).nextSteps).toContainEqual(expect.stringContaining('rehearseShares'));
   await expect(drill((await backedUp(2)).shares)).rejects.toMatchObject({ step: 'unseal' });
 });
 

@@ -38,4 +38,9 @@ it('waits for a server that is not back yet when its restart was only ordered', 
     canary: async one => (await one.auth.token.lookupSelf()).policies.includes('root'),
   });
   expect(report.steps.map(({ step }) => step)).toContain('restart');
+  expect(report.nextSteps).toEqual([
+    expect.stringContaining('keep its key shares (3 of 5 unseal shares, generation '),
+    expect.stringContaining('did not get 2 of the 5 shares'),
+    expect.stringContaining('lastDrillAt'),
+  ]);
 });

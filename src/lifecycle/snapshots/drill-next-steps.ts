@@ -1,0 +1,21 @@
+import { describeMark, type KeyMark } from '../../seal/marks/key-mark.ts';
+import { describeSeal } from './key-change.ts';
+
+/** What is left to do after a drill that succeeded with so many shares. */
+export function stepsAfterDrill(mark: KeyMark | undefined, sharesGiven: number): string[] {
+  const untried = (mark?.shares ?? 0) - sharesGiven;
+  return [
+    `as long as you keep this backup, keep ${neededBy(mark)} and a login of its time`,
+    ...(untried > 0
+      ? [
+          `the drill did not get ${untried} of the ${mark?.shares} shares; if they are still the cluster's, prove them with rehearseShares`,
+        ]
+      : []),
+    'pass the time of this drill to auditCluster as "lastDrillAt", and repeat the drill after a rekey, a seal migration or an upgrade',
+  ];
+}
+
+function neededBy(mark: KeyMark | undefined): string {
+  if (mark === undefined) return 'its key shares';
+  return mark.seal === 'shamir' ? `its key shares (${describeMark(mark)})` : describeSeal(mark);
+}
