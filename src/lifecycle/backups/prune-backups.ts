@@ -17,7 +17,7 @@ export interface PruneOptions {
 /**
  * Removes the backups that no rule keeps, and what unfinished ones left behind. The manifest goes first, so that
  * one that was cut off here leaves no manifest without its snapshot. One that is dated into the future is left alone
- * and takes no other's place. Returns the names of what was removed.
+ * and takes no other's place. One that is locked stays whole until a later call. Returns the names of what was removed.
  */
 export async function pruneBackups(
   store: BackupStore,
@@ -28,16 +28,16 @@ export async function pruneBackups(
   for (const argument of [retention, options]) refuseOptions(argument, 'planOnly');
   const { clusterId, nowMs, unfinishedMs = 86_400_000 } = options;
   const removed: string[] = [];
-  const remove = async (name: string): Promise<void> => {
-    await store.delete(name);
-    removed.push(name);
+  const remove = async (...names: readonly string[]): Promise<void> => {
+    for (const name of names) if (await store.isRetained?.(name)) return;
+    for (const name of names) await store.delete(name);
+    removed.push(...names);
   };
   const { backups, unverified } = await listBackups(store, { clusterId });
   if (retention !== undefined) {
     const dated = backups.filter(manifest => !datedAhead(manifest, nowMs));
     for (const { snapshot } of chooseBackups(dated, retention).remove) {
-      await remove(manifestName(snapshot));
-      await remove(snapshot);
+      await remove(manifestName(snapshot), snapshot);
     }
   }
   // Without a single verified backup an unverified one may be all there is. It is left for a person to judge.

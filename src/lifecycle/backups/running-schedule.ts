@@ -6,7 +6,7 @@ import { isVaultError, VaultError } from '../../core/errors.ts';
 import { EventFeed } from '../../core/event-feed.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { onAbort } from '../../core/on-abort.ts';
-import { sleep } from '../../core/wait.ts';
+import { sleep, waitFor } from '../../core/wait.ts';
 import { BackupLease, type HeldLease } from './backup-lease.ts';
 import { type BackupManifest, datedAhead } from './backup-manifest.ts';
 import type { BackupEvent, BackupPlan, BackupSchedule, BackupScheduleOptions } from './backup-plan.ts';
@@ -134,7 +134,8 @@ export class RunningSchedule implements BackupSchedule {
     expectRaftStorage(statuses, 'backup');
     this.#cluster =
       statuses.flatMap(({ status }) => status?.cluster_id ?? []).find(id => id !== '') ?? this.#cluster;
-    const { backups } = await listBackups(this.#plan.store, { clusterId: this.#cluster });
+    const listing = listBackups(this.#plan.store, { clusterId: this.#cluster });
+    const { backups } = await waitFor(listing, { signal: this.#ended.signal, where: 'backup' });
     const nowMs = this.#vault.clock.nowMs();
     this.newest = backups.find(manifest => !datedAhead(manifest, nowMs));
     return nextDueMs(this.#plan, this.newest && Date.parse(this.newest.takenAt));

@@ -1,6 +1,7 @@
 import type { VaultClient } from '../../client.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { waitFor } from '../../core/wait.ts';
 import { type BadSnapshot, SnapshotInvalidError } from '../../raft/archive/verdict.ts';
 import { type SaveSnapshotOptions, saveSnapshot } from '../snapshots/save-snapshot.ts';
 import type { SnapshotSink } from '../snapshots/snapshot-sink.ts';
@@ -38,7 +39,11 @@ export async function takeBackup(
     throw new InvalidInputError('prefix', 'must be small letters, digits and dashes, 64 at most');
   }
   const takenAtMs = vault.clock.nowMs();
-  using reserved = await reserveName(store, prefix, takenAtMs);
+  const stored = await waitFor(Promise.resolve(store.list()), {
+    signal: options.signal,
+    where: 'takeBackup',
+  });
+  using reserved = reserveName(store, stored, prefix, takenAtMs);
   const snapshot = reserved.name;
   const { path: _, attempts: __, ...facts } = await saveSnapshot(vault, store.put(snapshot), saving);
   const manifest: BackupManifest = {
@@ -67,12 +72,12 @@ export async function takeBackup(
 const underWay = new WeakMap<BackupStore, Set<string>>();
 
 /** A name that no other backup has, also of two that begin in the same second. */
-async function reserveName(
+function reserveName(
   store: BackupStore,
+  stored: readonly string[],
   prefix: string,
   takenAtMs: number,
-): Promise<Disposable & { readonly name: string }> {
-  const stored = await store.list();
+): Disposable & { readonly name: string } {
   const own = underWay.get(store) ?? new Set();
   underWay.set(store, own);
   const name = backupName(prefix, takenAtMs, new Set([...stored, ...own]));

@@ -1,6 +1,7 @@
 import { nativeSums } from '#platform';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
+import { waitFor } from '../../core/wait.ts';
 import type { SnapshotVerdict } from '../../raft/archive/verdict.ts';
 import { verifySnapshot } from '../../raft/archive/verify-snapshot.ts';
 import { type BackupManifest, datedAhead } from './backup-manifest.ts';
@@ -45,7 +46,10 @@ export async function findGoodBackup(
   options: VerifyBackupOptions & { readonly clusterId?: string | undefined } = {},
 ): Promise<FoundBackup> {
   const passedOver: { snapshot: string; problem: string }[] = [];
-  const { backups } = await listBackups(store, options);
+  const { backups } = await waitFor(listBackups(store, options), {
+    signal: options.signal,
+    where: 'findGoodBackup',
+  });
   const nowMs = Date.now();
   const ahead = backups.filter(manifest => datedAhead(manifest, nowMs));
   for (const manifest of [...backups.filter(one => !ahead.includes(one)), ...ahead]) {

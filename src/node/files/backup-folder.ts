@@ -2,7 +2,7 @@ import { createReadStream } from 'node:fs';
 import { mkdir, readdir, stat, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { InvalidInputError } from '../../core/errors.ts';
-import type { BackupStore } from '../../lifecycle/backups/backup-store.ts';
+import { type BackupStore, checkStoredName } from '../../lifecycle/backups/backup-store.ts';
 import { syncFolder, unlessMissing } from './disk-file.ts';
 import { removeLeftovers } from './partial-file.ts';
 import { shownPath, withoutPath } from './shown-path.ts';
@@ -13,11 +13,7 @@ import { fileSink } from './snapshot-file.ts';
  * the disk; only its owner can read it. Files with other names are left alone.
  */
 export function backupFolder(folder: string): BackupStore {
-  const pathOf = (name: string): string => {
-    if (!/^[A-Za-z0-9][A-Za-z0-9.-]*$/.test(name))
-      throw new InvalidInputError('name', `"${name}" is no name of a backup`);
-    return join(folder, name);
-  };
+  const pathOf = (name: string): string => join(folder, checkStoredName(name));
   return {
     async list() {
       const entries = await readdir(folder, { withFileTypes: true }).catch(unlessMissing);

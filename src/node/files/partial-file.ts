@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 /** How often a file that is being written gets a sign of life, also while nothing comes. */
 const signEveryMs = 60_000;
 /** A run on another machine, or in another container, that gave none for so long is dead. */
-const silentMs = 15 * signEveryMs;
+export const silentMs: number = 15 * signEveryMs;
 
 /** The name that a file has until it is complete: hidden, beside its own, with the run that writes it. */
 export function partialPath(path: string): string {
@@ -32,16 +32,30 @@ export function giveSigns(file: FileHandle): () => void {
  */
 export async function removeLeftovers(folder: string, name?: string): Promise<void> {
   for (const entry of await readdir(folder).catch(() => [])) {
-    const [, of, run = ''] = /^\.(.+)\.([0-9a-z]+(?:-[0-9a-z]+){2,3})\.partial$/.exec(entry) ?? [];
-    if (of === undefined || (name !== undefined && of !== name)) continue;
+    const partial = readPartialName(entry);
+    if (partial === undefined || (name !== undefined && partial.of !== name)) continue;
     const path = join(folder, entry);
-    if (await isDead(path, run)) await unlink(path).catch(() => {});
+    if (partial.ended ?? (await isSilent(path))) await unlink(path).catch(() => {});
   }
 }
 
-async function isDead(path: string, run: string): Promise<boolean> {
+export interface PartialName {
+  /** The name that it gets when it is complete. */
+  readonly of: string;
+  /** Whether its run has ended. Unknown for a run on another machine. */
+  readonly ended: boolean | undefined;
+}
+
+/** Reads a name that {@link partialPath} made. */
+export function readPartialName(entry: string): PartialName | undefined {
+  const [, of, run = ''] = /^\.(.+)\.([0-9a-z]+(?:-[0-9a-z]+){2,3})\.partial$/.exec(entry) ?? [];
+  if (of === undefined) return undefined;
   const [where, pid, started, random] = run.split('-');
-  if (random !== undefined && where === machine()) return !isRunning(Number(pid), started);
+  const isHere = random !== undefined && where === machine();
+  return { of, ended: isHere ? !isRunning(Number(pid), started) : undefined };
+}
+
+async function isSilent(path: string): Promise<boolean> {
   const found = await stat(path).catch(() => undefined);
   return found !== undefined && Date.now() - found.mtimeMs > silentMs;
 }

@@ -22,7 +22,7 @@ export function watchedCredential(
   what: string,
   path: string,
   options: CredentialFileOptions = {},
-): CredentialSource {
+): CredentialSource & { read(): Promise<string | Secret> } {
   const { pollMs = 1000, removeAfterLogin = false } = options;
   checkNumber('pollMs', pollMs, { min: 0, unit: 'milliseconds' });
   if (typeof path !== 'string' || path === '') {

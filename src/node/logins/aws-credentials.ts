@@ -1,9 +1,10 @@
 import { CredentialsError } from '../../auth/credentials-error.ts';
-import { reveal, type Secret } from '../../core/secret.ts';
-import type { CredentialContext } from '../../session/methods/credential-source.ts';
+import { credentialText, reveal, type Secret } from '../../core/secret.ts';
 import type { Environment } from '../environment/environment.ts';
-import { jwtFile, tokenFile } from '../files/credential-file.ts';
-import { askProvider, textsOf } from './ask-provider.ts';
+import { watchedCredential } from '../files/watched-credential.ts';
+import { askProvider, providerAddress, textsOf } from './ask-provider.ts';
+import type { AwsMethodOptions } from './aws-method.ts';
+import { stsAddressOf, stsAddressOfPod } from './sts-address.ts';
 
 /** Keys under the names that the AWS SDK has for them. */
 export interface AwsCredentials {
@@ -21,11 +22,39 @@ export interface AwsPlaces {
   readonly metadataAddress: string;
 }
 
-/** Finds the keys of this process, in the order of the AWS SDKs. A source that is set up and fails is not skipped. */
-export async function findAwsCredentials(
+/** Returns where to look for keys, after checking the addresses. */
+export function awsPlacesOf(options: AwsMethodOptions): AwsPlaces {
+  const {
+    environment = process.env,
+    region,
+    stsAddress = stsAddressOf(region),
+    containerAddress = 'http://169.254.170.2',
+    metadataAddress = environment['AWS_EC2_METADATA_SERVICE_ENDPOINT'] || 'http://169.254.169.254',
+  } = options;
+  return {
+    environment,
+    stsAddress: providerAddress('stsAddress', stsAddress),
+    webIdentityAddress: options.stsAddress ?? stsAddressOfPod(environment) ?? stsAddress,
+    containerAddress: providerAddress('containerAddress', containerAddress),
+    metadataAddress: providerAddress('metadataAddress', metadataAddress),
+  };
+}
+
+/** Returns the keys that the caller gave, or else those of this process, after checking them. */
+export async function awsCredentialsOf(
+  given: AwsMethodOptions['credentials'],
   places: AwsPlaces,
-  context: CredentialContext,
+  signal: AbortSignal,
 ): Promise<AwsCredentials> {
+  const keys =
+    typeof given === 'function' ? await given() : (given ?? (await findAwsCredentials(places, signal)));
+  credentialText('credentials.accessKeyId', keys?.accessKeyId);
+  credentialText('credentials.secretAccessKey', keys.secretAccessKey);
+  return keys;
+}
+
+/** Finds the keys of this process, in the order of the AWS SDKs. A source that is set up and fails is not skipped. */
+async function findAwsCredentials(places: AwsPlaces, signal: AbortSignal): Promise<AwsCredentials> {
   const { environment, containerAddress } = places;
   const { AWS_ACCESS_KEY_ID: accessKeyId, AWS_CONTAINER_CREDENTIALS_RELATIVE_URI: relative } = environment;
   if (accessKeyId) {
@@ -34,15 +63,15 @@ export async function findAwsCredentials(
   }
   // Going on would log in as somebody else than the profile.
   if (environment['AWS_PROFILE']) throw notFound('AWS_PROFILE is set, but profiles are not read');
-  if (environment['AWS_WEB_IDENTITY_TOKEN_FILE']) return await fromWebIdentity(places, context);
+  if (environment['AWS_WEB_IDENTITY_TOKEN_FILE']) return await fromWebIdentity(places, signal);
   const url = relative ? containerAddress + relative : environment['AWS_CONTAINER_CREDENTIALS_FULL_URI'];
   if (url && !relative && !isSafeForAgent(url))
     throw notFound('AWS_CONTAINER_CREDENTIALS_FULL_URI must be https, loopback, or the agent of ECS or EKS');
-  if (url) return await fromContainer(url, environment, context);
+  if (url) return await fromContainer(url, environment, signal);
   if (environment['AWS_EC2_METADATA_DISABLED']?.toLowerCase() === 'true') {
     throw notFound('the environment has no keys, and AWS_EC2_METADATA_DISABLED is set');
   }
-  return await fromInstance(places.metadataAddress, context.signal);
+  return await fromInstance(places.metadataAddress, signal);
 }
 
 /** Whether the container's token may go to this address. The rule is that of the AWS SDKs. */
@@ -57,14 +86,16 @@ export function isSafeForAgent(url: string): boolean {
 
 async function fromWebIdentity(
   { environment, webIdentityAddress }: AwsPlaces,
-  context: CredentialContext,
+  signal: AbortSignal,
 ): Promise<AwsCredentials> {
   const form = {
     Action: 'AssumeRoleWithWebIdentity',
     Version: '2011-06-15',
     RoleArn: needed(environment, 'AWS_ROLE_ARN'),
     RoleSessionName: environment['AWS_ROLE_SESSION_NAME'] || 'vault-login',
-    WebIdentityToken: reveal(await jwtFile(needed(environment, 'AWS_WEB_IDENTITY_TOKEN_FILE')).read(context)),
+    WebIdentityToken: reveal(
+      await watchedCredential('jwt', needed(environment, 'AWS_WEB_IDENTITY_TOKEN_FILE')).read(),
+    ),
   };
   const xml = await askProvider('aws: STS', {
     url: webIdentityAddress,
@@ -78,7 +109,7 @@ async function fromWebIdentity(
     ],
     form,
     proxies: environment,
-    signal: context.signal,
+    signal,
   });
   const element = (name: string): string => {
     const text = new RegExp(`<${name}>([^<]+)<`).exec(xml)?.[1];
@@ -95,14 +126,14 @@ async function fromWebIdentity(
 async function fromContainer(
   url: string,
   environment: Environment,
-  context: CredentialContext,
+  signal: AbortSignal,
 ): Promise<AwsCredentials> {
   const who = 'aws: the container agent';
   const { AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE: file, AWS_CONTAINER_AUTHORIZATION_TOKEN: token } =
     environment;
-  const authorization = file ? reveal(await tokenFile(file).read(context)) : token;
+  const authorization = file ? reveal(await watchedCredential('token', file).read()) : token;
   const headers = authorization ? { authorization } : {};
-  return keysIn(who, await askProvider(who, { url, headers, signal: context.signal }));
+  return keysIn(who, await askProvider(who, { url, headers, signal }));
 }
 
 /** IMDSv2. */

@@ -1,13 +1,12 @@
 import { InvalidInputError } from '../../core/errors.ts';
-import { credentialText, Secret } from '../../core/secret.ts';
+import { Secret } from '../../core/secret.ts';
 import type { AuthMethod } from '../../session/methods/auth-method.ts';
 import { type MountOption, mountOf, optionalText } from '../../session/methods/login-options.ts';
 import { sendLogin } from '../../session/methods/send-login.ts';
 import type { Environment } from '../environment/environment.ts';
-import { providerAddress } from './ask-provider.ts';
-import { type AwsCredentials, type AwsPlaces, findAwsCredentials } from './aws-credentials.ts';
+import { type AwsCredentials, awsCredentialsOf, awsPlacesOf } from './aws-credentials.ts';
 import { signAwsRequest } from './sign-aws-request.ts';
-import { isAwsRegion, stsAddressOf, stsAddressOfPod } from './sts-address.ts';
+import { isAwsRegion } from './sts-address.ts';
 
 export interface AwsMethodOptions extends MountOption {
   /** Default: the name of the IAM user or role. */
@@ -48,7 +47,7 @@ export function aws(options: AwsMethodOptions = {}): AuthMethod {
   const serverId = optionalText('serverId', options.serverId);
   const { credentials, region = 'us-east-1' } = options;
   if (!isAwsRegion(region)) throw new InvalidInputError('region', 'must be a name such as eu-west-1');
-  const places = placesOf(options);
+  const places = awsPlacesOf(options);
   const { host, origin } = new URL(places.stsAddress);
   const headers = {
     'content-type': 'application/x-www-form-urlencoded; charset=utf-8',
@@ -59,12 +58,7 @@ export function aws(options: AwsMethodOptions = {}): AuthMethod {
   return {
     name: 'aws',
     async login(context) {
-      const keys =
-        typeof credentials === 'function'
-          ? await credentials()
-          : (credentials ?? (await findAwsCredentials(places, { ...context, refused: false })));
-      credentialText('credentials.accessKeyId', keys?.accessKeyId);
-      credentialText('credentials.secretAccessKey', keys.secretAccessKey);
+      const keys = await awsCredentialsOf(credentials, places, context.signal);
       const signed = signAwsRequest(
         { region, service: 'sts', headers, body: question, nowMs: context.clock.nowMs() },
         keys,
@@ -86,22 +80,5 @@ export function aws(options: AwsMethodOptions = {}): AuthMethod {
       };
       return await sendLogin(context, { type: 'aws', mount, body });
     },
-  };
-}
-
-function placesOf(options: AwsMethodOptions): AwsPlaces {
-  const {
-    environment = process.env,
-    region,
-    stsAddress = stsAddressOf(region),
-    containerAddress = 'http://169.254.170.2',
-    metadataAddress = environment['AWS_EC2_METADATA_SERVICE_ENDPOINT'] || 'http://169.254.169.254',
-  } = options;
-  return {
-    environment,
-    stsAddress: providerAddress('stsAddress', stsAddress),
-    webIdentityAddress: options.stsAddress ?? stsAddressOfPod(environment) ?? stsAddress,
-    containerAddress: providerAddress('containerAddress', containerAddress),
-    metadataAddress: providerAddress('metadataAddress', metadataAddress),
   };
 }

@@ -6,11 +6,18 @@ export interface AwsRequest {
   readonly service: string;
   /** With lower-case names, `host` among them. All are signed. */
   readonly headers: Readonly<Record<string, string>>;
-  readonly body: string;
+  /** Default `POST`. */
+  readonly method?: string;
+  /** From {@link awsPath}. Default `/`. */
+  readonly path?: string;
+  /** From {@link awsQuery}. */
+  readonly query?: string;
+  /** S3 takes the header `x-amz-content-sha256` instead. */
+  readonly body?: string;
   readonly nowMs: number;
 }
 
-/** Signs a `POST /` with AWS Signature Version 4, and returns all its headers. */
+/** Signs a request with AWS Signature Version 4, and returns all its headers. */
 export function signAwsRequest(request: AwsRequest, credentials: AwsCredentials): Record<string, string> {
   const { createHash, createHmac } = process.getBuiltinModule('node:crypto');
   const hash = (text: string): string => createHash('sha256').update(text).digest('hex');
@@ -24,7 +31,9 @@ export function signAwsRequest(request: AwsRequest, credentials: AwsCredentials)
   const sorted = Object.entries(headers).sort(([a], [b]) => (a < b ? -1 : 1));
   const names = sorted.map(([name]) => name).join(';');
   const lines = sorted.map(([name, value]) => `${name}:${value.trim().replace(/ +/g, ' ')}`);
-  const canonical = ['POST', '/', '', ...lines, '', names, hash(request.body)].join('\n');
+  const { method = 'POST', path = '/', query = '', body = '' } = request;
+  const payload = request.headers['x-amz-content-sha256'] ?? hash(body);
+  const canonical = [method, path, query, ...lines, '', names, payload].join('\n');
   const scope = [time.slice(0, 8), request.region, request.service, 'aws4_request'];
   const signed = ['AWS4-HMAC-SHA256', time, scope.join('/'), hash(canonical)].join('\n');
   let key: Buffer = Buffer.from(`AWS4${reveal(secretAccessKey)}`);
@@ -32,4 +41,24 @@ export function signAwsRequest(request: AwsRequest, credentials: AwsCredentials)
   const signature = createHmac('sha256', key).update(signed).digest('hex');
   const authorization = `AWS4-HMAC-SHA256 Credential=${accessKeyId}/${scope.join('/')}, SignedHeaders=${names}, Signature=${signature}`;
   return { ...headers, authorization };
+}
+
+/** Encodes a path as it is signed and sent. */
+export function awsPath(path: string): string {
+  return path.split('/').map(encode).join('/');
+}
+
+/** Encodes and sorts a query as it is signed and sent. */
+export function awsQuery(query: Readonly<Record<string, string | undefined>>): string {
+  return Object.entries(query)
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .flatMap(([name, value]) => (value === undefined ? [] : `${encode(name)}=${encode(value)}`))
+    .join('&');
+}
+
+function encode(text: string): string {
+  return encodeURIComponent(text).replace(
+    /[!'()*]/g,
+    sign => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`,
+  );
 }

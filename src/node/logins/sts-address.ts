@@ -7,7 +7,11 @@ export function isAwsRegion(name: string): boolean {
 /** Returns the endpoint of STS in a region, or the global one. */
 export function stsAddressOf(region: string | undefined): string {
   if (region === undefined) return 'https://sts.amazonaws.com';
-  return `https://sts.${region}.amazonaws.com${region.startsWith('cn-') ? '.cn' : ''}`;
+  return `https://sts.${region}.${awsDomainOf(region)}`;
+}
+
+export function awsDomainOf(region: string): string {
+  return region.startsWith('cn-') ? 'amazonaws.com.cn' : 'amazonaws.com';
 }
 
 /** Returns the endpoint that the environment of a pod names. A private network often reaches no other. */

@@ -1,0 +1,217 @@
+import { createHash } from 'node:crypto';
+import { type Clock, systemClock } from '../../core/clock.ts';
+import { eitherSignal } from '../../core/either-signal.ts';
+import { VaultError } from '../../core/errors.ts';
+import { sleep, waitFor } from '../../core/wait.ts';
+import { failureFromTransport } from '../../http/failures.ts';
+import { retryDelayMs } from '../../http/retry-policy.ts';
+import type { Transport, TransportRequest, TransportResponse } from '../../http/transport.ts';
+import { proxyFromEnv } from '../environment/proxy-from-env.ts';
+import {
+  type AwsCredentials,
+  type AwsPlaces,
+  awsCredentialsOf,
+  awsPlacesOf,
+} from '../logins/aws-credentials.ts';
+import { awsPath, awsQuery, signAwsRequest } from '../logins/sign-aws-request.ts';
+import { isAwsRegion } from '../logins/sts-address.ts';
+import { nodeTransport } from '../transport/node-transport.ts';
+import { type BucketAddress, bucketAddress } from './bucket-address.ts';
+import { answered, bucketError } from './bucket-error.ts';
+import type { BackupBucketOptions } from './bucket-options.ts';
+import { elementsOf } from './xml.ts';
+
+export interface BucketRequest {
+  readonly method: 'GET' | 'HEAD' | 'PUT' | 'POST' | 'DELETE';
+  /** An object in the folder. Without it, the request is for the bucket. */
+  readonly name?: string;
+  readonly query?: Readonly<Record<string, string | undefined>>;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: Uint8Array | string;
+  /** The IAM action that it needs, for the message of a 403. */
+  readonly right: string;
+  /** The XML element that a good answer has. */
+  readonly expects?: string;
+  /** Leaves the body of a good answer unread. */
+  readonly streams?: boolean;
+  readonly signal?: AbortSignal;
+  /** Is sent also after the signal of the store has fired. */
+  readonly cleansUp?: boolean;
+}
+
+export interface BucketAnswer {
+  readonly response: TransportResponse;
+  readonly xml: string;
+}
+
+const retry = { attempts: 5, baseDelayMs: 500, maxDelayMs: 5000 };
+/** Providers replace temporary keys several minutes before they expire. */
+const keysLastMs = 60_000;
+const pieceBytes = 1 << 18;
+
+/** Signs and sends requests to one bucket, and repeats those that may succeed later. */
+export class BucketClient {
+  readonly address: BucketAddress;
+  readonly #options: BackupBucketOptions;
+  readonly #clock: Clock;
+  readonly #transport: Transport;
+  readonly #places: AwsPlaces;
+  #keys: { readonly value: AwsCredentials; readonly atMs: number } | undefined;
+  #skewMs = 0;
+
+  constructor(options: BackupBucketOptions) {
+    this.address = bucketAddress(options);
+    this.#options = options;
+    this.#clock = options.clock ?? systemClock;
+    const { region, origin } = this.address;
+    this.#places = awsPlacesOf({ ...options, region: isAwsRegion(region) ? region : undefined });
+    this.#transport = options.transport ?? transportTo(origin, options);
+  }
+
+  /** The time by the server's last answer. Locks end by its clock, not ours. */
+  serverNowMs(): number {
+    return this.#clock.nowMs() + this.#skewMs;
+  }
+
+  /** Returns `s3://bucket/folder/name`. */
+  placeOf(name = ''): string {
+    return `s3://${this.address.bucket}/${this.address.prefix}${name}`;
+  }
+
+  async send(request: BucketRequest): Promise<BucketAnswer> {
+    const { signal, forget } = eitherSignal(
+      request.signal ?? new AbortController().signal,
+      request.cleansUp ? undefined : this.#options.signal,
+    );
+    try {
+      for (let attempt = 1; ; attempt++) {
+        const keys = await this.#credentials(request, signal);
+        try {
+          // The body of a stream is read after `forget`.
+          return await this.#sendOnce(
+            request,
+            keys,
+            attempt,
+            request.streams ? this.#options.signal : signal,
+          );
+        } catch (error) {
+          if (attempt === 1 && answered(error, 'ExpiredToken')) this.#keys = undefined;
+          else await this.waitOrThrow(error, request, attempt, signal);
+        }
+      }
+    } finally {
+      forget();
+    }
+  }
+
+  /** After a failed attempt: waits for the next one, or throws if there is none. */
+  async waitOrThrow(
+    thrown: unknown,
+    request: BucketRequest,
+    attempts: number,
+    signal: AbortSignal | undefined = this.#options.signal,
+  ): Promise<void> {
+    const route = this.#routeOf(request);
+    const error = failureFromTransport(thrown, { route, node: this.address.origin, attempts, signal });
+    if (!error.retryable || attempts >= retry.attempts) throw error;
+    const delayMs = retryDelayMs(attempts, retry, this.#options.random ?? Math.random, undefined);
+    await sleep(this.#clock, delayMs, { signal, where: route });
+  }
+
+  async #sendOnce(
+    request: BucketRequest,
+    keys: AwsCredentials,
+    attempts: number,
+    signal: AbortSignal | undefined,
+  ): Promise<BucketAnswer> {
+    signal?.throwIfAborted();
+    const { timeoutMs = 30_000 } = this.#options;
+    const response = await this.#transport({
+      ...this.#signed(request, keys),
+      signal,
+      timeoutMs,
+      maxTextBytes: 16 << 20,
+    });
+    const { status } = response;
+    this.#skewMs = Date.parse(response.header('date') ?? '') - this.#clock.nowMs() || 0;
+    const xml = status < 300 && request.streams ? '' : await response.text();
+    const { right, expects } = request;
+    const route = this.#routeOf(request);
+    // S3 answers 200 before it completes an upload, and puts a failure into the body.
+    if (status >= 300 || elementsOf(xml, 'Error').length > 0) {
+      const header = (name: string): string | undefined => response.header(name);
+      throw bucketError({ route, attempts, right, status, header, xml, skewMs: this.#skewMs }, this.address);
+    }
+    if (expects === undefined || elementsOf(xml, expects).length > 0) return { response, xml };
+    throw new VaultError(
+      'PROTOCOL',
+      `${route}: the answer has no ${expects}; check that ${this.address.origin} is the S3 API`,
+    );
+  }
+
+  #signed(request: BucketRequest, keys: AwsCredentials): TransportRequest {
+    const { method, name, body } = request;
+    const { origin, root, prefix, region } = this.address;
+    const path = name === undefined ? root || '/' : `${root}/${awsPath(prefix + name)}`;
+    const query = awsQuery(request.query ?? {});
+    const headers = { ...request.headers, ...bodyHeaders(body), host: new URL(origin).host };
+    const nowMs = this.#clock.nowMs();
+    return {
+      method,
+      origin,
+      path: query === '' ? path : `${path}?${query}`,
+      headers: signAwsRequest({ region, service: 's3', method, path, query, headers, nowMs }, keys),
+      body: isLarge(body) ? inPieces(body) : body,
+    };
+  }
+
+  async #credentials(request: BucketRequest, signal: AbortSignal): Promise<AwsCredentials> {
+    const atMs = this.#clock.nowMs();
+    if (this.#keys !== undefined && Math.abs(atMs - this.#keys.atMs) < keysLastMs) return this.#keys.value;
+    for (let attempt = 1; ; attempt++) {
+      try {
+        const asked = awsCredentialsOf(this.#options.credentials, this.#places, signal);
+        this.#keys = { value: await waitFor(asked, { signal }), atMs };
+        return this.#keys.value;
+      } catch (error) {
+        if (!(error instanceof VaultError)) throw error; // of the caller's own function
+        await this.waitOrThrow(error, request, attempt, signal);
+      }
+    }
+  }
+
+  #routeOf({ method, name }: BucketRequest): string {
+    return `${method} ${this.placeOf(name)}`;
+  }
+}
+
+function transportTo(origin: string, { tls, environment = process.env }: BackupBucketOptions): Transport {
+  // Vault's own proxy settings are for the way to Vault.
+  const general = Object.entries(environment).filter(([name]) => !/^(?:VAULT|BAO)_/.test(name));
+  const proxy = proxyFromEnv(Object.fromEntries(general))(origin)?.value;
+  return nodeTransport({ tls, proxy, useNodeHttp: true });
+}
+
+/** `Content-MD5` is the one checksum that all servers check. It is signed, so a large body is not hashed twice. */
+function bodyHeaders(body: BucketRequest['body']): Record<string, string> {
+  return {
+    'x-amz-content-sha256': isLarge(body)
+      ? 'UNSIGNED-PAYLOAD'
+      : createHash('sha256')
+          .update(body ?? '')
+          .digest('hex'),
+    ...(body !== undefined && {
+      'content-md5': createHash('md5').update(body).digest('base64'),
+      'content-length': String(Buffer.byteLength(body)),
+    }),
+  };
+}
+
+function isLarge(body: BucketRequest['body']): body is Uint8Array {
+  return typeof body === 'object' && body.length > pieceBytes;
+}
+
+/** Each piece restarts the timeout, so a slow line is not taken for a dead one. */
+async function* inPieces(body: Uint8Array): AsyncGenerator<Uint8Array> {
+  for (let at = 0; at < body.length; at += pieceBytes) yield body.subarray(at, at + pieceBytes);
+}

@@ -1,0 +1,105 @@
+import {
+  InvalidRequestError,
+  NotFoundError,
+  PermissionDeniedError,
+  ResponseError,
+  ServerError,
+  UnsupportedByServerError,
+} from '../../http/error-from-response.ts';
+import type { BucketAddress } from './bucket-address.ts';
+import { textOf } from './xml.ts';
+
+export interface Refusal {
+  readonly route: string;
+  readonly attempts: number;
+  /** The IAM action that the request needs. */
+  readonly right: string;
+  readonly status: number;
+  readonly header: (name: string) => string | undefined;
+  readonly xml: string;
+  /** How far the server's clock is ahead of ours. */
+  readonly skewMs: number;
+}
+
+const allowedSkewMs = 900_000;
+const transient =
+  /^(?:BadDigest|XAmzContentSHA256Mismatch|IncompleteBody|RequestTimeout|ConditionalRequestConflict|OperationAborted)$/;
+
+/** Returns the error for an answer of S3. Of its body only the code is shown: the rest can repeat a session token. */
+export function bucketError(refusal: Refusal, address: BucketAddress): ResponseError {
+  const { route, attempts, right, status, header, xml } = refusal;
+  const code = wordIn(textOf(xml, 'Code')) ?? '';
+  const errors = code === '' ? [] : [code];
+  const requestId = header('x-amz-request-id');
+  const fields = { route, attempts, status, errors, warnings: [], node: address.origin, requestId };
+
+  const setting = wrongSetting(refusal, code, address);
+  if (setting !== undefined) return new InvalidRequestError('INVALID_REQUEST', fields, setting);
+  const keys = wrongKeys(code);
+  if (keys !== undefined) return new InvalidRequestError('CREDENTIALS_REJECTED', fields, keys);
+  if (status === 403)
+    return new PermissionDeniedError('PERMISSION_DENIED', fields, `check that these keys have ${right}`);
+  if (status === 404) return new NotFoundError('NOT_FOUND', fields, missing(code, address));
+  if (status === 501) {
+    const advice = 'the server lacks a feature; see "encryption", "lock" and "allowUnconditionalWrites"';
+    return new UnsupportedByServerError('UNSUPPORTED_BY_SERVER', fields, advice);
+  }
+  if (status >= 500 || [200, 408, 429].includes(status) || transient.test(code))
+    return new ServerError('SERVER_ERROR', fields, `${address.origin} failed; try again later`, {
+      retryable: true,
+    });
+  return new InvalidRequestError('INVALID_REQUEST', fields, `see the log of ${address.origin}`);
+}
+
+/** Returns whether the server answered with one of these statuses or codes of S3. */
+export function answered(error: unknown, ...answers: readonly (number | string)[]): boolean {
+  return (
+    error instanceof ResponseError && answers.some(one => one === error.status || one === error.errors[0])
+  );
+}
+
+/** For `catch`: turns these statuses or codes of S3 into `undefined`. */
+export function unlessAnswered(...answers: readonly (number | string)[]): (error: unknown) => undefined {
+  return error => {
+    if (!answered(error, ...answers)) throw error;
+    return undefined;
+  };
+}
+
+function wrongSetting(
+  { status, header, xml, skewMs }: Refusal,
+  code: string,
+  address: BucketAddress,
+): string | undefined {
+  if (code === 'RequestTimeTooSkewed' || ([400, 403].includes(status) && Math.abs(skewMs) > allowedSkewMs)) {
+    const minutes = Math.round(Math.abs(skewMs) / 60_000);
+    return `the clock of this machine is ${minutes} minutes ${skewMs > 0 ? 'behind' : 'ahead of'} the server's; set the right time`;
+  }
+  const redirects = status >= 300 && status < 400;
+  if (redirects || /^(?:AuthorizationHeaderMalformed|InvalidRegion|IllegalLocationConstraint)/.test(code)) {
+    const region = wordIn(header('x-amz-bucket-region') ?? textOf(xml, 'Region')) ?? address.region;
+    if (region === address.region) return 'the bucket is not served here; check "region" and "endpoint"';
+    return `the bucket is in the region ${region}, not in ${address.region}; set "region"`;
+  }
+  if (status < 500 && /^kms/i.test(code)) return 'the KMS refused its key; check "encryption.keyId"';
+  return undefined;
+}
+
+function wrongKeys(code: string): string | undefined {
+  if (code === 'InvalidAccessKeyId')
+    return 'the server does not know this access key; check it, and "endpoint"';
+  if (code === 'SignatureDoesNotMatch') return 'the secret key is wrong, or a proxy changed the request';
+  if (/^(?:Expired|Invalid)Token/.test(code))
+    return 'the session token is wrong or has expired; get new keys';
+  return undefined;
+}
+
+function missing(code: string, { origin, bucket }: BucketAddress): string {
+  if (code === 'NoSuchBucket') return `${origin} has no bucket ${bucket}; create it, or check "bucket"`;
+  if (code === 'NoSuchUpload') return 'the unfinished upload was removed; take the backup again';
+  return 'it does not exist; check "endpoint" and "folder"';
+}
+
+function wordIn(text: string | undefined): string | undefined {
+  return /^[\w.:-]{1,64}$/.test(text ?? '') ? text : undefined;
+}

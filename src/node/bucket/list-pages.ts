@@ -1,0 +1,65 @@
+import { VaultError } from '../../core/errors.ts';
+import type { BucketClient, BucketRequest } from './bucket-client.ts';
+import { elementsOf, textOf } from './xml.ts';
+
+/** The lists of S3. `next` has the parameters for the next page, and the elements that they come from. */
+const lists = {
+  objects: {
+    query: { 'list-type': '2', delimiter: '/' },
+    right: 's3:ListBucket',
+    next: { 'continuation-token': 'NextContinuationToken' },
+  },
+  versions: {
+    query: { versions: '', delimiter: '/' },
+    right: 's3:ListBucketVersions',
+    next: { 'key-marker': 'NextKeyMarker', 'version-id-marker': 'NextVersionIdMarker' },
+  },
+  uploads: {
+    query: { uploads: '' },
+    right: 's3:ListBucketMultipartUploads',
+    next: { 'key-marker': 'NextKeyMarker', 'upload-id-marker': 'NextUploadIdMarker' },
+  },
+  parts: {
+    query: {},
+    right: 's3:ListMultipartUploadParts',
+    next: { 'part-number-marker': 'NextPartNumberMarker' },
+  },
+} as const;
+
+/** Returns the XML of all pages of a list. It throws rather than return a part of them. */
+export async function listPages(
+  client: BucketClient,
+  kind: keyof typeof lists,
+  request: Pick<BucketRequest, 'name' | 'query'> = {},
+): Promise<string> {
+  const { right, next } = lists[kind];
+  const query: Record<string, string | undefined> = { ...lists[kind].query, ...request.query };
+  const asked = new Set<string>();
+  let pages = '';
+  while (!asked.has(JSON.stringify(query))) {
+    asked.add(JSON.stringify(query));
+    const { xml } = await client.send({ ...request, method: 'GET', query, right, expects: 'IsTruncated' });
+    pages += xml;
+    if (textOf(xml, 'IsTruncated') !== 'true') return pages;
+    for (const [parameter, source] of Object.entries(next))
+      query[parameter] = textOf(xml, source) || undefined;
+  }
+  throw new VaultError(
+    'PROTOCOL',
+    `${client.placeOf()}: the list of ${kind} is incomplete, and the server names no new page`,
+  );
+}
+
+/** Returns the entries of a list that are directly in the folder. */
+export function entriesOf(
+  client: BucketClient,
+  pages: string,
+  element: string,
+): { name: string; xml: string }[] {
+  const { prefix } = client.address;
+  return elementsOf(pages, element).flatMap(xml => {
+    const key = textOf(xml, 'Key') ?? '';
+    const name = key.slice(prefix.length);
+    return key.startsWith(prefix) && !name.includes('/') ? [{ name, xml }] : [];
+  });
+}

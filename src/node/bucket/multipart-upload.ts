@@ -1,0 +1,110 @@
+import { VaultError } from '../../core/errors.ts';
+import { partialPath } from '../files/partial-file.ts';
+import type { BucketClient } from './bucket-client.ts';
+import { unlessAnswered } from './bucket-error.ts';
+import { element, textOf } from './xml.ts';
+
+type Headers = Readonly<Record<string, string>>;
+
+export interface UnfinishedUpload {
+  readonly name: string;
+  readonly uploadId: string;
+}
+
+const right = 's3:PutObject';
+const mostParts = 10_000;
+
+/**
+ * One object that is sent in parts, and that nobody sees before `complete`.
+ *
+ * S3 does not say which process an upload belongs to. So a second, empty upload stands beside it, with the process in its
+ * name. Unlike an object, that marker is never listed, versioned or locked.
+ */
+export class MultipartUpload {
+  readonly #client: BucketClient;
+  readonly #name: string;
+  readonly #signal: AbortSignal;
+  readonly #id: Promise<string>;
+  /** The marker, then the upload. */
+  readonly #unfinished: UnfinishedUpload[] = [];
+  readonly #etags: string[] = [];
+  #parts = 0;
+
+  constructor(client: BucketClient, name: string, headers: Headers, signal: AbortSignal) {
+    this.#client = client;
+    this.#name = name;
+    this.#signal = signal;
+    this.#id = this.#create(partialPath(name), headers).then(() => this.#create(name, headers));
+  }
+
+  /** Sends the next part. Several can be on their way at once. */
+  async add(body: Uint8Array): Promise<void> {
+    const number = ++this.#parts;
+    const name = this.#name;
+    if (number > mostParts)
+      throw new VaultError(
+        'SNAPSHOT_NOT_TAKEN',
+        `${this.#client.placeOf(name)} needs more than ${mostParts} parts; raise "partBytes"`,
+      );
+    const query = { partNumber: String(number), uploadId: await this.#id };
+    const { response } = await this.#client.send({
+      method: 'PUT',
+      name,
+      query,
+      body,
+      right,
+      signal: this.#signal,
+    });
+    this.#etags[number - 1] = response.header('etag') ?? '';
+  }
+
+  async complete(headers: Headers): Promise<void> {
+    const parts = this.#etags.map(
+      (etag, at) => `<Part>${element('PartNumber', at + 1)}${element('ETag', etag)}</Part>`,
+    );
+    await this.#client.send({
+      method: 'POST',
+      name: this.#name,
+      query: { uploadId: await this.#id },
+      headers: { ...headers, 'content-type': 'application/xml' },
+      body: `<CompleteMultipartUpload>${parts.join('')}</CompleteMultipartUpload>`,
+      right,
+      expects: 'CompleteMultipartUploadResult',
+    });
+    this.#unfinished.pop();
+  }
+
+  /** Removes what is unfinished. The marker goes last: after a failure here, the next run needs it. */
+  async close(): Promise<void> {
+    await this.#id.catch(() => {});
+    for (const upload of this.#unfinished.splice(0).reverse()) await abortUpload(this.#client, upload);
+  }
+
+  /** Takes no signal: an upload whose id never arrives could not be removed. */
+  async #create(name: string, headers: Headers): Promise<string> {
+    const query = { uploads: '' };
+    const { xml } = await this.#client.send({
+      method: 'POST',
+      name,
+      query,
+      headers,
+      right: rightsToCreate(headers),
+      expects: 'UploadId',
+    });
+    const uploadId = textOf(xml, 'UploadId') as string;
+    this.#unfinished.push({ name, uploadId });
+    return uploadId;
+  }
+}
+
+/** Removes an upload with its parts. One that is gone is no error. */
+export async function abortUpload(client: BucketClient, { name, uploadId }: UnfinishedUpload): Promise<void> {
+  await client
+    .send({ method: 'DELETE', name, query: { uploadId }, right: 's3:AbortMultipartUpload', cleansUp: true })
+    .catch(unlessAnswered(404));
+}
+
+/** Returns the IAM actions that a new object with these headers needs. */
+export function rightsToCreate(headers: Headers): string {
+  return 'x-amz-object-lock-mode' in headers ? `${right} and s3:PutObjectRetention` : right;
+}

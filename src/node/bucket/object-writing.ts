@@ -1,0 +1,132 @@
+import { randomUUID } from 'node:crypto';
+import { InvalidInputError, isVaultError } from '../../core/errors.ts';
+import { abortedError } from '../../core/on-abort.ts';
+import type { SnapshotWriting } from '../../lifecycle/snapshots/snapshot-sink.ts';
+import { answered } from './bucket-error.ts';
+import type { BucketObjects } from './bucket-objects.ts';
+import type { BackupBucketOptions } from './bucket-options.ts';
+import { MultipartUpload, rightsToCreate } from './multipart-upload.ts';
+import { conditionHeaders, protectionHeaders } from './object-headers.ts';
+
+/** One is filled while the others are sent. */
+const mostBuffers = 4;
+/** Tells our object from another of the same name, when the answer to the last request was lost. */
+const idHeader = 'x-amz-meta-write-id';
+
+/** Gathers pieces into parts, and makes the object at `commit`. What fits into one part is sent with one request. */
+export class ObjectWriting implements SnapshotWriting {
+  readonly #objects: BucketObjects;
+  readonly #name: string;
+  readonly #options: BackupBucketOptions;
+  readonly #id = randomUUID();
+  readonly #discarded = new AbortController();
+  /** The parts on their way. Each resolves with its buffer, which is then free. */
+  readonly #sending: Promise<Uint8Array>[] = [];
+  #buffer: Uint8Array;
+  #filled = 0;
+  #upload: MultipartUpload | undefined;
+  #publishing: Promise<void> | undefined;
+
+  constructor(objects: BucketObjects, name: string, options: BackupBucketOptions) {
+    this.#objects = objects;
+    this.#name = name;
+    this.#options = options;
+    this.#buffer = new Uint8Array(options.partBytes ?? 8 << 20);
+  }
+
+  async write(piece: Uint8Array): Promise<void> {
+    for (let at = 0; at < piece.length; ) {
+      if (this.#filled === this.#buffer.length) {
+        this.#sendPart();
+        if (this.#sending.length < mostBuffers) this.#buffer = new Uint8Array(this.#filled);
+        else this.#buffer = await this.#freeBuffer();
+        this.#filled = 0;
+      }
+      const fitting = piece.subarray(at, at + this.#buffer.length - this.#filled);
+      this.#buffer.set(fitting, this.#filled);
+      this.#filled += fitting.length;
+      at += fitting.length;
+    }
+  }
+
+  async commit(): Promise<string> {
+    if (this.#upload !== undefined) this.#sendPart();
+    await Promise.all(this.#sending);
+    this.#refuseIfDiscarded();
+    this.#publishing = this.#publish();
+    await this.#publishing;
+    // The object is there. A marker that stays is removed by a later run.
+    await this.#upload?.close().catch(() => {});
+    return this.#place;
+  }
+
+  async discard(reason: unknown): Promise<void> {
+    this.#discarded.abort();
+    const [published] = await Promise.allSettled([this.#publishing, ...this.#sending]);
+    await this.#upload?.close();
+    if (this.#publishing === undefined) return;
+    // After a commit that was only slow, the caller is told to look for the object.
+    const unwanted = published.status === 'rejected' || isVaultError(reason, 'ABORTED');
+    if (unwanted && (await this.#isOurs())) await this.#objects.delete(this.#name);
+  }
+
+  get #place(): string {
+    return this.#objects.client.placeOf(this.#name);
+  }
+
+  #sendPart(): void {
+    this.#refuseIfDiscarded();
+    const buffer = this.#buffer;
+    this.#upload ??= new MultipartUpload(
+      this.#objects.client,
+      this.#name,
+      this.#headers(),
+      this.#discarded.signal,
+    );
+    const sent = this.#upload.add(buffer.subarray(0, this.#filled)).then(() => buffer);
+    sent.catch(() => {}); // a later `write` or `commit` throws it
+    this.#sending.push(sent);
+  }
+
+  /** A part that failed stays in the queue, so that no commit can succeed without it. */
+  async #freeBuffer(): Promise<Uint8Array> {
+    const buffer = (await this.#sending[0]) as Uint8Array;
+    void this.#sending.shift();
+    return buffer;
+  }
+
+  async #publish(): Promise<void> {
+    const condition = conditionHeaders(this.#options);
+    try {
+      if (this.#upload !== undefined) return await this.#upload.complete(condition);
+      const headers = { ...this.#headers(), ...condition };
+      const body = this.#buffer.subarray(0, this.#filled);
+      await this.#objects.client.send({
+        method: 'PUT',
+        name: this.#name,
+        headers,
+        body,
+        right: rightsToCreate(headers),
+      });
+    } catch (error) {
+      if (answered(error, 404, 412) && (await this.#isOurs())) return;
+      throw answered(error, 412) ? nameTaken(this.#place) : error;
+    }
+  }
+
+  async #isOurs(): Promise<boolean> {
+    return (await this.#objects.head(this.#name))?.header(idHeader) === this.#id;
+  }
+
+  #headers(): Record<string, string> {
+    return { ...protectionHeaders(this.#options, this.#objects.client.serverNowMs()), [idHeader]: this.#id };
+  }
+
+  #refuseIfDiscarded(): void {
+    if (this.#discarded.signal.aborted) throw abortedError(this.#discarded.signal, this.#place);
+  }
+}
+
+export function nameTaken(place: string): InvalidInputError {
+  return new InvalidInputError('name', `${place} is there already; a backup is never written over another`);
+}

@@ -1,0 +1,117 @@
+import { VaultError } from '../../core/errors.ts';
+import { answered, unlessAnswered } from './bucket-error.ts';
+import type { BucketObjects } from './bucket-objects.ts';
+import type { BackupBucketOptions } from './bucket-options.ts';
+import { MultipartUpload, rightsToCreate } from './multipart-upload.ts';
+import { conditionHeaders, protectionHeaders } from './object-headers.ts';
+
+const content = 'Backups use this object to test the server. It is made again if you delete it.\n';
+/** Longer than a probe takes. */
+const shortestLockMs = 600_000;
+
+/**
+ * Tries whether the server does what backups rely on. Some servers accept every header and obey none.
+ *
+ * The object that it tries this on stays. So runs at the same time do not disturb each other, and a bucket that locks
+ * everything does not gain one with each run.
+ *
+ * @throws {@link VaultError} `UNSUPPORTED_BY_SERVER` with what the server ignores.
+ */
+export async function probeBucket(objects: BucketObjects, options: BackupBucketOptions): Promise<void> {
+  const { lock, encryption, allowUnconditionalWrites } = options;
+  const probe = new Probe(objects, {
+    ...options,
+    lock: lock && { ...lock, forMs: Math.max(lock.forMs, shortestLockMs) },
+  });
+  const unsupported = (problem: string): VaultError =>
+    new VaultError('UNSUPPORTED_BY_SERVER', `${objects.client.placeOf()}: ${problem}`);
+
+  if (lock && !(await objects.askForLock()))
+    throw unsupported(
+      'the bucket has no Object Lock, so "lock" would protect nothing; create a bucket with it',
+    );
+  // The first time, the lock of an earlier probe may have ended.
+  if (lock && (await probe.canDelete()) && (await probe.canDelete()))
+    throw unsupported(
+      'the server ignores Object Lock: it deleted a locked object; use another server, or no "lock"',
+    );
+  await probe.create();
+  if (encryption && (await probe.encryption()) !== encryption.type) {
+    await objects.delete(probe.name).catch(() => {}); // or a server that was fixed would fail again
+    throw unsupported('the server ignores "encryption"; set encryption up there, or leave the option out');
+  }
+  if (!allowUnconditionalWrites && (await probe.canOverwrite()))
+    throw unsupported(
+      'the server ignores If-None-Match, so one run could overwrite the backup of another; if only one runs at a time, set "allowUnconditionalWrites"',
+    );
+}
+
+class Probe {
+  /** No backup has an underscore in its name. */
+  readonly name: string;
+  readonly #objects: BucketObjects;
+  readonly #options: BackupBucketOptions;
+
+  constructor(objects: BucketObjects, options: BackupBucketOptions) {
+    this.name = `_probe${options.encryption ? `-${options.encryption.type.replace(':', '-')}` : ''}`;
+    this.#objects = objects;
+    this.#options = options;
+  }
+
+  /** A missing object is a 403 for keys that may list only their folder. */
+  async create(): Promise<void> {
+    if ((await this.#objects.head(this.name).catch(unlessAnswered(403))) === undefined)
+      await this.#put().catch(unlessAnswered(412));
+  }
+
+  async encryption(): Promise<string | undefined> {
+    return (await this.#objects.head(this.name))?.header('x-amz-server-side-encryption');
+  }
+
+  async canDelete(): Promise<boolean> {
+    await this.create();
+    return await succeeds(this.#objects.delete(this.name), 400, 403);
+  }
+
+  /** Servers check the condition in two places. */
+  async canOverwrite(): Promise<boolean> {
+    if (await succeeds(this.#put(), 412)) return true;
+    const upload = new MultipartUpload(
+      this.#objects.client,
+      this.name,
+      this.#headers(),
+      new AbortController().signal,
+    );
+    try {
+      await upload.add(Buffer.from(content));
+      return await succeeds(upload.complete(conditionHeaders(this.#options)), 412);
+    } finally {
+      await upload.close();
+    }
+  }
+
+  #put(): Promise<unknown> {
+    const headers = { ...this.#headers(), ...conditionHeaders(this.#options) };
+    return this.#objects.client.send({
+      method: 'PUT',
+      name: this.name,
+      headers,
+      body: content,
+      right: rightsToCreate(headers),
+    });
+  }
+
+  #headers(): Record<string, string> {
+    return protectionHeaders(this.#options, this.#objects.client.serverNowMs());
+  }
+}
+
+async function succeeds(work: Promise<unknown>, ...refusals: readonly number[]): Promise<boolean> {
+  try {
+    await work;
+    return true;
+  } catch (error) {
+    if (answered(error, ...refusals)) return false;
+    throw error;
+  }
+}

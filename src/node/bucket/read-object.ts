@@ -1,0 +1,47 @@
+import { VaultError } from '../../core/errors.ts';
+import { type BucketObjects, rightTo } from './bucket-objects.ts';
+
+/** Streams an object. After a broken connection it goes on at the next byte. */
+export async function* readObject(
+  objects: BucketObjects,
+  name: string,
+): AsyncGenerator<Uint8Array, void, undefined> {
+  const { client } = objects;
+  const versionId = await objects.versionOf(name);
+  const request = {
+    method: 'GET',
+    name,
+    query: { versionId },
+    right: rightTo('Get', versionId),
+    streams: true,
+  } as const;
+  let etag: string | undefined;
+  let bytes = 0;
+  let failures = 0;
+  for (;;) {
+    const { response } = await client.send({
+      ...request,
+      headers: bytes > 0 ? { range: `bytes=${bytes}-` } : {},
+    });
+    const body = response.stream();
+    const continues =
+      response.header('etag') === etag && response.header('content-range')?.startsWith(`bytes ${bytes}-`);
+    if (bytes > 0 && !continues) {
+      await body.cancel();
+      const problem =
+        'the download broke, and the server did not send the rest of the same object; read it again';
+      throw new VaultError('NETWORK', `${client.placeOf(name)}: ${problem}`, { retryable: true });
+    }
+    etag = response.header('etag');
+    try {
+      for await (const piece of body) {
+        bytes += piece.length;
+        failures = 0;
+        yield piece;
+      }
+      return;
+    } catch (error) {
+      await client.waitOrThrow(error, request, ++failures);
+    }
+  }
+}
