@@ -3,16 +3,22 @@ import type { TestProjectInlineConfiguration, ViteUserConfigFnObject } from 'vit
 import { type Entry, fakeTargets, type TargetId, targets } from './test/contract/target-ids.ts';
 import { type FlavorId, selectedFlavors } from './test/servers/flavors.ts';
 
-/** Vitest leaves one processor free, half of a machine that has two. */
-const processors = availableParallelism();
+/** One more than there are processors, since some tests wait for timers. Vitest would take one less. */
+const workers = availableParallelism() + 1;
+
+const defaultFake: TargetId = 'fake-openbao-2.7';
 
 /**
  * What each `--mode` runs; `npm run test:MODE` calls it. `--project` narrows a mode down, and `VAULT_LIFECYCLE_SERVERS`
  * chooses the real servers.
  */
 const modes: Readonly<Record<string, () => TestProjectInlineConfiguration[]>> = {
-  test: () => [unitProject(), ...fakeTargets.map(id => contractProject(id, 'leader'))],
-  slow: () => [slowProject(), ...fakeTargets.flatMap(throughOtherEntries)],
+  test: () => [unitProject(), contractProject(defaultFake, 'leader')],
+  slow: () => [
+    slowProject(),
+    ...fakeTargets.filter(id => id !== defaultFake).map(id => contractProject(id, 'leader')),
+    ...fakeTargets.flatMap(throughOtherEntries),
+  ],
   live: () => [
     ...selectedFlavors().flatMap(id => [
       liveProject(id),
@@ -54,7 +60,7 @@ function unitProject(): TestProjectInlineConfiguration {
         'test/promises/examples/**',
       ],
       setupFiles: ['test/property-seed.ts'],
-      maxWorkers: processors,
+      maxWorkers: workers,
       // Files of one worker share what they import, which takes a third of the time of this project otherwise.
       isolate: false,
       restoreMocks: true,
@@ -119,7 +125,7 @@ function contractProject(id: TargetId, entry: Entry): TestProjectInlineConfigura
       isolate: false,
       ...(real
         ? { ...onServers, runner: 'test/contract/skipping-runner.ts' }
-        : { maxWorkers: processors, testTimeout: 60_000, hookTimeout: 60_000 }),
+        : { maxWorkers: workers, testTimeout: 60_000, hookTimeout: 60_000 }),
     },
   };
 }

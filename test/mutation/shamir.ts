@@ -9,19 +9,13 @@ import { type Mutant, mutants } from './shamir-mutants.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const copy = mkdtempSync(join(tmpdir(), 'mutants-'));
-// Those that need a compiler come last, and only when the others noticed nothing.
-const quick = [
-  'gf256',
-  'twin',
-  'split',
-  'combine',
-  'reissue',
-  'share-text',
-  'vault-vectors',
-  'diagnose',
-  'uniform',
-].map(name => `test/shamir/${name}.test.ts`);
-const thorough = ['wiping', 'data-independence'].map(name => `test/shamir/${name}.test.ts`);
+// The slow ones come last, and only when the others noticed nothing.
+const quick = ['gf256', 'twin', 'split', 'combine', 'reissue', 'share-text', 'vault-vectors', 'diagnose'].map(
+  name => `test/shamir/${name}.test.ts`,
+);
+const thorough = ['uniform.slow', 'wiping.test', 'data-independence.slow'].map(
+  name => `test/shamir/${name}.ts`,
+);
 const wanted = mutants.filter(({ what, file }) => `${file} ${what}`.includes(process.argv[2] ?? ''));
 
 try {
@@ -38,7 +32,7 @@ try {
   symlinkSync(join(root, 'node_modules'), join(copy, 'node_modules'));
   writeFileSync(
     join(copy, 'vitest.config.js'),
-    'export default { test: { bail: 1, pool: "threads", maxWorkers: 1, isolate: false, testTimeout: 60_000 } };\n',
+    'export default { test: { include: ["test/**/*.{test,slow}.ts"], bail: 1, pool: "threads", maxWorkers: 1, isolate: false, testTimeout: 60_000 } };\n',
   );
 
   const untouched = runTests(quick) ?? runTests(thorough);
