@@ -167,8 +167,7 @@ function readSignature(body: Uint8Array, key: KeyFacts): void {
 
 /** A length as new packets and subpackets write it. */
 function readLength(bytes: Uint8Array, at: number): number | undefined {
-  const first = bytes[at];
-  if (first === undefined) return undefined;
+  const first = bytes[at] as number;
   if (first < 192) return first;
   if (first < 255) {
     const second = bytes[at + 1];

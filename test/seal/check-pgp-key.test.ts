@@ -43,6 +43,14 @@ describe('checkPgpKey', () => {
     expect(problemOf(keyWith(signed(2, signs), signed(1, encrypts)))).toContain('cannot encrypt');
   });
 
+  it('reads a length of five bytes, and no packet of an open length', () => {
+    const withPacket = (...bytes: number[]): string =>
+      toBase64(Uint8Array.from([...fromBase64(good), ...bytes]));
+    expect(problemOf(withPacket(0xcd, 255, 0, 0, 0, 1, 65))).toBeUndefined();
+    expect(problemOf(withPacket(0xcd, 224, 65))).toContain('is not');
+    expect(problemOf(withPacket(0xb7, 65))).toContain('is not');
+  });
+
   it('refuses a key before its time and after its end', () => {
     const { key } = fixtures.keys['rsa that has expired'];
     expect(() => checkPgpKey(key, 'k', Date.parse('2020-07-01T00:00:00Z'))).not.toThrow();

@@ -1,12 +1,16 @@
 import { expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import { rekeyCluster } from '../../src/seal/rekey/rekey-cluster.ts';
+import { rekeyRoutes } from '../../src/seal/rekey/rekey-routes.ts';
 import { rotateKeyring } from '../../src/seal/rotate-keyring.ts';
 import { rehearseShares } from '../../src/seal/shares/rehearse-shares.ts';
+import { formatShare } from '../../src/shamir/share-text.ts';
+import { split } from '../../src/shamir/split.ts';
 import { answerOf } from '../answer-of.ts';
 import { failure } from '../failure.ts';
 import { networkError } from '../http/scripted-transport.ts';
 import { wrongShare } from '../wrong-share.ts';
+import pgp from './fixtures/pgp-keys.json' with { type: 'json' };
 import { memoryStore } from './memory-store.ts';
 import { openCluster } from './open-cluster.ts';
 
@@ -115,4 +119,35 @@ it('refuses a function as "newShares" before it makes any', async () => {
   const plan = { ...scheme, shares: keys, keyStore: memoryStore(), newShares: (() => []) as never };
   await expect(rekeyCluster(vault, plan)).rejects.toThrow('newShares: must be an array');
   expect(plan.keyStore.keys).toBeUndefined();
+});
+
+it('refuses PGP keys without "newShares"', async () => {
+  const { vault, keys } = openCluster();
+  const pgp_keys = keys.map(() => pgp.keys['ed25519 with a cv25519 subkey'].key);
+  await expect(rekeyCluster(vault, { ...scheme, shares: keys, pgp_keys, onKeys() {} })).rejects.toThrow(
+    'newShares: is missing',
+  );
+});
+
+it('finishes an interrupted rekey whose store only the holders can read', async () => {
+  const { vault, keys } = openCluster();
+  const { api } = await rekeyRoutes(vault, 'test', {});
+  const { nonce = '' } = await api.start({ ...scheme, require_verification: true });
+  let newShares: readonly string[] = [];
+  for (const key of keys.slice(0, 3)) {
+    const update = await api.update({ key, nonce });
+    if (update.complete) newShares = update.keys;
+  }
+  const keyStore = Object.assign(memoryStore(), { keys: { keys: newShares }, sealed: true });
+  expect((await rekeyCluster(vault, { ...scheme, shares: keys, keyStore, newShares })).valid).toBe('new');
+  await expectValid(vault, newShares);
+});
+
+it('knows stored shares of another threshold for void', async () => {
+  const { vault, keys } = openCluster();
+  const others = split(new Uint8Array(32), { shares: 5, threshold: 2 }).map(share =>
+    formatShare(share, 'hex'),
+  );
+  const keyStore = Object.assign(memoryStore(), { keys: { keys: others } });
+  expect((await rekeyCluster(vault, { ...scheme, shares: keys, keyStore })).valid).toBe('old');
 });

@@ -60,3 +60,12 @@ it('a bootstrap after a power cut asks each holder once', async () => {
   const { t } = (await nodes[0]?.vault.sys.sealStatus()) ?? {};
   expect(seen).toEqual({ asked: t, closed: true });
 });
+
+it('repeats all shares of a source that has run out', async () => {
+  const { seen, source } = holders(['a', 'b']);
+  const taken = await withReusableShares(source, async shares => [
+    ...(await take(shares, 3)),
+    ...(await take(shares, 3)),
+  ]);
+  expect([taken.join(''), seen.asked]).toEqual(['abab', 2]);
+});

@@ -1,4 +1,6 @@
-import { expect, it } from 'vitest';
+import { createHash } from 'node:crypto';
+import { expect, it, vi } from 'vitest';
+import { findWorkingShares } from '../../src/seal/shares/find-working-shares.ts';
 import { ShareIntake } from '../../src/seal/shares/share-intake.ts';
 import type { KeyShare } from '../../src/seal/shares/share-source.ts';
 import { formatShare } from '../../src/shamir/share-text.ts';
@@ -51,4 +53,31 @@ it('ShareIntake overwrites the shares when it is closed', async () => {
   await intake.close();
   expect(bytes).toHaveLength(5);
   expect(bytes.every(share => share.every(byte => byte === 0))).toBe(true);
+});
+
+it('a bug in a source is thrown, not taken for a mistyped share', async () => {
+  async function* source() {
+    yield {
+      holder: 'Anna',
+      get share(): string {
+        throw new RangeError('a bug');
+      },
+    };
+  }
+  await expect(new ShareIntake(source(), { threshold: 3, where: 'test' }).next()).rejects.toThrow(RangeError);
+});
+
+it('the search for working shares ends after 300 sets', async () => {
+  const unrelated = Array.from(
+    { length: 14 },
+    (_, at) => `${createHash('sha256').update(`${at}`).digest('hex')}${at + 10}`,
+  );
+  const attempt = vi.fn(async () => 'refused' as const);
+  const found = await findWorkingShares(
+    new ShareIntake(unrelated, { threshold: 3, where: 'test' }),
+    3,
+    attempt,
+  );
+  expect(found).toEqual({ ofAnotherKey: false });
+  expect(attempt).toHaveBeenCalledTimes(300);
 });

@@ -1,6 +1,5 @@
 import type { VaultClient } from '../../client.ts';
 import { askNodes, eachNode, patientNodeTimeoutMs } from '../../cluster/ask-nodes.ts';
-import { isVaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
 
 export interface Replication {
@@ -73,8 +72,7 @@ async function pollBriefly<Seen>(
   const limits = { clock: vault.clock, where: 'rekeyCluster', timeoutMs: 10_000, intervalMs: 200 };
   try {
     return await pollUntil(look, done, { ...limits, onLook, missing: () => 'a node is behind' });
-  } catch (error) {
-    if (!isVaultError(error)) throw error;
+  } catch {
     return last;
   }
 }

@@ -36,10 +36,9 @@ export async function verifyNewShares(api: RekeyApi, shares: readonly TakenShare
       }
       return 'refused';
     } catch (error) {
-      if (!isVaultError(error)) throw error;
       if (isDenied(error) && !mayBeValid) throw error;
       mayBeValid ||= sent === shares.length;
-      const judged = error.code === 'INVALID_REQUEST' && sent === shares.length;
+      const judged = isVaultError(error, 'INVALID_REQUEST') && sent === shares.length;
       if (judged && (await isPending(api))) return 'refused';
     }
   }

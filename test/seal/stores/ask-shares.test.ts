@@ -74,3 +74,11 @@ it('reads the shares of a store only when one is needed', async () => {
   const empty = storedShares({ ...store, load: async () => undefined });
   await expect(empty.next()).rejects.toThrow('keys.json: has no key shares that can be read');
 });
+
+it('asks again when a holder with a check code types something that is no share', async () => {
+  const checks = { a: await shareCheck(parseShare(share(1))) };
+  const ask = async ({ problem }: ShareQuestion) => (problem === undefined ? '???' : share(1));
+  expect((await askShares({ threshold: 2, holders: ['a'], checks, ask }).next()).value).toMatchObject({
+    holder: 'a',
+  });
+});
