@@ -7,8 +7,10 @@
  *   npx tsx examples/05-key-ceremony.ts --holders holders.json --folder ceremony node1=https://10.0.0.1:8200 node2=...
  *                                                             on your own empty servers, with people at this terminal
  *
- * `holders.json` has the names and the public age keys: `[{ "name": "Alice", "age": "age1..." }, ...]`. The last person
- * replaces the one before.
+ * `holders.json` has the names and the public age keys: `[{ "name": "Alice", "age": "age1..." }, ...]`. Someone without a
+ * key pair is `{ "name": "Bob", "passphrase": true }`. The last person replaces the one before.
+ *
+ * `--paper` also writes a sheet with a QR code for each holder into `--folder`. It needs `npm install qr`.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -26,7 +28,7 @@ import {
   rekeyCluster,
   withRootToken,
 } from '@org/vault-lifecycle/lifecycle';
-import { type AgeHolder, holderFiles, promptShares } from '@org/vault-lifecycle/node';
+import { holderFiles, promptShares } from '@org/vault-lifecycle/node';
 import { createFakeCluster } from '@org/vault-lifecycle/testing';
 
 const { values, positionals } = parseArgs({
@@ -35,13 +37,22 @@ const { values, positionals } = parseArgs({
     server: { type: 'string', default: 'fake' },
     holders: { type: 'string' },
     folder: { type: 'string' },
+    paper: { type: 'boolean' },
   },
 });
 const isReal = values.holders !== undefined;
 const threshold = 3;
+if (positionals.length > 0 && !isReal)
+  refuse('Your own servers need --holders: nobody has the keys of the made-up ones.');
+if ((positionals.length > 0 || values.paper) && values.folder === undefined)
+  refuse('Pass --folder: without it, envelopes and sheets are deleted at the end.');
+// Loaded now, so that a missing package stops the ceremony before there are keys.
+const paper = values.paper ? await import('./05-paper-sheets.ts') : undefined;
+
+type Person = Parameters<typeof holderFiles>[1][number];
 
 /** The people in `--holders`, or made-up ones whom this program plays. */
-const people: readonly AgeHolder[] = isReal
+const people: readonly Person[] = isReal
   ? JSON.parse(readFileSync(values.holders as string, 'utf8'))
   : [
       { name: 'Alice', age: 'age1tfnnydkv4fgysflxmrj6mtts5et4ful4u8q7tqp9aeuhx8ed0unqwpxd0d' },
@@ -51,21 +62,21 @@ const people: readonly AgeHolder[] = isReal
       { name: 'Eve', age: 'age1z6sflc2se65zhdgdllvf624d5surrazet3ug9l4gg3dhzdvez9sqce0cp2' },
       { name: 'Frank', age: 'age1k2jln87ggzthxetd6tru879z9uy4up7am59untsds97tzqfjs3vse8w243' },
     ];
-const [leaving, coming] = people.slice(-2) as [AgeHolder, AgeHolder];
+const [leaving, coming] = people.slice(-2) as [Person, Person];
 const before = people.filter(person => person !== coming);
 const after = people.filter(person => person !== leaving);
 
 /** The shares of the made-up holders. Real people open their own envelopes, and this stays empty. */
 const opened = new Map<string, string>();
 const readEnvelopes =
-  (holders: readonly AgeHolder[]) =>
+  (holders: readonly Person[]) =>
   ({ keys = [] }: ClusterKeys): void => {
     opened.clear();
     if (!isReal) for (const [index, { name }] of holders.entries()) opened.set(name, keys[index] as string);
   };
 
 /** Asks the holders for their shares: `needed` of them. */
-function ask(holders: readonly AgeHolder[], needed: number): AsyncIterable<HeldShare> {
+function ask(holders: readonly Person[], needed: number): AsyncIterable<HeldShare> {
   const names = holders.map(({ name }) => name);
   if (isReal) return promptShares({ threshold: needed, holders: names });
   return (async function* () {
@@ -112,6 +123,7 @@ async function ceremony(nodes: readonly ClusterNode[], vault: VaultClient): Prom
     },
     { onEvent: ({ step, status, node = '' }) => status === 'done' && say(`   ${step} ${node}`) },
   );
+  printSheets(join(folder, 'first'));
   const admin = await asAdmin(vault);
 
   say('2. A rehearsal: does every share work?');
@@ -133,6 +145,7 @@ async function ceremony(nodes: readonly ClusterNode[], vault: VaultClient): Prom
     { onEvent },
   );
   say(`   valid: the ${report.valid} shares; ${report.detail}`);
+  if (report.valid === 'new') printSheets(join(folder, 'second'));
   for (const step of report.nextSteps ?? []) say(`   next: ${step}`);
 
   say('4. A root token for one job');
@@ -145,6 +158,15 @@ async function ceremony(nodes: readonly ClusterNode[], vault: VaultClient): Prom
 
   const ages = await readKeyAges(admin, { datePolicy: 'key-shares' });
   say(`5. Shares of ${ages.shares.madeAt?.toISOString()}; root tokens alive: ${ages.rootTokens.length}`);
+}
+
+function printSheets(envelopes: string): void {
+  for (const sheet of paper?.writeSheets(envelopes) ?? []) say(`   print: ${sheet}`);
+}
+
+function refuse(problem: string): never {
+  console.error(problem);
+  process.exit(2);
 }
 
 interface Servers {

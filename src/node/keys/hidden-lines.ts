@@ -1,8 +1,8 @@
 import type { ReadStream } from 'node:tty';
 import { VaultError } from '../../core/errors.ts';
 
-const [ctrlC, ctrlD, backspace, newline, carriageReturn, ctrlU, escapeKey, del] = [
-  3, 4, 8, 10, 13, 21, 27, 127,
+const [ctrlC, ctrlD, backspace, tab, newline, carriageReturn, ctrlU, escapeKey, del] = [
+  3, 4, 8, 9, 10, 13, 21, 27, 127,
 ];
 /** A share as text is much shorter; what is longer is a mistake. */
 const longestLine = 4096;
@@ -10,12 +10,20 @@ const longestLine = 4096;
 /** Where lines come from: `process.stdin`, or any stream. */
 export type LineInput = NodeJS.ReadableStream & Partial<Pick<ReadStream, 'isTTY' | 'isRaw' | 'setRawMode'>>;
 
+interface HiddenLinesOptions {
+  /** Who asks, for errors. */
+  readonly where: string;
+  /** Makes a tab part of the line, as at the prompt of age. By default a terminal ignores it. */
+  readonly keepsTabs?: boolean;
+}
+
 /**
  * Reads lines that nobody must see. A terminal shows nothing of them, also of what is typed between two questions, until
  * `close`.
  */
 export class HiddenLines {
   readonly #input: LineInput;
+  readonly #options: HiddenLinesOptions;
   readonly #wasRaw: boolean;
   readonly #line = Buffer.alloc(longestLine);
   #length = 0;
@@ -25,7 +33,8 @@ export class HiddenLines {
   #ended = false;
   #answer: { resolve(line: string | undefined): void; reject(error: unknown): void } | undefined;
 
-  constructor(input: LineInput) {
+  constructor(input: LineInput, options: HiddenLinesOptions) {
+    this.#options = options;
     this.#input = input;
     this.#wasRaw = input.isRaw ?? false;
     // A stream that has ended or was destroyed does not say so again.
@@ -85,14 +94,28 @@ export class HiddenLines {
     } else if (byte === newline && afterReturn) {
       // the second half of one line end
     } else if (byte === newline || byte === carriageReturn) this.#endLine();
+    else if (byte === tab && this.#options.keepsTabs) this.#append(byte);
     else if (this.#input.isTTY && byte < 32) this.#control(byte);
     else if (this.#input.isTTY && byte === del) this.#control(backspace);
-    else if (this.#length < longestLine) this.#line[this.#length++] = byte;
+    else this.#append(byte);
+  }
+
+  #append(byte: number): void {
+    if (this.#length < longestLine) this.#line[this.#length++] = byte;
+  }
+
+  /** Removes one character. In UTF-8, all its bytes but the first begin with the bits 10. */
+  #erase(): void {
+    this.#length = Math.max(
+      this.#line.subarray(0, this.#length).findLastIndex(byte => byte >> 6 !== 0b10),
+      0,
+    );
+    this.#line.fill(0, this.#length);
   }
 
   #control(byte: number): void {
     if (byte === escapeKey) this.#inEscape = true;
-    if (byte === backspace && this.#length > 0) this.#line[--this.#length] = 0;
+    if (byte === backspace) this.#erase();
     if (byte === ctrlU) this.#length = 0;
     if (byte === ctrlD && this.#length === 0) this.#onEnd();
     if (byte !== ctrlC) return;
@@ -101,7 +124,7 @@ export class HiddenLines {
     this.close();
     // Between two questions the program is at work, and ends as it would without this.
     if (answer === undefined) process.kill(process.pid, 'SIGINT');
-    else answer.reject(new VaultError('ABORTED', 'promptShares: aborted with Ctrl-C'));
+    else answer.reject(new VaultError('ABORTED', `${this.#options.where}: aborted with Ctrl-C`));
   }
 
   #endLine(): void {

@@ -5,8 +5,9 @@ import { checkInteger } from '../../core/check-number.ts';
 import { type Clock, systemClock } from '../../core/clock.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import type { ClusterKeys, KeyStore, KeyStoreScheme } from '../../lifecycle/index.ts';
-import { sealAge } from './age/age-file.ts';
 import { EnvelopeFolder } from './envelope-folder.ts';
+import { type Envelope, EnvelopeSealer, fileNames } from './envelopes.ts';
+import type { LineInput } from './hidden-lines.ts';
 import { type LetterFacts, markLetter, writeShareLetter, writeTokenLetter } from './holder-letter.ts';
 import {
   type HolderList,
@@ -23,6 +24,7 @@ import {
   checkHolders,
   checkLine,
   type Holder,
+  type PassphraseHolder,
 } from './holders.ts';
 import { primaryPgpKey, writePgpMessage } from './pgp-text.ts';
 
@@ -36,8 +38,14 @@ export interface HolderFilesOptions {
   readonly rootTokenTo: AgeHolder | string;
   /** The name of the cluster, for the files. */
   readonly cluster?: string | undefined;
+  /** The terminal on which holders type their passphrases. Default `process.stdin`. */
+  readonly input?: LineInput | undefined;
+  /** Where the questions for passphrases go. Default `process.stderr`. */
+  readonly output?: { write(text: string): unknown } | undefined;
   readonly clock?: Clock | undefined;
 }
+
+type Filled = readonly [envelope: Envelope, secret: string];
 
 /** A {@link KeyStore} that only the holders can open. */
 export interface HolderFiles extends KeyStore {
@@ -52,6 +60,8 @@ export interface HolderFiles extends KeyStore {
  * With age there are two files for a holder: `key-share-alice.txt` explains what it is and how to open it, and has the
  * encrypted share at its end; `key-share-alice.age` has the encrypted share alone, because age opens no file with other
  * text in it. With PGP the server encrypts, and there is one file, `key-share-alice.asc`.
+ *
+ * A holder with `passphrase: true` needs no key pair. `prepare` asks them twice on a hidden prompt, before any key exists.
  *
  * `holders.json` lists the holders, the threshold and a check code for each share, and nothing secret. Keep it:
  * `promptShares` finds a wrong share with it.
@@ -79,7 +89,7 @@ export interface HolderFiles extends KeyStore {
  */
 export function holderFiles(
   folder: string,
-  holders: readonly Holder[],
+  holders: readonly (Holder | PassphraseHolder)[],
   options: HolderFilesOptions,
 ): HolderFiles {
   const checked = checkHolders(holders);
@@ -91,48 +101,50 @@ export function holderFiles(
   const pgpKeys = checked.flatMap(({ pgp }) => pgp ?? []);
   let last = { digest: '', attempt: '', saved: false };
 
-  const factsOf = (holder: CheckedHolder, index: number, file: string, set: string): LetterFacts => ({
-    set,
-    holder: holder.name,
-    cluster,
-    number: index + 1,
-    shares: checked.length,
-    threshold,
-    date: new Date(clock.nowMs()).toISOString().slice(0, 10),
-    tool: holder.age === undefined ? 'pgp' : 'age',
-    file,
-  });
+  const forShares = checked.map((holder): Envelope => ({ holder, content: 'key-share' }));
+  const forToken: Envelope[] = tokenHolder ? [{ holder: tokenHolder, content: 'root-token' }] : [];
+  const sealer = new EnvelopeSealer([...forShares, ...forToken], options);
 
-  /** What a holder gets, by the names that `fileNames` returns. */
-  const envelope = (
-    holder: CheckedHolder,
-    index: number,
-    secret: string,
-    what: 'key-share' | 'root-token',
-    set: string,
-  ): [string, string][] => {
-    const [letter, file = letter] = fileNames(holder, what) as [string, string?];
-    const facts = factsOf(holder, index, file, set);
-    const text = what === 'key-share' ? writeShareLetter(facts) : writeTokenLetter(facts);
-    if (holder.age === undefined) return [[letter, text + writePgpMessage(Buffer.from(secret, 'hex'))]];
-    const content = Buffer.from(`${secret}\n`);
-    const sealed = sealAge(content, holder.age);
-    content.fill(0);
-    return [
-      [letter, text + sealed],
-      [file, sealed],
-    ];
+  /** What a holder gets, by the names of the files. */
+  const filesOf = (envelope: Envelope, secret: string, set: string): [string, string][] => {
+    const { holder, content } = envelope;
+    const [letter, file = letter] = fileNames(envelope);
+    const facts: LetterFacts = {
+      set,
+      holder: holder.name,
+      cluster,
+      number: checked.indexOf(holder) + 1,
+      shares: checked.length,
+      threshold,
+      date: new Date(clock.nowMs()).toISOString().slice(0, 10),
+      tool: toolOf(holder),
+      file,
+    };
+    const text = content === 'key-share' ? writeShareLetter(facts) : writeTokenLetter(facts);
+    const sealed = sealer.seal(envelope, secret);
+    return fileNames(envelope).map(name => [name, name === letter ? text + sealed : sealed]);
   };
 
-  const names = [...checked.flatMap(holder => fileNames(holder, 'key-share')), listName];
+  const names = [...forShares.flatMap(fileNames), listName];
   const planned: HolderList = {
     cluster,
     threshold,
     holders: checked.map(({ name }) => name),
-    publicKeys: checked.map(({ age, pgp = '' }) => shortHash(age ?? primaryPgpKey(pgp))),
+    publicKeys: checked.map(({ age, pgp = '', passphrase }) =>
+      passphrase ? 'passphrase' : shortHash(age ?? primaryPgpKey(pgp)),
+    ),
   };
   const savedList = (): Promise<HolderList | undefined> =>
     readHolderList(join(place.path, listName)).catch(() => undefined);
+  const isSaved = async (list: HolderList, contents: readonly Filled[]): Promise<boolean> => {
+    const saved = await savedList();
+    return (
+      saved !== undefined &&
+      hasSameHolders(saved, list) &&
+      isDeepStrictEqual(saved.checks, list.checks) &&
+      (await place.has(new Map(contents.flatMap(fixedEnds))))
+    );
+  };
 
   return {
     name: place.path,
@@ -142,8 +154,12 @@ export function holderFiles(
       secret_threshold: threshold,
       ...(pgpKeys.length > 0 && { pgp_keys: pgpKeys }),
     },
-    async prepare() {
-      await place.prepare(names, tokenHolder === undefined ? [] : fileNames(tokenHolder, 'root-token'));
+    get asksPeople() {
+      return !last.saved && sealer.waiting.length > 0;
+    },
+    async prepare({ signal } = {}) {
+      await place.prepare(names, forToken.flatMap(fileNames));
+      await sealer.prepare(signal);
     },
     async save(keys) {
       const digest = createHash('sha256').update(JSON.stringify(keys)).digest('hex');
@@ -152,22 +168,20 @@ export function holderFiles(
       const shares = sharesOf(keys, checked);
       const set = shortHash(shares.join());
       const list = await withChecks({ ...planned, set }, shares);
-      const token = tokenHolder === undefined ? undefined : keys.root_token;
-      // In this order: when the last share is there, after a run that was killed, the root token is there too.
-      const files = [
-        ...(token === undefined ? [] : envelope(tokenHolder as CheckedHolder, 0, token, 'root-token', set)),
-        [listName, writeHolderList(list)] as const,
-        ...checked.flatMap((holder, index) =>
-          envelope(holder, index, shares[index] as string, 'key-share', set),
-        ),
-      ];
-      const saved = await savedList();
-      const isSaved =
-        saved !== undefined &&
-        hasSameHolders(saved, list) &&
-        isDeepStrictEqual(saved.checks, list.checks) &&
-        (await place.has(new Map(files.map(([name, text]) => [name, fixedEnd(name, text)]))));
-      if (!isSaved) await place.publish(new Map(files), last.attempt);
+      const { root_token: token } = keys;
+      const withToken = token === undefined ? [] : forToken.map((envelope): Filled => [envelope, token]);
+      const withShares = forShares.map((envelope, at): Filled => [envelope, shares[at] as string]);
+      if (!(await isSaved(list, [...withToken, ...withShares]))) {
+        await sealer.prepare(); // keys that are copied from another store come without `prepare`
+        // In this order: when the last share is there, after a run that was killed, the root token is there too.
+        const files = new Map([
+          ...withToken.flatMap(filled => filesOf(...filled, set)),
+          [listName, writeHolderList(list)],
+          ...withShares.flatMap(filled => filesOf(...filled, set)),
+        ]);
+        await place.publish(files, last.attempt);
+      }
+      sealer.forget();
       last.saved = true;
     },
     async load() {
@@ -200,17 +214,17 @@ function shortHash(data: string | Uint8Array): string {
 }
 
 /**
- * The end of a file that is the same whenever the same keys are saved. age encrypts differently each time; there the check
+ * The end of each file that is the same whenever the same keys are saved. age encrypts differently each time; there the check
  * codes in the list identify the shares.
  */
-function fixedEnd(name: string, text: string): string {
-  return name.endsWith('.asc') ? text.slice(text.lastIndexOf('-----BEGIN')) : '';
+function fixedEnds([envelope, secret]: Filled): [string, string][] {
+  const end = envelope.holder.pgp === undefined ? '' : writePgpMessage(Buffer.from(secret, 'hex'));
+  return fileNames(envelope).map(name => [name, end]);
 }
 
-/** The letter, and with age the encrypted share alone. */
-function fileNames({ fileName, age }: CheckedHolder, what: string): string[] {
-  const name = `${what}-${fileName}`;
-  return age === undefined ? [`${name}.asc`] : [`${name}.txt`, `${name}.age`];
+function toolOf({ age, pgp }: CheckedHolder): LetterFacts['tool'] {
+  if (pgp !== undefined) return 'pgp';
+  return age === undefined ? 'passphrase' : 'age';
 }
 
 function findTokenHolder(
@@ -225,7 +239,7 @@ function findTokenHolder(
       'rootTokenTo',
       "must be the name of a holder, somebody with an age key, or 'nobody'",
     );
-  if (found.age !== undefined) return found;
+  if (found.pgp === undefined) return found;
   const problem = `${found.name} uses PGP, and the server encrypts only the shares; name somebody with an age key, or 'nobody'`;
   throw new InvalidInputError('rootTokenTo', problem);
 }

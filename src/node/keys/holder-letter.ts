@@ -11,15 +11,15 @@ export interface LetterFacts {
   readonly date: string;
   /** As in `holders.json`. */
   readonly set: string;
-  readonly tool: 'age' | 'pgp';
+  readonly tool: 'age' | 'passphrase' | 'pgp';
   /** The file that the tool opens. */
   readonly file: string;
 }
 
-const closing = [
+const closing = (key: string): string[] => [
   'Never',
   '  - send the opened share to anyone, by mail, chat or phone. Only type it where it is asked for.',
-  '  - keep this file and your secret key in the same place.',
+  `  - keep this file and your ${key} in the same place.`,
   '  - delete either of them until the operator says that no backup and no node needs this set any more.',
   '    A new share does not replace this one: older backups open only with the shares of their time.',
 ];
@@ -27,6 +27,7 @@ const closing = [
 /** The text that explains a key share to its holder. The encrypted share follows it. */
 export function writeShareLetter(facts: LetterFacts): string {
   const { holder, cluster, number, shares, threshold, date } = facts;
+  const key = facts.tool === 'passphrase' ? 'passphrase' : 'secret key';
   return [
     `Key share ${number} of ${shares}${cluster === undefined ? '' : ` of the Vault cluster ${cluster}`}`,
     '',
@@ -35,12 +36,12 @@ export function writeShareLetter(facts: LetterFacts): string {
     `Set:     ${facts.set}`,
     '',
     `This file has your part of the key of the cluster. ${threshold} of the ${shares} holders must come together to unseal it or,`,
-    'with auto-unseal, to recover access. The share is encrypted: only your own secret key opens this file.',
+    `with auto-unseal, to recover access. The share is encrypted: only your own ${key} opens this file.`,
     '',
     ...howToOpen(facts),
     'The result is your share: one line of letters and digits.',
     '',
-    ...closing,
+    ...closing(key),
     '',
     '',
   ].join('\n');
@@ -80,6 +81,13 @@ export function writeTokenLetter(facts: LetterFacts): string {
 
 function howToOpen({ tool, file }: LetterFacts): string[] {
   if (tool === 'pgp') return ['How to open it', `  gpg -d ${file}`];
+  if (tool === 'passphrase')
+    return [
+      'How to open it',
+      `  age -d ${file}`,
+      'The program age (https://age-encryption.org) asks for the passphrase that you chose on that day. Nobody can reset it.',
+      `If you have only this text, first save its last part, from the line BEGIN to the line END, as ${file}.`,
+    ];
   return [
     'How to open it',
     `  age -d -i key.txt ${file}`,

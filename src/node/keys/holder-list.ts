@@ -16,7 +16,7 @@ export interface HolderList {
   readonly holders: readonly string[];
   /** The check code of each share, by the name of its holder. None when the server encrypted them with PGP. */
   readonly checks?: Readonly<Record<string, string>> | undefined;
-  /** A short hash of each holder's public key, in the order of `holders`. */
+  /** A short hash of each holder's public key, or the word `passphrase`, in the order of `holders`. */
   readonly publicKeys?: readonly string[] | undefined;
   /** Identifies this set of shares. Every letter has it, also one that was handed out before `mark` was complete. */
   readonly set?: string | undefined;

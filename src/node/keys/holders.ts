@@ -1,4 +1,5 @@
 import { InvalidInputError } from '../../core/errors.ts';
+import type { Secret } from '../../core/secret.ts';
 import { isSameRecipient, readRecipient } from './age/x25519.ts';
 import { primaryPgpKey, readPgpKey } from './pgp-text.ts';
 
@@ -17,6 +18,17 @@ export interface PgpHolder {
   readonly pgp: string;
 }
 
+/** A person without a key pair. Their key share is encrypted with age under a passphrase. */
+export interface PassphraseHolder {
+  readonly name: string;
+  /**
+   * `true` asks them twice on the terminal. A function asks in your own way. Both happen only when new keys are about to
+   * be made. A passphrase has at least 12 characters.
+   */
+  readonly passphrase: boolean | (() => string | Secret | Promise<string | Secret>);
+}
+
+/** A person with a key pair. */
 export type Holder = AgeHolder | PgpHolder;
 
 /** A holder whose key was read and is nobody else's. */
@@ -27,10 +39,11 @@ export interface CheckedHolder {
   readonly age?: Uint8Array;
   /** Base64 of the binary key, as `pgp_keys` takes it. */
   readonly pgp?: string;
+  readonly passphrase?: PassphraseHolder['passphrase'];
 }
 
 /** @throws {@link InvalidInputError} that names the holder whose key is wrong or is given twice. */
-export function checkHolders(holders: readonly Holder[]): CheckedHolder[] {
+export function checkHolders(holders: readonly (Holder | PassphraseHolder)[]): CheckedHolder[] {
   if (!Array.isArray(holders) || holders.length < 2 || holders.length > 255)
     throw new InvalidInputError('holders', 'must be 2 to 255 people; a single one could lose everything');
   const checked: CheckedHolder[] = [];
@@ -58,7 +71,7 @@ export function checkHolders(holders: readonly Holder[]): CheckedHolder[] {
   return checked;
 }
 
-export function checkHolder(holder: Holder, where: string): CheckedHolder {
+export function checkHolder(holder: Holder | PassphraseHolder, where: string): CheckedHolder {
   const name = checkLine(holder?.name, `${where}.name`);
   // Many scripts write vowels or tones as combining marks.
   const fileName = name
@@ -69,7 +82,14 @@ export function checkHolder(holder: Holder, where: string): CheckedHolder {
   if ('age' in holder) return { name, fileName, age: readRecipient(holder.age, `${name}.age`) };
   if ('pgp' in holder)
     return { name, fileName, pgp: readPgpKey(holder.pgp, `${name}.pgp`).toString('base64') };
-  throw new InvalidInputError(name, 'needs a public key: "age" or "pgp"');
+  const { passphrase } = holder;
+  if (passphrase === true || typeof passphrase === 'function') return { name, fileName, passphrase };
+  if (!passphrase)
+    throw new InvalidInputError(name, 'needs a public key: "age" or "pgp"; or set "passphrase" to true');
+  throw new InvalidInputError(
+    `${name}.passphrase`,
+    'must be true, to ask on the terminal, or a function that returns it; never write a passphrase into the list of holders',
+  );
 }
 
 /** Text that stands on one line of a letter. */

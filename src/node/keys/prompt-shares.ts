@@ -37,7 +37,7 @@ export function promptShares(options: PromptSharesOptions): AsyncIterable<HeldSh
   const { threshold, holders, checks, input = process.stdin, output = process.stderr } = options;
   return {
     [Symbol.asyncIterator]() {
-      const lines = new HiddenLines(input);
+      const lines = new HiddenLines(input, { where: 'promptShares' });
       const asked = async (question: ShareQuestion): Promise<string | undefined> => {
         output.write(textOf(question));
         const line = await lines.next();

@@ -44,7 +44,7 @@ export async function replaceShares(run: RekeyRun, stored: readonly string[]): P
   const { vault, plan, call, before } = run;
   if (stored.length === 0) checkNewShares(plan.newShares ?? []);
   if (before.clusterId) await plan.keyStore?.excludeCluster?.(before.clusterId);
-  if (stored.length === 0 && (await prepareStore(plan))) return await makeShares(run);
+  if (stored.length === 0 && (await prepareStore(run))) return await makeShares(run);
   run.mayBeValid = true;
   // Without stored shares, only their holders can read what is there.
   const fresh = stored.length > 0 ? stored : plan.newShares;
@@ -60,9 +60,9 @@ function checkNewShares(source: ShareSource): void {
 }
 
 /** Returns `false` if the store holds keys already. */
-async function prepareStore(plan: RekeyPlan): Promise<boolean> {
+async function prepareStore({ plan, call }: RekeyRun): Promise<boolean> {
   try {
-    await plan.keyStore?.prepare();
+    await plan.keyStore?.prepare({ signal: call.signal });
   } catch (error) {
     if (isVaultError(error) && error.name === 'KeysExistError') return false;
     throw error;

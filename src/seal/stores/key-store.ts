@@ -20,13 +20,15 @@ export interface KeyStore {
   readonly init?: KeyStoreScheme | undefined;
   /** `false` for a store that drops the root token. */
   readonly keepsRootToken?: boolean | undefined;
+  /** `true` while `prepare` or `save` would wait for a person. `keyStores` then sets no time limit. */
+  readonly asksPeople?: boolean | undefined;
   /**
    * Proves that keys can be written here and read back, before they exist. Refuses a place that holds keys already:
    * keys are never written over other keys.
    *
    * @throws {@link KeysExistError} when keys are there.
    */
-  prepare(): Promise<void>;
+  prepare(options?: { readonly signal?: AbortSignal | undefined }): Promise<void>;
   /** Returns only when the keys are durable and were read back. Saving the same keys again is no error. */
   save(keys: ClusterKeys): Promise<void>;
   /** The stored keys; `undefined` when there are none, or when only their holders can open them. */
@@ -46,4 +48,8 @@ export interface KeyStore {
 /** The place holds keys already, so no others are written there. Nothing was changed. */
 export class KeysExistError extends InvalidInputError {
   override readonly name: string = 'KeysExistError';
+}
+
+export function keysExist(name: string): KeysExistError {
+  return new KeysExistError(name, 'holds keys already; keys are never written over other keys');
 }

@@ -1,13 +1,12 @@
 import { checkWaits } from '../../cluster/check-waits.ts';
 import { checkInteger } from '../../core/check-number.ts';
 import { type Clock, systemClock } from '../../core/clock.ts';
-import { InvalidInputError, VaultError, type VaultErrorOptions } from '../../core/errors.ts';
+import { InvalidInputError, isVaultError, VaultError, type VaultErrorOptions } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
-import { waitAtMost } from '../../core/wait.ts';
 import { compareShares } from '../marks/key-mark.ts';
-import { chooseKeys, type Found, hasOtherEnvelopes } from './choose-keys.ts';
-import { hideKeys } from './hide-keys.ts';
+import { chooseKeys, hasOtherEnvelopes } from './choose-keys.ts';
 import { type ClusterKeys, type KeyStore, KeysExistError } from './key-store.ts';
+import { type Answer, answerOf, askOne, foundIn, isTaken, problemsOf } from './store-answers.ts';
 import { type KeyStoreProblem, listProblems } from './store-problem.ts';
 import { checkStoreScheme } from './store-scheme.ts';
 
@@ -46,20 +45,14 @@ export class KeysNotStoredError extends VaultError {
   }
 }
 
-/** What one store answered. */
-interface Answer<Value> {
-  readonly store: string;
-  readonly value?: Value;
-  readonly error?: unknown;
-  readonly late?: boolean;
-}
-
 /**
  * Keeps the keys of a cluster in several places at once, and succeeds when `atLeast` of them have the keys.
  *
  * All stores work at the same time, and none waits longer than `timeoutMs` for another. `prepare` fails when any
  * store holds keys already. When `save` fails, the error names the stores that have the keys; call `save` again with
  * the same keys to go on.
+ *
+ * A store that asks people for passphrases comes after the others, and has no time limit.
  *
  * `load` compares what the stores hold. It returns the keys when all that have some agree, or when at least `atLeast`
  * agree, and reports the others to `onProblem`.
@@ -84,8 +77,24 @@ export function keyStores(
   refuseSamePlace(stores);
   refuseOtherSchemes(stores);
 
-  const ask = <Value>(work: (store: KeyStore) => Promise<Value>): Promise<Answer<Value>[]> =>
-    Promise.all(stores.map(store => askOne(store, work, timeoutMs, clock)));
+  const ask = <Value>(work: (store: KeyStore) => Promise<Value>, these = stores): Promise<Answer<Value>[]> =>
+    Promise.all(these.map(store => askOne(store, work, timeoutMs, clock)));
+  /** People need time, and share one terminal: their stores come last, one by one, unless an error `ends` it all. */
+  const askInTurn = async (
+    work: (store: KeyStore) => Promise<void>,
+    ends?: (answer: Answer<void>) => boolean,
+  ) => {
+    const slow = stores.filter(store => store.asksPeople);
+    const answers = await ask(
+      work,
+      stores.filter(store => !slow.includes(store)),
+    );
+    for (const store of slow) {
+      if (ends && answers.some(ends)) break;
+      answers.push(await answerOf(store, work));
+    }
+    return answers;
+  };
   const report = (problems: readonly KeyStoreProblem[]): void => {
     for (const problem of problems) notify(options.onProblem, problem);
   };
@@ -113,12 +122,24 @@ export function keyStores(
     get keepsRootToken() {
       return stores.some(store => store.keepsRootToken !== false);
     },
-    async prepare() {
-      const answers = await ask(store => store.prepare());
+    get asksPeople() {
+      return stores.some(store => store.asksPeople);
+    },
+    async prepare(call) {
+      // Ctrl-C at a prompt is not one store that failed: nobody wants keys now.
+      const isCancelled = ({ store, error }: Answer<void>): boolean =>
+        isVaultError(error, 'ABORTED') &&
+        (call?.signal?.aborted || stores.some(({ name, asksPeople }) => name === store && asksPeople));
+      const answers = await askInTurn(
+        store => store.prepare(call),
+        answer => isTaken(answer) || isCancelled(answer),
+      );
+      const cancelled = answers.find(isCancelled);
+      if (cancelled !== undefined) throw cancelled.error;
       refuseSamePlace(stores); // those that were being opened have their names now
       refuseOtherSchemes(stores);
       const problems = problemsOf(answers, {});
-      const taken = answers.find(({ error }) => (error as Error | undefined)?.name === 'KeysExistError');
+      const taken = answers.find(isTaken);
       if (taken !== undefined)
         throw new KeysExistError('keyStores', listProblems(problems), { cause: taken.error });
       if (stores.length - problems.length < atLeast) {
@@ -129,7 +150,7 @@ export function keyStores(
       report(problems);
     },
     async save(keys) {
-      const answers = await ask(store => store.save(keys));
+      const answers = await askInTurn(store => store.save(keys));
       const problems = problemsOf(answers, keys);
       const stored = answers.filter(answer => !('error' in answer)).map(({ store }) => store);
       if (stored.length >= atLeast) return report(problems);
@@ -203,7 +224,10 @@ function opening(store: Promise<KeyStore>, at: number): KeyStore {
     get keepsRootToken() {
       return open?.keepsRootToken;
     },
-    prepare: async () => await (await store).prepare(),
+    get asksPeople() {
+      return open?.asksPeople;
+    },
+    prepare: async call => await (await store).prepare(call),
     save: async keys => await (await store).save(keys),
     load: async () => await (await store).load(),
     saveMark: async mark => await (await store).saveMark?.(mark),
@@ -227,34 +251,4 @@ function refuseOtherSchemes(stores: readonly KeyStore[]): void {
   const first = stores.find(store => store.init !== undefined);
   for (const [at, { init }] of stores.entries())
     if (init !== undefined) checkStoreScheme(first, init, 'secret', `stores[${at}].init.`);
-}
-
-async function askOne<Value>(
-  store: KeyStore,
-  work: (store: KeyStore) => Promise<Value>,
-  timeoutMs: number,
-  clock: Clock,
-): Promise<Answer<Value>> {
-  const answer = async (): Promise<Answer<Value>> => {
-    try {
-      return { store: store.name, value: await work(store) };
-    } catch (error) {
-      return { store: store.name, error };
-    }
-  };
-  const answered = await waitAtMost(timeoutMs, answer(), { clock });
-  return answered?.value ?? { store: store.name, late: true, error: undefined };
-}
-
-function problemsOf(answers: readonly Answer<unknown>[], keys: ClusterKeys): KeyStoreProblem[] {
-  return answers
-    .filter(answer => 'error' in answer)
-    .map(({ store, error, late }) => ({
-      store,
-      problem: late ? 'did not answer in time' : hideKeys(error, keys),
-    }));
-}
-
-function foundIn(answers: readonly Answer<ClusterKeys | undefined>[]): Found[] {
-  return answers.flatMap(({ store, value }) => (value === undefined ? [] : [{ store, keys: value }]));
 }

@@ -4,7 +4,7 @@ import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
 import { parseMark } from '../marks/key-mark.ts';
 import { compareKeys } from './compare-keys.ts';
-import { type ClusterKeys, type KeyStore, KeysExistError } from './key-store.ts';
+import { type ClusterKeys, type KeyStore, KeysExistError, keysExist } from './key-store.ts';
 import { checkClusterKeys } from './parse-cluster-keys.ts';
 
 /** What `prepare` writes where the keys will be. */
@@ -61,7 +61,7 @@ export function vaultKeyStore(source: ClientOrSession<VaultClient>, mount: strin
     for (let attempt = 1; ; attempt++) {
       const before = await look();
       if (isThere(before)) return;
-      if (before.keys !== undefined) throw taken(name);
+      if (before.keys !== undefined) throw keysExist(name);
       try {
         const { deletion_time } = await kv.write(path, data, { cas: before.version });
         if (deletion_time !== '') {
@@ -111,7 +111,7 @@ export function vaultKeyStore(source: ClientOrSession<VaultClient>, mount: strin
     async prepare() {
       await refuseOwnCluster();
       const { keys, version } = await look();
-      if (keys !== undefined) throw taken(name);
+      if (keys !== undefined) throw keysExist(name);
       await write(reserved, now => now.keys === undefined && now.version > version);
       if (version > 0) return;
       // That needed "create", and the keys will need "update". This write proves the right and changes nothing.
@@ -134,8 +134,4 @@ export function vaultKeyStore(source: ClientOrSession<VaultClient>, mount: strin
       return parseMark((await look()).data?.['mark']);
     },
   };
-}
-
-function taken(name: string): KeysExistError {
-  return new KeysExistError(name, 'holds keys already; keys are never written over other keys');
 }

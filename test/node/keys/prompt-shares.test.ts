@@ -1,4 +1,3 @@
-import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { PassThrough } from 'node:stream';
 import { fileURLToPath } from 'node:url';
@@ -6,32 +5,20 @@ import { expect, it, type TestContext } from 'vitest';
 import { promptShares } from '../../../src/node/keys/prompt-shares.ts';
 import { failure } from '../../failure.ts';
 import { needsProgram } from '../../needs-program.ts';
+import { runOnTerminal, type Session, type Step } from './terminal.ts';
 
 const share = (at: number): string => `${createHash('sha256').update(`${at}`).digest('hex')}0${at}`;
 const mark = (at: number): string => createHash('sha256').update(share(at)).digest('hex').slice(0, 8);
 const here = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 
-interface Session {
-  readonly shown: string;
-  readonly code: number;
-  readonly echoes: boolean;
-  readonly left: number;
-}
-
-/** Runs the program on a pseudo-terminal: waits for a text to show, then types. */
 async function onTerminal(
   context: TestContext,
   args: readonly string[],
-  ...steps: readonly (readonly [string, string])[]
+  ...steps: readonly Step[]
 ): Promise<Session> {
   needsProgram(context, 'python3');
   const command = [process.execPath, '--import', 'tsx', here('prompt-program.ts'), ...args];
-  return await new Promise((resolve, reject) => {
-    const running = execFile('python3', [here('terminal.py')], (error, text) =>
-      error === null ? resolve(JSON.parse(text)) : reject(error),
-    );
-    running.stdin?.end(JSON.stringify({ command, steps }));
-  });
+  return await runOnTerminal(command, ...steps);
 }
 
 it('takes pasted shares without showing them, and says who answered and how many are missing', async context => {

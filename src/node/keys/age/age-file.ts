@@ -1,8 +1,15 @@
 import { randomBytes } from 'node:crypto';
 import { writeArmor } from './armor.ts';
-import { writeHeader } from './header.ts';
+import { type Stanza, writeHeader } from './header.ts';
 import { sealPayload } from './payload.ts';
+import { wrapWithPassphrase } from './scrypt.ts';
 import { wrapFileKey } from './x25519.ts';
+
+/** The key of one file, in clear and encrypted for its recipient. */
+export interface FileKey {
+  readonly key: Uint8Array;
+  readonly stanza: Stanza;
+}
 
 /**
  * Encrypts for one recipient, as an armored file in the age v1 format. `age`, `rage` and every other tool for that
@@ -11,11 +18,20 @@ import { wrapFileKey } from './x25519.ts';
  * @param recipient - as `readRecipient` returns it.
  */
 export function sealAge(content: Uint8Array, recipient: Uint8Array): string {
-  const fileKey = randomBytes(16);
+  const key = randomBytes(16);
   try {
-    const header = writeHeader([wrapFileKey(fileKey, recipient)], fileKey);
-    return writeArmor(Buffer.concat([header, sealPayload(content, fileKey)]));
+    return sealWithFileKey(content, { key, stanza: wrapFileKey(key, recipient) });
   } finally {
-    fileKey.fill(0);
+    key.fill(0);
   }
+}
+
+/** Does the slow part of encrypting under a passphrase, which needs no content yet. Overwrite `key` after use. */
+export async function passphraseFileKey(passphrase: string): Promise<FileKey> {
+  const key = randomBytes(16);
+  return { key, stanza: await wrapWithPassphrase(key, passphrase) };
+}
+
+export function sealWithFileKey(content: Uint8Array, { key, stanza }: FileKey): string {
+  return writeArmor(Buffer.concat([writeHeader([stanza], key), sealPayload(content, key)]));
 }

@@ -1,13 +1,12 @@
 import { createPublicKey, diffieHellman, generateKeyPairSync, hkdfSync, type KeyObject } from 'node:crypto';
 import { InvalidInputError } from '../../../core/errors.ts';
 import { decodeBech32 } from './bech32.ts';
-import { encrypt } from './cipher.ts';
+import { encrypt, noNonce } from './cipher.ts';
 import { base64Text, type Stanza } from './header.ts';
 
 // How ASN.1 introduces the 32 bytes of a key.
 const publicHead = Buffer.from('302a300506032b656e032100', 'hex');
 const info = 'age-encryption.org/v1/X25519';
-export const noNonce: Uint8Array = new Uint8Array(12);
 
 /**
  * Reads the public key of a holder (`age1…`, as `age-keygen` prints it).

@@ -2,10 +2,10 @@ import { createDecipheriv, createPrivateKey, createPublicKey, timingSafeEqual } 
 import { InvalidInputError } from '../../../../src/core/errors.ts';
 import { begin, end, writeArmor } from '../../../../src/node/keys/age/armor.ts';
 import { decodeBech32 } from '../../../../src/node/keys/age/bech32.ts';
-import { algorithm, tagBytes } from '../../../../src/node/keys/age/cipher.ts';
+import { algorithm, noNonce, tagBytes } from '../../../../src/node/keys/age/cipher.ts';
 import { base64Text, columns, type Stanza, sign, versionLine } from '../../../../src/node/keys/age/header.ts';
 import { chunkBytes, chunkNonce, nonceBytes, payloadKey } from '../../../../src/node/keys/age/payload.ts';
-import { agree, deriveWrapKey, noNonce, rawPublicKey } from '../../../../src/node/keys/age/x25519.ts';
+import { agree, deriveWrapKey, rawPublicKey } from '../../../../src/node/keys/age/x25519.ts';
 
 const secretHead = Buffer.from('302e020100300506032b656e04220420', 'hex');
 

@@ -1,0 +1,79 @@
+import { join } from 'node:path';
+import type { Clock } from '../../../core/clock.ts';
+import { InvalidInputError } from '../../../core/errors.ts';
+import { credentialText, type Secret } from '../../../core/secret.ts';
+import type { TlsOptions, Transport } from '../../../http/transport.ts';
+import { decodeText } from '../../files/decode-text.ts';
+import { readSmallFileSync } from '../../files/read-small-file.ts';
+import { nodeTransport } from '../../transport/node-transport.ts';
+
+export interface KubernetesKeyStoreOptions {
+  /** The Kubernetes namespace. Default: that of the pod. */
+  readonly namespace?: string | undefined;
+  /** The API server, from outside a pod: `https://…`. With it, nothing is taken from the pod's service account. */
+  readonly address?: string | undefined;
+  /** A bearer token, or a function that returns one for each request. Default: the pod's, read for each request. */
+  readonly token?: string | Secret | (() => string | Secret | Promise<string | Secret>) | undefined;
+  /** The CA of the API server, and a client certificate in place of a token. Default: the pod's CA. */
+  readonly tls?: TlsOptions | undefined;
+  /** Where the pod has `token`, `ca.crt` and `namespace`. Default `/var/run/secrets/kubernetes.io/serviceaccount`. */
+  readonly serviceAccountFolder?: string | undefined;
+  /** How long to wait for one answer. Default 10 000. */
+  readonly timeoutMs?: number | undefined;
+  readonly clock?: Clock | undefined;
+}
+
+/** The way to one namespace of an API server. */
+export interface Connection {
+  readonly origin: string;
+  readonly namespace: string;
+  readonly transport: Transport;
+  token(): Promise<string | undefined>;
+}
+
+const label = '[a-z0-9](?:[-a-z0-9]*[a-z0-9])?';
+const names = {
+  namespace: new RegExp(`^(?=.{1,63}$)${label}$`),
+  name: new RegExp(`^(?=.{1,253}$)${label}(?:\\.${label})*$`),
+};
+
+export function checkName(where: 'name' | 'namespace', value: unknown): string {
+  if (typeof value === 'string' && names[where].test(value)) return value;
+  throw new InvalidInputError(where, 'must be a Kubernetes name: lower-case letters, digits and "-"');
+}
+
+/** Checks the options, and fills them in from the pod. Sends nothing. */
+export function connectionOf(options: KubernetesKeyStoreOptions): Connection {
+  const { address = '', namespace, token, tls } = options.address === undefined ? ofPod(options) : options;
+  if (!/^https:\/\/[^@?#\s]+$/.test(address) || !URL.canParse(address))
+    throw new InvalidInputError('address', 'must start with https://, and have no password and no query');
+  if (token === undefined && tls?.cert === undefined)
+    throw new InvalidInputError('token', 'is missing; with "address", pass a token or a client certificate');
+  if (token !== undefined && typeof token !== 'function') credentialText('token', token);
+  return {
+    origin: new URL(address).href.replace(/\/+$/, ''),
+    namespace: checkName('namespace', namespace),
+    transport: nodeTransport({ tls, useNodeHttp: true }),
+    token: async () => token && credentialText('token', typeof token === 'function' ? await token() : token),
+  };
+}
+
+function ofPod(options: KubernetesKeyStoreOptions): KubernetesKeyStoreOptions {
+  const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = process.env;
+  if (!host || !port)
+    throw new InvalidInputError(
+      'address',
+      'is missing, and this process does not run in a pod; pass "address", "namespace" and "token"',
+    );
+  const { serviceAccountFolder = '/var/run/secrets/kubernetes.io/serviceaccount' } = options;
+  const read = (name: string): string => {
+    const path = join(serviceAccountFolder, name);
+    return decodeText(readSmallFileSync(path, path, 1 << 20), path).trim();
+  };
+  return {
+    address: `https://${host.includes(':') ? `[${host}]` : host}:${port}`,
+    namespace: options.namespace ?? read('namespace'),
+    token: options.token ?? (() => read('token')),
+    tls: { ...options.tls, ca: options.tls?.ca ?? read('ca.crt') },
+  };
+}

@@ -1,0 +1,70 @@
+import { VaultError } from '../../../core/errors.ts';
+import {
+  InvalidRequestError,
+  NotFoundError,
+  PermissionDeniedError,
+  RateLimitedError,
+  ServerError,
+} from '../../../http/error-from-response.ts';
+import { isTrustFailure, transportErrorCode } from '../../../http/transport.ts';
+
+/** An answer of the API server. The body of a refusal has the kind `Status`. */
+export interface Answer {
+  readonly status: number;
+  readonly body: {
+    readonly kind?: unknown;
+    readonly message?: unknown;
+    readonly details?: { readonly kind?: unknown; readonly name?: unknown } | null;
+  };
+}
+
+interface Asked {
+  readonly place: string;
+  readonly node: string;
+  readonly verb: string;
+  readonly attempts: number;
+  /** Whether the server's message is free of keys. */
+  readonly isQuotable: boolean;
+}
+
+export function refused({ status, body }: Answer, asked: Asked): VaultError {
+  const { place, node, verb, attempts, isQuotable } = asked;
+  const isStatus = body.kind === 'Status';
+  const errors = isStatus && isQuotable && typeof body.message === 'string' ? [body.message] : [];
+  const route = `${place}: ${verb}`;
+  const fields = { status, errors, warnings: [], route, node, requestId: undefined, attempts };
+  const later = { retryable: true };
+  if (status === 429) return new RateLimitedError('RATE_LIMITED', fields, 'try again later', later);
+  if (status >= 500) return new ServerError('SERVER_ERROR', fields, 'check the API server and etcd', later);
+  if (status === 401)
+    return new InvalidRequestError(
+      'CREDENTIALS_REJECTED',
+      fields,
+      'Kubernetes rejects the credentials; have they expired?',
+    );
+  if (status === 403)
+    return new PermissionDeniedError(
+      'PERMISSION_DENIED',
+      fields,
+      `roles, quotas and admission rules must allow "${verb}" of this secret`,
+    );
+  if (!isStatus)
+    return new VaultError('PROTOCOL', `${route}: ${status} is not an answer of Kubernetes; check "address"`);
+  if (status === 404) return new NotFoundError('NOT_FOUND', fields, 'check "namespace" and "address"');
+  return new InvalidRequestError('INVALID_REQUEST', fields, 'check the admission rules of the namespace');
+}
+
+export function unanswered(place: string, cause: unknown): VaultError {
+  const why = transportErrorCode(cause) ?? 'no connection';
+  if (isTrustFailure(cause))
+    return new VaultError(
+      'NETWORK',
+      `${place}: TLS failed (${why}); pass the CA of the API server as "tls.ca"`,
+      { cause },
+    );
+  const message = `${place}: the API server does not answer (${why}); check "address" and the network policies`;
+  return new VaultError(why === 'TRANSPORT_TIMEOUT' ? 'TIMEOUT' : 'NETWORK', message, {
+    retryable: true,
+    cause,
+  });
+}

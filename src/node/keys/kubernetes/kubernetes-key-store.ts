@@ -1,0 +1,87 @@
+import { InvalidInputError, VaultError } from '../../../core/errors.ts';
+import { refuseOptions } from '../../../http/protective-options.ts';
+import { parseMark } from '../../../seal/marks/key-mark.ts';
+import { compareKeys } from '../../../seal/stores/compare-keys.ts';
+import { type ClusterKeys, type KeyStore, keysExist } from '../../../seal/stores/key-store.ts';
+import { checkClusterKeys, parseClusterKeys } from '../../../seal/stores/parse-cluster-keys.ts';
+import { decodeText } from '../../files/decode-text.ts';
+import type { KubernetesKeyStoreOptions } from './connection.ts';
+import { parseObject, SecretApi, type SecretObject } from './secret-api.ts';
+
+/** Both names are part of the stored format. */
+const entry = 'keys.json';
+const markAnnotation = 'vault-lifecycle/mark';
+
+/**
+ * Keeps the keys of a cluster in an immutable Kubernetes secret. In a pod it needs only the secret's name. Whoever may
+ * read secrets or start pods in that namespace has all shares.
+ *
+ * `prepare` proves with a dry run that the secret can be created. Of two callers that save at once, one wins and the
+ * other gets {@link KeysExistError}. `load` returns `undefined` only if Kubernetes says that there is no such secret;
+ * a refusal is an error. The secret has one entry, `keys.json`, which `keyFile` reads where it is mounted.
+ *
+ * Wire: `/api/v1/namespaces/{namespace}/secrets`. Token: `create` on secrets, `get` on this one, and `patch` for its
+ * mark. Retried: five times, after no answer, 429 and 5xx.
+ *
+ * @throws {@link InvalidInputError} for a wrong name or option, and outside a pod without `address`.
+ *
+ * @example
+ * ```ts
+ * const keyStore = kubernetesKeyStore('vault-keys');
+ * await bootstrapCluster(nodes, { keyStore, init: { secret_shares: 5, secret_threshold: 3 } });
+ * ```
+ */
+export function kubernetesKeyStore(name: string, options: KubernetesKeyStoreOptions = {}): KeyStore {
+  refuseOptions(options, 'planOnly');
+  const api = new SecretApi(name, options);
+  const { place } = api;
+  const load = async (signal?: AbortSignal): Promise<ClusterKeys | undefined> => {
+    const secret = await api.get(signal);
+    return secret && keysIn(secret, place);
+  };
+
+  /** Returns the keys that are there afterwards. They decide, because a create that failed may have lost only its answer. */
+  const create = async (...request: Parameters<SecretApi['create']>): Promise<ClusterKeys | undefined> => {
+    const [created] = await Promise.allSettled([api.create(...request)]);
+    const stored = await load(request[1]?.signal);
+    if (stored === undefined && created.status === 'rejected') throw created.reason;
+    return stored;
+  };
+
+  return {
+    name: place,
+    async prepare({ signal } = {}) {
+      if ((await load(signal)) ?? (await create(dataOf({}), { dryRun: true, signal })))
+        throw keysExist(place);
+    },
+    async save(keys) {
+      const checked = checkClusterKeys(keys, 'keys');
+      const stored = await create(dataOf(checked));
+      if (stored === undefined) {
+        const problem =
+          'was deleted right after it was created; stop what deletes it, and save the keys again';
+        throw new VaultError('KEYS_NOT_HANDED_OVER', `${place}: ${problem}`);
+      }
+      if (compareKeys(checked, stored) !== undefined) throw keysExist(place);
+    },
+    load: () => load(),
+    async saveMark(mark) {
+      const secret = await api.get();
+      if (secret) await api.annotate(secret, { [markAnnotation]: JSON.stringify(parseMark(mark)) });
+    },
+    async loadMark() {
+      return parseMark(parseObject((await api.get())?.metadata?.annotations?.[markAnnotation] ?? ''));
+    },
+  };
+}
+
+function dataOf(keys: ClusterKeys): SecretObject['data'] {
+  return { [entry]: Buffer.from(`${JSON.stringify(keys, undefined, 2)}\n`).toString('base64') };
+}
+
+function keysIn({ data }: SecretObject, place: string): ClusterKeys {
+  const content = data?.[entry];
+  if (typeof content !== 'string')
+    throw new InvalidInputError(place, `exists, but has no entry "${entry}"; use a name that no secret has`);
+  return parseClusterKeys(decodeText(Buffer.from(content, 'base64'), place), place);
+}

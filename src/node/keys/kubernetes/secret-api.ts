@@ -1,0 +1,124 @@
+import { checkTimeLimit } from '../../../core/check-number.ts';
+import { type Clock, systemClock } from '../../../core/clock.ts';
+import { isVaultError, type VaultError } from '../../../core/errors.ts';
+import { abortedError } from '../../../core/on-abort.ts';
+import { sleep } from '../../../core/wait.ts';
+import { type Connection, checkName, connectionOf, type KubernetesKeyStoreOptions } from './connection.ts';
+import { type Answer, refused, unanswered } from './failures.ts';
+
+/** The parts of a Kubernetes secret that are used here. */
+export interface SecretObject {
+  readonly metadata?: { readonly uid?: string; readonly annotations?: Readonly<Record<string, string>> };
+  /** The values are base64. */
+  readonly data?: Readonly<Record<string, string>>;
+}
+
+const methods = { get: 'GET', create: 'POST', patch: 'PATCH' } as const;
+
+interface Request {
+  /** As a role names it. */
+  readonly verb: keyof typeof methods;
+  readonly body?: object;
+  readonly dryRun?: boolean;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Between the attempts of one request: together they outlast a restart of the API server. */
+const pausesMs = [500, 1000, 2000, 4000, 8000];
+
+/** The requests for one Kubernetes secret. Each is safe to repeat: a second `create` cannot replace the first. */
+export class SecretApi {
+  /** For messages. */
+  readonly place: string;
+  readonly #name: string;
+  readonly #connection: Connection;
+  readonly #timeoutMs: number;
+  readonly #clock: Clock;
+
+  constructor(name: string, options: KubernetesKeyStoreOptions) {
+    this.#timeoutMs = checkTimeLimit('timeoutMs', options.timeoutMs ?? 10_000);
+    this.#clock = options.clock ?? systemClock;
+    this.#name = checkName('name', name);
+    this.#connection = connectionOf(options);
+    this.place = `${this.#connection.origin} secret ${this.#connection.namespace}/${name}`;
+  }
+
+  /** Returns `undefined` only if Kubernetes itself says that this secret does not exist. */
+  get(signal?: AbortSignal): Promise<SecretObject | undefined> {
+    return this.#send({ verb: 'get', signal });
+  }
+
+  /** Creates an immutable secret. It has no owner, because it would be deleted with its owner. */
+  async create(data: SecretObject['data'], options: Pick<Request, 'dryRun' | 'signal'> = {}): Promise<void> {
+    const body = { apiVersion: 'v1', kind: 'Secret', metadata: { name: this.#name }, immutable: true, data };
+    await this.#send({ verb: 'create', body, ...options });
+  }
+
+  /** With the `uid`, the server refuses this if another secret has taken the name meanwhile. */
+  async annotate({ metadata }: SecretObject, annotations: Readonly<Record<string, string>>): Promise<void> {
+    await this.#send({ verb: 'patch', body: { metadata: { uid: metadata?.uid, annotations } } });
+  }
+
+  async #send(request: Request): Promise<SecretObject | undefined> {
+    for (let attempt = 1; ; attempt++) {
+      try {
+        const answer = await this.#exchange(request);
+        if (answer.status < 300 && answer.body.kind === 'Secret') return answer.body as SecretObject;
+        if (request.verb === 'get' && this.#isMissing(answer)) return undefined;
+        throw this.#refusal(request, answer, attempt);
+      } catch (error) {
+        const pauseMs = pausesMs[attempt - 1];
+        if (pauseMs === undefined || !isVaultError(error) || !error.retryable) throw error;
+        await sleep(this.#clock, pauseMs, { signal: request.signal, where: this.place });
+      }
+    }
+  }
+
+  #isMissing({ status, body: { details } }: Answer): boolean {
+    return status === 404 && details?.kind === 'secrets' && details.name === this.#name;
+  }
+
+  #refusal({ verb, dryRun }: Request, answer: Answer, attempts: number): VaultError {
+    // Admission rules see the whole secret when it is written, and their messages may quote it.
+    const isQuotable = verb === 'get' || dryRun === true;
+    return refused(answer, { place: this.place, node: this.#connection.origin, verb, attempts, isQuotable });
+  }
+
+  async #exchange({ verb, body, dryRun, signal }: Request): Promise<Answer> {
+    const { origin, namespace, transport } = this.#connection;
+    const token = await this.#connection.token();
+    const path = `/api/v1/namespaces/${namespace}/secrets${verb === 'create' ? '' : `/${this.#name}`}`;
+    try {
+      signal?.throwIfAborted();
+      const response = await transport({
+        method: methods[verb],
+        origin,
+        path: dryRun ? `${path}?dryRun=All` : path,
+        headers: {
+          accept: 'application/json',
+          ...(token && { authorization: `Bearer ${token}` }),
+          ...(body && {
+            'content-type': verb === 'patch' ? 'application/merge-patch+json' : 'application/json',
+          }),
+        },
+        body: body && JSON.stringify(body),
+        signal,
+        timeoutMs: this.#timeoutMs,
+        totalTimeoutMs: this.#timeoutMs,
+        maxTextBytes: 4 << 20,
+      });
+      return { status: response.status, body: parseObject(await response.text()) };
+    } catch (error) {
+      throw signal?.aborted ? abortedError(signal, this.place) : unanswered(this.place, error);
+    }
+  }
+}
+
+/** Returns an empty object for what is not JSON. The parser's own error would quote the text. */
+export function parseObject(text: string): object {
+  try {
+    return Object(JSON.parse(text));
+  } catch {
+    return {};
+  }
+}

@@ -1,0 +1,55 @@
+import { InvalidInputError, VaultError } from '../../core/errors.ts';
+import { waitFor } from '../../core/wait.ts';
+import type { HiddenLines } from './hidden-lines.ts';
+
+const fewestCharacters = 12;
+/** age reads it as one line, and some terminals end a line at 1024 bytes. */
+const mostBytes = 1000;
+
+export interface Terminal {
+  readonly lines: HiddenLines;
+  readonly output: { write(text: string): unknown };
+  readonly signal: AbortSignal | undefined;
+}
+
+/** Asks a holder for a new passphrase until they have typed a usable one twice. */
+export async function askPassphrase(holder: string, { lines, output, signal }: Terminal): Promise<string> {
+  const ask = async (question: string): Promise<string> => {
+    output.write(`${holder}, ${question}: `);
+    const line = await waitFor(lines.next(), { signal, where: 'holderFiles' }).finally(() =>
+      output.write('\n'),
+    );
+    if (line !== undefined) return line;
+    throw new VaultError('ABORTED', `holderFiles: the input ended before ${holder} chose a passphrase`);
+  };
+  for (;;) {
+    const passphrase = await ask('choose a passphrase (hidden; nobody can reset it)');
+    const problem = findProblem(passphrase);
+    if (problem !== undefined) output.write(`The passphrase ${problem}.\n`);
+    else if (passphrase === (await ask('type it again'))) return passphrase;
+    else output.write('The two passphrases differ.\n');
+  }
+}
+
+/** Returns the text of a passphrase that a program supplied as a string or a `Secret`. */
+export function checkPassphrase(holder: string, value: unknown): string {
+  const text: unknown = Object(value).reveal?.() ?? value;
+  if (typeof text !== 'string')
+    throw new InvalidInputError(`${holder}.passphrase`, 'must return a string or a Secret');
+  const problem = findProblem(text);
+  if (problem !== undefined) throw new InvalidInputError(`${holder}.passphrase`, problem);
+  return text;
+}
+
+/** Finds what is guessed at once, and what its holder could not type at the prompt of age. */
+function findProblem(passphrase: string): string | undefined {
+  if (/[\p{Cs}\ufffd]/u.test(passphrase))
+    return 'is not UTF-8; use only ASCII, or switch the terminal to UTF-8';
+  if (/\p{Cc}/u.test(passphrase)) return 'has a tab, a line break or another control character; remove it';
+  if (passphrase !== passphrase.trim()) return 'begins or ends with white space; remove it';
+  if ([...passphrase].length < fewestCharacters)
+    return `has fewer than ${fewestCharacters} characters; use six random words`;
+  if (Buffer.byteLength(passphrase) > mostBytes)
+    return `has more than ${mostBytes} bytes; use six random words`;
+  return undefined;
+}
