@@ -1,3 +1,4 @@
+import type { AuditAlertStatus } from '../../audit/alert.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import type { NodeView } from './cluster-view.ts';
 import { severities } from './describe-problem.ts';
@@ -27,10 +28,13 @@ const reserved = ['cluster_id', 'id', 'node', 'severity', 'state', 'type', 'vers
  * Returns the status of a watch in Prometheus' text format. Serve it as `text/plain; version=0.0.4`, or store it for the node
  * exporter's textfile collector. A value that is unknown is left out, never written as 0. Sends no request.
  *
- * @param status - From `onStatus` of `watchCluster`.
+ * @param status - From `onStatus` of `watchCluster`, or from `status()` of `auditAlerts`.
  * @throws {@link InvalidInputError} for a label whose name is invalid or reserved.
  */
-export function formatPrometheus(status: WatchStatus, { labels = {} }: PrometheusOptions = {}): string {
+export function formatPrometheus(
+  status: WatchStatus | AuditAlertStatus,
+  { labels = {} }: PrometheusOptions = {},
+): string {
   for (const [name, value] of Object.entries(labels)) {
     const where = `labels[${JSON.stringify(name)}]`;
     if (!/^[a-z]\w*$/i.test(name))
@@ -41,9 +45,8 @@ export function formatPrometheus(status: WatchStatus, { labels = {} }: Prometheu
     if (reserved.includes(name)) throw new InvalidInputError(where, 'the name is reserved; choose another');
     if (typeof value !== 'string') throw new InvalidInputError(where, 'must be a string');
   }
-  return metricsOf(status)
-    .map(metric => formatMetric(metric, labels))
-    .join('');
+  const metrics = 'nodes' in status ? metricsOf(status) : auditMetricsOf(status);
+  return metrics.map(metric => formatMetric(metric, labels)).join('');
 }
 
 function metricsOf(status: WatchStatus): readonly Metric[] {
@@ -98,6 +101,18 @@ function metricsOf(status: WatchStatus): readonly Metric[] {
       'snapshot_age_seconds',
       'Age of the newest verified backup.',
       snapshotAgeMs === undefined ? [] : [[snapshotAgeMs / 1000]],
+    ],
+  ];
+}
+
+function auditMetricsOf({ entries, lastEntryAt = '', alerts }: AuditAlertStatus): readonly Metric[] {
+  return [
+    ['audit_entries_total', 'Entries of the audit log that were read.', [[entries]]],
+    ['audit_last_entry_timestamp_seconds', 'The time of the last entry.', [[Date.parse(lastEntryAt) / 1000]]],
+    [
+      'audit_alerts_total',
+      'Alerts from the audit log.',
+      alerts.map(({ count, type, severity }) => [count, { type, severity }]),
     ],
   ];
 }

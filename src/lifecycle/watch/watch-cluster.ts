@@ -1,7 +1,6 @@
 import type { VaultClient } from '../../client.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
-import { eitherSignal } from '../../core/either-signal.ts';
-import { isVaultError } from '../../core/errors.ts';
+import { type ClosableLoop, closableLoop } from '../../core/closable-loop.ts';
 import { notify } from '../../core/notify.ts';
 import { onAbort } from '../../core/on-abort.ts';
 import type { ClusterEvent } from './cluster-view.ts';
@@ -15,9 +14,6 @@ import {
 } from './watch-options.ts';
 import { watchProblems } from './watch-problems.ts';
 import { WatchedNode } from './watched-node.ts';
-
-/** `close()` ends the loop over the events, also while it waits for one. */
-type Watch<Event> = AsyncGenerator<Event, void, undefined> & AsyncDisposable & { close(): Promise<void> };
 
 type EitherOptions = WatchEventOptions | (WatchClusterOptions & { readonly format?: undefined });
 
@@ -54,7 +50,7 @@ type EitherOptions = WatchEventOptions | (WatchClusterOptions & { readonly forma
 export function watchCluster(
   vault: ClientOrSession<VaultClient>,
   options: WatchEventOptions,
-): Watch<WatchEvent>;
+): ClosableLoop<WatchEvent>;
 /**
  * Watches a cluster until the signal fires, and yields each change once, without time or severity. Most problems have no
  * event for their end.
@@ -71,17 +67,11 @@ export function watchCluster(
   vault: ClientOrSession<VaultClient>,
   options: EitherOptions = {},
 ): AsyncGenerator<WatchEvent | ClusterEvent, void, undefined> {
-  const closing = new AbortController();
-  const events = watchUntil(closing.signal, vault, options);
-  const close = async (): Promise<void> => {
-    closing.abort();
-    await events.return();
-  };
-  return Object.assign(events, { close, [Symbol.asyncDispose]: close });
+  return closableLoop(options?.signal, signal => watchUntil(signal, vault, options));
 }
 
 async function* watchUntil(
-  closed: AbortSignal,
+  signal: AbortSignal,
   vault: ClientOrSession<VaultClient>,
   options: EitherOptions,
 ): AsyncGenerator<WatchEvent | ClusterEvent, void, undefined> {
@@ -92,7 +82,6 @@ async function* watchUntil(
   const end = (): void => {
     for (const node of nodes) node.end();
   };
-  const { signal, forget } = eitherSignal(closed, options.signal);
   onAbort(signal, end);
   try {
     if (options.format === undefined) return yield* watchChanges(nodes, client.clock, { ...options, signal });
@@ -100,10 +89,7 @@ async function* watchUntil(
       notify(options.onEvent, event);
       yield event;
     }
-  } catch (error) {
-    if (!isVaultError(error, 'ABORTED') || !signal.aborted) throw error;
   } finally {
-    forget();
     end();
   }
 }

@@ -1,0 +1,87 @@
+import { InvalidInputError } from '../core/errors.ts';
+import { actsOf, mayBeNews } from './acts.ts';
+import { type AlertType, type AuditAlert, type AuditAlertStatus, alertOf, kinds } from './alert.ts';
+import { burstFinder, type DenialLimit } from './denial-bursts.ts';
+import { type AuditLogEntry, checkEntries, checkEntry, type Entries } from './entry.ts';
+import { type EntryTest, pathFilter } from './path-filter.ts';
+import { oncePerRequest } from './recent.ts';
+import { isDenied, isFailedLogin, timeMsOf } from './request-facts.ts';
+
+export interface AuditAlertOptions {
+  /** Reading or listing these is an alert. Patterns as in a policy, with the namespace in front. */
+  readonly sensitivePaths?: readonly string[] | undefined;
+  /** How many denied requests and failed logins from one address are a burst. */
+  readonly denials?: DenialLimit | undefined;
+  /** Copied into every alert. */
+  readonly clusterId?: string | undefined;
+}
+
+interface Alerts extends AsyncGenerator<AuditAlert, void, undefined> {
+  /** Returns what was seen so far, for `formatPrometheus`. */
+  status(): AuditAlertStatus;
+}
+
+/**
+ * Yields one alert for each request that uses or makes a root token, changes policies, auth methods, audit devices or
+ * keys, takes or restores a snapshot, or reads a sensitive path; and one for each burst of denials. It ends when
+ * `entries` ends, so pass your `signal` to their reader. Sends nothing.
+ *
+ * An alert says that the server let the request in, not that it succeeded. It holds no token and no value, also from a
+ * device with `log_raw`.
+ *
+ * @example
+ * ```ts
+ * const log = followAuditLog('audit.log', { positionFile: 'position.json' });
+ * for await (const alert of auditAlerts(log, { sensitivePaths: ['secret/data/pay/*'] }))
+ *   process.stdout.write(formatNdjson(alert));
+ * ```
+ */
+export function auditAlerts(entries: Entries, options: AuditAlertOptions = {}): Alerts {
+  checkEntries(entries);
+  if ('signal' in options && options.signal !== undefined)
+    throw new InvalidInputError('signal', 'has no effect here; pass it to readAuditLog or followAuditLog');
+  const typesOf = judge(options, () => 'resumed' in entries && entries.resumed === true);
+  const counts = new Map(Object.keys(kinds).map(type => [type as AlertType, 0]));
+  let seen = 0;
+  let last: AuditLogEntry | undefined;
+
+  async function* alerts(): AsyncGenerator<AuditAlert, void, undefined> {
+    for await (const entry of entries) {
+      checkEntry(entry);
+      seen += 1;
+      last = entry;
+      const alert = alertOf(entry, typesOf(entry), options.clusterId ?? null);
+      if (alert === undefined) continue;
+      for (const type of alert.types) counts.set(type, (counts.get(type) ?? 0) + 1);
+      yield alert;
+    }
+  }
+
+  const status = (): AuditAlertStatus => ({
+    entries: seen,
+    lastEntryAt: last && new Date(timeMsOf(last)).toISOString(),
+    alerts: [...counts].map(([type, count]) => ({ type, severity: kinds[type].severity, count })),
+  });
+  return Object.assign(alerts(), { status });
+}
+
+/** Judges a request by its first line. A seal has no second one, nor has the removal of the device itself. */
+function judge(
+  { sensitivePaths = [], denials }: AuditAlertOptions,
+  isResumed: () => boolean,
+): (entry: AuditLogEntry) => readonly AlertType[] {
+  if (!Array.isArray(sensitivePaths))
+    throw new InvalidInputError('sensitivePaths', 'must be an array of paths');
+  const filters = sensitivePaths.map((path, index) => pathFilter(`sensitivePaths[${index}]`, path));
+  const isSensitive: EntryTest = entry => filters.some(covers => covers(entry));
+  const beginsBurst = burstFinder(denials);
+  const isNew = oncePerRequest();
+  return entry => {
+    if (isDenied(entry) || isFailedLogin(entry))
+      return isNew(entry) && beginsBurst(entry) ? ['denial-burst'] : [];
+    // The request line may have been reported before the restart.
+    if (entry.type === 'response' && isResumed() && !mayBeNews(entry)) return [];
+    const acts = actsOf(entry, isSensitive);
+    return acts.length > 0 && isNew(entry) ? acts : [];
+  };
+}

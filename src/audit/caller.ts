@@ -1,0 +1,45 @@
+import type { AuditLogEntry } from './entry.ts';
+import { fullPath, roleOf } from './request-facts.ts';
+
+/** Who sent a request, as far as the log says. It holds no secret and no control character. */
+export interface Caller {
+  readonly display_name?: string;
+  /** The role of the login, from the token's metadata. */
+  readonly role?: string;
+  readonly entity_id?: string;
+  /** As in the log, so usually a hash. Left out if the device has `log_raw`. */
+  readonly accessor?: string;
+  readonly remote_address?: string;
+}
+
+export function callerOf(entry: AuditLogEntry): Caller {
+  const { display_name, entity_id, accessor, client_token = '' } = entry.auth ?? {};
+  const fields = {
+    display_name,
+    role: roleOf(entry),
+    entity_id,
+    accessor: /^hmac-sha256:[0-9a-f]{64}$/.test(client_token) ? accessor : undefined,
+    remote_address: entry.request.remote_address,
+  };
+  return Object.fromEntries(
+    Object.entries(fields).flatMap(([name, text]) => (text ? [[name, printable(text)]] : [])),
+  );
+}
+
+/** Old clients put tokens and accessors into these paths, and no device hashes a path. */
+const tokenInPath = /(?<=auth\/token\/(?:lookup|renew|revoke)[a-z-]*\/).+/s;
+
+export function shownPathOf(entry: AuditLogEntry): string {
+  return printable(fullPath(entry).replace(tokenInPath, '[secret]'));
+}
+
+const longestText = 1024;
+
+/** Any client can write text into the log. This spells out what would steer a terminal or begin a new line. */
+export function printable(text: string): string {
+  const short = text.length > longestText ? `${text.slice(0, longestText)}…` : String(text);
+  return short.replace(
+    /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu,
+    sign => `\\u{${sign.codePointAt(0)?.toString(16)}}`,
+  );
+}

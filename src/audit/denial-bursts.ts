@@ -1,0 +1,35 @@
+import { checkInteger, checkNumber } from '../core/check-number.ts';
+import { InvalidInputError } from '../core/errors.ts';
+import type { EntryTest } from './path-filter.ts';
+import { RecentMap } from './recent.ts';
+import { timeMsOf } from './request-facts.ts';
+
+export interface DenialLimit {
+  /** Default 20, at most 10,000. */
+  readonly count?: number | undefined;
+  /** By the times in the log. Default 60,000. */
+  readonly withinMs?: number | undefined;
+}
+
+/**
+ * Returns a test for denials that passes the one with which an address reaches the limit. The burst lasts until the
+ * address is down to half of the limit, so a rate near the limit is not reported again and again.
+ */
+export function burstFinder(limit: DenialLimit = {}): EntryTest {
+  if (typeof limit !== 'object' || limit === null)
+    throw new InvalidInputError('denials', 'must be an object such as { count: 20, withinMs: 60000 }');
+  const count = checkInteger('denials.count', limit.count ?? 20, { min: 1, max: 10_000 });
+  const withinMs = checkNumber('denials.withinMs', limit.withinMs ?? 60_000, { unit: 'milliseconds' });
+  const byAddress = new RecentMap<{ readonly timesMs: readonly number[]; readonly isBurst: boolean }>();
+  return entry => {
+    const [address, nowMs] = [entry.request.remote_address ?? '', timeMsOf(entry)];
+    const before = byAddress.get(address);
+    // Files may be read in any order, so time can run backwards.
+    const recent = before?.timesMs.filter(timeMs => Math.abs(nowMs - timeMs) < withinMs) ?? [];
+    const goesOn = before?.isBurst === true && recent.length >= count / 2;
+    const timesMs = [...recent, nowMs].slice(-count);
+    const begins = !goesOn && timesMs.length === count;
+    byAddress.set(address, { timesMs, isBurst: goesOn || begins });
+    return begins;
+  };
+}

@@ -1,0 +1,62 @@
+import { InvalidInputError } from '../core/errors.ts';
+import { type GzipReader, gzipReader } from '../raft/archive/gzip-reader.ts';
+import { Damaged } from '../raft/archive/problem.ts';
+
+/** Deflate expands by about 1,000 at most, so a step yields no more than 9 MB. */
+const stepBytes = 8192;
+
+export function isGzip([first, second]: Uint8Array): boolean {
+  return first === 0x1f && second === 0x8b;
+}
+
+/** Unpacks one gzip file, or several in a row. What comes before any damage is yielded before the error is thrown. */
+export async function* gunzip(pieces: AsyncIterable<Uint8Array>, where: string): AsyncGenerator<Uint8Array> {
+  const members = new GzipMembers();
+  try {
+    for await (const piece of pieces) {
+      for (let at = 0; at < piece.length; at += stepBytes) {
+        members.push(piece.subarray(at, at + stepBytes));
+        yield* members.unpacked.splice(0);
+      }
+    }
+    if (members.isComplete()) return;
+  } catch (error) {
+    if (!(error instanceof Damaged)) throw error;
+    yield* members.unpacked;
+  }
+  throw new InvalidInputError(where, 'the gzip data is cut off or damaged; get another copy of the log');
+}
+
+class GzipMembers {
+  readonly unpacked: Uint8Array[] = [];
+  #reader = this.#newReader();
+  #pushedBytes = 0;
+
+  push(bytes: Uint8Array): void {
+    try {
+      this.#reader.push(bytes);
+      this.#pushedBytes += bytes.length;
+    } catch (error) {
+      if (!(error instanceof Damaged) || error.problem.code !== 'gzip-concatenated') throw error;
+      // The next member was recognized by two bytes, of which one may have come in the piece before.
+      const rest = bytes.subarray(error.problem.archiveOffset + 2 - this.#pushedBytes);
+      this.#reader = this.#newReader();
+      this.#pushedBytes = 0;
+      this.push(Uint8Array.of(0x1f, 0x8b));
+      this.push(rest);
+    }
+  }
+
+  isComplete(): boolean {
+    return this.#reader.truncatedWithin() === undefined;
+  }
+
+  #newReader(): GzipReader {
+    return gzipReader({
+      emit: bytes => this.unpacked.push(new Uint8Array(bytes)),
+      report(problem) {
+        if (problem.code !== 'gzip-header') throw new Damaged(problem);
+      },
+    });
+  }
+}

@@ -1,0 +1,52 @@
+import { concatBytes } from '../core/bytes.ts';
+
+const newline = 0x0a;
+
+/** Cuts UTF-8 into lines. A line above the limit is never kept in memory, and comes as `undefined`. */
+export class LineSplitter {
+  readonly #decoder = new TextDecoder();
+  readonly #maxBytes: number;
+  #held: Uint8Array[] = [];
+  #heldBytes = 0;
+
+  constructor(maxBytes: number) {
+    this.#maxBytes = maxBytes;
+  }
+
+  get isInsideLine(): boolean {
+    return this.#heldBytes > 0;
+  }
+
+  /** Yields the lines that these bytes complete. */
+  *push(bytes: Uint8Array): Generator<string | undefined> {
+    // A line inside one block is below the limit, so all of those are decoded in one call.
+    const blockBytes = Math.min(this.#maxBytes, 1 << 16);
+    for (let at = 0; at < bytes.length; at += blockBytes) {
+      const block = bytes.subarray(at, at + blockBytes);
+      const last = block.lastIndexOf(newline);
+      let start = 0;
+      if (last >= 0 && this.isInsideLine) {
+        start = block.indexOf(newline) + 1;
+        this.#hold(block.subarray(0, start - 1));
+        yield this.takeRest();
+      }
+      if (last >= start) yield* this.#decoder.decode(block.subarray(start, last)).split('\n');
+      this.#hold(block.subarray(last + 1));
+    }
+  }
+
+  /** Returns the line that has begun. */
+  takeRest(): string | undefined {
+    const line = this.#heldBytes > this.#maxBytes ? undefined : this.#decoder.decode(concatBytes(this.#held));
+    this.#held = [];
+    this.#heldBytes = 0;
+    return line;
+  }
+
+  /** Copies, because a source may fill its buffer again. */
+  #hold(bytes: Uint8Array): void {
+    this.#heldBytes += bytes.length;
+    if (this.#heldBytes > this.#maxBytes) this.#held = [];
+    else if (bytes.length > 0) this.#held.push(new Uint8Array(bytes));
+  }
+}

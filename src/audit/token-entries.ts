@@ -1,0 +1,75 @@
+import type { VaultClient } from '../client.ts';
+import { type ClientOrSession, clientOf } from '../core/client-of.ts';
+import { InvalidInputError } from '../core/errors.ts';
+import { abortedError } from '../core/on-abort.ts';
+import { credentialText, type Secret } from '../core/secret.ts';
+import { refuseOptions } from '../http/protective-options.ts';
+import { type AuditLogEntry, checkEntries, checkEntry, type Entries } from './entry.ts';
+
+interface TokenSearch {
+  /** A token or its accessor, also a revoked one. Or the hash of either, as an alert has it: then nothing is sent. */
+  readonly token: string | Secret;
+  /** The path of the audit device that wrote the log. Default: every device is tried. */
+  readonly device?: string | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/**
+ * Yields the entries of the requests that a token sent. It asks the server how the token is hashed, so the device that
+ * wrote the log must still exist: one that was disabled and enabled again has other hashes, and nothing is found.
+ *
+ * Wire: `POST /sys/audit-hash/{path}`, and without `device` also `GET /sys/audit`. Token: update for the first, read and
+ * sudo for the second. Retried: yes.
+ *
+ * @example
+ * ```ts
+ * import { createReadStream } from 'node:fs';
+ *
+ * const log = readAuditLog(createReadStream('audit.log'));
+ * for await (const { type, time, request } of tokenEntries(vault, log, { token: process.env.LEAKED ?? '' }))
+ *   if (type === 'request') console.log({ time, path: request.path });
+ * ```
+ */
+export async function* tokenEntries(
+  vault: ClientOrSession<VaultClient>,
+  entries: Entries,
+  options: TokenSearch,
+): AsyncGenerator<AuditLogEntry, void, undefined> {
+  const client = clientOf(vault);
+  checkEntries(entries);
+  refuseOptions(options, 'wrapTtl', 'planOnly');
+  const token = credentialText('token', options?.token);
+  let known: Set<string> | undefined;
+  for await (const entry of entries) {
+    checkEntry(entry);
+    if (options.signal?.aborted) throw abortedError(options.signal, 'tokenEntries');
+    // Not before the loop: a stream that fails while nobody reads it ends the process.
+    known ??= new Set([token, ...(await hashesOf(client, token, options))]);
+    const names = namesOfToken(entry);
+    if (!names.some(name => known?.has(name))) continue;
+    // Once a token is revoked, its requests have only one of its names.
+    if (entry.type === 'request') for (const name of names) known.add(name);
+    yield entry;
+  }
+}
+
+async function hashesOf(
+  vault: VaultClient,
+  token: string,
+  { device, signal }: TokenSearch,
+): Promise<string[]> {
+  if (token.startsWith('hmac-sha256:')) return [];
+  const devices = device === undefined ? Object.keys(await vault.sys.audit.list({ signal })) : [device];
+  if (devices.length === 0)
+    throw new InvalidInputError('vault', 'has no audit device; ask the cluster that wrote the log');
+  return await Promise.all(
+    devices.map(path => vault.sys.audit.hash(path.replace(/\/$/, ''), token, { signal })),
+  );
+}
+
+function namesOfToken({ auth, request, response }: AuditLogEntry): string[] {
+  // In the response to a login, `auth` is the new token.
+  const sender = response?.auth && !auth?.policy_results ? undefined : auth;
+  const names = [sender?.client_token, sender?.accessor, request.client_token, request.client_token_accessor];
+  return names.filter((name): name is string => Boolean(name));
+}

@@ -1,0 +1,30 @@
+import { eitherSignal } from './either-signal.ts';
+import { isVaultError } from './errors.ts';
+
+/** `close()` ends the loop over the items, also while it waits for one. */
+export type ClosableLoop<Item> = AsyncGenerator<Item, void, undefined> &
+  AsyncDisposable & { close(): Promise<void> };
+
+/** Runs a generator until `close()` is called or `outer` fires. Both fire its signal, and neither is an error. */
+export function closableLoop<Item>(
+  outer: AbortSignal | undefined,
+  run: (signal: AbortSignal) => AsyncGenerator<Item, void, undefined>,
+): ClosableLoop<Item> {
+  const closing = new AbortController();
+  async function* untilClosed(): AsyncGenerator<Item, void, undefined> {
+    const { signal, forget } = eitherSignal(closing.signal, outer);
+    try {
+      yield* run(signal);
+    } catch (error) {
+      if (!isVaultError(error, 'ABORTED') || !signal.aborted) throw error;
+    } finally {
+      forget();
+    }
+  }
+  const items = untilClosed();
+  const close = async (): Promise<void> => {
+    closing.abort();
+    await items.return();
+  };
+  return Object.assign(items, { close, [Symbol.asyncDispose]: close });
+}

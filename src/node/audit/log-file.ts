@@ -1,0 +1,85 @@
+import { type FileHandle, open } from 'node:fs/promises';
+import { gunzip, isGzip } from '../../audit/gunzip.ts';
+import { LogParser } from '../../audit/log-parser.ts';
+import { timeMsOf } from '../../audit/request-facts.ts';
+import { isVaultError } from '../../core/errors.ts';
+import { unlessMissing } from '../files/disk-file.ts';
+
+/** A file is known by its first entry. Its name and its inode change when it is rotated, copied or compressed. */
+export interface FileMark {
+  readonly firstEntry: string;
+  readonly firstEntryMs: number;
+}
+
+const pieceBytes = 1 << 16;
+
+/** One open file of a log, which may still grow. */
+export class LogFile implements AsyncDisposable {
+  /** Set when a read has found that the file was emptied, as `copytruncate` does. */
+  wasTruncated = false;
+  readonly #handle: FileHandle;
+  readonly #path: string;
+  #head: Buffer = Buffer.alloc(0);
+  #isUnpacked = false;
+
+  private constructor(handle: FileHandle, path: string) {
+    this.#handle = handle;
+    this.#path = path;
+  }
+
+  /** `undefined` if the file is gone. */
+  static async open(path: string): Promise<LogFile | undefined> {
+    const handle = await open(path, 'r').catch(unlessMissing);
+    return handle && new LogFile(handle, path);
+  }
+
+  /** Reads up to the first entry. Call it before `bytesFrom`. */
+  async identify(maxLineBytes: number): Promise<{ readonly mark?: FileMark; readonly lines: number }> {
+    this.#head = await this.#read(0, pieceBytes);
+    const parser = new LogParser(maxLineBytes, () => {});
+    try {
+      for await (const bytes of this.bytesFrom(0)) {
+        const [entry] = parser.push(bytes);
+        if (entry === undefined) continue;
+        const firstEntry = `${entry.time} ${entry.type} ${entry.request.id}`;
+        return { mark: { firstEntry, firstEntryMs: timeMsOf(entry) }, lines: parser.line };
+      }
+    } catch (error) {
+      // gzip may still be writing it
+      if (!isVaultError(error, 'INVALID_INPUT')) throw error;
+    }
+    return { lines: parser.line };
+  }
+
+  /** Yields what the file has now, from an offset in its unpacked bytes. */
+  async *bytesFrom(offset: number): AsyncGenerator<Uint8Array> {
+    if (!isGzip(this.#head)) return yield* this.#storedFrom(offset);
+    if (this.#isUnpacked) return;
+    let toSkip = offset;
+    for await (const bytes of gunzip(this.#storedFrom(0), this.#path)) {
+      if (toSkip < bytes.length) yield bytes.subarray(Math.max(toSkip, 0));
+      toSkip -= bytes.length;
+    }
+    this.#isUnpacked = true;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#handle.close();
+  }
+
+  async *#storedFrom(offset: number): AsyncGenerator<Uint8Array> {
+    for (let at = offset; ; ) {
+      const bytes = await this.#read(at, pieceBytes);
+      // The size would not tell: an emptied file may have grown past the offset again.
+      this.wasTruncated ||= !this.#head.equals(await this.#read(0, this.#head.length));
+      if (this.wasTruncated || bytes.length === 0) return;
+      at += bytes.length;
+      yield bytes;
+    }
+  }
+
+  async #read(offset: number, length: number): Promise<Buffer> {
+    const { buffer, bytesRead } = await this.#handle.read(Buffer.allocUnsafe(length), 0, length, offset);
+    return buffer.subarray(0, bytesRead);
+  }
+}

@@ -1,0 +1,144 @@
+import { stat } from 'node:fs/promises';
+import type { AuditLogEntry } from '../../audit/entry.ts';
+import { LogParser, noEntryError, type SkippedLine } from '../../audit/log-parser.ts';
+import type { Clock } from '../../core/clock.ts';
+import { InvalidInputError } from '../../core/errors.ts';
+import { abortedError } from '../../core/on-abort.ts';
+import { sleep } from '../../core/wait.ts';
+import { LogFile } from './log-file.ts';
+import { type Position, startOf, writePosition } from './position-file.ts';
+import { fileAfter, type KnownFile, RotatedFiles } from './rotated-files.ts';
+
+/**
+ * `rotated`: reading goes on in `file`. `truncated`: `file` was emptied, which can lose lines. `gap`: the file that was
+ * read last is gone, so lines before `file` may be missing.
+ */
+export type FileEvent = (SkippedLine | { readonly type: 'rotated' | 'truncated' | 'gap' }) & {
+  readonly file: string;
+};
+
+interface Settings {
+  readonly path: string;
+  readonly rotatedFolder: string;
+  readonly positionFile: string | undefined;
+  readonly maxLineBytes: number;
+  readonly intervalMs: number;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  report(event: FileEvent): void;
+}
+
+type Entries = AsyncGenerator<AuditLogEntry, void, undefined>;
+
+const saveEveryMs = 1000;
+
+/** Moves a position through the files of a log. It passes an entry only when the next one is asked for. */
+export class LogFollower {
+  readonly #settings: Settings;
+  readonly #files: RotatedFiles;
+  #position = startOf({ firstEntry: '', firstEntryMs: 0 });
+  #saved: { readonly position: Position; readonly atMs: number } | undefined;
+
+  constructor(settings: Settings) {
+    this.#settings = settings;
+    this.#files = new RotatedFiles(settings.path, settings.rotatedFolder, settings.maxLineBytes);
+  }
+
+  /** Ends with `ABORTED` when the signal fires. */
+  async *entriesFrom(saved: Position | undefined): Entries {
+    this.#position = saved ?? (await this.#firstPosition());
+    await this.#save();
+    if (saved && (await this.#files.list()).length === 0) await this.#checkLiveFile();
+    try {
+      for (;;) {
+        const files = await this.#files.list();
+        const current = files.find(file => file.firstEntry === this.#position.firstEntry);
+        if (current !== undefined) yield* this.#readFile(current);
+        else if (!this.#moveOn(files)) await this.#pause();
+      }
+    } finally {
+      await this.#save();
+    }
+  }
+
+  async #firstPosition(): Promise<Position> {
+    await this.#checkLiveFile();
+    const newest = (await this.#files.list()).at(-1);
+    return startOf(newest?.isLive ? newest : { firstEntry: '', firstEntryMs: newest?.firstEntryMs ?? 0 });
+  }
+
+  /** A wrong path must not look like a quiet log. */
+  async #checkLiveFile(): Promise<void> {
+    const { path, maxLineBytes } = this.#settings;
+    if (!(await stat(path)).isFile())
+      throw new InvalidInputError(path, 'is not a regular file; read a pipe with readAuditLog');
+    await using file = await LogFile.open(path);
+    const { mark, lines = 0 } = (await file?.identify(maxLineBytes)) ?? {};
+    if (mark === undefined && lines > 0) throw noEntryError(path, lines);
+  }
+
+  /** Reads until the server has begun another file, or this one is emptied. */
+  async *#readFile(known: KnownFile): Entries {
+    const { maxLineBytes, report } = this.#settings;
+    await using file = await LogFile.open(known.path);
+    if (!file || (await file.identify(maxLineBytes)).mark?.firstEntry !== known.firstEntry)
+      return await this.#pause();
+    const parser = new LogParser(maxLineBytes, skipped => report({ ...skipped, file: known.path }));
+    parser.line = this.#position.line;
+    for (let { offset } = this.#position; ; await this.#pause()) {
+      // A server writes to a renamed file until it gets SIGHUP. So look for a later file first, and then read the rest.
+      const files = (await this.#files.isLive(known)) ? [] : await this.#files.list();
+      for await (const bytes of file.bytesFrom(offset)) {
+        for (const entry of this.#entriesOf(bytes, offset, parser)) yield entry;
+        offset += bytes.length;
+        await this.#saveIfDue();
+      }
+      if (file.wasTruncated) return report({ type: 'truncated', file: known.path });
+      if (fileAfter(files, known) !== undefined) yield* parser.end();
+      if (this.#moveOn(files)) return;
+      // An editor or a copying tool has put the same log into a new file.
+      if (files.some(one => one.isLive && one.firstEntry === known.firstEntry)) return;
+    }
+  }
+
+  /** Feeds the parser line by line, to know the offset behind each entry. */
+  *#entriesOf(bytes: Uint8Array, offset: number, parser: LogParser): Generator<AuditLogEntry> {
+    const { signal } = this.#settings;
+    for (let start = 0, end = 0; start < bytes.length; start = end) {
+      if (signal.aborted) throw abortedError(signal, 'followAuditLog');
+      end = bytes.indexOf(0x0a, start) + 1 || bytes.length;
+      yield* parser.push(bytes.subarray(start, end));
+      if (parser.isBetweenEntries)
+        this.#position = { ...this.#position, offset: offset + end, line: parser.line };
+    }
+  }
+
+  /** Returns whether there was a next file to move to. */
+  #moveOn(files: readonly KnownFile[]): boolean {
+    const next = fileAfter(files, this.#position);
+    if (next === undefined) return false;
+    const { firstEntry } = this.#position;
+    const type = files.some(file => file.firstEntry === firstEntry) ? 'rotated' : 'gap';
+    if (firstEntry !== '') this.#settings.report({ type, file: next.path });
+    this.#position = startOf(next);
+    return true;
+  }
+
+  async #pause(): Promise<void> {
+    const { clock, intervalMs, signal } = this.#settings;
+    await this.#saveIfDue(intervalMs);
+    await sleep(clock, intervalMs, { signal });
+  }
+
+  async #saveIfDue(withinMs = 0): Promise<void> {
+    const ageMs = this.#settings.clock.monotonicMs() - (this.#saved?.atMs ?? 0);
+    if (ageMs + withinMs >= saveEveryMs) await this.#save();
+  }
+
+  async #save(): Promise<void> {
+    const { positionFile, clock } = this.#settings;
+    if (positionFile === undefined || this.#saved?.position === this.#position) return;
+    await writePosition(positionFile, this.#position);
+    this.#saved = { position: this.#position, atMs: clock.monotonicMs() };
+  }
+}

@@ -1,0 +1,51 @@
+import { stat, writeFile } from 'node:fs/promises';
+import { parseObject } from '../../audit/unwrap-line.ts';
+import { InvalidInputError } from '../../core/errors.ts';
+import { decodeText } from '../files/decode-text.ts';
+import { readSmallFile } from '../files/read-small-file.ts';
+import { replaceFile } from '../files/replace-file.ts';
+import { withoutPath } from '../files/shown-path.ts';
+import type { FileMark } from './log-file.ts';
+
+/** Everything before it was handled. With an empty `firstEntry`, it waits for a file that begins after `firstEntryMs`. */
+export interface Position extends FileMark {
+  /** In unpacked bytes. */
+  readonly offset: number;
+  readonly line: number;
+}
+
+const where = 'positionFile';
+
+export function startOf({ firstEntry, firstEntryMs }: FileMark): Position {
+  return { firstEntry, firstEntryMs, offset: 0, line: 0 };
+}
+
+/** `undefined` if the file is missing or empty. Throws for any other content, which must not be overwritten. */
+export async function readPosition(path: string): Promise<Position | undefined> {
+  if (!(await stat(path).catch(() => undefined))?.size) return undefined;
+  const text = decodeText(await readSmallFile(path, where, 1 << 16), where);
+  const { format, firstEntry, firstEntryMs, offset, line } = parseObject(text.trim()) ?? {};
+  if (
+    format === 1 &&
+    typeof firstEntry === 'string' &&
+    typeof firstEntryMs === 'number' &&
+    isCount(offset) &&
+    isCount(line)
+  )
+    return { firstEntry, firstEntryMs, offset, line };
+  throw new InvalidInputError(where, 'holds something other than a position; choose another file');
+}
+
+export async function writePosition(path: string, position: Position): Promise<void> {
+  try {
+    await writeFile(path, '', { flag: 'a', mode: 0o600 });
+    await replaceFile(path, `${JSON.stringify({ format: 1, ...position })}\n`);
+  } catch (error) {
+    const cause = withoutPath(error);
+    throw new InvalidInputError(where, `cannot be written: ${cause.message}; check its folder`, { cause });
+  }
+}
+
+function isCount(value: unknown): value is number {
+  return Number.isSafeInteger(value) && (value as number) >= 0;
+}

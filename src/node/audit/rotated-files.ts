@@ -1,0 +1,109 @@
+import type { Stats } from 'node:fs';
+import { readdir, stat } from 'node:fs/promises';
+import { join, parse } from 'node:path';
+import { unlessMissing } from '../files/disk-file.ts';
+import { type FileMark, LogFile } from './log-file.ts';
+
+interface Found {
+  readonly path: string;
+  readonly stats: Stats;
+  /** Whether it has the log's own name. */
+  readonly isLive: boolean;
+}
+
+export type KnownFile = Found & FileMark;
+
+/** A log and the files that were rotated out of it. */
+export class RotatedFiles {
+  readonly #path: string;
+  readonly #folder: string;
+  readonly #maxLineBytes: number;
+  /** So that a file is opened again only after it has changed. */
+  #marks = new Map<string, FileMark | undefined>();
+
+  constructor(path: string, folder: string, maxLineBytes: number) {
+    this.#path = path;
+    this.#folder = folder;
+    this.#maxLineBytes = maxLineBytes;
+  }
+
+  /** Whether the log's own name still leads to this file. */
+  async isLive({ stats }: KnownFile): Promise<boolean> {
+    const now = await stat(this.#path).catch(unlessMissing);
+    return now?.ino === stats.ino && now.dev === stats.dev;
+  }
+
+  /** The files that have an entry, the oldest first. Of copies, only the best. */
+  async list(): Promise<readonly KnownFile[]> {
+    for (;;) {
+      const found = await this.#find();
+      const known = await this.#identify(found);
+      // A rotation in between could have hidden a file.
+      if (stateOf(found) === stateOf(await this.#find())) return inOrder(known);
+      this.#marks.clear();
+    }
+  }
+
+  async #find(): Promise<Found[]> {
+    const names = (await readdir(this.#folder)).filter(name => isRotatedName(name, this.#path)).sort();
+    const found = [this.#path, ...names.map(name => join(this.#folder, name))].map(async path => {
+      const stats = await stat(path).catch(unlessMissing);
+      return stats?.isFile() ? [{ path, stats, isLive: path === this.#path }] : [];
+    });
+    return (await Promise.all(found)).flat();
+  }
+
+  async #identify(found: readonly Found[]): Promise<KnownFile[]> {
+    const marks = new Map<string, FileMark | undefined>();
+    const known: KnownFile[] = [];
+    for (const file of found) {
+      const key = `${file.path} ${file.stats.ino} ${file.stats.size} ${file.stats.ctimeMs}`;
+      const mark = !file.isLive && this.#marks.has(key) ? this.#marks.get(key) : await this.#markOf(file);
+      marks.set(key, mark);
+      if (mark !== undefined) known.push({ ...file, ...mark });
+    }
+    this.#marks = marks;
+    return known;
+  }
+
+  async #markOf({ path, stats }: Found): Promise<FileMark | undefined> {
+    // logrotate creates a file first, and sets its owner and mode later.
+    if (stats.size === 0) return undefined;
+    await using file = await LogFile.open(path);
+    return (await file?.identify(this.#maxLineBytes))?.mark;
+  }
+}
+
+/** The file that the server wrote after this one, if it has begun one. */
+export function fileAfter(files: readonly KnownFile[], mark: FileMark): KnownFile | undefined {
+  const index = files.findIndex(file => file.firstEntry === mark.firstEntry);
+  return index >= 0
+    ? files[index + 1]
+    : files.find(file => file.isLive || file.firstEntryMs > mark.firstEntryMs);
+}
+
+/** `audit.log.1`, `audit.log-20260131.gz`, `audit.1.log`, `audit-20260131.log`; not another device's `audit-2.log`. */
+function isRotatedName(candidate: string, path: string): boolean {
+  const { base, name, ext } = parse(path);
+  const plain = candidate.replace(/\.gz$/, '');
+  if (plain.startsWith(base))
+    return /^[._-](?:\d[\d._:TZ-]*|old|bak|rotated)$/.test(plain.slice(base.length));
+  const middle = plain.startsWith(name) && plain.endsWith(ext) ? plain.slice(name.length, -ext.length) : '';
+  return /^(?:\.\d+|[._-]\d{4}[\d._:TZ-]{4,})$/.test(middle);
+}
+
+function stateOf(found: readonly Found[]): string {
+  return found.map(({ path, stats }) => `${path} ${stats.ino} ${stats.size > 0}`).join('\n');
+}
+
+function inOrder(files: readonly KnownFile[]): KnownFile[] {
+  // A copy or a compressed file is unfinished as long as its original is there.
+  const rank = (file: KnownFile): number => (file.isLive ? 2 : file.path.endsWith('.gz') ? 0 : 1);
+  const bestLast = files.toSorted((a, b) => rank(a) - rank(b) || a.stats.size - b.stats.size);
+  return [...new Map(bestLast.map(file => [file.firstEntry, file])).values()].sort(
+    (a, b) =>
+      Number(a.isLive) - Number(b.isLive) ||
+      a.firstEntryMs - b.firstEntryMs ||
+      a.stats.mtimeMs - b.stats.mtimeMs,
+  );
+}
