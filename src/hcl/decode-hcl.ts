@@ -27,13 +27,14 @@ const escapes: Readonly<Record<string, string>> = {
 function unescaped(text: string): string {
   return text.replace(
     /\\(?:([abfnrtv])|([0-7]{3})|x([0-9a-fA-F]{2})|u([0-9a-fA-F]{4})|U([0-9a-fA-F]{8})|(.))/gs,
-    (_all, letter: string, octal: string, hex: string, short: string, long: string, other: string) => {
+    (all, letter: string, octal: string, hex: string, short: string, long: string, other: string) => {
       if (letter) return escapes[letter] ?? '';
-      if (octal) return String.fromCharCode(Number.parseInt(octal, 8));
-      const code = hex || short || long;
+      const code = octal || hex || short || long;
       if (!code) return other ?? '';
-      const point = Number.parseInt(code, 16);
-      return point <= 0x10ffff ? String.fromCodePoint(point) : '\ufffd';
+      const point = Number.parseInt(code, octal ? 8 : 16);
+      // Servers drop the connection here, so this message is not theirs.
+      if (point > (octal ? 0xff : 0x10ffff)) throw new HclError(`the escape ${all} is out of range`);
+      return String.fromCodePoint(point);
     },
   );
 }
@@ -82,6 +83,12 @@ export function tokenText(token: Token): string {
   if (token.text === '') return '';
   if (token.type === 'STRING') return unquote(token);
   return token.type === 'HEREDOC' ? heredocText(token.text) : token.text;
+}
+
+/** One of the keys of an item: `path "a" {}` has two. Empty if there are fewer. */
+export function keyOf({ keys }: HclItem, index: number): string {
+  const key = keys[index];
+  return key === undefined ? '' : tokenText(key);
 }
 
 const goTypes: Readonly<Record<HclValue['kind'] | 'item', string>> = {

@@ -1,14 +1,16 @@
 /** Parses HCL 1 and the paths of policies as the servers do. It must not know Node or the network. */
 export {
+  decodeInt,
   decodeParameters,
   decodeString,
   decodeStrings,
   type HclPlain,
   isObject,
+  keyOf,
   tokenText,
   valuesOf,
 } from './decode-hcl.ts';
 export { hclString } from './hcl-string.ts';
-export { HclError, type HclItem } from './hcl-tree.ts';
+export { HclError, type HclItem, type HclValue } from './hcl-tree.ts';
 export { parseHcl } from './parse-hcl.ts';
 export { isWeaker, matches, pathPattern, type Wildcards, wildcardsOf } from './path-pattern.ts';

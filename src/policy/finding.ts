@@ -5,6 +5,8 @@ import type { PolicyBlock } from './read-policy.ts';
 export interface PolicyFinding {
   /** Later versions may have more rules. */
   readonly rule:
+    | 'refused'
+    | 'hidden-list'
     | 'too-broad'
     | 'escalation'
     | 'unreachable'
@@ -14,6 +16,7 @@ export interface PolicyFinding {
     | (string & {});
   /** `error`: the block does not work as written. `warning`: it may be intended. */
   readonly severity: 'error' | 'warning';
+  /** Empty if the finding is about the whole text. */
   readonly path: string;
   /** From 1. It is 0 in a JSON policy. */
   readonly line: number;
@@ -27,7 +30,10 @@ export interface PolicyMount {
   readonly options?: Readonly<Record<string, unknown>> | null | undefined;
 }
 
+export type Product = 'openbao' | 'vault';
+
 export interface LintContext {
+  readonly product: Product | undefined;
   readonly grants: Grants;
   /** Paths end with `/`. Types of KV are `kv-v1` and `kv-v2`. */
   readonly mounts: readonly { readonly path: string; readonly type: string }[] | undefined;

@@ -5,6 +5,7 @@ import type { PolicyBlock } from './read-policy.ts';
 export interface Grant {
   readonly path: string;
   readonly pattern: Wildcards;
+  readonly blocks: readonly PolicyBlock[];
   /** Only `deny`, if any block has it. */
   readonly capabilities: ReadonlySet<string>;
 }
@@ -16,11 +17,13 @@ export class Grants {
   readonly patterns: readonly Grant[];
 
   constructor(blocks: readonly PolicyBlock[]) {
-    for (const { path, capabilities } of blocks) {
+    for (const block of blocks) {
+      const { path, capabilities } = block;
       const all = [...this.of(path), ...capabilities];
       this.#byPath.set(path, {
         path,
         pattern: wildcardsOf(path),
+        blocks: [...this.blocksOf(path), block],
         capabilities: new Set(all.includes('deny') ? ['deny'] : all),
       });
     }
@@ -32,6 +35,10 @@ export class Grants {
   /** The capabilities of the blocks with exactly this path. */
   of(path: string): ReadonlySet<string> {
     return this.#byPath.get(path)?.capabilities ?? new Set();
+  }
+
+  blocksOf(path: string): readonly PolicyBlock[] {
+    return this.#byPath.get(path)?.blocks ?? [];
   }
 
   /** The grant that applies to a request. */

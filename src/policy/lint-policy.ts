@@ -2,8 +2,10 @@ import { InvalidInputError } from '../core/errors.ts';
 import type { LintContext, LintRule, PolicyFinding, PolicyMount } from './finding.ts';
 import { Grants } from './grants.ts';
 import { readPolicy } from './read-policy.ts';
+import { findRefusals } from './refusals/find-refusals.ts';
 import { denyOverridden } from './rules/deny-overridden.ts';
 import { escalation } from './rules/escalation.ts';
+import { hiddenList } from './rules/hidden-list.ts';
 import { kvPrefix } from './rules/kv-prefix.ts';
 import { missingSudo } from './rules/missing-sudo.ts';
 import { tooBroad } from './rules/too-broad.ts';
@@ -15,13 +17,23 @@ export interface LintOptions {
    * Without it, KV prefixes and misspelt mounts are not checked.
    */
   readonly mounts?: Readonly<Record<string, PolicyMount | string>> | undefined;
+  /** Where the policy will be written. Without it, what fails on only one product is a warning. */
+  readonly product?: 'openbao' | 'vault' | undefined;
 }
 
-const rules: readonly LintRule[] = [unreachable, kvPrefix, missingSudo, denyOverridden, escalation, tooBroad];
+const rules: readonly LintRule[] = [
+  unreachable,
+  kvPrefix,
+  missingSudo,
+  denyOverridden,
+  hiddenList,
+  escalation,
+  tooBroad,
+];
 
 /**
- * Returns the blocks of a policy that allow too much, or do not allow or deny what they seem to, in the order of the
- * text. Servers accept all of them without a warning. Sends nothing.
+ * Returns what a server would refuse in a policy, and the blocks that allow too much or do not allow or deny what they
+ * seem to, in the order of the text. Sends nothing.
  *
  * @throws {@link InvalidInputError} if the policy cannot be parsed.
  *
@@ -33,12 +45,17 @@ const rules: readonly LintRule[] = [unreachable, kvPrefix, missingSudo, denyOver
  */
 export function lintPolicy(text: string, options: LintOptions = {}): readonly PolicyFinding[] {
   const blocks = readPolicy(text);
-  const context: LintContext = { grants: new Grants(blocks), mounts: readMounts(options.mounts) };
-  return blocks.flatMap(block =>
+  const { product } = options;
+  if (product !== undefined && product !== 'openbao' && product !== 'vault')
+    throw new InvalidInputError('product', 'must be "openbao" or "vault"');
+  const context: LintContext = { product, grants: new Grants(blocks), mounts: readMounts(options.mounts) };
+  const findings = blocks.flatMap(block =>
     rules
       .flatMap(rule => rule(block, context) ?? [])
       .map(problem => ({ ...problem, path: block.path, line: block.line })),
   );
+  const refusals = findRefusals(text.replace(/^\uFEFF/, ''), blocks, product);
+  return [...refusals, ...findings].sort((one, other) => one.line - other.line);
 }
 
 function readMounts(mounts: LintOptions['mounts']): LintContext['mounts'] {
@@ -49,7 +66,9 @@ function readMounts(mounts: LintOptions['mounts']): LintContext['mounts'] {
   return Object.entries(mounts).map(([path, given]) => {
     const mount: PolicyMount = typeof given === 'string' ? { type: given } : given;
     if (typeof mount?.type !== 'string') throw new InvalidInputError('mounts', must);
-    const type = mount.type === 'kv' ? `kv-v${mount.options?.['version'] || 1}` : mount.type;
+    const type = ['kv', 'generic'].includes(mount.type)
+      ? `kv-v${mount.options?.['version'] || 1}`
+      : mount.type;
     return { path: `${path.replace(/^\/|\/$/g, '')}/`, type };
   });
 }

@@ -1,71 +1,148 @@
+import { wildcardsOf } from '../hcl/index.ts';
 import type { Grants } from './grants.ts';
-import { anyName, covers } from './patterns.ts';
+import { anyName, overlap } from './patterns.ts';
 import type { PolicyBlock } from './read-policy.ts';
 
 interface Power {
+  /** With `+`, one name is enough. With `anyName`, a block has to allow them all. */
   readonly paths: readonly string[];
-  readonly needs: readonly string[];
+  /** One of these capabilities is enough. */
+  readonly by: readonly string[];
+  readonly needsSudo?: true;
   readonly what: string;
-  /** The parameter that carries the rights. `allowed_parameters` can limit it. */
-  readonly parameter?: string;
+  /** The parameters that carry the rights. A policy that limits all of them does not grant the power. */
+  readonly parameters?: readonly string[];
 }
+
+/** Stands for the path of any auth method but `token`, which may have several segments. */
+const authMount = 'auth/{mount}';
+/** After its first segment, the path of an auth method ends at one of these. */
+const endpoint = /^(?:roles?|users|groups|certs|crls|map|config|login|tidy)$/;
+
+const write = ['create', 'update'];
 
 const rewrite = (...names: readonly string[]): Power => ({
   paths: names.flatMap(name => [`sys/policies/acl/${name}`, `sys/policy/${name}`]),
-  needs: ['update'],
+  by: ['update', 'patch'],
   what: 'rewrite its own policies',
-  parameter: 'policy',
+  parameters: ['policy', 'rules'],
 });
+
+const identities = (kind: string, name: string): string[] =>
+  ['', `/id/${name}`, `/name/${name}`].map(rest => `identity/${kind}${rest}`);
+
+const ofAuthMethods = (...paths: readonly string[]): string[] => paths.map(path => `${authMount}/${path}`);
 
 /** The rights that lead to all others. `lintPolicy` and `auditCluster` both go by this list. */
 const powers: readonly Power[] = [
   rewrite('default', anyName),
-  { ...rewrite(anyName), needs: ['create'], what: 'create any policy' },
+  { ...rewrite(anyName), by: ['create'], what: 'create any policy' },
   {
-    paths: ['auth/token/create', 'auth/token/create-orphan'],
-    needs: ['update', 'sudo'],
+    paths: ['auth/token/create', 'auth/token/create-orphan', 'auth/token/create/+'],
+    by: ['update'],
+    needsSudo: true,
     what: 'create tokens with any policy but root',
-    parameter: 'policies',
+    parameters: ['policies'],
   },
   {
-    paths: [`auth/token/roles/${anyName}`],
-    needs: ['update'],
+    paths: ['auth/token/roles/+'],
+    by: write,
     what: 'add any policy to a token role',
-    parameter: 'allowed_policies',
+    // A role that only disallows policies hands out all others.
+    parameters: ['allowed', 'disallowed'].flatMap(list => [`${list}_policies`, `${list}_policies_glob`]),
   },
   {
-    paths: ['identity/entity', 'identity/group'].flatMap(kind => [
-      kind,
-      `${kind}/id/${anyName}`,
-      `${kind}/name/${anyName}`,
-    ]),
-    needs: ['update'],
+    paths: [...identities('entity', '+'), ...identities('group', '+')],
+    by: ['update'],
     what: 'add any policy to an entity or a group',
-    parameter: 'policies',
+    parameters: ['policies'],
   },
-  ...['create', 'update'].flatMap(write => [
-    { paths: [`sys/auth/${anyName}`], needs: [write], what: 'write to the auth methods' },
-    { paths: [`sys/raw/${anyName}`], needs: [write], what: 'write to the raw storage' },
-  ]),
-  { paths: [`sys/${anyName}`], needs: ['sudo'], what: 'use sudo on all of sys/' },
+  {
+    paths: identities('group', anyName),
+    by: ['update'],
+    what: 'join any group',
+    parameters: ['member_entity_ids', 'member_group_ids'],
+  },
+  {
+    paths: ['entity-alias', 'group-alias'].flatMap(kind => [`identity/${kind}`, `identity/${kind}/id/+`]),
+    by: ['update'],
+    what: 'attach a login to any entity or group',
+    parameters: ['canonical_id', 'entity_id'],
+  },
+  {
+    paths: ofAuthMethods('role/+', 'role/+/policies', 'users/+', 'users/+/policies', 'groups/+', 'certs/+'),
+    by: write,
+    what: 'add any policy to a role or a user',
+    parameters: ['token_policies', 'policies'],
+  },
+  {
+    paths: ofAuthMethods('map/teams/+', 'map/users/+'),
+    by: write,
+    what: 'add any policy to a team or a user',
+    parameters: ['value'],
+  },
+  {
+    paths: ofAuthMethods(`users/${anyName}`, `users/${anyName}/password`),
+    by: ['update'],
+    what: "set any user's password",
+    parameters: ['password', 'password_hash'],
+  },
+  { paths: ofAuthMethods('config'), by: write, what: 'change whom an auth method trusts' },
+  { paths: [`sys/auth/${anyName}`], by: write, what: 'write to the auth methods' },
+  { paths: [`sys/raw/${anyName}`], by: write, what: 'write to the raw storage' },
+  { paths: [`sys/${anyName}`], by: ['sudo'], what: 'use sudo on all of sys/' },
 ];
 
 /**
  * Returns what a block lets a token do that only administrators should, such as `rewrite its own policies`.
  *
+ * @param grants - Of the block's policy, or of all policies of a token.
  * @param policy - The name of the block's policy, if it is known.
  */
 export function powerOf(block: PolicyBlock, grants: Grants, policy?: string): string | undefined {
+  const held = grants.of(block.path);
   return [...powers, ...(policy === undefined ? [] : [rewrite(policy)])].find(
-    ({ paths, needs, parameter }) =>
-      needs.some(name => block.capabilities.includes(name)) &&
-      needs.every(name => grants.of(block.path).has(name)) &&
-      (parameter === undefined || !limits(block, parameter)) &&
-      paths.some(path => covers(block.path, path) && grants.at(path)?.path === block.path),
+    ({ paths, by, needsSudo, parameters }) =>
+      block.capabilities.some(name => by.includes(name) || (needsSudo && name === 'sudo')) &&
+      by.some(name => held.has(name)) &&
+      (!needsSudo || held.has('sudo')) &&
+      !parameters?.every(name => limits(grants.blocksOf(block.path), name)) &&
+      paths.flatMap(path => requestsTo(path, block.path)).some(path => grants.at(path)?.path === block.path),
   )?.what;
 }
 
-/** An empty list of values allows any value. */
-function limits({ allowedParameters: allowed }: PolicyBlock, parameter: string): boolean {
-  return allowed !== undefined && (allowed[parameter] ?? allowed['*'])?.length !== 0;
+/** Paths of requests that match the path of a power and that of a block. */
+function requestsTo(power: string, block: string): string[] {
+  const patterns = power.startsWith(authMount)
+    ? mountsOf(block).map(mount => mount + power.slice(authMount.length))
+    : [power];
+  return patterns.flatMap(pattern => overlap(wildcardsOf(block), wildcardsOf(pattern)) ?? []);
+}
+
+/** The patterns of the auth methods that a block can mean: `auth/+`, `auth/+/+`, and so on. */
+function mountsOf(block: string): string[] {
+  if (block.startsWith('auth/token/')) return [];
+  const further = wildcardsOf(block).segments.slice(2);
+  const end = further.findIndex(segment => segment === '' || endpoint.test(segment));
+  const length = 1 + (end === -1 ? further.length : end);
+  return Array.from({ length }, (_, more) => `auth/+${'/+'.repeat(more)}`);
+}
+
+/** Whether the blocks of one path, which servers merge, keep a parameter from having any value. */
+function limits(blocks: readonly PolicyBlock[], parameter: string): boolean {
+  const denied = blocks.map(block => block.deniedParameters).filter(rules => rules !== undefined);
+  if (denied.some(rules => '*' in rules)) return true;
+  const deniedValues = denied.map(rules => rules[parameter]).filter(values => values !== undefined);
+  if (deniedValues.length > 0 && deniedValues.every(values => values.length === 0)) return true;
+  const allowed = blocks.map(block => block.allowedParameters).filter(rules => rules !== undefined);
+  const opens = (rules: (typeof allowed)[number]): boolean => {
+    const values = rules[parameter];
+    return values === undefined ? '*' in rules : values.length === 0 || values.some(isGlob);
+  };
+  return allowed.length > 0 && !allowed.some(opens);
+}
+
+/** A glob is no limit: `team-*` also matches the string `team-a,admin`, which servers read as two policies. */
+function isGlob(value: unknown): boolean {
+  return typeof value === 'string' && /^\*|\*$/.test(value);
 }

@@ -7,12 +7,13 @@ import {
   type HclItem,
   type HclPlain,
   isObject,
+  keyOf,
   parseHcl,
   pathPattern,
-  tokenText,
   valuesOf,
 } from '../hcl/index.ts';
 import { blockKeys, capabilityNames, oldStyle } from '../hcl/policy-words.ts';
+import { lastValue, parameters } from './refusals/values.ts';
 
 /** One `path` block of a policy. */
 export interface PolicyBlock {
@@ -22,8 +23,14 @@ export interface PolicyBlock {
   readonly capabilities: readonly string[];
   /** From 1. It is 0 in a JSON policy. */
   readonly line: number;
-  readonly allowedParameters?: Readonly<Record<string, readonly unknown[]>>;
+  /** Everything between its braces. */
+  readonly items: readonly HclItem[];
+  readonly allowedParameters?: ParameterRules | undefined;
+  readonly deniedParameters?: ParameterRules | undefined;
 }
+
+/** Values by the name of a parameter, in lower case. An empty list stands for any value. */
+type ParameterRules = Readonly<Record<string, readonly unknown[]>>;
 
 /**
  * Returns the `path` blocks of a policy in HCL or JSON.
@@ -60,15 +67,23 @@ function readBlock(item: HclItem): PolicyBlock {
     capabilities.push(...(oldStyle[old] ?? []));
   }
   for (const name of capabilities) checkWord(item, 'capability', name, Object.values(capabilityNames).flat());
-  const allowed = new Map<string, HclPlain[]>();
-  for (const value of valuesOf(items, 'allowed_parameters'))
-    decodeParameters('allowed_parameters', value, allowed);
   return {
     path: pattern.text,
     capabilities,
     line: lineOf(item),
-    ...(allowed.size > 0 && { allowedParameters: Object.fromEntries(allowed) }),
+    items,
+    allowedParameters: readParameters(items, 'allowed_parameters'),
+    deniedParameters: lastValue(items, 'denied_parameters', parameters)
+      ? readParameters(items, 'denied_parameters')
+      : undefined,
   };
+}
+
+function readParameters(items: readonly HclItem[], key: string): ParameterRules | undefined {
+  const rules = new Map<string, HclPlain[]>();
+  for (const value of valuesOf(items, key)) decodeParameters(key, value, rules);
+  if (rules.size === 0) return undefined;
+  return Object.fromEntries([...rules].map(([name, values]) => [name.toLowerCase(), values]));
 }
 
 function checkKeys(items: readonly HclItem[], known: readonly string[]): void {
@@ -81,11 +96,6 @@ function checkWord(item: HclItem, kind: string, word: string, known: readonly st
     item,
     `unknown ${kind} ${JSON.stringify(word)}; use one of ${[...new Set(known)].join(', ')}`,
   );
-}
-
-function keyOf({ keys }: HclItem, index: number): string {
-  const key = keys[index];
-  return key === undefined ? '' : tokenText(key);
 }
 
 function lineOf({ keys }: HclItem): number {

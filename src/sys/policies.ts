@@ -5,6 +5,13 @@ import type { CallOptions, Requester } from '../routes.ts';
 import { readHealth } from './health.ts';
 import type { Policy, PolicyRequest } from './routes.ts';
 
+/** Editors on Windows begin a file with a byte order mark, which servers refuse. */
+function withoutBom(request: PolicyRequest): PolicyRequest {
+  return /^\uFEFF/.test(request.policy)
+    ? { ...request, policy: request.policy.replace(/^\uFEFF/, '') }
+    : request;
+}
+
 /** `vault.sys.policies`: ACL policies. Names are case-insensitive and stored in lower case. */
 export class PoliciesApi {
   readonly #requester: Requester;
@@ -61,7 +68,7 @@ export class PoliciesApi {
    * @throws {@link InvalidRequestError} with the message of the parser, or with the code `CHECK_AND_SET_FAILED`.
    */
   async write(name: string, request: PolicyRequest | string, options?: CallOptions): Promise<void> {
-    const body = typeof request === 'string' ? { policy: request } : request;
+    const body = withoutBom(typeof request === 'string' ? { policy: request } : request);
     await this.#expectObeyed(body, options);
     const repeat = body.cas === undefined ? 'safe' : 'unsent';
     await this.#requester.request('POST /sys/policies/acl/{+name}', {

@@ -3,7 +3,9 @@ import type { VaultClient } from '../../src/client.ts';
 import { lintPolicy } from '../../src/policy/index.ts';
 import { clientWith, isAllowed, policyOf } from '../policy/policy-helpers.ts';
 import { sharedNode, unique } from './shared.ts';
+import { target } from './target.ts';
 
+const product = target().line.startsWith('vault') ? 'vault' : 'openbao';
 const kv = unique('kv');
 const old = unique('kv1');
 let root: VaultClient;
@@ -21,7 +23,7 @@ const mounted = (text: string): string => text.replaceAll('KV', kv).replaceAll('
 /** What the lint says about a policy, and whether the server allows a request with it. */
 async function verdicts(blocks: string, route: string, body?: object): Promise<[string[], boolean]> {
   const policy = policyOf(mounted(blocks));
-  const findings = lintPolicy(policy, { mounts: await root.sys.mounts.list() });
+  const findings = lintPolicy(policy, { product, mounts: await root.sys.mounts.list() });
   return [
     findings.map(({ rule }) => rule),
     await isAllowed(await clientWith(root, policy), mounted(route), body),
@@ -33,6 +35,9 @@ const read = 'GET /KV/data/app/db';
 describe('the lint reports a policy that denies what it seems to allow', () => {
   it.each([
     ['unreachable', 'KV/data/*/db read', 'KV/data/+/db read', read],
+    ['unreachable', `KV/data/\${env}/db read`, 'KV/data/app/db read', read],
+    ['unreachable', 'KV/data/{{env}}/db read', 'KV/data/app/db read', read],
+    ['unreachable', 'KV/data/app/db%20 read', 'KV/data/app/db read', read],
     ['unreachable', 'KV/data/a+/db read', 'KV/data/+/db read', read],
     ['unreachable', '/v1/KV/data/app/db read', '/KV/data/app/db read', read],
     ['unreachable', 'KV/data/app/ read', 'KV/data/app/* read', read],
@@ -74,6 +79,32 @@ describe('the lint reports a policy that denies what it seems to allow', () => {
     expect(await verdicts(wrong, route)).toEqual([[rule], false]);
     expect(await verdicts(right, route)).toEqual([[], true]);
   });
+});
+
+it.each([
+  ['KV/metadata/* list; * deny', 'KV/metadata', 'KV/metadata'],
+  ['OLD/* list; * deny', 'OLD', 'OLD'],
+  ['OLD/+/* list; * deny', 'OLD/+', 'OLD/app'],
+  ['OLD/app/db/* list; OLD/app/* read', 'OLD/app/db', 'OLD/app/db'],
+])('the lint knows that %s hides a list on Vault only', async (blocks, fix, folder) => {
+  expect(await verdicts(blocks, `LIST /${folder}`)).toEqual(
+    product === 'vault' ? [['hidden-list'], false] : [[], true],
+  );
+  expect(await verdicts(`${blocks}; ${fix} list`, `LIST /${folder}`)).toEqual([[], true]);
+});
+
+it.each([
+  ['', false],
+  ['\uFEFF# saved on Windows\r\n', true],
+  ['path "a" { policy = "read", denied_parameters = ["b"] }', false],
+  ['path "a" { policy = "read", max_wrapping_ttl = "1 hour" }', false],
+  ['path "a" { policy = "read", policy = "read" }', product === 'openbao'],
+  [policyOf('a scan'), product === 'openbao'],
+  [policyOf('a subscribe'), product === 'vault'],
+])('the lint passes %j only if it can be written', async (text, stored) => {
+  const [written] = await Promise.allSettled([root.sys.policies.write(unique('text'), text)]);
+  expect(written.status).toBe(stored ? 'fulfilled' : 'rejected');
+  expect(lintPolicy(text, { product })).toMatchObject(stored ? [] : [{ rule: 'refused', severity: 'error' }]);
 });
 
 describe('the lint reports a policy that allows more than it seems to', () => {
@@ -123,6 +154,32 @@ describe('the lint reports a policy that hands out rights', () => {
     const client = await clientWith(root, policy);
     const [made] = await Promise.allSettled([client.auth.token.create({ policies: ['admin'], ttl: '1m' })]);
     expect(made.status).toBe(handsOut ? 'fulfilled' : 'rejected');
+  });
+});
+
+describe('the lint reports a policy with which a login gets the policy "admin"', () => {
+  const mount = `${unique('team')}/ci`;
+  beforeAll(() => root.sys.auth.enable(mount, { type: 'approle' }));
+
+  it.each([
+    ['', true],
+    ['allowed_parameters = { token_policies = ["team-a"] }', false],
+    ['allowed_parameters = { Token_Policies = [] }', true],
+    ['allowed_parameters = { token_policies = ["team-*"] }', true],
+    ['allowed_parameters = { token_policies = ["team-a"], "*" = [] }', true],
+    ['denied_parameters = { token_policies = [] }', true],
+    ['denied_parameters = { token_policies = [], policies = [] }', false],
+  ])('"create" on one role with %j: %s', async (limit, handsOut) => {
+    const path = `auth/${mount}/role/${unique('role')}`;
+    const policy = `path "${path}" { capabilities = ["create"]\n${limit} }`;
+    expect(lintPolicy(policy).map(({ rule }) => rule)).toEqual(handsOut ? ['escalation'] : []);
+    const client = await clientWith(root, policy);
+    for (const name of ['token_policies', 'policies'])
+      await isAllowed(client, `POST /${path}`, { [name]: 'team-a,admin' });
+    const role = await root.send({ route: `GET /${path}`, accept: status => status === 404 });
+    expect(role).toMatchObject(
+      handsOut ? { body: { data: { token_policies: expect.arrayContaining(['admin']) } } } : { status: 404 },
+    );
   });
 });
 

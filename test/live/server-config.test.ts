@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { describeOnServers, showLogsIfThisTestFails } from '../servers/vitest/index.ts';
 import { startHardenedCluster } from './hardened-cluster.ts';
 
-const awkward = `a"b\\c \${ "}\\n $\${x} %{y} # /* é\u2028\ue123\ufffd🔑 \${`;
+const awkward = `a"b\\c \${ "}\\n $\${x} %{y} %{ # /* é\u2028\ue123\ufffd🔑 \${`;
 
 describeOnServers('a rendered configuration', flavor => {
   it('makes a hardened cluster of three, whose servers read every setting as it was given', async () => {

@@ -33,8 +33,27 @@ it.each([
   'sys/leases/lookup update; sys/leases/* update',
   'sys/audit read; sys/audit sudo',
   'sys/policies/acl/team-* update',
+  'auth/+/role/+/secret-id* update; auth/team/ci/role/shop/role-id update; auth/approle/login* update',
+  'auth/token/create/* update; auth/userpass/users/{{identity.entity.name}}/password update',
+  'auth/+/role/* read list',
 ])('finds nothing in %s', blocks => {
   expect(lintPolicy(policyOf(blocks), { mounts })).toEqual([]);
+});
+
+it.each([
+  'auth/approle/role/shop update',
+  'auth/approle/role/shop/* update',
+  'auth/team/eu/ci/role/team-* create',
+  'auth/team/ci/* update',
+  'auth/+/users/{{identity.entity.name}} update',
+  'auth/ldap/groups/+ update',
+  'auth/cert/certs/web update',
+  'auth/github/map/teams/* update',
+  'auth/token/roles/ci create',
+  'identity/entity/id/{{identity.entity.id}} update',
+  'sys/policies/acl/default patch',
+])('calls %s an escalation', blocks => {
+  expect(lintPolicy(policyOf(blocks))).toMatchObject([{ rule: 'escalation' }]);
 });
 
 it.each([
@@ -46,6 +65,7 @@ it.each([
   ['path "a" { policy = "constructor" }', 'unknown policy'],
   ['path "a/+*" {}', '"+*" is not allowed'],
   ['path "a/{{identity.entity.id}" {}', 'braces'],
+  ['path "\\400" {}', 'out of range'],
   ['path = "a"', 'write path'],
   ['path "a" {', 'policy: At '],
   [undefined as never, 'must be a string'],
@@ -55,6 +75,26 @@ it.each([
 
 it.each([[Promise.resolve({})], [['secret']], [{ secret: 2 }], [null]])('refuses the mounts %o', wrong => {
   expect(() => lintPolicy('', { mounts: wrong as never })).toThrow('mounts: must be');
+});
+
+it.each([
+  ['a scan', undefined, ['warning']],
+  ['a scan', 'vault', ['error']],
+  ['a scan', 'openbao', []],
+  ['a scan; b subscribe', undefined, ['error', 'error']],
+  ['a/* list; * deny', undefined, ['warning']],
+  ['a/* list; * deny', 'vault', ['error']],
+] as const)('judges %s for the product %s', (blocks, product, severities) => {
+  expect(lintPolicy(policyOf(blocks), { product }).map(({ severity }) => severity)).toEqual(severities);
+});
+
+it('says who refuses a policy, where, and what to write', () => {
+  const text = '\npath "a" {\n policy = "read"\n policy = "read"\n denied_parameters = ["b"]\n}';
+  expect(lintPolicy(text).map(({ line, message }) => `${line} ${message}`)).toEqual([
+    '2 refused by every server: "denied_parameters" must be an object of lists, such as { name = [] }',
+    expect.stringMatching(/^4 refused by Vault: The argument "policy"/),
+  ]);
+  expect(() => lintPolicy(text, { product: 'bao' as never })).toThrow('product: must be');
 });
 
 it('throws no other error for a damaged policy', () => {

@@ -1,10 +1,10 @@
 import type { VaultClient } from '../../src/client.ts';
 import { unique } from '../contract/shared.ts';
 
-/** The HCL for a short form such as `a/* read list; a/b deny`, a block on each line. */
+/** The HCL for a short form such as `a/* read list; a/b deny`, a block on each line. `%20` is a space. */
 export function policyOf(blocks: string): string {
   const lines = blocks.split('; ').map(block => {
-    const [path, ...capabilities] = block.split(' ');
+    const [path, ...capabilities] = block.split(' ').map(decodeURIComponent);
     return `path "${path}" { capabilities = ${JSON.stringify(capabilities)} }`;
   });
   return lines.join('\n');

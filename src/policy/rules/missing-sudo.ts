@@ -4,7 +4,7 @@ import { covers, exampleOf } from '../patterns.ts';
 import type { PolicyBlock } from '../read-policy.ts';
 
 /** Paths that need `sudo` on every server that has them. A live test compares them with the servers. */
-const sudoPaths: readonly string[] = [
+export const sudoPaths: readonly string[] = [
   'auth/token/accessors',
   'auth/token/accessors/',
   'auth/token/revoke-orphan',
@@ -41,7 +41,7 @@ const sudoPaths: readonly string[] = [
   'sys/storage/raft/snapshot-auto/config/*',
 ];
 
-const ofPki = ['root', 'root/sign-self-issued'];
+export const ofPki: readonly string[] = ['root', 'root/sign-self-issued'];
 
 /** A block for a root-protected path, without `sudo`. A broader block may leave such paths out on purpose. */
 export function missingSudo(

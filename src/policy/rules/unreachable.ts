@@ -19,6 +19,19 @@ export function unreachable(
   const isMounted = [...builtIn, ...(mounts ?? []).map(mount => mount.path)].some(
     folder => folder === `${path}/` || mayReach(path, `${folder}*`),
   );
+  const placeholder = /[$%]\{(?!\{)[^}]*\}/.exec(path)?.[0];
+  if (placeholder !== undefined)
+    return found(
+      'error',
+      `servers do not fill in ${JSON.stringify(placeholder)}; replace it before you write the policy`,
+    );
+  if (/\{\{(?!\s*(?:identity|time)\.)/.test(path))
+    return found(
+      'error',
+      'servers skip a block whose template they do not know; fill it in, or write {{identity.…}}',
+    );
+  if (path !== path.trim())
+    return found('error', 'the white space at the start or end is part of the path; remove it');
   if (path.slice(0, -1).includes('*'))
     return found('error', '"*" is a wildcard only at the end of a path; write "+" for one segment');
   if (path.startsWith('v1/') && !isMounted)

@@ -1,0 +1,24 @@
+import type { LintContext, Problem } from '../finding.ts';
+import { exampleOf } from '../patterns.ts';
+import type { PolicyBlock } from '../read-policy.ts';
+
+/**
+ * A `list` on `folder/*` that does not list the folder itself. Vault first looks for a block that matches the folder
+ * without its slash, such as a closing `deny` on `*`. OpenBao tries the slash first.
+ */
+export function hiddenList(
+  { path, capabilities }: PolicyBlock,
+  { grants, product }: LintContext,
+): Problem | undefined {
+  const folder = /^(.+)\/\*?$/.exec(path)?.[1];
+  if (product === 'openbao' || folder === undefined || !capabilities.includes('list')) return undefined;
+  const example = exampleOf(folder);
+  const winner = grants.at(example);
+  const isSpeltOut = [`${example}/`, folder].some(each => grants.blocksOf(each).length > 0);
+  if (isSpeltOut || winner === undefined || winner.capabilities.has('list')) return undefined;
+  return {
+    rule: 'hidden-list',
+    severity: product === 'vault' ? 'error' : 'warning',
+    message: `on Vault, ${JSON.stringify(winner.path)} takes away the list of ${JSON.stringify(`${folder}/`)} itself; grant "list" on ${JSON.stringify(folder)} too`,
+  };
+}
