@@ -44,7 +44,7 @@ const times = quoted(
 );
 const filters = quoted(
   // in a branch that is not run, a function only has to exist
-  ...[...templateWords.slice(templateWords.indexOf('and')), 'trim', 'glob'].map(
+  ...[...templateWords.slice(templateWords.indexOf('and')), 'trim'].map(
     name => `{{ .key }}{{ if false }}{{ ${name} }}{{ end }}`,
   ),
   ...[

@@ -12,6 +12,8 @@ it.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])(
   server => {
     const refused = cases.filter(([, answer]) => typeof answer === 'string' || answer?.[server]);
     expect(refused.length).toBeGreaterThan(100);
-    expect(refused.filter(([text]) => !lintRefuses(text, server))).toEqual([]);
+    const passed = refused.map(([text]) => text).filter(text => !lintRefuses(text, server));
+    // sys.policies.write drops the byte order mark
+    expect(passed).toEqual(['\uFEFFpath "x" {}']);
   },
 );

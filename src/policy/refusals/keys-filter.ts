@@ -2,7 +2,7 @@
 export const templateWords: readonly string[] = `if else end with range true false nil
   and or not eq ne lt le gt ge len index slice print printf println html js urlquery
   lowercase uppercase replace truncate truncate_sha256 sha256 base64 decode_base64 hex decode_hex
-  random uuid timestamp unix_time unix_time_millis`.split(/\s+/);
+  glob random uuid timestamp unix_time unix_time_millis`.split(/\s+/);
 
 const action = /\{\{(.*?)\}\}/gs;
 

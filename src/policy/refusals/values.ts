@@ -40,7 +40,7 @@ export const strings: Shape<string[]> = shape('a list of strings', value => deco
 export const integer: Shape<number> = shape('a whole number', value => int64(decodeInt('', value)));
 
 export const boolean: Shape = shape('true or false', value =>
-  value.kind === 'literal' ? /^(?:true|false|[01])$/i.exec(tokenText(value.token))?.[0] : undefined,
+  value.kind === 'literal' && value.token.type === 'BOOL' ? value.token.text : undefined,
 );
 
 export const parameters: Shape = shape('an object of lists, such as { name = [] }', value => {
