@@ -41,6 +41,7 @@ const groups: Readonly<Record<string, readonly string[]>> = {
     'backup',
     'recovery',
     'keys',
+    'key-stores',
     'snapshots',
     'shamir',
   ],
