@@ -21,6 +21,7 @@ const entries: Readonly<Record<string, readonly string[]>> = {
   'src/api/index.ts': client,
   'src/engines/index.ts': client,
   'src/policy/index.ts': client,
+  'src/audit/index.ts': client,
   'src/lifecycle/index.ts': [...client, ...shamir],
   'src/secrets/index.ts': client,
   'src/shamir/index.ts': core,

@@ -55,6 +55,7 @@ const programs: readonly Program[] = [
   { program: '.', entry: 'index', condition: 'default' },
   { program: '.', entry: 'index', condition: 'node' },
   { program: './api', entry: 'api/index', condition: 'default' },
+  { program: './audit', entry: 'audit/index', condition: 'default' },
   { program: './lifecycle', entry: 'lifecycle/index', condition: 'default' },
   { program: './secrets', entry: 'secrets/index', condition: 'default' },
   { program: './auth/methods', entry: 'session/methods/index', condition: 'default' },

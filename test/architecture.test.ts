@@ -27,7 +27,8 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
   session: ['core', 'http', 'renewal', 'auth', '#platform'],
   secrets: ['core', 'http', 'renewal', '#platform'],
   engines: ['core', 'http', 'renewal', 'sys', 'session', 'secrets'],
-  policy: ['core', 'hcl', 'http'],
+  audit: ['core', 'raft/archive', 'hcl', 'http'],
+  policy: ['core', 'audit', 'hcl', 'http'],
   cluster: ['core', 'http', 'sys'],
   seal: ['core', 'shamir', 'raft/archive', 'cluster', 'http', 'sys', 'raft', 'auth', 'session', 'secrets'],
   lifecycle: [
@@ -50,7 +51,7 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
   'client.ts': ['client-options.ts', 'api', 'core', 'http', 'sys', 'raft', 'auth', 'secrets'],
   'is-vault-error.ts': ['core'],
   'index.ts': ['client.ts', 'is-vault-error.ts', 'core', 'http', 'sys', 'raft', 'auth', 'session', 'secrets'],
-  node: ['core', 'http', 'auth', 'session', 'seal', 'lifecycle', 'node:'],
+  node: ['core', 'audit', 'http', 'auth', 'session', 'seal', 'lifecycle', 'node:'],
   testing: ['core', 'hcl', 'shamir', 'raft/archive', 'node:'],
 };
 
@@ -66,7 +67,8 @@ const typeArrows: Readonly<Record<string, readonly string[]>> = {
   policy: ['routes.ts', 'sys'],
   cluster: ['routes.ts', 'client.ts'],
   seal: ['routes.ts', 'client.ts'],
-  lifecycle: ['routes.ts', 'client.ts'],
+  audit: ['client.ts'],
+  lifecycle: ['audit', 'routes.ts', 'client.ts'],
   'is-vault-error.ts': ['http', 'shamir', 'raft/archive', 'cluster', 'seal', 'lifecycle'],
   'index.ts': ['routes.ts', 'api'],
   node: ['client.ts', 'engines'],
@@ -77,6 +79,7 @@ const typeArrows: Readonly<Record<string, readonly string[]>> = {
 /** What must not be in the program that a subpath becomes, bundled for no platform in particular. */
 const forbiddenWords: Readonly<Record<string, readonly RegExp[]>> = {
   'src/index.ts': [/["'`]node:/, /\brequire\(/, /\bprocess\./, /\bBuffer\b/],
+  'src/audit/index.ts': [/node:/, /\bprocess\b/, /\bBuffer\b/],
   'src/shamir/index.ts': [/node:/, /\bfetch\b/, /\bhttps?:/, /\bMath\.random\b/, /\bprocess\b/, /\bBuffer\b/],
   'src/raft/archive/index.ts': [/node:/, /\bfetch\b/, /\bhttps?:/, /\bprocess\b/, /\bBuffer\b/],
 };

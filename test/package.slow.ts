@@ -38,6 +38,7 @@ import { fileSink, fromEnv } from '@org/vault-lifecycle/node';
 import { createFakeCluster, createFakeVault } from '@org/vault-lifecycle/testing';
 import { mswHandlers } from '@org/vault-lifecycle/testing/msw';
 export * as engines from '@org/vault-lifecycle/engines';
+export * as audit from '@org/vault-lifecycle/audit';
 export * as policy from '@org/vault-lifecycle/policy';
 
 const vault = new VaultClient({ address: 'http://127.0.0.1:1' });

@@ -1,5 +1,6 @@
 /** What needs Node: connections, the environment, files. The only room that imports `node:*`. */
 
+export { type FollowAuditLogOptions, followAuditLog } from './audit/follow-audit-log.ts';
 export {
   type CertificateFiles,
   type CertificateFilesOptions,

@@ -107,6 +107,7 @@ function plainSamples(): Samples {
     secret_shares: 3,
     secret_threshold: 2,
     entries: [],
+    'tokenEntries.entries': [{ time: '', type: 'request', request: { operation: 'read', path: 'a' } }],
     csr: '-----BEGIN CERTIFICATE REQUEST-----\nYQ==\n-----END CERTIFICATE REQUEST-----',
     serialNumber: '39:dd',
     serial_number: '39:dd',
