@@ -5,14 +5,14 @@ import type { Storage } from '../storage/storage.ts';
 import type { Facts } from '../wire/flavor.ts';
 
 const recoveryConfig = 'core/recovery-config';
-/** Term 1, format 2. */
-const keyringHead = Buffer.from([0, 0, 0, 1, 2]);
+/** Term and format. */
+const headBytes = 5;
 const blobs = [records.rootKey, records.recoveryKey];
 
 /** The records of a snapshot that the keyring does not encrypt. */
 export const sealRecordNames: readonly string[] = [records.config, recoveryConfig, records.keyring, ...blobs];
 
-/** Those records as servers write them. */
+/** Those records as servers write them, without the keyring. */
 export function writeSealRecords(store: Storage, { openbao }: Facts): Map<string, Uint8Array> {
   const type = sealType(store);
   const scheme = sealConfig(store) as SealConfig;
@@ -31,7 +31,6 @@ export function writeSealRecords(store: Storage, { openbao }: Facts): Map<string
   const made = new Map<string, Uint8Array>();
   made.set(records.config, config(type, type === 'shamir' ? scheme : { shares: 1, threshold: 1 }, 1));
   if (type !== 'shamir') made.set(recoveryConfig, config('shamir', scheme, 0));
-  made.set(records.keyring, Buffer.concat([keyringHead, fromBase64(store.get(records.keyring) as string)]));
   for (const name of blobs) {
     const sealed = store.get<string>(name);
     const byKms = type !== 'shamir' || name === records.recoveryKey;
@@ -51,6 +50,6 @@ export function putSealRecords(store: Storage, snapshot: ReadonlyMap<string, Buf
     if (type === undefined) store.put(name, json(name));
     else if (name === records.config)
       store.put(name, { type, shares: scheme.secret_shares, threshold: scheme.secret_threshold });
-    else store.put(name, toBase64(readBlob(value) ?? value.subarray(keyringHead.length)));
+    else store.put(name, toBase64(readBlob(value) ?? value.subarray(headBytes)));
   }
 }

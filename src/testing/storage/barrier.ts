@@ -114,19 +114,31 @@ export function isRecoveryKey(store: Readable, serviceKey: Uint8Array, key: Uint
   return stored !== undefined && Buffer.compare(stored, key) === 0;
 }
 
-function openRecord(store: Readable, name: string, key: Uint8Array): Uint8Array | undefined {
+function openRecord(store: Readable, name: string, key: Uint8Array, boundTo = ''): Uint8Array | undefined {
   const sealed = store.get<string>(name);
-  return sealed === undefined || key.length !== 32 ? undefined : openBytes(key, fromBase64(sealed));
+  return sealed === undefined || key.length !== 32 ? undefined : openBytes(key, fromBase64(sealed), boundTo);
+}
+
+/** `Keys` is for those who read a snapshot as a server's. */
+export function keyringJson({ terms, rotation }: Keyring): Buffer {
+  return Buffer.from(
+    stringifyJson({ terms, rotation, Keys: terms.map(({ term, key }) => ({ Term: term, Value: key })) }),
+  );
 }
 
 export function putKeyring(store: Storage, rootKey: Uint8Array, random: Random, keyring: Keyring): void {
-  const plain = Buffer.from(stringifyJson(keyring));
-  store.put(records.keyring, toBase64(sealBytes(rootKey, plain, random.bytes(12))));
+  store.put(
+    records.keyring,
+    toBase64(sealBytes(rootKey, keyringJson(keyring), random.bytes(12), records.keyring)),
+  );
   store.put(keyCopies.rootKey, toBase64(rootKey));
 }
 
 export function openKeyring(store: Readable, rootKey: Uint8Array): Keyring | undefined {
-  const plain = openRecord(store, records.keyring, rootKey);
+  // snapshots of earlier releases do not bind it to its name
+  const plain =
+    openRecord(store, records.keyring, rootKey, records.keyring) ??
+    openRecord(store, records.keyring, rootKey);
   return plain && (parseJson(Buffer.from(plain).toString()) as Keyring);
 }
 

@@ -1,14 +1,24 @@
-/** Bytes with their length in front. */
-export function delimited(bytes: Uint8Array): Buffer {
-  const length: number[] = [];
-  let left = bytes.length;
-  for (; left >= 0x80; left >>>= 7) length.push((left & 0x7f) | 0x80);
-  return Buffer.concat([Buffer.from([...length, left]), bytes]);
+function varint(value: number): number[] {
+  const bytes: number[] = [];
+  let left = BigInt.asUintN(64, BigInt(value));
+  for (; left >= 0x80n; left >>= 7n) bytes.push(Number(left & 0x7fn) | 0x80);
+  return [...bytes, Number(left)];
 }
 
-/** A field of bytes, text or another message, with a number below 16. */
-export function bytesField(number: number, bytes: Uint8Array): Buffer {
-  return Buffer.concat([Buffer.from([(number << 3) | 2]), delimited(bytes)]);
+/** Bytes with their length in front. */
+export function delimited(bytes: Uint8Array): Buffer {
+  return Buffer.concat([Buffer.from(varint(bytes.length)), bytes]);
+}
+
+/** A field of bytes, or of another message in its parts. */
+export function bytesField(number: number, ...parts: readonly Uint8Array[]): Buffer {
+  const length = parts.reduce((sum, part) => sum + part.length, 0);
+  return Buffer.concat([Buffer.from([...varint((number << 3) | 2), ...varint(length)]), ...parts]);
+}
+
+/** Zero and false are left out. */
+export function numberField(number: number, value: number | boolean): Buffer {
+  return Buffer.from(value ? [...varint(number << 3), ...varint(Number(value))] : []);
 }
 
 export function readVarint(bytes: Uint8Array, from: number): readonly [value: number, next: number] {

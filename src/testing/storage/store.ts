@@ -75,7 +75,9 @@ export class Store implements CoreStore {
       const child = end === -1 ? key.slice(prefix.length) : key.slice(prefix.length, end + 1);
       if (children[children.length - 1] !== child) children.push(child);
     }
-    return children;
+    // servers sort by bytes, which differs only where an emoji meets one of these characters
+    if (!children.some(name => /[\ue000-\uffff]/.test(name))) return children;
+    return children.sort((one, other) => Buffer.compare(Buffer.from(one), Buffer.from(other)));
   }
 
   keys(prefix: string): string[] {
@@ -137,7 +139,8 @@ export class Store implements CoreStore {
       return bucket ? slicePrefix(sortedKeys(bucket), prefix) : [];
     }
     const all: string[] = [];
-    for (const bucket of this.#buckets.values()) all.push(...slicePrefix(sortedKeys(bucket), prefix));
+    for (const bucket of this.#buckets.values())
+      for (const key of slicePrefix(sortedKeys(bucket), prefix)) all.push(key);
     return all.sort();
   }
 }

@@ -1,0 +1,142 @@
+import { fromBase64 } from '../../core/bytes.ts';
+import { stringifyJson } from '../../core/json.ts';
+import type { Mount } from '../records/mount.ts';
+import { type NamespaceEntry, namespacePrefix } from '../server/namespace-store.ts';
+import type { StoredPolicy } from '../server/policy-store.ts';
+import {
+  copyOf,
+  type KeyringTerm,
+  keyCopies,
+  keyringJson,
+  openKeyring,
+  records,
+  type UnsealKeyCopy,
+} from '../storage/barrier.ts';
+import { kv2Records } from '../storage/kv2-records.ts';
+import { sealRecord } from '../storage/seal-bytes.ts';
+import type { Storage } from '../storage/storage.ts';
+import type { Json } from '../wire/json.ts';
+import { sealRecordNames, writeSealRecords } from './seal-records.ts';
+import { versionHistory } from './version-history.ts';
+import type { World } from './world.ts';
+
+/** Vault's name for the copy of the root key. */
+export const masterKey = 'core/master';
+/** How long standbys can read a new key of the keyring with the one before. */
+const upgradeMs = 120_000;
+
+type Entry = readonly [name: string, value: Uint8Array];
+
+/** One namespace: its storage, what goes before its names in a snapshot, and the keys of its records. */
+interface Place {
+  readonly store: Storage;
+  readonly prefix: string;
+  readonly terms: readonly KeyringTerm[];
+}
+
+const json = (value: unknown): Buffer => Buffer.from(stringifyJson(value));
+
+/**
+ * The storage as the encrypted records of a server. Keys, mounts, namespaces, policies and KV get the real layout; all
+ * other entries keep the fake's form.
+ *
+ * @param more - Further records of the root namespace, in clear.
+ */
+export function* serverRecords(
+  store: Storage,
+  rootKey: Uint8Array,
+  world: World,
+  more: Iterable<Entry>,
+): Generator<Entry> {
+  const { facts } = world;
+  const root = yield* keyRecords({ store, prefix: '', terms: [] }, rootKey, world);
+  for (const entry of [...contents(store, facts.openbao), ...more]) yield encrypt(root, entry);
+  for (const { version } of versionHistory(store))
+    yield encrypt(root, [`core/versions/${version}`, json({ Version: version })], 1);
+  const name = store.get<{ readonly name: string }>('core/cluster/local/info')?.name;
+  if (!facts.openbao) yield ['core/cluster/local/name', json({ name, id: '' })];
+
+  const places = new Map([['', root]]);
+  for (const namespace of valuesBelow<NamespaceEntry>(store, 'core/namespaces/')) {
+    const parent = places.get(namespace.path.replace(/[^/]+\/$/, '')) ?? root;
+    yield encrypt(parent, [`core/namespaces/${namespace.uuid}`, json(namespace)]);
+    let place = {
+      ...parent,
+      store: store.below(namespacePrefix(namespace)),
+      prefix: `namespaces/${namespace.uuid}/`,
+    };
+    const ownKey = place.store.get<string>(keyCopies.rootKey);
+    if (ownKey !== undefined) place = yield* keyRecords(place, fromBase64(ownKey), world);
+    places.set(namespace.path, place);
+    for (const entry of contents(place.store, facts.openbao)) yield encrypt(place, entry);
+  }
+}
+
+function encrypt({ prefix, terms }: Place, [name, plain]: Entry, term = terms.length): Entry {
+  const key = Buffer.from((terms[term - 1] as KeyringTerm).key, 'base64');
+  return [prefix + name, sealRecord(key, term, prefix + name, plain)];
+}
+
+/** The records of a seal and its keyring. Returns the place with that keyring instead of the one above it. */
+function* keyRecords(above: Place, rootKey: Uint8Array, { facts, clock }: World): Generator<Entry, Place> {
+  const { store, prefix } = above;
+  const keyring = openKeyring(store, rootKey);
+  if (keyring === undefined) throw new Error('the keyring does not open with the root key in use');
+  const place = { ...above, terms: keyring.terms };
+  for (const [name, value] of writeSealRecords(store, facts))
+    yield prefix !== '' && name === records.config ? encrypt(above, [name, value]) : [prefix + name, value];
+  // with the stored nonce, a restore brings back the stored bytes
+  const nonce = fromBase64(store.get(records.keyring) as string).subarray(0, 12);
+  yield [
+    prefix + records.keyring,
+    sealRecord(rootKey, 1, prefix + records.keyring, keyringJson(keyring), nonce),
+  ];
+  const rootCopy = store.get<string>(keyCopies.rootKey);
+  if (rootCopy) yield encrypt(place, [facts.openbao ? keyCopies.rootKey : masterKey, fromBase64(rootCopy)]);
+  const copy = store.get<UnsealKeyCopy>(keyCopies.unsealKey);
+  if (copy) yield encrypt(place, [keyCopies.unsealKey, fromBase64(copyOf(copy).key)], copyOf(copy).term);
+  for (const next of keyring.terms.slice(1)) {
+    if (clock.now() < next.installMs + upgradeMs)
+      yield encrypt(place, [`core/upgrade/${next.term - 1}`, json(next)], next.term - 1);
+  }
+  return place;
+}
+
+/** What one namespace holds beside its keys and its children, in clear. */
+function* contents(store: Storage, openbao: boolean): Generator<Entry> {
+  const mounts = valuesBelow<Mount>(store, 'core/mounts/');
+  yield* mountTables(mounts, openbao);
+  const written = ['core/mounts/', 'core/namespaces/', 'ns/'];
+  for (const { uuid } of mounts.filter(
+    ({ type, options }) => type === 'kv' && options?.['version'] === '2',
+  )) {
+    const folder = `logical/${uuid}/`;
+    written.push(folder);
+    for (const [name, value] of kv2Records(store.below(folder), uuid))
+      yield [`${folder}${uuid}/${name}`, value];
+  }
+  const ofKeys = [...sealRecordNames, ...Object.values(keyCopies)];
+  for (const name of store.keys('')) {
+    if (ofKeys.includes(name) || written.some(folder => name.startsWith(folder))) continue;
+    const value = store.get(name);
+    yield [name, json(name.startsWith('sys/policy/') ? { Raw: (value as StoredPolicy).text } : value)];
+  }
+}
+
+/** OpenBao has a record for each mount, Vault a compressed one for each table. */
+function* mountTables(mounts: readonly Mount[], openbao: boolean): Generator<Entry> {
+  const tables = new Map<string, Mount[]>();
+  for (const mount of mounts) {
+    const table = `core/${mount.local ? 'local-' : ''}${mount.class === 'auth' ? 'auth' : 'mounts'}`;
+    const entry = { ...mount, path: mount.path.replace(/^auth\//, ''), backend_aware_uuid: mount.uuid };
+    if (openbao) yield [`${table}/${mount.uuid}`, json(entry)];
+    else tables.set(table, [...(tables.get(table) ?? []), entry]);
+  }
+  const { gzipSync } = process.getBuiltinModule('node:zlib');
+  for (const [table, entries] of tables)
+    yield [table, Buffer.concat([Buffer.from('G'), gzipSync(json({ entries }))])];
+}
+
+function valuesBelow<Value extends Json>(store: Storage, prefix: string): Value[] {
+  return store.keys(prefix).map(name => store.get(prefix + name) as Value);
+}
