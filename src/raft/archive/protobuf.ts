@@ -10,7 +10,8 @@ export function protobufFields(message: Uint8Array): readonly ProtobufField[] | 
   for (let at = 0; at < message.length; ) {
     const tag = readVarint(message, at);
     if (tag === undefined) return undefined;
-    const value = readVarint(message, tag.end);
+    const value =
+      readVarint(message, tag.end) ?? (tag.value % 8 === 0 ? readNegative(message, tag.end) : undefined);
     if (value === undefined) return undefined;
     const field = Math.floor(tag.value / 8);
     const wireType = tag.value % 8;
@@ -36,6 +37,14 @@ export function readVarint(bytes: Uint8Array, start: number): { value: number; e
     if (byte < 0x80) return Number.isSafeInteger(value) ? { value, end: at + 1 } : undefined;
   }
   return undefined;
+}
+
+/** A number below zero has ten bytes, in two's complement. */
+function readNegative(bytes: Uint8Array, start: number): { value: number; end: number } | undefined {
+  const digits = bytes.subarray(start, start + 9);
+  if (bytes[start + 9] !== 1 || digits.some(byte => byte < 0x80)) return undefined;
+  const value = -1 - digits.reduceRight((sum, byte) => sum * 128 + (~byte & 0x7f), 0);
+  return Number.isSafeInteger(value) ? { value, end: start + 10 } : undefined;
 }
 
 /** How many bytes {@link writeVarint} takes for `value`. */

@@ -36,3 +36,9 @@ export function parseSha256Sums(text: string): {
 export function formatSha256Sums(sums: Iterable<readonly [SummedMember, string]>): string {
   return [...sums].map(([member, sum]) => `${sum}  ${member}\n`).join('');
 }
+
+/** The same lines in any order: a server writes the two files one after the other, each time in random order. */
+export function sameSums(one: Uint8Array, other: Uint8Array): boolean {
+  const sorted = (bytes: Uint8Array): string => new TextDecoder().decode(bytes).split('\n').sort().join('\n');
+  return sorted(one) === sorted(other);
+}

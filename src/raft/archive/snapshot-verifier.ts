@@ -4,7 +4,7 @@ import { gzipReader } from './gzip-reader.ts';
 import { Damaged, problem, type SnapshotMemberName, type SnapshotProblem } from './problem.ts';
 import { importUnsealKey, openSealedSums } from './sealed-sums.ts';
 import { sha256 as ownSha256, type Sha256 } from './sha256.ts';
-import { parseSha256Sums, type SummedMember } from './sha256sums.ts';
+import { parseSha256Sums, type SummedMember, sameSums } from './sha256sums.ts';
 import { parseSnapshotMeta, type SnapshotMeta } from './snapshot-meta.ts';
 import type { StateReader } from './state-entries.ts';
 import { type MemberSink, type TarMember, tarReader } from './tar-reader.ts';
@@ -69,8 +69,12 @@ export function snapshotVerifier(options: SnapshotReadOptions = {}): SnapshotVer
   return archiveReader(options);
 }
 
-/** The verifier, which also lets `state` see the bytes of state.bin as they come. */
-export function archiveReader(options: SnapshotReadOptions, state?: StateReader): SnapshotVerifier {
+/** The verifier, which also shows the bytes of state.bin to `state` as they come, and each other file to `onFile`. */
+export function archiveReader(
+  options: SnapshotReadOptions,
+  state?: StateReader,
+  onFile?: (member: TarMember, content: Uint8Array) => void,
+): SnapshotVerifier {
   const { hasher = ownSha256, maxSmallMemberBytes = 8192 } = options;
   const { maxArchiveBytes = Number.POSITIVE_INFINITY, maxUnpackedBytes = Number.POSITIVE_INFINITY } = options;
   const expectedSha256 = options.expectedSha256?.toLowerCase();
@@ -142,8 +146,10 @@ export function archiveReader(options: SnapshotReadOptions, state?: StateReader)
       },
       end() {
         members.push({ name, bytes: member.bytes, sha256: toHex(hash.digest()) });
-        if (name !== 'state.bin') small.set(name, concatBytes(parts));
-        else reportAny(state?.end());
+        if (name === 'state.bin') return reportAny(state?.end());
+        const content = concatBytes(parts);
+        small.set(name, content);
+        onFile?.(member, content);
       },
     };
   }
@@ -289,12 +295,6 @@ export function archiveReader(options: SnapshotReadOptions, state?: StateReader)
       return unpackedBytes;
     },
   };
-}
-
-/** The same lines in any order: a server writes the two files one after the other, each time in random order. */
-function sameSums(one: Uint8Array, other: Uint8Array): boolean {
-  const sorted = (bytes: Uint8Array): string => new TextDecoder().decode(bytes).split('\n').sort().join('\n');
-  return sorted(one) === sorted(other);
 }
 
 const ignored: MemberSink = { data() {}, end() {} };

@@ -13,6 +13,8 @@ export interface StateRecord {
   readonly key: string;
   /** Of the record without its length in front, as `vault operator raft snapshot inspect` counts. */
   readonly bytes: number;
+  /** Where the next record begins in state.bin. */
+  readonly end: number;
   readonly value: Uint8Array | undefined;
 }
 
@@ -65,7 +67,7 @@ export function stateReader(options: {
   function endRecord(): void {
     if (key === undefined) throw new StateError('a record without a key');
     const keep = wanted(key);
-    onRecord({ key, bytes: recordBytes, value: keep ? (value ?? new Uint8Array()) : undefined });
+    onRecord({ key, bytes: recordBytes, end: offset, value: keep ? (value ?? new Uint8Array()) : undefined });
     part = Part.recordLength;
   }
 
@@ -111,8 +113,9 @@ export function stateReader(options: {
     for (let at = 0; at < bytes.length; ) {
       if (part === Part.run) {
         const length = Math.min(runLeft, bytes.length - at);
-        // values asked for are handed out, so they are copies; a key lives until it is decoded
-        if (run !== undefined) run.push(bytes.slice(at, at + length));
+        // Values are handed out, so they are copies. The end of a key is decoded at once.
+        const endsKey = field === Field.key && length === runLeft;
+        run?.push(endsKey ? bytes.subarray(at, at + length) : bytes.slice(at, at + length));
         at += length;
         offset += length;
         recordLeft -= length;

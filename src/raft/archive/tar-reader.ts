@@ -6,6 +6,8 @@ export interface TarMember {
   readonly bytes: number;
   /** The type flag: `0` is a regular file. */
   readonly type: string;
+  /** Seconds since 1970. */
+  readonly modifiedAt: number;
 }
 
 /** What is done with one file: `data` for each run of it, which must not be kept, then `end`. */
@@ -80,7 +82,7 @@ export function tarReader(options: {
       pax = {};
       if (type === 'L' || type === 'K') refuse('it speaks of a long name, and no file of a snapshot has one');
       member = name;
-      sink = open({ name, bytes, type });
+      sink = open({ name, bytes, type, modifiedAt: Number.parseInt(text(header, 136, 12), 8) || 0 });
     }
     if (left === 0) endMember();
   }

@@ -1,0 +1,58 @@
+import { isVaultError, VaultError } from '../../core/errors.ts';
+import { NotFoundError, type ResponseErrorFields, SealedError } from '../../http/error-from-response.ts';
+
+export const where = 'openSnapshot';
+
+export function unknownLayout(record: string, problem = 'has an unknown form'): VaultError {
+  return new VaultError(
+    'UNSUPPORTED_BY_SERVER',
+    `${where}: unknown layout: the record ${JSON.stringify(record)} ${problem}; read this snapshot on a server, with restoreDrill`,
+  );
+}
+
+export function damagedRecord(record: string, problem = 'does not match its authentication tag'): VaultError {
+  return new VaultError(
+    'SNAPSHOT_INVALID',
+    `${where}: damaged record: ${JSON.stringify(record)} ${problem}; others may still open, and an earlier backup may have this one`,
+  );
+}
+
+/** Returns the error of work on one record instead of throwing it, so that one bad record does not cost the others. */
+export async function orProblem<Value>(work: () => Promise<Value>): Promise<Value | VaultError> {
+  try {
+    return await work();
+  } catch (error) {
+    if (isVaultError(error, 'SNAPSHOT_INVALID') || isVaultError(error, 'UNSUPPORTED_BY_SERVER')) return error;
+    throw error;
+  }
+}
+
+/** Returns the values, or throws the first problem among them. */
+export function withoutProblems<Value>(all: readonly (Value | VaultError)[]): Value[] {
+  return all.map(one => {
+    if (one instanceof VaultError) throw one;
+    return one;
+  });
+}
+
+export function notFound(problem: string): NotFoundError {
+  return new NotFoundError('NOT_FOUND', asAnswer(404), problem);
+}
+
+export function sealedNamespace(path: string): SealedError {
+  const problem = `the namespace ${path} has a seal of its own; pass its shares in "namespaceShares"`;
+  return new SealedError('NAMESPACE_SEALED', asAnswer(503), problem);
+}
+
+/** These codes promise the fields of a server's answer. */
+function asAnswer(status: number): ResponseErrorFields {
+  return {
+    route: 'snapshot',
+    node: 'snapshot',
+    status,
+    errors: [],
+    warnings: [],
+    attempts: 1,
+    requestId: undefined,
+  };
+}

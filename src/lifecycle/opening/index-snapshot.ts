@@ -1,0 +1,83 @@
+import { nativeSums } from '#platform';
+import { toHex } from '../../core/bytes.ts';
+import { type Sha256, sha256 } from '../../raft/archive/sha256.ts';
+import { archiveReader } from '../../raft/archive/snapshot-verifier.ts';
+import { blockIndexer, type StateBlock } from '../../raft/archive/state-blocks.ts';
+import { type GoodSnapshot, SnapshotInvalidError } from '../../raft/archive/verdict.ts';
+import { readThrough, type VerifySnapshotOptions } from '../../raft/archive/verify-snapshot.ts';
+import { where } from './errors.ts';
+
+/** What the first reading keeps of a snapshot. It needs no key, and decrypts nothing. */
+export interface SnapshotIndex {
+  readonly open: () => AsyncIterable<Uint8Array>;
+  readonly verdict: GoodSnapshot;
+  /** To the second, rounded down. */
+  readonly takenAtMs: number;
+  readonly sums: Uint8Array;
+  readonly sealedSums: Uint8Array;
+  readonly records: number;
+  readonly blocks: readonly StateBlock[];
+  /** Keys, mount tables and children, by the prefix of their namespace and the rest of their name. */
+  readonly core: ReadonlyMap<string, ReadonlyMap<string, Uint8Array>>;
+  /** Records that KV 2 needs before those that stand in front of them. Having them saves one reading. */
+  readonly early: ReadonlyMap<string, Uint8Array>;
+}
+
+const coreRecord =
+  /^(?:namespaces\/[^/]+\/)?core\/(?:keyring|hsm|shamir-kek|seal-config|recovery-(?:key|config)|(?:local-)?(?:mounts|auth)|namespaces)(?:\/|$)/;
+const earlyRecord = /^(?:namespaces\/[^/]+\/)?logical\/[^/]+\/[^/]{36}\/(?:salt|policy\/metadata|upgrading)$/;
+/** Secrets of KV 1 can have such names too. */
+const mostEarlyBytes = 4 << 20;
+
+const hasher = (): Sha256 => (nativeSums.hasher ?? sha256)();
+
+export function sha256Hex(bytes: Uint8Array): string {
+  const hash = hasher();
+  hash.update(bytes);
+  return toHex(hash.digest());
+}
+
+/** `namespaces/<uuid>/`, or `''` for a record of the root namespace. */
+export function prefixOf(record: string): string {
+  return /^namespaces\/[^/]+\//.exec(record)?.[0] ?? '';
+}
+
+/** Reads a snapshot to its end. @throws {@link SnapshotInvalidError} unless it is whole. */
+export async function indexSnapshot(
+  open: SnapshotIndex['open'],
+  options: Pick<VerifySnapshotOptions, 'signal' | 'onProgress' | 'expectedSha256'>,
+): Promise<SnapshotIndex> {
+  const core = new Map<string, Map<string, Uint8Array>>();
+  const early = new Map<string, Uint8Array>();
+  let [records, earlyBytes, takenAtMs] = [0, 0, 0];
+  const state = blockIndexer({
+    hasher,
+    maxValueBytes: 64 << 20,
+    wanted: key => coreRecord.test(key) || (earlyBytes < mostEarlyBytes && earlyRecord.test(key)),
+    onRecord({ key, value }) {
+      records++;
+      if (value === undefined) return;
+      if (coreRecord.test(key)) {
+        const prefix = prefixOf(key);
+        core.set(prefix, (core.get(prefix) ?? new Map()).set(key.slice(prefix.length), value));
+      } else {
+        early.set(key, value);
+        earlyBytes += value.length;
+      }
+    },
+  });
+  const files = new Map<string, Uint8Array>();
+  const reader = archiveReader(
+    { ...nativeSums, expectedSha256: options.expectedSha256 },
+    state,
+    (file, content) => {
+      files.set(file.name, content);
+      if (file.name === 'meta.json') takenAtMs = file.modifiedAt * 1000;
+    },
+  );
+  const verdict = await readThrough(open(), reader, options, where);
+  if (!verdict.ok) throw new SnapshotInvalidError(verdict, where);
+  const sums = files.get('SHA256SUMS') as Uint8Array;
+  const sealedSums = files.get('SHA256SUMS.sealed') as Uint8Array;
+  return { open, verdict, takenAtMs, sums, sealedSums, records, blocks: state.blocks, core, early };
+}

@@ -1,0 +1,59 @@
+import { concatBytes, toBase64, toHex } from '../../core/bytes.ts';
+import { sha256Hex } from './index-snapshot.ts';
+import { bytesOf } from './record-forms.ts';
+
+/** The name of the record with the data of one version. */
+export function versionName(salt: string, path: string, version: number): string {
+  const hash = sha256Hex(bytesOf(`${salt}${path}|${version}`));
+  return `versions/${hash.slice(0, 3)}/${hash.slice(3)}`;
+}
+
+export function segmentsOf(path: string): string[] {
+  return path.split('/').filter(Boolean);
+}
+
+/**
+ * The name of the record with the metadata of a secret, or that of a folder of them. The engine encrypts each segment with
+ * a key of its folder, and always to the same text. So one secret is found without decrypting any other.
+ */
+export async function metadataName(key: Uint8Array, backendUuid: string, path: string): Promise<string> {
+  // HKDF-SHA256 in its steps: Node's own refuses a context of more than 1024 bytes, and paths can be longer.
+  const extracted = await hmac(new Uint8Array(32), key);
+  let context = `${backendUuid}/metadata`;
+  let name = 'metadata';
+  for (const segment of segmentsOf(path)) {
+    const cipherKey = await hmac(extracted, bytesOf(`${context}\x01`));
+    const nonceKey = await hmac(extracted, cipherKey, bytesOf(`${context}\x02`));
+    const iv = (await hmac(nonceKey, bytesOf(segment))).slice(0, 12);
+    const aes = await crypto.subtle.importKey('raw', cipherKey as BufferSource, 'AES-GCM', false, [
+      'encrypt',
+    ]);
+    const sealed = await crypto.subtle.encrypt(
+      { name: 'AES-GCM', iv },
+      aes,
+      bytesOf(segment) as BufferSource,
+    );
+    name += `/${base62(bytesOf(`1:${toBase64(concatBytes([iv, new Uint8Array(sealed)]))}`))}`;
+    context += `/${segment}`;
+  }
+  return name;
+}
+
+async function hmac(bytes: Uint8Array, ...parts: readonly Uint8Array[]): Promise<Uint8Array> {
+  const key = await crypto.subtle.importKey(
+    'raw',
+    bytes as BufferSource,
+    { name: 'HMAC', hash: 'SHA-256' },
+    false,
+    ['sign'],
+  );
+  return new Uint8Array(await crypto.subtle.sign('HMAC', key, concatBytes(parts) as BufferSource));
+}
+
+function base62(bytes: Uint8Array): string {
+  const digits = '0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ';
+  let text = '';
+  for (let left = BigInt(`0x${toHex(bytes)}`); left > 0n; left /= 62n)
+    text = digits[Number(left % 62n)] + text;
+  return text;
+}

@@ -1,0 +1,59 @@
+import type { VaultError } from '../../core/errors.ts';
+import { orProblem, unknownLayout } from './errors.ts';
+import { openRecord } from './keyring.ts';
+import type { OpenNamespace } from './namespaces.ts';
+import { type Fields, gunzip, readJson, readList, readString } from './record-forms.ts';
+import type { SnapshotMount } from './snapshot-types.ts';
+
+export interface StoredMount {
+  /** With a slash at the end. */
+  readonly path: string;
+  readonly info: SnapshotMount;
+  /** KV 2 keeps its records in a folder of this name. */
+  readonly backendUuid: string;
+}
+
+/** Returns the secrets engines or the login methods, and an error for each record of them that cannot be read. */
+export async function readMounts(
+  { core, prefix, keyring }: OpenNamespace,
+  table: 'mounts' | 'auth',
+): Promise<readonly (StoredMount | VaultError)[]> {
+  const ofTable = new RegExp(`^core/(?:local-)?${table}(?:/|$)`);
+  const records = [...core].filter(([name]) => ofTable.test(name));
+  if (records.length === 0 && prefix === '') throw unknownLayout(`core/${table}`, 'is missing');
+  const found = records.map(([name, value]) =>
+    orProblem(async () => parseMounts(prefix + name, await openRecord(keyring, prefix + name, value))),
+  );
+  return (await Promise.all(found)).flat();
+}
+
+/** Vault stores a whole table, as the letter G and gzip. OpenBao stores each entry by itself. */
+export function parseMounts(record: string, plain: Uint8Array): StoredMount[] {
+  const json = readJson(record, plain[0] === 0x47 ? gunzip(record, plain.subarray(1)) : plain);
+  const entries = Object.hasOwn(json, 'entries') ? readList(record, json['entries'] ?? []) : [json];
+  // Such a table also lists the engines of other namespaces.
+  const isOwn = ({ namespace_id: id }: Fields): boolean =>
+    !record.startsWith('core/') || !id || id === 'root';
+  return entries.filter(isOwn).map(entry => parseEntry(record, entry));
+}
+
+function parseEntry(record: string, entry: Fields): StoredMount {
+  const text = (name: string, missing?: string): string => readString(record, entry[name] ?? missing);
+  const options = Object.entries(entry['options'] ?? {}).map(([name, value]) => [
+    name,
+    readString(record, value),
+  ]);
+  return {
+    path: text('path'),
+    backendUuid: text('backend_aware_uuid', ''),
+    info: {
+      type: text('type'),
+      uuid: text('uuid'),
+      accessor: text('accessor', ''),
+      description: text('description', ''),
+      options: entry['options'] ? Object.fromEntries(options) : null,
+      local: entry['local'] === true,
+      seal_wrap: entry['seal_wrap'] === true,
+    },
+  };
+}

@@ -1,0 +1,98 @@
+import { InvalidInputError, VaultError } from '../../core/errors.ts';
+import type { ShareSource } from '../../seal/shares/share-source.ts';
+import { notFound, orProblem, sealedNamespace, unknownLayout } from './errors.ts';
+import type { SnapshotIndex } from './index-snapshot.ts';
+import { type Keyring, openRecord } from './keyring.ts';
+import { readJson, readString } from './record-forms.ts';
+import { type Lock, rootKeyRecord, type Unlocked, unlock } from './unlock.ts';
+
+export interface Namespace {
+  /** With a slash at the end; `''` for the root. */
+  readonly path: string;
+  /** What the names of its records begin with. */
+  readonly prefix: string;
+  readonly core: ReadonlyMap<string, Uint8Array>;
+  /** `undefined` if it has a seal of its own that was not opened. */
+  readonly keyring: Keyring | undefined;
+  /** The keyring of its parent. */
+  readonly above?: Keyring;
+  readonly wrongShares: readonly string[];
+}
+
+export type OpenNamespace = Namespace & { readonly keyring: Keyring };
+
+export interface Namespaces {
+  /** By prefix, parents first. Those below a sealed one are not known. */
+  readonly all: ReadonlyMap<string, Namespace>;
+  /** Why one may be missing. */
+  readonly problem: VaultError | undefined;
+}
+
+type Keys = Pick<Lock, 'signal' | 'onEvent'> & { readonly shares: ReadonlyMap<string, ShareSource> };
+
+/** Walks from the root through all namespaces, and opens the seals for which there are shares. */
+export async function openNamespaces(
+  index: SnapshotIndex,
+  { keyring, wrongShares }: Unlocked,
+  keys: Keys,
+): Promise<Namespaces> {
+  const coreOf = (prefix: string): Namespace['core'] => index.core.get(prefix) ?? new Map();
+  const all = new Map<string, Namespace>([
+    ['', { path: '', prefix: '', core: coreOf(''), keyring, wrongShares }],
+  ]);
+  let problem: VaultError | undefined;
+  for (const { prefix, core, keyring: above } of all.values()) {
+    for (const [name, value] of core) {
+      if (above === undefined || !/^core\/namespaces(?:\/|$)/.test(name)) continue;
+      const child = await orProblem(async () =>
+        readNamespace(prefix + name, await openRecord(above, prefix + name, value)),
+      );
+      if (child instanceof VaultError) problem ??= child;
+      else if (!all.has(child.prefix) && child.path !== '')
+        all.set(
+          child.prefix,
+          await openSeal(
+            { ...child, core: coreOf(child.prefix), keyring: above, above, wrongShares: [] },
+            keys,
+          ),
+        );
+    }
+  }
+  for (const path of keys.shares.keys()) {
+    if (path === '' || !findNamespace({ all, problem }, path).core.has(rootKeyRecord))
+      throw new InvalidInputError(optionOf(path), 'is not a namespace with a seal of its own; leave it out');
+  }
+  return { all, problem };
+}
+
+export function findNamespace({ all, problem }: Namespaces, path: string): OpenNamespace {
+  for (const { keyring, ...namespace } of all.values()) {
+    if (!path.startsWith(namespace.path)) continue;
+    if (keyring === undefined) throw sealedNamespace(namespace.path);
+    if (namespace.path === path) return { ...namespace, keyring };
+  }
+  throw problem ?? notFound(`no namespace ${path}; namespaces() lists them`);
+}
+
+function readNamespace(record: string, plain: Uint8Array): Pick<Namespace, 'path' | 'prefix'> {
+  const { path, uuid } = readJson(record, plain);
+  return { path: readString(record, path), prefix: `namespaces/${readString(record, uuid)}/` };
+}
+
+/** Replaces the inherited keyring, if the namespace has a seal. The parent's keyring encrypts the settings of that. */
+async function openSeal(namespace: OpenNamespace, keys: Keys): Promise<Namespace> {
+  const { path, prefix } = namespace;
+  if (!namespace.core.has(rootKeyRecord)) return namespace;
+  const shares = keys.shares.get(path);
+  if (shares === undefined) return { ...namespace, keyring: undefined };
+  const name = 'core/seal-config';
+  const config = namespace.core.get(name);
+  if (config === undefined) throw unknownLayout(prefix + name, 'is missing');
+  const core = new Map(namespace.core).set(name, await openRecord(namespace.keyring, prefix + name, config));
+  const { keyring, wrongShares } = await unlock({ ...keys, prefix, core, shares, option: optionOf(path) });
+  return { ...namespace, keyring, wrongShares };
+}
+
+function optionOf(path: string): string {
+  return `namespaceShares[${JSON.stringify(path.slice(0, -1))}]`;
+}

@@ -1,0 +1,117 @@
+import { concatBytes, fromBase64 } from '../../core/bytes.ts';
+import { gzipReader } from '../../raft/archive/gzip-reader.ts';
+import { Damaged } from '../../raft/archive/problem.ts';
+import { type ProtobufField, protobufFields } from '../../raft/archive/protobuf.ts';
+import { unknownLayout } from './errors.ts';
+
+// Each reader takes the name of the record for its error. None passes on a cause: that of JSON.parse quotes the text.
+
+export type Fields = Readonly<Record<string, unknown>>;
+
+const decoder = /* @__PURE__ */ new TextDecoder('utf-8', { ignoreBOM: true });
+
+export const textOf = (bytes: Uint8Array): string => decoder.decode(bytes);
+export const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
+
+/** Returns the fields of a JSON text; none if it is no object. */
+export function readJson(record: string, bytes: Uint8Array): Fields {
+  try {
+    return Object(JSON.parse(textOf(bytes)));
+  } catch {
+    throw unknownLayout(record, 'is not JSON');
+  }
+}
+
+export function readString(record: string, value: unknown): string {
+  if (typeof value !== 'string') throw unknownLayout(record);
+  return value;
+}
+
+export function readList(record: string, value: unknown): readonly Fields[] {
+  if (!Array.isArray(value)) throw unknownLayout(record);
+  return value.map(Object);
+}
+
+/** 32 bytes in base64. */
+export const base64Key: RegExp = /^[A-Za-z0-9+/]{43}=$/;
+
+export function readKey(record: string, value: unknown): Uint8Array {
+  const text = readString(record, value);
+  if (!base64Key.test(text)) throw unknownLayout(record, 'holds no key of 32 bytes');
+  return fromBase64(text);
+}
+
+/** Servers store at most 1 MiB in a record by default. */
+const mostUnpackedMiB = 64;
+
+export function gunzip(record: string, bytes: Uint8Array): Uint8Array {
+  const notGzip = () => unknownLayout(record, 'is not valid gzip');
+  const parts: Uint8Array[] = [];
+  let length = 0;
+  const reader = gzipReader({
+    emit(part) {
+      length += part.length;
+      if (length > mostUnpackedMiB << 20)
+        throw unknownLayout(record, `unpacks to more than ${mostUnpackedMiB} MiB`);
+      parts.push(part.slice());
+    },
+    report() {
+      throw notGzip();
+    },
+  });
+  try {
+    reader.push(bytes);
+  } catch (error) {
+    throw error instanceof Damaged ? notGzip() : error;
+  }
+  if (reader.truncatedWithin() !== undefined) throw notGzip();
+  return concatBytes(parts);
+}
+
+/** A protobuf message. A missing field is empty or zero; one of another type is an unknown layout. */
+export class Message {
+  readonly record: string;
+  readonly #fields: readonly ProtobufField[];
+
+  constructor(record: string, bytes: Uint8Array = new Uint8Array()) {
+    const fields = protobufFields(bytes);
+    if (fields === undefined) throw unknownLayout(record, 'is not protobuf');
+    this.record = record;
+    this.#fields = fields;
+  }
+
+  has(number: number): boolean {
+    return this.#values(number).length > 0;
+  }
+
+  number(number: number): number {
+    const value = this.#values(number).at(-1) ?? 0;
+    if (typeof value !== 'number') throw unknownLayout(this.record);
+    return value;
+  }
+
+  bytes(number: number): Uint8Array {
+    return this.#asBytes(this.#values(number).at(-1) ?? new Uint8Array());
+  }
+
+  text(number: number): string {
+    return textOf(this.bytes(number));
+  }
+
+  message(number: number): Message {
+    return new Message(this.record, this.bytes(number));
+  }
+
+  messages(number: number): Message[] {
+    return this.#values(number).map(value => new Message(this.record, this.#asBytes(value)));
+  }
+
+  #values(number: number): ProtobufField['value'][] {
+    return this.#fields.filter(({ field }) => field === number).map(({ value }) => value);
+  }
+
+  #asBytes(value: ProtobufField['value']): Uint8Array {
+    if (typeof value === 'number') throw unknownLayout(this.record);
+    return value;
+  }
+}

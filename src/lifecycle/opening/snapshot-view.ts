@@ -1,0 +1,146 @@
+import { checkInteger } from '../../core/check-number.ts';
+import { InvalidInputError, VaultError } from '../../core/errors.ts';
+import { refuseSurplus } from '../../http/protective-options.ts';
+import { checkKvOptions } from '../../secrets/kv/check-kv-options.ts';
+import { asFolder } from '../../secrets/kv/walk-folders.ts';
+import { notFound, withoutProblems } from './errors.ts';
+import { openRecord } from './keyring.ts';
+import { readMounts } from './mounts.ts';
+import type { OpenNamespace } from './namespaces.ts';
+import type { Reading } from './reading.ts';
+import { readJson, readString } from './record-forms.ts';
+import type { ReadOptions, SnapshotSecrets, SnapshotView, VersionChoice } from './snapshot-types.ts';
+import type { StoredKey, StoredKv } from './stored-kv.ts';
+import { storedKv1 } from './stored-kv1.ts';
+import { storedKv2 } from './stored-kv2.ts';
+
+/** Runs `work` with one reading of the snapshot and the keys of one namespace. */
+export type Access = <Result>(
+  options: ReadOptions | undefined,
+  work: (reading: Reading, namespace: OpenNamespace) => Promise<Result>,
+) => Promise<Result>;
+
+/** Not a property of the view: an access opens any record, tokens included. */
+const accesses = /* @__PURE__ */ new WeakMap<SnapshotView, Access>();
+
+export function accessOf(view: SnapshotView): Access {
+  const access = accesses.get(view);
+  if (access === undefined)
+    throw new InvalidInputError(
+      'backup',
+      'must be the awaited result of openSnapshot, or of its withNamespace',
+    );
+  return access;
+}
+
+export function snapshotView(access: Access): SnapshotView {
+  const view: SnapshotView = {
+    secrets: mount => secretsOf(access, mount),
+    policies: policiesOf(access),
+    mounts: () =>
+      access({}, async (_, namespace) => {
+        const engines = withoutProblems(await readMounts(namespace, 'mounts'));
+        const logins = withoutProblems(await readMounts(namespace, 'auth'));
+        return Object.fromEntries([
+          ...engines.map(({ path, info }) => [path, info]),
+          ...logins.map(({ path, info }) => [`auth/${path}`, info]),
+        ]);
+      }),
+  };
+  accesses.set(view, access);
+  return view;
+}
+
+/** Opens a KV engine, and no other kind: those hold tokens and keys that no server hands out. */
+export async function openKv(reading: Reading, namespace: OpenNamespace, given: string): Promise<StoredKv> {
+  const path = asFolder('mount', given);
+  const mounts = await readMounts(namespace, 'mounts');
+  const mount =
+    mounts.find(one => 'path' in one && one.path === path) ?? mounts.find(one => one instanceof VaultError);
+  if (mount instanceof VaultError) throw mount;
+  if (mount === undefined) throw notFound(`no secrets engine at ${path}; mounts() lists them`);
+  const { type, options } = mount.info;
+  if (type !== 'kv' && type !== 'generic')
+    throw new InvalidInputError('mount', `is an engine of type ${type}, not KV`);
+  return options?.['version'] === '2'
+    ? await storedKv2(reading, namespace, mount)
+    : storedKv1(reading, namespace, mount);
+}
+
+function secretsOf(access: Access, mount: string): SnapshotSecrets {
+  const withKv = <Result>(
+    options: ReadOptions | undefined,
+    work: (kv: StoredKv, reading: Reading) => Promise<Result>,
+  ) =>
+    access(options, async (reading, namespace) => {
+      checkKvOptions(options);
+      return await work(await openKv(reading, namespace, mount), reading);
+    });
+  return {
+    get: <Data>(path: string, options?: ReadOptions & VersionChoice, surplus?: unknown) =>
+      withKv(options, async (kv, reading) => {
+        refuseSurplus(surplus);
+        checkInteger('version', options?.version ?? 0, { min: 0 });
+        const chosen = kv.choose(await findKey(kv, path), options ?? {});
+        if (typeof chosen === 'string') throw notFound(chosen);
+        const { data } = await kv.decode(chosen.record, await reading.get(chosen.record));
+        if (data === null) throw notFound('this version has no data');
+        return { data: data as Data, ...(chosen.version && { metadata: chosen.version }) };
+      }),
+    list: (path = '', options) =>
+      withKv(options, async kv => {
+        const { after, limit } = options ?? {};
+        if (limit !== undefined) checkInteger('limit', limit, { min: 1 });
+        const names = await kv.list(asFolder('path', path));
+        return names
+          .filter(name => !after || byCodePoint(name, String(after)) > 0)
+          .sort(byCodePoint)
+          .slice(0, limit);
+      }),
+    readMetadata: (path, options) =>
+      withKv(options, async kv => {
+        const { metadata } = await findKey(kv, path);
+        if (metadata === undefined)
+          throw new InvalidInputError('mount', 'is a KV engine of version 1, which has no metadata');
+        return metadata;
+      }),
+  };
+}
+
+async function findKey(kv: StoredKv, given: string): Promise<StoredKey> {
+  const path = asFolder('path', given).slice(0, -1);
+  if (path === '') throw new InvalidInputError('path', 'must not be empty');
+  const key = await kv.find(path);
+  if (key === undefined) throw notFound('no such secret');
+  return key;
+}
+
+/** Servers store these policies, and leave them out of their list. */
+const unlisted = ['response-wrapping', 'control-group'];
+
+function policiesOf(access: Access): SnapshotView['policies'] {
+  return {
+    list: options =>
+      access(options, async (reading, { prefix }) =>
+        (await reading.names(`${prefix}sys/policy/`)).filter(name => !unlisted.includes(name)),
+      ),
+    read: (given, options) =>
+      access(options, async (reading, { prefix, keyring }) => {
+        const name = asFolder('name', given).slice(0, -1).trim().toLowerCase();
+        const record = `${prefix}sys/policy/${name}`;
+        const value = await reading.get(record);
+        if (value === undefined) throw notFound('no such policy');
+        return {
+          name,
+          policy: readString(record, readJson(record, await openRecord(keyring, record, value))['Raw']),
+        };
+      }),
+  };
+}
+
+/** The order of servers. `sort()` alone puts emoji before U+E000. */
+export function byCodePoint(one: string, other: string): number {
+  let at = 0;
+  while (at < one.length && one[at] === other[at]) at++;
+  return (one.codePointAt(at) ?? -1) - (other.codePointAt(at) ?? -1);
+}

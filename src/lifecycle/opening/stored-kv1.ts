@@ -1,0 +1,32 @@
+import { refuseOptions } from '../../http/protective-options.ts';
+import { damagedRecord } from './errors.ts';
+import { openRecord } from './keyring.ts';
+import type { StoredMount } from './mounts.ts';
+import type { OpenNamespace } from './namespaces.ts';
+import type { Reading } from './reading.ts';
+import { textOf } from './record-forms.ts';
+import { childOf, parseData, type StoredKv } from './stored-kv.ts';
+
+/** Version 1 stores the JSON of each secret under its path. */
+export function storedKv1(
+  reading: Reading,
+  { prefix, keyring }: OpenNamespace,
+  mount: StoredMount,
+): StoredKv {
+  const base = `${prefix}logical/${mount.info.uuid}/`;
+  return {
+    mount,
+    find: async path => (await reading.get(base + path)) && { path },
+    findAll: async folder => (await reading.names(base + folder)).map(name => ({ path: folder + name })),
+    list: async folder => [...new Set((await reading.names(base + folder)).map(childOf))],
+    choose({ path }, choice) {
+      refuseOptions(choice, 'version');
+      return { path, record: base + path };
+    },
+    async decode(record, value) {
+      if (value === undefined) throw damagedRecord(record, 'is missing');
+      return parseData(record, textOf(await openRecord(keyring, record, value)), false);
+    },
+    config: async () => undefined,
+  };
+}

@@ -1,0 +1,115 @@
+import { VaultError } from '../../core/errors.ts';
+import type { SnapshotEntry } from '../../raft/archive/state-entries.ts';
+import type { Kv2VersionInfo } from '../../secrets/routes.ts';
+import { damagedRecord, orProblem, unknownLayout } from './errors.ts';
+import { openRecord } from './keyring.ts';
+import { parseConfig, parseMetadata } from './kv2-metadata.ts';
+import { metadataName, segmentsOf, versionName } from './kv2-names.ts';
+import type { StoredMount } from './mounts.ts';
+import type { OpenNamespace } from './namespaces.ts';
+import type { Reading } from './reading.ts';
+import { Message, readJson, readKey, textOf } from './record-forms.ts';
+import { childOf, parseData, type StoredKey, type StoredKv } from './stored-kv.ts';
+
+/** Version 2 stores one record of metadata for each secret, and one of data for each version. */
+export async function storedKv2(
+  reading: Reading,
+  { prefix, keyring }: OpenNamespace,
+  mount: StoredMount,
+): Promise<StoredKv> {
+  const top = `${prefix}logical/${mount.info.uuid}/`;
+  const base = `${top}${mount.backendUuid}/`;
+
+  async function read<Value>(
+    name: string,
+    parse: (record: string, plain: Uint8Array) => Value,
+  ): Promise<Value | undefined> {
+    const value = await reading.get(base + name);
+    return value && parse(base + name, await openRecord(keyring, base + name, value));
+  }
+
+  // An engine that was never used may lack any of these.
+  const namesKey = await read('policy/metadata', parseNamesKey);
+  const salt = await read('salt', (_, plain) => textOf(plain));
+  const isUpgraded = await read('upgrading', (record, plain) => new Message(record, plain).number(2) !== 0);
+  if (!isUpgraded && (await reading.names(top)).some(name => !(top + name).startsWith(base)))
+    throw unknownLayout(`${base}upgrading`, 'shows an unfinished upgrade from KV 1');
+
+  const nameOf = (path: string) => metadataName(namesKey ?? new Uint8Array(), mount.backendUuid, path);
+  const keyIn = async ({ key, value }: SnapshotEntry) =>
+    parseMetadata(key, await openRecord(keyring, key, value));
+
+  /** "Not found" is true only if this engine names its records as we do. Any one of its secrets shows that. */
+  async function checkNames(): Promise<undefined> {
+    for await (const entries of reading.below(`${base}metadata/`)) {
+      for (const entry of entries) {
+        const key = await orProblem(() => keyIn(entry));
+        if (key instanceof VaultError) continue;
+        if (entry.key === base + (await nameOf(key.path))) return;
+        throw unknownLayout(entry.key, 'has its name by an unknown rule');
+      }
+    }
+  }
+
+  return {
+    mount,
+    find: async path => (await read(await nameOf(path), parseMetadata)) ?? (await checkNames()),
+    async findAll(folder) {
+      const found: (StoredKey | VaultError)[] = [];
+      for await (const entries of reading.below(`${base}${await nameOf(folder)}/`))
+        found.push(...(await Promise.all(entries.map(entry => orProblem(() => keyIn(entry))))));
+      if (found.length === 0) await checkNames();
+      return found;
+    },
+    async list(folder) {
+      const start = `${base}${await nameOf(folder)}/`;
+      const names = new Map<string, string>();
+      for await (const entries of reading.below(start)) {
+        for (const entry of entries) {
+          // One secret of each subfolder is enough to learn its name.
+          const child = childOf(entry.key.slice(start.length));
+          if (names.has(child)) continue;
+          names.set(
+            child,
+            childOf(
+              segmentsOf((await keyIn(entry)).path)
+                .slice(segmentsOf(folder).length)
+                .join('/'),
+            ),
+          );
+        }
+      }
+      if (names.size === 0) await checkNames();
+      return [...names.values()];
+    },
+    choose(key, choice) {
+      const number = choice.version || (key.metadata?.current_version ?? 0);
+      const found = key.metadata?.versions[number];
+      if (found === undefined) return 'no such secret or version';
+      const version = { ...found, version: number, custom_metadata: key.metadata?.custom_metadata ?? null };
+      if (version.destroyed) return `version ${number} is destroyed`;
+      const isDeleted = wasDeleted(version, reading.index.takenAtMs);
+      if (isDeleted && choice.includeDeleted !== true)
+        return `version ${number} was deleted at ${version.deletion_time}; "includeDeleted" reads it`;
+      if (salt === undefined) throw unknownLayout(`${base}salt`, 'is missing');
+      return { ...key, version, isDeleted, record: base + versionName(salt, key.path, number) };
+    },
+    async decode(record, value) {
+      if (value === undefined) throw damagedRecord(record, 'is missing');
+      return parseData(record, new Message(record, await openRecord(keyring, record, value)).text(1), true);
+    },
+    config: () => read('config', parseConfig),
+  };
+}
+
+function parseNamesKey(record: string, plain: Uint8Array): Uint8Array {
+  return readKey(record, Object(readJson(record, plain)['keys'])[1]?.key);
+}
+
+/** A deletion time after the snapshot is an expiry that had not come yet. */
+function wasDeleted({ created_time, deletion_time }: Kv2VersionInfo, takenAtMs: number): boolean {
+  if (deletion_time === '') return false;
+  const endOfSecond = takenAtMs + 1000;
+  // A repacked archive can claim a time before its content. Then no deletion is taken for an expiry.
+  return Date.parse(deletion_time) < endOfSecond || Date.parse(created_time) >= endOfSecond;
+}

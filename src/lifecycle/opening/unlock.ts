@@ -1,0 +1,173 @@
+import { InvalidInputError } from '../../core/errors.ts';
+import { notify } from '../../core/notify.ts';
+import { problem } from '../../raft/archive/problem.ts';
+import { sameSums } from '../../raft/archive/sha256sums.ts';
+import { SnapshotInvalidError } from '../../raft/archive/verdict.ts';
+import type { CeremonyListener } from '../../seal/ceremony-event.ts';
+import { SharesRejectedError } from '../../seal/errors.ts';
+import { describeMark, type KeyMark } from '../../seal/marks/key-mark.ts';
+import { markOfRecords } from '../../seal/marks/mark-records.ts';
+import { findWorkingShares } from '../../seal/shares/find-working-shares.ts';
+import type { ShareSource } from '../../seal/shares/share-source.ts';
+import { openIntake, takeShares } from '../../seal/shares/take-shares.ts';
+import { combine } from '../../shamir/combine.ts';
+import { describeSeal } from '../snapshots/key-change.ts';
+import { unknownLayout, where } from './errors.ts';
+import { type SnapshotIndex, sha256Hex } from './index-snapshot.ts';
+import { type Keyring, openKeyring, openRecord } from './keyring.ts';
+import { readJson, readKey } from './record-forms.ts';
+import { type BlobOpener, keyOpener, readBlob, type SealedBlob } from './seals.ts';
+
+/** The seal of the cluster or of a namespace, and what the caller has for it. */
+export interface Lock {
+  readonly prefix: string;
+  /** Its records below `core/`, with `core/seal-config` in clear. */
+  readonly core: ReadonlyMap<string, Uint8Array>;
+  /** The option that has its shares, for messages. */
+  readonly option: string;
+  readonly shares: ShareSource | undefined;
+  readonly seal?: BlobOpener | undefined;
+  readonly signal: AbortSignal | undefined;
+  readonly onEvent: CeremonyListener;
+}
+
+export interface Unlocked {
+  readonly keyring: Keyring;
+  readonly mark: KeyMark;
+  readonly openBlob: BlobOpener;
+  /** The holders of shares that do not belong to those that worked. */
+  readonly wrongShares: readonly string[];
+}
+
+export const rootKeyRecord = 'core/hsm/barrier-unseal-keys';
+
+/** The shares or the seal open the root key, and that opens the keyring. */
+export async function unlock(lock: Lock): Promise<Unlocked> {
+  const mark = markOfRecords(lock.core);
+  if (mark === undefined)
+    throw unknownLayout(`${lock.prefix}core/seal-config`, 'is missing or has an unknown form');
+  const blob = readBlob(...recordOf(lock, rootKeyRecord));
+  const { stored, ...opened } = await (mark.seal === 'shamir' ? byShares : bySeal)(lock, mark, blob);
+  try {
+    const rootKey = readKey(rootKeyRecord, readJson(rootKeyRecord, stored)[0]);
+    return { ...opened, mark, keyring: await openKeyring(rootKey, ...recordOf(lock, 'core/keyring')) };
+  } finally {
+    stored.fill(0);
+  }
+}
+
+/** Throws unless the seal vouches for the sums. Only they show that no record was removed or exchanged for an older one. */
+export async function checkSealedSums(
+  index: SnapshotIndex,
+  { openBlob, keyring, mark }: Unlocked,
+): Promise<void> {
+  const blob = readBlob('SHA256SUMS.sealed', index.sealedSums);
+  let sums = await openBlob(blob);
+  // After a migration back to Shamir, servers seal the sums with their stored copy of an earlier unseal key.
+  const copy = index.core.get('')?.get('core/shamir-kek');
+  if (sums === undefined && copy !== undefined && mark.seal === 'shamir') {
+    const key = await openRecord(keyring, 'core/shamir-kek', copy);
+    if (key.length === 32) sums = await (await keyOpener(key))(blob);
+  }
+  if (sums !== undefined && sameSums(sums, index.sums)) return;
+  const detail =
+    'the key that opens the records does not open it, so they may have been changed; use another backup';
+  const found = problem(sums ? { code: 'sealed-sums-mismatch' } : { code: 'sealed-sums-malformed', detail });
+  throw new SnapshotInvalidError(
+    { ...index.verdict, ok: false, sealedSums: 'refused', problems: [found] },
+    where,
+  );
+}
+
+type Opened = Pick<Unlocked, 'openBlob' | 'wrongShares'> & { readonly stored: Uint8Array };
+
+function byShares(lock: Lock, mark: KeyMark, blob: SealedBlob): Promise<Opened> {
+  return tryShares(lock, mark, async key => {
+    const openBlob = await keyOpener(key);
+    const stored = await openBlob(blob);
+    return stored && { openBlob, stored };
+  });
+}
+
+/** Recovery shares open nothing. If there are any, they are compared with the stored recovery key. */
+async function bySeal(lock: Lock, mark: KeyMark, blob: SealedBlob): Promise<Opened> {
+  const { seal: openBlob, shares } = lock;
+  const needs = `the snapshot needs ${describeSeal(mark)}`;
+  if (openBlob === undefined)
+    throw new InvalidInputError('seal', `is missing; ${needs}, and recovery shares cannot replace it`);
+  const stored = await openBlob(blob);
+  if (stored === undefined) throw new InvalidInputError('seal', `has another key; ${needs}`);
+  const opened = { openBlob, stored, wrongShares: [] };
+  if (shares === undefined) return opened;
+  try {
+    const recoveryKey = await openBlob(readBlob(...recordOf(lock, 'core/recovery-key')));
+    const expected = recoveryKey && sha256Hex(recoveryKey);
+    recoveryKey?.fill(0);
+    return await tryShares(lock, mark, async key => (sha256Hex(key) === expected ? opened : undefined));
+  } catch (error) {
+    stored.fill(0);
+    throw error;
+  }
+}
+
+/** Combines sets of shares until `attempt` returns something for their key. */
+async function tryShares<Result extends object>(
+  { shares = [], option, signal, onEvent }: Lock,
+  mark: KeyMark,
+  attempt: (key: Uint8Array) => Promise<Result | undefined>,
+): Promise<Result & Pick<Unlocked, 'wrongShares'>> {
+  const { threshold } = mark;
+  if (!Number.isInteger(threshold) || threshold < 1)
+    throw unknownLayout('core/seal-config', 'names no threshold');
+  const needs = `the snapshot needs ${describeMark(mark)}`;
+  const rejected = (doubt = '') =>
+    new SharesRejectedError(
+      'snapshot',
+      `${where}: ${option} are of another generation or cluster${doubt}; ${needs}. Use those that were valid when it was taken`,
+    );
+  if (areOfOtherScheme(shares, threshold)) throw rejected();
+  const intake = openIntake(shares, threshold, { where, signal, onEvent });
+  try {
+    await takeShares(intake, threshold, onEvent);
+    if (intake.taken.length < threshold) {
+      const unusable = intake.refused.length > 0 ? `, without the unusable ${intake.refused.join(', ')}` : '';
+      throw new InvalidInputError(option, `too few: ${intake.taken.length} given${unusable}; ${needs}`);
+    }
+    let result: Result | undefined;
+    const found = await findWorkingShares(intake, threshold, async set => {
+      const key = combine(
+        set.map(({ bytes }) => bytes),
+        { threshold },
+      );
+      result = await attempt(key).finally(() => key.fill(0));
+      return result === undefined ? 'refused' : 'accepted';
+    });
+    if (result === undefined || found.good === undefined)
+      throw rejected(found.good === undefined && found.ofAnotherKey ? '' : ', or one is mistyped');
+    const wrongShares = found.wrong.map(({ name }) => name);
+    for (const name of wrongShares) {
+      const problem = `${name}: does not belong to the shares that open the snapshot`;
+      notify(onEvent, { type: 'unusable', problem, taken: found.good.length, needed: threshold });
+    }
+    return { ...result, wrongShares };
+  } finally {
+    await intake.close();
+  }
+}
+
+/** Whether the shares are well-formed, but several where the snapshot has a single one, or the reverse. */
+function areOfOtherScheme(shares: ShareSource, threshold: number): boolean {
+  if (!Array.isArray(shares) || shares.length === 0) return false;
+  try {
+    void openIntake(shares, threshold === 1 ? 2 : 1, { where }).close();
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+function recordOf({ core, prefix }: Lock, name: string): [name: string, value: Uint8Array] {
+  const value = core.get(name);
+  if (value === undefined) throw unknownLayout(prefix + name, 'is missing');
+  return [prefix + name, value];
+}

@@ -1,0 +1,219 @@
+import { InvalidInputError, isVaultError } from '../../core/errors.ts';
+import { differencesOf } from '../../secrets/folders/compare-copy.ts';
+import { readLive } from '../../secrets/folders/open-folder.ts';
+import { lifetimeOf } from '../../secrets/folders/write-copy.ts';
+import type { AnyKvSecret } from '../../secrets/kv/any-kv.ts';
+import { isSame } from '../../secrets/kv/find-lost-write.ts';
+import { Kv2 } from '../../secrets/kv/kv2.ts';
+import type { Kv2Metadata } from '../../secrets/routes.ts';
+import { unlessMissing } from '../../secrets/unless-missing.ts';
+import { bytesOf } from '../opening/record-forms.ts';
+import { parseData, type StoredData, type StoredVersion } from '../opening/stored-kv.ts';
+import type { RecoveredSecret } from './recovery-types.ts';
+import type { TargetEngine } from './target-engine.ts';
+
+export interface SecretJob extends TargetEngine {
+  readonly original: StoredVersion & StoredData;
+  readonly to: string;
+  readonly overwrite: boolean;
+  readonly planOnly: boolean;
+  /** Adds a line to `nextSteps`. */
+  readonly advise: (text: string) => void;
+}
+
+interface Present {
+  readonly metadata?: Kv2Metadata | undefined;
+  readonly secret?: AnyKvSecret | undefined;
+}
+
+const settings = [
+  'max_versions',
+  'cas_required',
+  'metadata_cas_required',
+  'delete_version_after',
+  'custom_metadata',
+] as const;
+type Setting = (typeof settings)[number];
+
+/**
+ * Compares one secret with the target, writes it, and reads it back. It can be repeated after any step. Returns `conflict`
+ * if someone else wrote other data in between.
+ */
+export async function recoverSecret(job: SecretJob): Promise<RecoveredSecret | 'conflict'> {
+  const { original, to, overwrite, advise } = job;
+  const data = dataAtTarget(job);
+  const before = await readTarget(job);
+  const found = stateOf(before, data);
+  const otherMetadata = before.metadata ? otherSettings(original.metadata, before.metadata) : [];
+  const report = (action: RecoveredSecret['action']) => ({
+    path: original.path,
+    to,
+    found,
+    otherMetadata,
+    action,
+  });
+
+  if (found === 'different' && !overwrite) return report('keep');
+  if (found === 'deleted' && !overwrite && dropsVersion(job, before)) {
+    advise(
+      'a new version may push out the oldest one (max_versions); undelete the secret, or pass "overwrite"',
+    );
+    return report('keep');
+  }
+  const setsMetadata = overwrite || before.metadata === undefined || isUnfinished(job, before, otherMetadata);
+  if (found === 'same' && otherMetadata.length === 0) return report('none');
+  if (found === 'same' && !setsMetadata) return report('keep');
+  if (found === 'deleted' && hasOtherDeleted(job, before))
+    advise(
+      'the deleted version at the target is not the one from the snapshot; if it is newer, undelete reads it',
+    );
+  if (!setsMetadata && otherMetadata.length > 0)
+    advise(`keeps its own ${otherMetadata.join(', ')}; "overwrite" replaces that`);
+  if (job.planOnly) return report('write');
+
+  // A lifetime applies to later writes only: it is set after a version that does not expire, and removed before it.
+  const expires = Boolean(original.version?.deletion_time) && !original.isDeleted;
+  const lifetime: Setting[] =
+    expires || lifetimeOf(original.metadata) === undefined ? ['delete_version_after'] : [];
+  // A lower max_versions would drop versions of an existing secret with this write.
+  const others = before.metadata ? [] : settings.filter(name => name !== 'delete_version_after');
+  if (setsMetadata) await writeSettings(job, before, [...lifetime, ...others]);
+  if (found !== 'same') await writeData(job, before);
+  const { secret, metadata } = await readTarget(job);
+  if (secret === undefined || !isSame(secret.data, data)) return 'conflict';
+  if (setsMetadata) await writeSettings(job, { metadata }, settings);
+
+  const was = {
+    secret: { data: {}, ...(expires && original.version && { metadata: original.version }) },
+    metadata: original.metadata,
+  };
+  for (const text of differencesOf(was, { secret, metadata: metadata && original.metadata })) advise(text);
+  return report('write');
+}
+
+/** Returns what the target will answer for the secret. Throws if its kind of engine would change or refuse it. */
+function dataAtTarget({ kv, original }: SecretJob): StoredData['data'] {
+  const { data } = parseData(original.record, original.text, kv instanceof Kv2);
+  if (kv instanceof Kv2 && !isSame(data, original.data))
+    throw new InvalidInputError(
+      'to.mount',
+      'has version 2, which would round a big integer of this secret; use version 1',
+    );
+  if (!(kv instanceof Kv2) && Object.keys(data ?? {}).length === 0)
+    throw new InvalidInputError(
+      'to.mount',
+      'has version 1, which cannot store a secret without fields; use version 2',
+    );
+  return data;
+}
+
+async function readTarget({ kv, uuid, to, call }: SecretJob): Promise<Present> {
+  if (uuid === undefined) return {};
+  if (!(kv instanceof Kv2)) return { secret: await readLive(kv, to, call) };
+  // Before the data, so that `cas` catches every write after that read.
+  const metadata = await unlessMissing(kv.readMetadata(to, call));
+  return { metadata, secret: metadata && (await readLive(kv, to, call)) };
+}
+
+function stateOf({ secret, metadata }: Present, data: unknown): RecoveredSecret['found'] {
+  if (secret !== undefined) return isSame(secret.data, data) ? 'same' : 'different';
+  return metadata?.current_version ? 'deleted' : 'missing';
+}
+
+/** The value to compare and to send. Without metadata, the default. */
+function settingOf(metadata: Partial<Kv2Metadata> | undefined, name: Setting): unknown {
+  const defaults = {
+    max_versions: 0,
+    cas_required: false,
+    metadata_cas_required: false,
+    delete_version_after: '0s',
+    custom_metadata: {},
+  };
+  return metadata?.[name] ?? defaults[name];
+}
+
+/** Returns the settings of a secret or an engine that differ. One that the target's product lacks does not count. */
+export function otherSettings(
+  wanted: Partial<Kv2Metadata> | undefined,
+  present: Partial<Kv2Metadata> | undefined,
+): Setting[] {
+  if (wanted === undefined) return [];
+  return settings.filter(
+    name =>
+      (present === undefined || name in present) &&
+      !isSame(settingOf(wanted, name), settingOf(present, name)),
+  );
+}
+
+/** Whether an earlier run made this secret, and ended before its last step. */
+function isUnfinished(
+  { original }: SecretJob,
+  { metadata }: Present,
+  differing: readonly Setting[],
+): boolean {
+  const isNew =
+    metadata !== undefined &&
+    metadata.current_version <= 1 &&
+    metadata.created_time !== original.metadata?.created_time;
+  return isNew && lifetimeOf(metadata) === undefined && differing.join() === 'delete_version_after';
+}
+
+/** Whether one more version could remove data for good. The larger of the two limits counts. */
+function dropsVersion({ config }: SecretJob, { metadata }: Present): boolean {
+  if (metadata === undefined) return false;
+  // An engine whose settings the token may not read could have any limit. It has kept the versions that are there.
+  const ofEngine = config?.max_versions ?? Object.keys(metadata.versions).length;
+  const lastDropped = metadata.current_version + 1 - (Math.max(metadata.max_versions, ofEngine) || 10);
+  return Object.entries(metadata.versions).some(
+    ([number, { destroyed }]) => Number(number) <= lastDropped && !destroyed,
+  );
+}
+
+function hasOtherDeleted({ original }: SecretJob, { metadata }: Present): boolean {
+  const newest = metadata?.versions[metadata.current_version];
+  return newest?.destroyed === false && newest.created_time !== original.version?.created_time;
+}
+
+/** Sends only what differs, so that most secrets need no permission to write metadata. */
+async function writeSettings(
+  { kv, to, original, call }: SecretJob,
+  { metadata }: Present,
+  names: readonly Setting[],
+): Promise<void> {
+  const changed = otherSettings(original.metadata, metadata).filter(name => names.includes(name));
+  if (!(kv instanceof Kv2) || changed.length === 0) return;
+  const values = Object.fromEntries(changed.map(name => [name, settingOf(original.metadata, name)]));
+  await kv.writeMetadata(
+    to,
+    { ...values, metadata_cas: metadata ? metadata.current_metadata_version : 0 },
+    call,
+  );
+}
+
+/** Sends the stored text, because parsing changes numbers. `body` only tells the client what to keep out of errors. */
+async function writeData(
+  { vault, kv, mount, to: path, original, call }: SecretJob,
+  { metadata }: Present,
+): Promise<void> {
+  const { text, data } = original;
+  const request =
+    kv instanceof Kv2
+      ? {
+          route: 'POST /{+kv2}/data/{+path}',
+          params: { kv2: mount, path },
+          body: { data },
+          rawBody: bytesOf(`{"options":{"cas":${metadata?.current_version ?? 0}},"data":${text}}`),
+        }
+      : { route: 'POST /{+kv1}/{+path}', params: { kv1: mount, path }, body: data, rawBody: bytesOf(text) };
+  try {
+    await vault.send({
+      ...call,
+      ...request,
+      headers: { 'Content-Type': 'application/json' },
+      repeat: 'safe',
+    });
+  } catch (error) {
+    // Reading it back shows whether that was another writer, or our own attempt whose answer was lost.
+    if (!isVaultError(error, 'CHECK_AND_SET_FAILED')) throw error;
+  }
+}

@@ -1,0 +1,186 @@
+import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
+import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
+import { notify } from '../../core/notify.ts';
+import { refuseOptions } from '../../http/protective-options.ts';
+import { withOptions } from '../../http/with-options.ts';
+import { FolderIncompleteError, type LeftSecret } from '../../secrets/folders/folder-report.ts';
+import { concurrencyOf, isAboutPath } from '../../secrets/kv/walk-folders.ts';
+import type { LeaderReader } from '../../secrets/leader-reader.ts';
+import { mapInOrder } from '../../secrets/map-in-order.ts';
+import { orProblem } from '../opening/errors.ts';
+import type { Reading } from '../opening/reading.ts';
+import type { SnapshotView } from '../opening/snapshot-types.ts';
+import { accessOf, byCodePoint, openKv } from '../opening/snapshot-view.ts';
+import type { StoredKv, StoredVersion } from '../opening/stored-kv.ts';
+import { otherSettings, recoverSecret } from './recover-secret.ts';
+import type {
+  RecoveredSecret,
+  RecoverSecretsOptions,
+  RecoverSecretsReport,
+  RunOptions,
+} from './recovery-types.ts';
+import { checkPlan, type Paths, type Selection, selectSecrets } from './select-secrets.ts';
+import { checkSamePlace, enableEngine, findEngine, type TargetEngine } from './target-engine.ts';
+
+/**
+ * Brings one secret or a folder back from an opened snapshot, with its settings and `custom_metadata`, and reads each back.
+ * It writes one version of each secret, enables an engine that is gone, and replaces nothing without `overwrite`. Running
+ * it again is safe.
+ *
+ * Token: read, create and update at the target; in KV 2 on `data/` and `metadata/`, and read on `config`. For an engine
+ * that is gone, also read on `sys/mounts`, and update on `sys/mounts/{mount}` and `config`. `planOnly` only reads.
+ *
+ * @throws {@link FolderIncompleteError} with the secrets that are left.
+ * @throws {@link VaultError} `CLUSTER_MISMATCH` for a client of another cluster or namespace, unless you pass `to`.
+ * @example
+ * ```ts
+ * await using backup = await openSnapshot(fileSource('raft.snap'), { shares });
+ * const plan = await recoverSecrets(vault, backup, { mount: 'secret', path: 'app/', planOnly: true });
+ * console.table(plan.secrets);
+ * ```
+ */
+export async function recoverSecrets(
+  vault: ClientOrSession<LeaderReader>,
+  backup: SnapshotView,
+  plan: RecoverSecretsOptions,
+  options?: RunOptions,
+): Promise<RecoverSecretsReport> {
+  const leader = clientOf(vault).withReads('leader');
+  const access = accessOf(backup);
+  const paths = checkPlan(plan);
+  refuseMisplacedPlan(options);
+  const wanted = withOptions(plan, options);
+  const concurrency = concurrencyOf(wanted);
+  const planOnly = plan.planOnly === true;
+  return await access(wanted, async (reading, namespace) => {
+    const source = await openKv(reading, namespace, plan.mount);
+    const config = await source.config();
+    const selection = await selectSecrets(source, paths.from, plan);
+
+    const original = source.mount.info;
+    const place = {
+      vault: leader,
+      mount: paths.toMount,
+      call: { signal: reading.signal, timeoutMs: wanted.timeoutMs },
+    };
+    const found = await findEngine(place, original, plan.to?.mount !== undefined);
+    const isOriginal = found.uuid === original.uuid;
+    if (!isOriginal && (plan.to?.mount ?? plan.to?.path) === undefined)
+      await checkSamePlace(place, (await backup.mounts())['sys/']?.uuid);
+    const missing = found.uuid === undefined;
+    const target = missing && !planOnly ? await enableEngine(place, original, config) : found;
+
+    const outcome = await recoverAll({ reading, source, target, paths, wanted, concurrency }, selection);
+    const other = !isOriginal && target.config ? otherSettings(config, target.config) : [];
+    if (other.length > 0)
+      outcome.advice.push(`${target.mount}config differs from the snapshot in ${other.join(', ')}; check it`);
+    return reportOf(outcome, { planOnly, mount: { path: target.mount, missing } });
+  });
+}
+
+/** Dropping one of these would write where or what the caller did not ask for. */
+function refuseMisplacedPlan(options: object | undefined): void {
+  refuseOptions(options, 'wrapTtl');
+  for (const [name, value] of Object.entries(options ?? {})) {
+    if (value && ['planOnly', 'to', 'version', 'overwrite', 'includeDeleted'].includes(name))
+      throw new InvalidInputError(name, 'has no effect here; pass it beside "mount" and "path"');
+  }
+}
+
+interface Run {
+  readonly reading: Reading;
+  readonly source: StoredKv;
+  readonly target: TargetEngine;
+  readonly paths: Paths;
+  readonly wanted: RecoverSecretsOptions;
+  readonly concurrency: number;
+}
+
+interface Outcome {
+  readonly secrets: RecoveredSecret[];
+  readonly skipped: string[];
+  readonly left: LeftSecret[];
+  readonly advice: string[];
+}
+
+/** Holds the values of only `concurrency` secrets at a time. */
+async function recoverAll(run: Run, { versions, skipped, problems }: Selection): Promise<Outcome> {
+  const { reading, paths, wanted, concurrency } = run;
+  const left = problems.map((error): LeftSecret => ({ path: paths.from || '/', reason: 'failed', error }));
+  const outcome: Outcome = { secrets: [], skipped: [...skipped], left, advice: [] };
+  // After an outage, each remaining secret would wait through its own retries.
+  let stopped = false;
+  function fail({ path }: StoredVersion, error: unknown): void {
+    if (!isVaultError(error)) throw error;
+    left.push({ path, reason: 'failed', error });
+    stopped ||= !isAboutPath(error);
+  }
+  async function* records(): AsyncGenerator<readonly [StoredVersion, Uint8Array | undefined]> {
+    for (const version of versions) {
+      try {
+        if (stopped) left.push({ path: version.path, reason: 'not-tried' });
+        else yield [version, await reading.get(version.record)];
+      } catch (error) {
+        fail(version, error);
+        stopped = true;
+      }
+    }
+  }
+  const work = mapInOrder(records(), { concurrency }, ([version, value]) =>
+    recoverOne(run, version, value, outcome).catch(error => fail(version, error)),
+  );
+  let done = 0;
+  for await (const _ of work)
+    if (!stopped) notify(wanted.onProgress, { done: ++done, total: versions.length });
+  return outcome;
+}
+
+async function recoverOne(
+  { source, target, paths, wanted }: Run,
+  version: StoredVersion,
+  value: Uint8Array | undefined,
+  outcome: Outcome,
+): Promise<void> {
+  const { path, record } = version;
+  const stored = await orProblem(() => source.decode(record, value));
+  if (stored instanceof VaultError) return void outcome.left.push({ path, reason: 'failed', error: stored });
+  if (stored.data === null) return void outcome.skipped.push(path);
+  const to = paths.to + path.slice(paths.from.length);
+  const result = await recoverSecret({
+    ...target,
+    original: { ...version, ...stored },
+    to,
+    overwrite: wanted.overwrite === true,
+    planOnly: wanted.planOnly === true,
+    advise: text => outcome.advice.push(`${to}: ${text}`),
+  });
+  if (result === 'conflict') outcome.left.push({ path, reason: 'conflict' });
+  else outcome.secrets.push(result);
+}
+
+function reportOf(
+  { secrets, skipped, left, advice }: Outcome,
+  head: Pick<RecoverSecretsReport, 'planOnly' | 'mount'>,
+): RecoverSecretsReport {
+  for (const list of [secrets, left]) list.sort((one, other) => byCodePoint(one.path, other.path));
+  skipped.sort(byCodePoint);
+  const pathsWith = (...actions: RecoveredSecret['action'][]): string[] =>
+    secrets.filter(({ action }) => actions.includes(action)).map(({ path }) => path);
+  const step = ({ length }: readonly string[], text: string): string[] =>
+    length > 0 ? [`${length} ${text}`] : [];
+  const nextSteps = [
+    ...advice.sort(),
+    ...step(
+      skipped,
+      'skipped, without data in the snapshot: pass "includeDeleted", or use an earlier backup',
+    ),
+    ...step(
+      pathsWith('keep'),
+      'kept as the target has it: pass "overwrite" to replace that, or "to" for a copy',
+    ),
+    ...step(head.planOnly ? pathsWith('write') : [], 'to write: run it again without "planOnly"'),
+  ];
+  if (left.length === 0) return { ...head, secrets, skipped, nextSteps };
+  const done = head.planOnly ? pathsWith('none') : pathsWith('none', 'write');
+  throw new FolderIncompleteError('recoverSecrets', { done, skipped, nextSteps }, left);
+}

@@ -1,0 +1,91 @@
+import type { Envelope } from '../../core/envelope.ts';
+import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
+import type { CallOptions, Requester } from '../../routes.ts';
+import { openFolder } from '../../secrets/folders/open-folder.ts';
+import { Kv1 } from '../../secrets/kv/kv1.ts';
+import { Kv2 } from '../../secrets/kv/kv2.ts';
+import type { Kv2Config } from '../../secrets/routes.ts';
+import { MountsApi } from '../../sys/mounts.ts';
+import type { SnapshotMount } from '../opening/snapshot-types.ts';
+
+export interface TargetEngine {
+  readonly vault: Requester;
+  readonly mount: string;
+  readonly kv: Kv1 | Kv2;
+  /** `undefined` if nothing is mounted there. */
+  readonly uuid: string | undefined;
+  /** `undefined` for KV 1, and if the token may not read it. */
+  readonly config: Kv2Config | undefined;
+  readonly call: CallOptions;
+}
+
+type Place = Pick<TargetEngine, 'vault' | 'mount' | 'call'>;
+
+/** @param isChosen - Whether the caller named the mount of the target. */
+export async function findEngine(
+  place: Place,
+  original: SnapshotMount,
+  isChosen: boolean,
+): Promise<TargetEngine> {
+  const { vault, mount, call } = place;
+  const option = isChosen ? 'to.' : '';
+  try {
+    const { kv, uuid } = await openFolder(vault, { mount }, call, option);
+    return {
+      ...place,
+      kv,
+      uuid,
+      config: kv instanceof Kv2 ? await kv.readConfig(call).catch(unlessDenied) : undefined,
+    };
+  } catch (error) {
+    // Servers answer alike for an engine that is missing and for one that the token may not use.
+    unlessDenied(error);
+    const mounts = await new MountsApi(vault).list(call).catch(unlessDenied);
+    if (mounts === undefined || mount in mounts) throw error;
+    for (const [path, { uuid }] of Object.entries(mounts)) {
+      if (uuid === original.uuid && !isChosen)
+        throw new InvalidInputError('mount', `was moved to ${path}; name the target in "to.mount"`);
+      if (path.startsWith(mount) || mount.startsWith(path))
+        throw new InvalidInputError(
+          `${option}mount`,
+          `overlaps the engine at ${path}; name another in "to.mount"`,
+        );
+    }
+    const kv = original.options?.['version'] === '2' ? new Kv2(vault, mount) : new Kv1(vault, mount);
+    return { ...place, kv, uuid: undefined, config: undefined };
+  }
+}
+
+/** Throws unless the client is in the snapshot's cluster and namespace. The uuid of `sys/` stands for both. */
+export async function checkSamePlace({ vault, call }: Place, systemUuid: string | undefined): Promise<void> {
+  const route = 'GET /sys/internal/ui/mounts/{+mount}';
+  const reply = await vault
+    .send({ ...call, route, params: { mount: 'sys' }, needs: ['data.uuid'] })
+    .catch(unlessDenied);
+  if (reply && (reply.body as Envelope<SnapshotMount>).data.uuid === systemUuid) return;
+  throw new VaultError(
+    'CLUSTER_MISMATCH',
+    `recoverSecrets: the snapshot ${reply ? 'is' : 'may be'} of another cluster or namespace than the client; nothing was written. To write there, pass "to"`,
+  );
+}
+
+/** Enables the engine as the snapshot has it. */
+export async function enableEngine(
+  place: Place,
+  original: SnapshotMount,
+  config: Kv2Config | undefined,
+): Promise<TargetEngine> {
+  const { vault, mount, call } = place;
+  const { description, options, local, seal_wrap } = original;
+  await new MountsApi(vault).enable(
+    mount,
+    { type: 'kv', description, options: options ?? undefined, local, seal_wrap },
+    call,
+  );
+  if (config !== undefined) await new Kv2(vault, mount).writeConfig(config, call);
+  return await findEngine(place, original, true);
+}
+
+function unlessDenied(error: unknown): undefined {
+  if (!isVaultError(error, 'PERMISSION_DENIED')) throw error;
+}

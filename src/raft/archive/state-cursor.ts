@@ -1,0 +1,70 @@
+import { type GzipReader, gzipReader } from './gzip-reader.ts';
+import { Damaged } from './problem.ts';
+import { tarReader } from './tar-reader.ts';
+
+/** Limits what one step can unpack. */
+const stepBytes = 64 << 10;
+
+/** Reads parts of state.bin from an archive, forwards only. It checks no sum: the caller knows what to expect. */
+export class StateCursor {
+  readonly #pieces: AsyncGenerator<Uint8Array, void, undefined>;
+  readonly #gzip: GzipReader;
+  #input: Uint8Array = new Uint8Array();
+  #unpacked: { readonly start: number; readonly bytes: Uint8Array }[] = [];
+  #unpackedEnd = 0;
+  #position = 0;
+
+  constructor(pieces: AsyncGenerator<Uint8Array, void, undefined>) {
+    this.#pieces = pieces;
+    const tar = tarReader({
+      archiveOffset: () => 0,
+      open: ({ name }) => ({ data: name === 'state.bin' ? bytes => this.#take(bytes) : () => {}, end() {} }),
+    });
+    this.#gzip = gzipReader({ emit: tar.push, report() {}, crc32: () => 0 });
+  }
+
+  /** Bytes before this can no longer be read. */
+  get position(): number {
+    return this.#position;
+  }
+
+  /** Returns `undefined` if the archive ends or is damaged before `end`. */
+  async read(start: number, end: number): Promise<Uint8Array | undefined> {
+    this.#position = start;
+    while (this.#unpackedEnd < end) if (!(await this.#step())) return undefined;
+    const result = new Uint8Array(end - start);
+    for (const part of this.#unpacked) {
+      const from = Math.max(start, part.start);
+      if (from < end) result.set(part.bytes.subarray(from - part.start, end - part.start), from - start);
+    }
+    this.#unpacked = this.#unpacked.filter(part => part.start + part.bytes.length > end);
+    this.#position = end;
+    return result;
+  }
+
+  async close(): Promise<void> {
+    await this.#pieces.return();
+  }
+
+  #take(bytes: Uint8Array): void {
+    const start = this.#unpackedEnd;
+    this.#unpackedEnd += bytes.length;
+    if (this.#unpackedEnd > this.#position) this.#unpacked.push({ start, bytes: new Uint8Array(bytes) });
+  }
+
+  async #step(): Promise<boolean> {
+    if (this.#input.length === 0) {
+      const { done, value } = await this.#pieces.next();
+      if (done) return false;
+      this.#input = new Uint8Array(value.buffer, value.byteOffset, value.length);
+    }
+    try {
+      this.#gzip.push(this.#input.subarray(0, stepBytes));
+    } catch (error) {
+      if (error instanceof Damaged) return false;
+      throw error;
+    }
+    this.#input = this.#input.subarray(stepBytes);
+    return true;
+  }
+}
