@@ -134,6 +134,10 @@ export type {
 } from './members/recovery-plan.ts';
 export { renderRunbook } from './members/render-runbook.ts';
 export { replaceNode } from './members/replace-node.ts';
+export { type OpenSnapshotOptions, openSnapshot } from './opening/open-snapshot.ts';
+export type { OpenedSnapshot, SnapshotProof } from './opening/snapshot-types.ts';
+export { recoverSecrets } from './recovery/recover-secrets.ts';
+export type { RecoverSecretsOptions, RecoverSecretsReport } from './recovery/recovery-types.ts';
 export { DrillFailedError } from './snapshots/drill-failed-error.ts';
 export { restoreDrill } from './snapshots/restore-drill.ts';
 export type {

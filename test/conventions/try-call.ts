@@ -5,9 +5,11 @@ import { onTestFinished } from 'vitest';
 import { certificate } from '../../src/engines/index.ts';
 import type { Transport } from '../../src/http/transport.ts';
 import { isVaultError, openSession, type Session, tokenMethod, VaultClient } from '../../src/index.ts';
+import { openSnapshot } from '../../src/lifecycle/index.ts';
 import { createFakeVault } from '../../src/testing/index.ts';
 import { mountPki } from '../certificates/tools.ts';
 import { MemoryStore } from '../lifecycle/memory-store.ts';
+import { snapshotOf } from '../lifecycle/opening/random-tree.ts';
 import { type Change, type Samples, sampleArguments } from './sample-arguments.ts';
 import type { Export, Signature } from './signatures.ts';
 
@@ -52,7 +54,7 @@ export async function tryCall(callee: Callee, { change, untilSent }: Trial = {})
   });
   const samples = {
     ...plainSamples(),
-    ...('file' in callee && (await costlySamples(callee, session))),
+    ...('file' in callee && (await costlySamples(callee, session, fake.keys.unseal))),
     VaultClient: session.vault,
     VaultClientOptions: options,
     Session: session,
@@ -130,11 +132,19 @@ function plainSamples(): Samples {
   };
 }
 
-async function costlySamples({ name, file }: Export, session: Session): Promise<Samples> {
+async function costlySamples(
+  { name, file }: Export,
+  session: Session,
+  shares: readonly string[],
+): Promise<Samples> {
   if (name.startsWith('restore'))
     return {
       SnapshotSource: new Uint8Array(await new Response(await session.vault.raft.snapshot()).arrayBuffer()),
     };
+  if (name === 'openSnapshot')
+    return { SnapshotSource: await snapshotOf(session.vault), 'openSnapshot.shares': shares };
+  if (name === 'recoverSecrets')
+    return { SnapshotView: await openSnapshot(await snapshotOf(session.vault), { shares }) };
   const needsPki = name.startsWith('certificate');
   if (needsPki) await mountPki(session.vault, 'pki');
   if (!file.includes('/src/node/')) return {};
