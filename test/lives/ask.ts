@@ -8,6 +8,7 @@ interface Answer {
   readonly sealed?: boolean;
   readonly t?: number;
   readonly n?: number;
+  readonly version?: string;
   readonly type?: string;
   readonly is_self?: boolean;
   readonly raft_applied_index?: number;

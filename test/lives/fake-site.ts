@@ -44,12 +44,21 @@ export async function fakeSite(seed: number): Promise<Site> {
       return () => clearImmediate(turn);
     },
   };
+  const newest =
+    flavor === 'vault-1.21' ? (['vault-2.0', '2.0.1'] as const) : (['openbao-2.7', '2.7.2'] as const);
+  let installed: typeof flavor | 'vault-2.0' = flavor;
   return {
+    newer: {
+      version: newest[1],
+      install() {
+        installed = newest[0];
+      },
+    },
     clock,
     transport: fake.transport,
     address: id => fake.node(id).url,
     start: async (id, type, previous) =>
-      fake.restart(id, { seal: { type }, previousSeal: previous && { type: previous } }),
+      fake.restart(id, { flavor: installed, seal: { type }, previousSeal: previous && { type: previous } }),
     stop: async id => fake.kill(id),
     async wipe(id) {
       fake.wipe(id);

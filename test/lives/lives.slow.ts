@@ -10,6 +10,7 @@ const situations = [
   'emergency login',
   'killed restore',
   'killed script',
+  'newer version',
   'node opened with earlier shares',
   'old shares destroyed',
   'restore across a migration',

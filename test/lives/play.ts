@@ -20,6 +20,7 @@ import { bootstrapSteps, firstBootstrap } from './steps/bootstrap.ts';
 import { keySteps } from './steps/keys.ts';
 import { nodeSteps } from './steps/nodes.ts';
 import { timeSteps } from './steps/time.ts';
+import { upgradeSteps } from './steps/upgrade.ts';
 
 export const allSteps: readonly Step[] = [
   ...bootstrapSteps,
@@ -27,6 +28,7 @@ export const allSteps: readonly Step[] = [
   ...backupSteps,
   ...nodeSteps,
   ...timeSteps,
+  ...upgradeSteps,
 ];
 
 export interface Lives extends Pick<fc.Parameters, 'seed' | 'numRuns' | 'endOnFailure'> {

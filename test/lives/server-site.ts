@@ -4,14 +4,19 @@ import { systemClock } from '../../src/core/clock.ts';
 import { renderSealConfig } from '../../src/lifecycle/config/index.ts';
 import { nodeTransport } from '../../src/node/transport/node-transport.ts';
 import type { TransitSeal } from '../live/transit-seal.ts';
-import { type Flavor, startCluster } from '../servers/index.ts';
+import { type Flavor, flavors, startCluster } from '../servers/index.ts';
 import { machines, type Site } from './site.ts';
 
 /** Real servers on loopback. */
 export async function serverSite(flavor: Flavor, kms: TransitSeal): Promise<Site> {
   const cluster = await startCluster({ flavor: flavor.id, nodes: machines.length, env: kms.env });
   const configs = new Map(cluster.nodes.map(node => [node.id, readFileSync(node.configPath, 'utf8')]));
+  const newest = flavors[flavor.product === 'vault' ? 'vault-2.0.1' : 'openbao-2.7.2'];
+  const install = (): void => {
+    for (const node of cluster.nodes) node.install(newest.id);
+  };
   const site: Site = {
+    newer: { version: newest.version, install },
     clock: systemClock,
     transport: nodeTransport(),
     address: id => cluster.node(id).address,

@@ -12,6 +12,8 @@ export interface Site {
   address(id: string): string;
   /** Ends the process if it runs, and starts it with these seals. */
   start(id: string, seal: SealType, previousSeal?: SealType): Promise<void>;
+  /** The next version, if there is one. After `install`, every machine starts with it. */
+  readonly newer?: { readonly version: string; install(): void } | undefined;
   stop(id: string): Promise<void>;
   /** Stops it, and empties its data directory. */
   wipe(id: string): Promise<void>;

@@ -21,7 +21,7 @@ export function runProgram(
   page: string,
   words: string,
   { given = {}, edits = [], typed = [], keep = '' }: Reading,
-) {
+): Promise<unknown> {
   const text = fs.readFileSync(new URL(`../../docs/${page}.md`, import.meta.url), 'utf8');
   let code = [...text.matchAll(/^( *)```ts\n(.*?)^\1```$/gms)].find(([block]) => block.includes(words))?.[2];
   if (code === undefined) throw new Error(`${page} has no program with "${words}"`);
@@ -30,7 +30,7 @@ export function runProgram(
     code = code.replace(from, to);
   }
   const prompts = [...typed];
-  const promptShares = options =>
+  const promptShares: typeof node.promptShares = options =>
     node.promptShares({ ...options, input: Readable.from(linesOf(prompts.shift()), { objectMode: false }) });
   const modules = {
     'node:fs': fs,
@@ -49,6 +49,6 @@ export function runProgram(
 }
 
 /** Holders open their envelopes only when they are asked. */
-function* linesOf(type: () => string[]) {
+function* linesOf(type: () => string[] = () => []) {
   for (const line of type()) yield `${line}\n`;
 }

@@ -1,0 +1,148 @@
+import { setImmediate } from 'node:timers/promises';
+import { describe, expect, it } from 'vitest';
+import type { UpgradeProgress } from '../../../src/lifecycle/upgrade/upgrade-plan.ts';
+import { failure } from '../../failure.ts';
+import { type OldFake, oldFake, rewriting } from './old-fake.ts';
+
+const flavor = 'openbao-2.7';
+
+it.each(['openbao', 'vault'] as const)(
+  '%s is upgraded with the leader last, and a second run changes nothing',
+  async product => {
+    const { upgrade, keys, plan, states } = await oldFake({ product });
+    async function* typedOnce() {
+      yield* keys;
+    }
+    const steps: string[] = [];
+    const onProgress = ({ done, total, step, id = '' }: UpgradeProgress) =>
+      steps.push(`${done}/${total} ${step} ${id}`.trim());
+    const { backup } = await upgrade({ shares: typedOnce() }, { onProgress });
+    expect(steps).toEqual([
+      '0/3 check',
+      '0/3 shares',
+      '0/3 backup',
+      ...['node2', 'node3', 'node1'].flatMap((id, done) =>
+        ['restart', 'unseal', 'catch-up'].map(step => `${done}/3 ${step} ${id}`),
+      ),
+      '3/3 finished',
+    ]);
+    expect(await states()).toEqual([plan.to, plan.to, plan.to]);
+    expect(await upgrade({ shares: undefined })).toMatchObject({ changed: false, nodes: [], backup });
+  },
+);
+
+it('a node that is elected meanwhile goes last', async () => {
+  const { fake, upgrade, restarted } = await oldFake();
+  await upgrade(
+    {},
+    { onProgress: ({ step, id }) => step === 'catch-up' && id === 'node2' && fake.elect('node3') },
+  );
+  expect(restarted).toEqual(['node2', 'node1', 'node3']);
+});
+
+describe('it stops at the first node and says the way back', () => {
+  it.each<[string, string, string, (old: OldFake, id: string) => unknown]>([
+    ['does not start', 'did not come back', 'down', ({ fake }, id) => fake.kill(id)],
+    ['has the old version', '2.6.2 instead of 2.7.2', 'sealed', ({ fake }, id) => fake.restart(id)],
+    ['was not restarted', 'still runs 2.6.2', '2.6.2', () => {}],
+    ['cannot be reached by "restart"', 'no route', '2.6.2', () => Promise.reject(new Error('no route'))],
+    [
+      'has another seal',
+      'another seal',
+      'sealed',
+      ({ fake }, id) => fake.restart(id, { flavor, seal: { type: 'transit' } }),
+    ],
+    [
+      'has lost its data',
+      'without its data',
+      'sealed',
+      ({ fake }, id) => [fake.restart(id, { flavor }), fake.wipe(id)],
+    ],
+    [
+      'is cut off',
+      'must reach raft index',
+      '2.7.2',
+      ({ fake }, id) => [fake.restart(id, { flavor }), fake.partition([id])],
+    ],
+  ])('if it %s', async (_, words, state, restart) => {
+    const old = await oldFake();
+    const { code, message } = await failure(old.upgrade({ restart: ({ id }) => restart(old, id) }));
+    expect(`${code} ${message}`).toMatch(
+      new RegExp(`^NOT_CONVERGED .*${words}.*The way back.*restore before-2.7.2.vault-`),
+    );
+    expect(await old.states()).toEqual(['2.6.2', state, '2.6.2']);
+  });
+});
+
+it('no node stops after another has died during the backup', async () => {
+  const { fake, store, upgrade, restarted } = await oldFake();
+  store.onCommit = () => fake.kill('node3');
+  await expect(upgrade()).rejects.toThrow('8220 does not answer');
+  expect(restarted).toEqual([]);
+});
+
+it('takeOver continues with the node that was left stopped', async () => {
+  const { fake, upgrade, restarted } = await oldFake();
+  fake.kill('node3');
+  fake.clock.advance('1h');
+  await upgrade({}, { takeOver: true });
+  expect(restarted).toEqual(['node3', 'node2', 'node1']);
+});
+
+it('the signal ends a "restart" that hangs, and reaches it', async () => {
+  const { upgrade } = await oldFake();
+  const stop = new AbortController();
+  let given: AbortSignal | undefined;
+  const upgrading = upgrade(
+    {
+      restart(_, { signal }) {
+        given = signal;
+        return new Promise(() => stop.abort());
+      },
+    },
+    { signal: stop.signal },
+  );
+  await expect(upgrading).rejects.toMatchObject({
+    code: 'ABORTED',
+    message: expect.stringContaining('The way back'),
+  });
+  expect(given?.aborted).toBe(true);
+});
+
+it('a mount that an unknown version has lost is an error at the end', async () => {
+  const { fake, root, connect, upgrade } = await oldFake();
+  await root.sys.auth.enable('staff', { type: 'ldap' });
+  const unknown = connect(rewriting(fake.transport, text => text.replaceAll('"ldap"', '"other"')));
+  await expect(upgrade({}, {}, unknown)).rejects.toThrow('the plugin of auth/staff/ (other) does not run');
+  expect((await upgrade()).nextSteps[0]).toContain('auth/staff/ does not work');
+});
+
+describe('a rolling restart', () => {
+  const rolling = { to: undefined, backup: undefined, admin: undefined };
+
+  it.each(['shamir', 'transit'])('restarts each node once, with the seal %s', async seal => {
+    const { fake, upgrade, states } = await oldFake({ seal });
+    const { nodes, nextSteps } = await upgrade({
+      ...rolling,
+      async restart({ id }) {
+        fake.kill(id);
+        for (let turn = 0; turn < 5; turn++) await setImmediate();
+        fake.restart(id);
+      },
+    });
+    expect(nodes.map(({ id }) => id)).toEqual(['node2', 'node3', 'node1']);
+    expect(nextSteps).toEqual([]);
+    expect(await states()).toEqual(['2.6.2', '2.6.2', '2.6.2']);
+  });
+
+  it('does not become an upgrade by accident', async () => {
+    const { upgrade, states } = await oldFake();
+    await expect(upgrade(rolling)).rejects.toThrow('came back with 2.7.2 instead of 2.6.2');
+    expect(await states()).toEqual(['2.6.2', 'sealed', '2.6.2']);
+  });
+
+  it('says so if it never saw a node with auto-unseal stop', async () => {
+    const { upgrade } = await oldFake({ seal: 'transit' });
+    expect((await upgrade({ ...rolling, restart() {} })).unchecked[0]).toContain('whether node2 restarted');
+  });
+});

@@ -1,0 +1,56 @@
+import { upgradeCluster } from '../../../src/lifecycle/upgrade/upgrade-cluster.ts';
+import { ask, askLeader } from '../ask.ts';
+import { type Life, law, wasTold } from '../life.ts';
+import { startStopped, writeSecret } from '../operator.ts';
+import { type Kill, kills, reportOf, runScript, runToEnd } from '../script.ts';
+import { type Step, step } from '../step.ts';
+
+/** Upgrades where the site has a newer version, and restarts every node otherwise. */
+async function upgrade(life: Life, kill: Kill | undefined): Promise<void> {
+  const { site, store, valid: set, seal, secret, logins } = life;
+  const { version } = await askLeader(life, 'sys/seal-status');
+  const to = site.newer?.version === version ? undefined : site.newer?.version;
+  const restarted = new Set<string>();
+  const restart = async ({ id }: { readonly id: string }): Promise<void> => {
+    restarted.add(id);
+    site.newer?.install();
+    await site.start(id, seal);
+  };
+  const plan = { to, restart, shares: set.shares, backup: store };
+  if (life.stopped !== undefined) {
+    await runScript(life, ({ vault }) => upgradeCluster(vault, plan));
+    law(
+      4,
+      restarted.size === 0 && wasTold(life, /does not answer/),
+      'an upgrade begins while a member is down',
+    );
+    await startStopped(life);
+  }
+  const { backup } = reportOf(
+    await runToEnd(life, ({ vault }, again) => upgradeCluster(vault, plan, { ...again, pauseMs: 0 }), kill),
+  );
+  for (const id of life.members) {
+    const now = await ask(life, id, 'sys/seal-status');
+    law(
+      4,
+      restarted.has(id) && now.sealed === false && now.version === (to ?? version),
+      `the upgrade left ${id} behind`,
+    );
+  }
+  law(
+    2,
+    backup !== undefined && backup.version === version,
+    'an upgrade leaves no backup of the old version',
+  );
+  const { snapshot: name, mark } = backup;
+  life.backups = [
+    ...life.backups,
+    { name, generation: mark?.generation, set, seal, secret, admin: logins['admin'] },
+  ];
+  await writeSecret(life, `after ${name}`);
+  if (to !== undefined) life.met('newer version');
+}
+
+export const upgradeSteps: readonly Step[] = [
+  step('upgrade', { choices: { kill: kills(200) }, run: (life, { kill }) => upgrade(life, kill) }),
+];
