@@ -1,4 +1,5 @@
 import { InvalidInputError } from '../../core/errors.ts';
+import { encodingOf } from '../../core/text-encoding.ts';
 
 /**
  * The text of a file as people save them: UTF-8, with or without a byte order mark, or UTF-16 as Notepad and
@@ -20,11 +21,4 @@ export function decodeText(bytes: Uint8Array, where: string): string {
     throw new InvalidInputError(where, `${problem}; save it as UTF-8`);
   }
   return text;
-}
-
-/** By the mark; without one, by the zero byte that UTF-16 has in every ASCII character. */
-function encodingOf([first, second]: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
-  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
-  if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) return 'utf-16be';
-  return 'utf-8';
 }
