@@ -16,6 +16,8 @@ const textOf = (page: string): string => readFileSync(join(root, page), 'utf8');
 const given: Readonly<Record<string, string>> = {
   'README.md': `
     declare const vault: import('@org/vault-lifecycle').VaultClient;`,
+  'docs/upgrade.md': `
+    declare const session: import('@org/vault-lifecycle').Session, shares: readonly string[];`,
   'docs/api.md': `
     declare const vault: import('@org/vault-lifecycle').VaultClient, password: string;`,
   'docs/backup.md': `

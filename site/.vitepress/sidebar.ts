@@ -36,6 +36,7 @@ const groups: Readonly<Record<string, readonly string[]>> = {
     'bootstrap',
     'adopting',
     'members',
+    'upgrade',
     'watch',
     'survey',
     'backup',

@@ -14,7 +14,7 @@ const tasks: Readonly<Record<string, RegExp>> = {
   'Look after key shares and root tokens':
     /^(seal\/|shamir\/|node\/keys|sys\/(sys-keys|rekey|rotate|generate-root))/,
   'Back up and restore': /^(lifecycle\/(backups|snapshots)|raft\/archive|node\/files)/,
-  'Change members and recover': /^(lifecycle\/members|cluster\/|raft\/)/,
+  'Change members, upgrade and recover': /^(lifecycle\/(members|upgrade)|cluster\/|raft\/)/,
   'Check and watch a cluster': /^lifecycle\/(survey|watch)/,
   'Administer a server': /^(sys|engines|api)\//,
   'Test with the fake': /^testing\//,

@@ -194,6 +194,8 @@ export {
   surveyPolicy,
   type Unseen,
 } from './survey/index.ts';
+export { upgradeCluster } from './upgrade/upgrade-cluster.ts';
+export type { UpgradeOptions, UpgradePlan, UpgradeProgress, UpgradeReport } from './upgrade/upgrade-plan.ts';
 export {
   type ClusterEvent,
   type ClusterView,
