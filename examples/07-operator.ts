@@ -12,6 +12,7 @@ import { type Command, exit, type Outcome, tokenHint, wholeNumber } from './07-o
 import { doctor } from './07-operator/doctor.ts';
 import { peers } from './07-operator/peers.ts';
 import { plain } from './07-operator/print.ts';
+import { recover } from './07-operator/recover.ts';
 import { rekey } from './07-operator/rekey.ts';
 import { status } from './07-operator/status.ts';
 import { unseal } from './07-operator/unseal.ts';
@@ -22,6 +23,7 @@ const commands: Readonly<Record<string, Command>> = {
   peers,
   unseal,
   backup,
+  recover,
   rekey,
 };
 
