@@ -174,10 +174,7 @@ function reportOf(
       skipped,
       'skipped, without data in the snapshot: pass "includeDeleted", or use an earlier backup',
     ),
-    ...step(
-      pathsWith('keep'),
-      'kept as the target has it: pass "overwrite" to replace that, or "to" for a copy',
-    ),
+    ...step(pathsWith('keep'), 'kept as the target has it: pass "overwrite" to replace it, or "to" to copy'),
     ...step(head.planOnly ? pathsWith('write') : [], 'to write: run it again without "planOnly"'),
   ];
   if (left.length === 0) return { ...head, secrets, skipped, nextSteps };

@@ -46,7 +46,9 @@ export async function openSealedSums(
     return new Uint8Array(await crypto.subtle.decrypt({ name: 'AES-GCM', iv }, unsealKey, data));
   } catch {
     if (byKms)
-      return malformed('sealed by a key service (auto-unseal); only a server with that seal can open it');
+      return malformed(
+        'sealed by a key service (auto-unseal); only a server with that seal can open it, or openSnapshot',
+      );
     return problem({ code: 'sealed-sums-refused' });
   }
 }
