@@ -24,6 +24,7 @@ it('the probe finds that rclone ignores conditions and locks, and backups work o
   await expect(backupBucket({ ...options, clock }).list()).rejects.toThrow('60 minutes behind');
 
   const store = backupBucket({ ...options, allowUnconditionalWrites: true });
+  expect(await backupBucket(await rclone.createBucket()).sweep?.(0)).toEqual([]);
   await put(store, 'a', large);
   await expect(put(store, 'a')).rejects.toThrow('there already');
   expect(await holds(store, 'a', large)).toBe(true);

@@ -1,6 +1,7 @@
-import { mkdirSync, renameSync } from 'node:fs';
+import { existsSync, mkdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Flavor } from './flavors.ts';
+import { type Flavor, serversFolder } from './flavors.ts';
+import { lockFolder } from './lock-folder.ts';
 import { run } from './run-command.ts';
 
 /**
@@ -22,17 +23,22 @@ export async function installFromConda(
   return made;
 }
 
+/** Returns the folder with the programs of a package, which is installed beside the servers the first time. */
+export async function condaPrograms(name: string, version: string): Promise<string> {
+  const prefix = join(serversFolder, `${name}-${version}`);
+  mkdirSync(serversFolder, { recursive: true });
+  const unlock = await lockFolder(`${prefix}.lock`, () => {});
+  try {
+    if (!existsSync(join(prefix, 'bin'))) await condaCreate(prefix, name, version);
+  } finally {
+    unlock();
+  }
+  return join(prefix, 'bin');
+}
+
 /** Installs one package of conda-forge, without its dependencies, into the folder `prefix`. */
 export async function condaCreate(prefix: string, name: string, version: string): Promise<void> {
-  const create = [
-    'create',
-    '--quiet',
-    '--yes',
-    '--no-deps',
-    '--override-channels',
-    '--channel',
-    'conda-forge',
-  ];
+  const create = ['create', '--yes', '--no-deps', '--override-channels', '--channel', 'conda-forge'];
   const { code, output, missing } = await run('micromamba', [
     ...create,
     '--prefix',

@@ -1,13 +1,12 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { BucketClient } from '../../src/node/bucket/bucket-client.ts';
 import { unlessAnswered } from '../../src/node/bucket/bucket-error.ts';
 import type { BackupBucketOptions } from '../../src/node/bucket/bucket-options.ts';
-import { serversFolder } from './flavors.ts';
 import { freePort } from './free-port.ts';
-import { condaCreate } from './install-from-conda.ts';
+import { condaPrograms } from './install-from-conda.ts';
 import { createDoomedFolder, removeDoomedFolder } from './reaper.ts';
 import { GiveUp, waitUntil } from './wait-until.ts';
 
@@ -25,7 +24,7 @@ const credentials = { accessKeyId: 'testaccess', secretAccessKey: 'testsecret123
 const region = 'us-east-1';
 
 const products = {
-  minio: { name: 'minio-server', version: '2025.01.20', binary: 'minio', command: minio },
+  minio: { name: 'minio-server', version: '2025.01.20.14.49.07', binary: 'minio', command: minio },
   seaweedfs: { name: 'seaweedfs', version: '4.18', binary: 'weed', command: seaweedfs },
   rclone: { name: 'rclone', version: '1.73.3', binary: 'rclone', command: rclone },
 };
@@ -33,9 +32,7 @@ const products = {
 /** Starts a server from conda-forge. It listens on loopback only, without telemetry and update checks. */
 export async function startS3(product: 'minio' | 'seaweedfs' | 'rclone'): Promise<S3Server> {
   const { name, version, binary, command } = products[product];
-  const prefix = join(serversFolder, `${product}-${version}`);
-  const program = join(prefix, 'bin', binary);
-  if (!existsSync(program)) await condaCreate(prefix, name, version);
+  const program = join(await condaPrograms(name, version), binary);
   const folder = createDoomedFolder();
   mkdirSync(join(folder, 'data'));
   const port = await freePort();

@@ -66,8 +66,8 @@ export class BucketObjects {
     for (const versionId of (await this.#history(name))?.versions ?? []) {
       const head = await this.head(name, versionId);
       const untilMs = Date.parse(head?.header('x-amz-object-lock-retain-until-date') ?? '');
-      if (untilMs >= this.client.serverNowMs() || head?.header('x-amz-object-lock-legal-hold') === 'ON')
-        return true;
+      const nowMs = Date.parse(head?.header('date') ?? '') || this.client.serverNowMs();
+      if (untilMs > nowMs || head?.header('x-amz-object-lock-legal-hold') === 'ON') return true;
     }
     return false;
   }

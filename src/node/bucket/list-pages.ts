@@ -7,21 +7,25 @@ const lists = {
   objects: {
     query: { 'list-type': '2', delimiter: '/' },
     right: 's3:ListBucket',
+    expects: 'ListBucketResult',
     next: { 'continuation-token': 'NextContinuationToken' },
   },
   versions: {
     query: { versions: '', delimiter: '/' },
     right: 's3:ListBucketVersions',
+    expects: 'ListVersionsResult',
     next: { 'key-marker': 'NextKeyMarker', 'version-id-marker': 'NextVersionIdMarker' },
   },
   uploads: {
     query: { uploads: '' },
     right: 's3:ListBucketMultipartUploads',
+    expects: 'ListMultipartUploadsResult',
     next: { 'key-marker': 'NextKeyMarker', 'upload-id-marker': 'NextUploadIdMarker' },
   },
   parts: {
     query: {},
     right: 's3:ListMultipartUploadParts',
+    expects: 'ListPartsResult',
     next: { 'part-number-marker': 'NextPartNumberMarker' },
   },
 } as const;
@@ -32,13 +36,13 @@ export async function listPages(
   kind: keyof typeof lists,
   request: Pick<BucketRequest, 'name' | 'query'> = {},
 ): Promise<string> {
-  const { right, next } = lists[kind];
+  const { right, expects, next } = lists[kind];
   const query: Record<string, string | undefined> = { ...lists[kind].query, ...request.query };
   const asked = new Set<string>();
   let pages = '';
   while (!asked.has(JSON.stringify(query))) {
     asked.add(JSON.stringify(query));
-    const { xml } = await client.send({ ...request, method: 'GET', query, right, expects: 'IsTruncated' });
+    const { xml } = await client.send({ ...request, method: 'GET', query, right, expects });
     pages += xml;
     if (textOf(xml, 'IsTruncated') !== 'true') return pages;
     for (const [parameter, source] of Object.entries(next))

@@ -33,7 +33,8 @@ export async function sweepUploads(client: BucketClient, silentMs: number): Prom
 
 /** Asks without a prefix: with a folder as prefix, MinIO lists nothing. */
 async function listUploads(client: BucketClient): Promise<Listed[]> {
-  return entriesOf(client, await listPages(client, 'uploads'), 'Upload').flatMap(({ name, xml }) => {
+  const pages = await listPages(client, 'uploads').catch(unlessAnswered('NoSuchUpload')); // rclone's empty list
+  return entriesOf(client, pages ?? '', 'Upload').flatMap(({ name, xml }) => {
     const uploadId = textOf(xml, 'UploadId');
     return uploadId
       ? { name, uploadId, marker: readPartialName(name), initiated: textOf(xml, 'Initiated') }

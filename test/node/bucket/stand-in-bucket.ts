@@ -81,17 +81,22 @@ export class StandInBucket {
       return page(
         [...this.#uploads.values()],
         query['upload-id-marker'],
-        'NextUploadIdMarker',
+        ['ListMultipartUploadsResult', 'NextUploadIdMarker'],
         ({ id, at }) => ['Upload', element('UploadId', id) + element('Initiated', at)],
       );
     const versions = this.#versions.filter(({ key }) => key.startsWith(query['prefix'] ?? ''));
     if ('versions' in query)
-      return page(versions, query['version-id-marker'], 'NextVersionIdMarker', ({ id, body }) => [
-        body ? 'Version' : 'DeleteMarker',
-        element('VersionId', id),
-      ]);
+      return page(
+        versions,
+        query['version-id-marker'],
+        ['ListVersionsResult', 'NextVersionIdMarker'],
+        ({ id, body }) => [body ? 'Version' : 'DeleteMarker', element('VersionId', id)],
+      );
     const current = versions.filter(version => version.body && this.#find(version.key) === version);
-    return page(current, query['continuation-token'], 'NextContinuationToken', () => ['Contents', '']);
+    return page(current, query['continuation-token'], ['ListBucketResult', 'NextContinuationToken'], () => [
+      'Contents',
+      '',
+    ]);
   }
 
   #get({ key, query, headers }: S3Request): S3Answer {
@@ -123,7 +128,7 @@ export class StandInBucket {
     if (method === 'POST') return this.#complete(upload, request);
     if (method === 'GET') {
       const parts = [...upload.parts.values()].map(({ at }) => `<Part>${element('LastModified', at)}</Part>`);
-      return { body: element('IsTruncated', 'false') + parts.join('') };
+      return { body: `<ListPartsResult>${parts.join('')}</ListPartsResult>` };
     }
     if (method === 'PUT') {
       const etag = `"${++this.#ids}"`;
@@ -184,7 +189,7 @@ export class StandInBucket {
 function page<One extends Entry>(
   entries: readonly One[],
   after: string | undefined,
-  next: string,
+  [root, next]: readonly [string, string],
   describe: (entry: One) => [element: string, xml: string],
 ): S3Answer {
   const placeOf = ({ key, id }: One): string => `${key} ${2e9 - Number(id)}`;
@@ -197,5 +202,7 @@ function page<One extends Entry>(
   });
   const marker =
     left.length > standInPageSize ? element(next, placeOf(left[standInPageSize - 1] as One)) : '';
-  return { body: element('IsTruncated', String(marker !== '')) + marker + listed.join('') };
+  return {
+    body: `<${root}>${element('IsTruncated', String(marker !== ''))}${marker}${listed.join('')}</${root}>`,
+  };
 }
