@@ -28,6 +28,7 @@ it('recover shows a plan, writes only with --write, prints no secret and leaves 
   expect(await vault.kv('secret').list('app')).toEqual(['mail']);
   expect(await run('a.snap app/ --write --json')).toMatchObject({ code: 0 });
   expect((await vault.kv('secret').get('app/db')).data).toEqual({ word: 'hunter2' });
+  expect(operator.printed()).not.toContain('undefined');
   for (const secret of ['hunter', fake.keys.root, ...shares])
     expect(operator.printed()).not.toContain(secret);
   expect(readdirSync(folder).sort()).toEqual(['a.snap', 'cut.snap', 'operator.mjs']);
