@@ -10,6 +10,7 @@ import { fromEnv } from '@org/vault-lifecycle/node';
 import { backup } from './07-operator/backup.ts';
 import { type Command, exit, type Outcome, tokenHint, wholeNumber } from './07-operator/command.ts';
 import { doctor } from './07-operator/doctor.ts';
+import { log } from './07-operator/log.ts';
 import { peers } from './07-operator/peers.ts';
 import { plain } from './07-operator/print.ts';
 import { recover } from './07-operator/recover.ts';
@@ -20,6 +21,7 @@ import { unseal } from './07-operator/unseal.ts';
 const commands: Readonly<Record<string, Command>> = {
   status,
   doctor,
+  log,
   peers,
   unseal,
   backup,

@@ -38,11 +38,16 @@ export function wholeNumber(flag: string, text: string): number {
   return Number(text);
 }
 
-export function readJson(path: string): object {
-  const bytes = readFileSync(path);
+/** Windows saves text with a byte order mark, and often as UTF-16. */
+export function textOf(bytes: Uint8Array): string {
   const encoding = bytes[0] === 0xff ? 'utf-16le' : bytes[0] === 0xfe ? 'utf-16be' : 'utf-8';
+  return new TextDecoder(encoding).decode(bytes);
+}
+
+export function readJson(path: string): object {
+  const text = textOf(readFileSync(path));
   try {
-    return JSON.parse(new TextDecoder(encoding).decode(bytes));
+    return JSON.parse(text);
   } catch {
     throw new Error(`${path} is not JSON`); // the parser's message would quote the file
   }

@@ -1,7 +1,7 @@
 import { auditCluster, listBackups, surveyCluster } from '@org/vault-lifecycle/lifecycle';
 import { backupFolder } from '@org/vault-lifecycle/node';
 import { type Command, type Context, exit, type Outcome, readJson, tokenHint } from './command.ts';
-import { describe, table } from './print.ts';
+import { describe, paint, table } from './print.ts';
 
 export const doctor: Command = {
   usage: `doctor          what is wrong, and how to fix it
@@ -11,6 +11,17 @@ export const doctor: Command = {
   flags: { rules: 'string', backups: 'string', tokens: 'boolean' },
   run,
 };
+
+/** Findings name the options of the functions. Whoever runs this program needs its flags. */
+const flagsForOptions: readonly (readonly [RegExp, string])[] = [
+  [/the result of listBackups as "backups"/g, 'their folder with --backups'],
+  [/\blookUpTokens\b/g, '--tokens'],
+  [/"?\b(lastDrillAt|adminPolicies|expectedMembers)\b"?/g, '"$1" in the file of --rules'],
+];
+
+function withFlags(line: string): string {
+  return flagsForOptions.reduce((text, [option, flag]) => text.replace(option, flag), line);
+}
 
 async function run({ vault, timeoutMs, signal, has, value }: Context): Promise<Outcome> {
   const [rules, backups] = [value('rules'), value('backups')];
@@ -24,20 +35,19 @@ async function run({ vault, timeoutMs, signal, has, value }: Context): Promise<O
     findings.filter(one => (one.ignored ? 'ignored' : one.result) === result);
   const worst = having('fail')[0]?.severity;
   const gaps = survey.unseen.filter(({ code }) => code !== 'UNSUPPORTED_BY_SERVER');
-  const lesser = gaps.length > 0 ? exit.unknown : worst === 'medium' ? exit.warning : exit.fine;
-  const results = ['fail', 'unknown', 'manual', 'ignored', 'pass'];
+  const lesser = gaps.length > 0 ? 'unknown' : worst === 'medium' ? 'warning' : 'fine';
+  const verdict = worst === 'critical' || worst === 'high' ? 'critical' : lesser;
+  const counts = ['fail', 'unknown', 'manual', 'ignored', 'pass'].map(one => `${having(one).length} ${one}`);
   const open = [...having('unknown'), ...having('manual')].map(one => [one.id, one.result, one.evidence[0]]);
   const denied = gaps.filter(({ code }) => code === 'PERMISSION_DENIED').length;
-  return {
-    code: worst === 'critical' || worst === 'high' ? exit.critical : lesser,
-    data: findings,
-    lines: [
-      ...having('fail').flatMap(describe),
-      '',
-      ...table(['OPEN', 'RESULT', 'WHY'], open),
-      '',
-      results.map(result => `${having(result).length} ${result}`).join(', '),
-      ...(denied > 0 ? [`Denied reads: ${denied}. ${tokenHint}`] : []),
-    ],
-  };
+  const unnamed = (survey.members.value?.length ?? 0) - survey.nodes.length;
+  const lines = [
+    `Verdict: ${paint(verdict)} (${counts.join(', ')})`,
+    ...(denied > 0 ? [`Denied reads: ${denied}. ${tokenHint}`] : []),
+    ...(unnamed > 0 ? [`Members not asked: ${unnamed}. Name every node with --node.`] : []),
+    ...having('fail').flatMap(describe),
+    '',
+    ...table(['OPEN', 'RESULT', 'WHY'], open),
+  ];
+  return { code: exit[verdict], data: findings, lines: lines.map(withFlags) };
 }

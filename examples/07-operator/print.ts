@@ -12,7 +12,9 @@ export function describe({ id, severity, title, evidence, docs, fix = '' }: Find
 
 export function table(head: readonly string[], body: readonly (readonly unknown[])[]): string[] {
   const rows = [head, ...body].map(row => row.map(cell => plain(cell ?? '-')));
-  const widths = head.map((_, column) => Math.max(...rows.map(row => row[column]?.length ?? 0)));
+  const widths = head.map((_, column) =>
+    rows.reduce((most, row) => Math.max(most, row[column]?.length ?? 0), 0),
+  );
   const pad = (cell: string, column: number) => paint(cell) + ' '.repeat((widths[column] ?? 0) - cell.length);
   return rows.map(row => row.map(pad).join('  ').trimEnd());
 }
@@ -22,8 +24,8 @@ export function paint(word: string): string {
   if (NO_COLOR || !(FORCE_COLOR !== '0' || (process.stdout.isTTY && TERM !== 'dumb'))) return word;
   const redGreenYellow = [
     /^(critical|high|sealed|unreachable|unclear|unhealthy)$/,
-    /^(active|standby|unsealed|healthy)$/,
-    /^(medium|unknown|uninitialized|removed)$/,
+    /^(fine|active|standby|unsealed|healthy)$/,
+    /^(warning|medium|unknown|uninitialized|removed)$/,
   ];
   const colour = redGreenYellow.findIndex(words => words.test(word));
   return colour < 0 ? word : `\x1b[${31 + colour}m${word}\x1b[0m`;

@@ -44,7 +44,7 @@ export async function* tokenEntries(
     checkEntry(entry);
     if (options.signal?.aborted) throw abortedError(options.signal, 'tokenEntries');
     // Not before the loop: a stream that fails while nobody reads it ends the process.
-    known ??= new Set([token, ...(await hashesOf(client, token, options))]);
+    known ??= new Set([...formsOf(token), ...(await hashesOf(client, token, options))]);
     const names = namesOfToken(entry);
     if (!names.some(name => known?.has(name))) continue;
     // Once a token is revoked, its requests have only one of its names.
@@ -62,9 +62,17 @@ async function hashesOf(
   const devices = device === undefined ? Object.keys(await vault.sys.audit.list({ signal })) : [device];
   if (devices.length === 0)
     throw new InvalidInputError('vault', 'has no audit device; ask the cluster that wrote the log');
-  return await Promise.all(
-    devices.map(path => vault.sys.audit.hash(path.replace(/\/$/, ''), token, { signal })),
+  const hashes = devices.flatMap(path =>
+    formsOf(token).map(form => vault.sys.audit.hash(path.replace(/\/$/, ''), form, { signal })),
   );
+  return await Promise.all(hashes);
+}
+
+/** A service token of Vault is a protobuf message around a shorter token. After it is revoked, only that is logged. */
+function formsOf(token: string): string[] {
+  const [, encoded = ''] = /^hvs\.([\w-]{60,})$/.exec(token) ?? [];
+  const message = encoded.length % 4 === 1 ? '' : atob(encoded.replaceAll('-', '+').replaceAll('_', '/'));
+  return [token, ...(/hvs\.[\w.]{24,}/.exec(message) ?? [])];
 }
 
 function namesOfToken({ auth, request, response }: AuditLogEntry): string[] {

@@ -1,7 +1,26 @@
+import { printable } from '../audit/caller.ts';
+import { type AuditLogEntry, isEntry } from '../audit/entry.ts';
 import { InvalidInputError } from '../core/errors.ts';
 import { hclString } from '../hcl/index.ts';
 import { type Need, type Needs, readNeeds } from './needs.ts';
+import { UsedAccess, type WhoseRequests } from './used-access.ts';
 
+/**
+ * Returns the HCL of a policy that allows what a role did in an audit log, and nothing else. Denied requests are left
+ * out, and so are those that need no policy. Sends nothing.
+ *
+ * @throws {@link InvalidInputError} if no request counts, and for a path that a server would read as a pattern.
+ *
+ * @example
+ * ```ts
+ * import { createReadStream } from 'node:fs';
+ *
+ * console.log(await leastPolicy(readAuditLog(createReadStream('audit.log')), { role: 'shop' }));
+ * ```
+ */
+export function leastPolicy(entries: AsyncIterable<AuditLogEntry>, options?: WhoseRequests): Promise<string>;
+/** Returns the HCL of a policy that allows what a role did in these entries of an audit log. Sends nothing. */
+export function leastPolicy(entries: readonly AuditLogEntry[], options?: WhoseRequests): string;
 /**
  * Returns the HCL of a policy that allows these calls and no others: one block for each path, sorted, without
  * wildcards. `create` brings `update` with it, because the same write is an update the second time. Sends nothing.
@@ -16,7 +35,26 @@ import { type Need, type Needs, readNeeds } from './needs.ts';
  * console.log(leastPolicy(fake.requests.needs()));
  * ```
  */
-export function leastPolicy(needs: Needs): string {
+export function leastPolicy(needs: Needs): string;
+export function leastPolicy(
+  input: Needs | readonly AuditLogEntry[] | AsyncIterable<AuditLogEntry>,
+  options?: WhoseRequests,
+): string | Promise<string> {
+  if (Symbol.asyncIterator in Object(input)) return policyOfLog(input as AsyncIterable<unknown>, options);
+  const choosesCallers = (options?.role ?? options?.policy) !== undefined;
+  if (!Array.isArray(input) || !(isEntry(input[0]) || choosesCallers)) return writePolicy(input as Needs);
+  const used = new UsedAccess(options);
+  for (const entry of input) used.add(entry);
+  return writePolicy(used.needs());
+}
+
+async function policyOfLog(entries: AsyncIterable<unknown>, options?: WhoseRequests): Promise<string> {
+  const used = new UsedAccess(options);
+  for await (const entry of entries) used.add(entry);
+  return writePolicy(used.needs());
+}
+
+function writePolicy(needs: Needs): string {
   const once = readNeeds(needs);
   const again = once
     .filter(need => need.capabilities.includes('create'))
@@ -33,8 +71,13 @@ function writeBlock({ path, capabilities }: Need): string {
   if (/\*$|(^|\/)\+(\/|$)|\+\*|\{\{|\}\}/.test(path)) {
     throw new InvalidInputError(
       'needs',
-      `a policy would read ${JSON.stringify(path)} as a pattern; leave it out, and write its block yourself`,
+      `a policy would read ${printable(JSON.stringify(path))} as a pattern; leave it out, and write its block yourself`,
     );
   }
-  return `path ${hclString(path)} {\n  capabilities = [${capabilities.map(hclString).join(', ')}]\n}\n`;
+  // A path from a log is any client's text, and people read the policy on a terminal.
+  const quoted = hclString(path).replace(
+    /[\p{Cc}\p{Cf}]/gu,
+    sign => `\\U${sign.codePointAt(0)?.toString(16).padStart(8, '0')}`,
+  );
+  return `path ${quoted} {\n  capabilities = [${capabilities.map(hclString).join(', ')}]\n}\n`;
 }

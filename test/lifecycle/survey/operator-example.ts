@@ -25,7 +25,13 @@ export async function operate({ folder, addresses, token, keys, sealAll }: Opera
     out: expect.stringContaining('Saved and verified'),
   });
 
-  expect(await run('doctor')).toMatchObject({ code: 2, out: expect.stringContaining('critical AUD-1') });
+  const doctor = await run('doctor');
+  expect(doctor).toMatchObject({
+    code: 2,
+    out: expect.stringMatching(/^Verdict: critical .*critical AUD-1/s),
+  });
+  for (const flag of ['--tokens', '--backups', '--rules']) expect(doctor.out).toContain(flag);
+  expect(doctor.out).not.toMatch(/lookUpTokens|listBackups/);
   const findings: { id: string; result: string }[] = JSON.parse(
     (await run('doctor --json --backups backups')).out,
   );

@@ -1,0 +1,80 @@
+import { type AuditLogEntry, checkEntry } from '../audit/entry.ts';
+import {
+  fullPath,
+  hasFailed,
+  isDenied,
+  isRead,
+  isWrite,
+  pathInMount,
+  roleOf,
+} from '../audit/request-facts.ts';
+import { InvalidInputError } from '../core/errors.ts';
+import type { Capability, Need } from './needs.ts';
+import { covers } from './patterns.ts';
+import { ofPki, sudoPaths } from './rules/missing-sudo.ts';
+
+/** Whose requests count. With neither, all do. */
+export interface WhoseRequests {
+  /** Tokens from a login with this role, in any auth method. */
+  readonly role?: string | undefined;
+  /** Tokens that have this policy. */
+  readonly policy?: string | undefined;
+}
+
+/** Gathers what policies granted to the requests of an audit log. It grows with the paths, not with the entries. */
+export class UsedAccess {
+  readonly #whose: WhoseRequests;
+  readonly #needs = new Map<string, Need>();
+  #namespace: string | undefined;
+
+  constructor(whose: WhoseRequests = {}) {
+    // A choice that is dropped would put everybody's rights into the policy.
+    const isChoice = ([name, value]: [string, unknown]): boolean =>
+      value === undefined || ((name === 'role' || name === 'policy') && typeof value === 'string');
+    if (typeof whose !== 'object' || whose === null || !Object.entries(whose).every(isChoice))
+      throw new InvalidInputError('options', 'takes only "role" and "policy", each a string');
+    this.#whose = whose;
+  }
+
+  add(entry: unknown): void {
+    checkEntry(entry);
+    const grant = entry.auth?.policy_results?.granting_policies?.find(({ name }) => name);
+    if (grant === undefined || grant.name === 'response-wrapping' || !this.#counts(entry)) return;
+    const namespace = grant.namespace_path ?? '';
+    this.#namespace ??= namespace;
+    if (namespace !== this.#namespace)
+      throw new InvalidInputError(
+        'entries',
+        'were allowed by policies of several namespaces; pass those of one',
+      );
+    const path = fullPath(entry).slice(namespace.length);
+    const operation = entry.request.operation as Capability;
+    const key = `${operation} ${path}`;
+    if (path !== '' && !this.#needs.has(key))
+      this.#needs.set(key, { path, capabilities: needsSudo(entry) ? [operation, 'sudo'] : [operation] });
+  }
+
+  /** Throws if there are none: a misspelt role must not become a policy that locks its service out. */
+  needs(): readonly Need[] {
+    if (this.#needs.size > 0) return [...this.#needs.values()];
+    throw new InvalidInputError(
+      'entries',
+      'have no allowed request of these callers; check "role" and "policy", and the time that the log covers',
+    );
+  }
+
+  #counts(entry: AuditLogEntry): boolean {
+    const { role, policy } = this.#whose;
+    if (role !== undefined && roleOf(entry)?.toLowerCase() !== role.toLowerCase()) return false;
+    if (policy !== undefined && !entry.auth?.policies?.includes(policy.toLowerCase())) return false;
+    // This endpoint checks for sudo itself, after the request was logged as allowed.
+    if (entry.request.path === 'auth/token/revoke-orphan')
+      return entry.type === 'response' && !hasFailed(entry);
+    return !isDenied(entry) && (isRead(entry) || isWrite(entry));
+  }
+}
+
+function needsSudo(entry: AuditLogEntry): boolean {
+  const { path, mount_type } = entry.request;
+  return mount_type === 'pki' ? ofPki.includes(pathInMount(entry)) : sudoPaths.some(one => covers(one, path));
+}
