@@ -37,7 +37,7 @@ async function run({
   await vault.auth.token.lookupSelf({ signal, timeoutMs });
 
   await using backup = await openSnapshot(source, {
-    shares: promptShares({ threshold: seal.secret_threshold }),
+    shares: promptShares({ threshold: seal.secretThreshold }),
     signal,
   });
   const report = await recoverSecrets(
