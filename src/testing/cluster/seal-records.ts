@@ -1,8 +1,9 @@
 import { fromBase64, toBase64 } from '../../core/bytes.ts';
 import { records, type SealConfig, sealConfig, sealType } from '../storage/barrier.ts';
 import { readBlob, writeBlob } from '../storage/protobuf.ts';
+import { openBytes, sealBytes } from '../storage/seal-bytes.ts';
 import type { Storage } from '../storage/storage.ts';
-import type { Facts } from '../wire/flavor.ts';
+import type { World } from './world.ts';
 
 const recoveryConfig = 'core/recovery-config';
 /** Term and format. */
@@ -13,7 +14,10 @@ const blobs = [records.rootKey, records.recoveryKey];
 export const sealRecordNames: readonly string[] = [records.config, recoveryConfig, records.keyring, ...blobs];
 
 /** Those records as servers write them, without the keyring. */
-export function writeSealRecords(store: Storage, { openbao }: Facts): Map<string, Uint8Array> {
+export function writeSealRecords(
+  store: Storage,
+  { facts: { openbao }, nodes }: World,
+): Map<string, Uint8Array> {
   const type = sealType(store);
   const scheme = sealConfig(store) as SealConfig;
   const config = (type: string, { shares, threshold }: SealConfig, stored_shares: number): Buffer =>
@@ -34,9 +38,21 @@ export function writeSealRecords(store: Storage, { openbao }: Facts): Map<string
   for (const name of blobs) {
     const sealed = store.get<string>(name);
     const byKms = type !== 'shamir' || name === records.recoveryKey;
-    if (sealed !== undefined) made.set(name, writeBlob(fromBase64(sealed), { keyId: byKms ? 'v1' : '' }));
+    if (sealed === undefined) continue;
+    const bytes = name === records.rootKey ? rootKeyAsJson(fromBase64(sealed), nodes) : fromBase64(sealed);
+    made.set(name, writeBlob(bytes, { keyId: byKms ? 'v1' : '' }));
   }
   return made;
+}
+
+/** A storage that came from a snapshot of an earlier release has the bare root key, with nonce and tag. */
+function rootKeyAsJson(sealed: Uint8Array, nodes: World['nodes']): Uint8Array {
+  if (sealed.length !== 12 + 32 + 16) return sealed;
+  for (const { unsealKey } of nodes.map(node => node.state)) {
+    const bare = unsealKey && openBytes(unsealKey, sealed);
+    if (bare) return sealBytes(unsealKey, Buffer.from(JSON.stringify([toBase64(bare)])));
+  }
+  return sealed;
 }
 
 /** Stores those records of a snapshot. Earlier releases of the fake wrote them as JSON, as they are stored. */

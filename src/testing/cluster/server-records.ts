@@ -73,17 +73,31 @@ export function* serverRecords(
 }
 
 function encrypt({ prefix, terms }: Place, [name, plain]: Entry, term = terms.length): Entry {
-  const key = Buffer.from((terms[term - 1] as KeyringTerm).key, 'base64');
-  return [prefix + name, sealRecord(key, term, prefix + name, plain)];
+  const { key } = terms[term - 1] as KeyringTerm;
+  const seal = () => sealRecord(Buffer.from(key, 'base64'), term, prefix + name, plain);
+  return [prefix + name, remembered(`${term} ${key} ${prefix}${name}`, plain, seal)];
+}
+
+/** Most records are the same in the next snapshot. */
+const recent = new Map<string, { readonly plain: Uint8Array; readonly sealed: Uint8Array }>();
+
+function remembered(id: string, plain: Uint8Array, seal: () => Uint8Array): Uint8Array {
+  const known = recent.get(id);
+  if (known && Buffer.compare(known.plain, plain) === 0) return known.sealed;
+  const sealed = seal();
+  if (recent.size >= 1024) recent.clear();
+  if (plain.length <= 4096) recent.set(id, { plain, sealed });
+  return sealed;
 }
 
 /** The records of a seal and its keyring. Returns the place with that keyring instead of the one above it. */
-function* keyRecords(above: Place, rootKey: Uint8Array, { facts, clock }: World): Generator<Entry, Place> {
+function* keyRecords(above: Place, rootKey: Uint8Array, world: World): Generator<Entry, Place> {
+  const { facts, clock } = world;
   const { store, prefix } = above;
   const keyring = openKeyring(store, rootKey);
   if (keyring === undefined) throw new Error('the keyring does not open with the root key in use');
   const place = { ...above, terms: keyring.terms };
-  for (const [name, value] of writeSealRecords(store, facts))
+  for (const [name, value] of writeSealRecords(store, world))
     yield prefix !== '' && name === records.config ? encrypt(above, [name, value]) : [prefix + name, value];
   // with the stored nonce, a restore brings back the stored bytes
   const nonce = fromBase64(store.get(records.keyring) as string).subarray(0, 12);

@@ -25,11 +25,13 @@ type Metadata = Settings & {
   readonly customMetadata: Readonly<Record<string, string>> | null;
 };
 
+type Entry = readonly [name: string, value: Uint8Array];
+
+/** Stored values never change, so the next snapshot can use their records again. */
+const written = new WeakMap<Metadata, { readonly place: string; readonly entry: Entry }>();
+
 /** A KV engine of version 2 as servers store it. Its salt and key come from `uuid`, so that no seeded id moves. */
-export function* kv2Records(
-  storage: Storage,
-  uuid: string,
-): Generator<readonly [name: string, value: Uint8Array]> {
+export function* kv2Records(storage: Storage, uuid: string): Generator<Entry> {
   const key = createHash('sha256').update(uuid).digest();
   yield ['salt', Buffer.from(uuid)];
   yield ['policy/metadata', Buffer.from(JSON.stringify({ keys: { 1: { key: key.toString('base64') } } }))];
@@ -43,7 +45,11 @@ export function* kv2Records(
   const nameOf = nameEncrypter(key, uuid);
   for (const path of storage.keys('meta/')) {
     const metadata = storage.get(`meta/${path}`) as Metadata;
-    yield [nameOf(path), metadataMessage(path, metadata)];
+    let known = written.get(metadata);
+    if (known?.place !== uuid + path)
+      known = { place: uuid + path, entry: [nameOf(path), metadataMessage(path, metadata)] };
+    written.set(metadata, known);
+    yield known.entry;
     for (const version of Object.keys(metadata.versions)) {
       const data = storage.get(`data/${path}/${version}`);
       if (data === undefined) continue;

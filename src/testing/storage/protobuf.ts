@@ -1,4 +1,5 @@
 function varint(value: number): number[] {
+  if (value >= 0 && value < 0x80) return [value];
   const bytes: number[] = [];
   let left = BigInt.asUintN(64, BigInt(value));
   for (; left >= 0x80n; left >>= 7n) bytes.push(Number(left & 0x7fn) | 0x80);

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { inspect } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
@@ -211,7 +212,25 @@ describe('a bad record', () => {
   });
 });
 
+it('a snapshot of an earlier release of the fake has an unknown layout, and the next one after its restore opens', async () => {
+  const earlier = readFileSync(new URL('../../testing/cluster/earlier-fake.snap', import.meta.url));
+  const cluster = createFakeCluster({ seed: 1 });
+  const { keys: shares, rootToken: token } = cluster.initAndUnseal({ shares: 1, threshold: 1 });
+  expect(await refusal(openSnapshot(earlier, { shares }))).toMatch(/unknown layout/);
+  const vault = new VaultClient({
+    address: cluster.nodes[0]?.url ?? '',
+    transport: cluster.transport,
+    token,
+  });
+  await vault.send({ route: 'POST /sys/storage/raft/snapshot', rawBody: earlier });
+  cluster.clock.advance(30_000);
+  const backup = await openSnapshot(await snapshotOf(vault), { shares });
+  expect((await backup.secrets('kv').get('a')).data).toEqual({ word: 'earlier' });
+});
+
 it('sums that were sealed with the stored copy of an earlier unseal key count', async () => {
+  for (const { bytes, unsealKey } of fixtures)
+    expect((await editSnapshot(bytes, unsealKey)).read('core/shamir-kek')).toEqual(Buffer.from(unsealKey));
   const earlier = new Uint8Array(32).fill(7);
   const backup = await openSnapshot(
     await edited(editor => editor.write('core/shamir-kek', earlier), earlier),
