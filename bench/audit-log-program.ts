@@ -13,7 +13,7 @@ export interface Measured {
 
 const [way, file = ''] = process.argv.slice(2);
 const path = 'secret/data/pay';
-const source = createReadStream(file);
+const source = createReadStream(file, { highWaterMark: 1 << 20 });
 const found = createHash('sha256');
 let peakBytes = 0;
 

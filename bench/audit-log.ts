@@ -34,7 +34,7 @@ async function sampleLines(): Promise<string> {
 function runJq(file: string): Measured {
   const script = 'TIMEFORMAT="%R %U %S"; time jq -r "$0" "$1"';
   const env = { PATH: process.env['PATH'] };
-  const { status, stdout, stderr } = spawnSync('bash', ['-c', script, filter, file], {
+  const { status, stdout, stderr } = spawnSync('bash', ['--norc', '-c', script, filter, file], {
     encoding: 'utf8',
     env,
     maxBuffer: 1 << 28,

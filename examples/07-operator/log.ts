@@ -68,7 +68,7 @@ async function run(context: Context): Promise<Outcome> {
 
 async function* readFiles({ paths, signal }: Context, onEvent: (notice: Notice) => void): Entries {
   for (const file of paths) {
-    const source = file === '-' ? process.stdin : createReadStream(file);
+    const source = file === '-' ? process.stdin : createReadStream(file, { highWaterMark: 1 << 20 });
     const entries = readAuditLog(source, { signal, onEvent: event => onEvent({ ...event, file }) });
     try {
       yield* entries;
@@ -122,7 +122,7 @@ async function requests(entries: Entries, { vault, value, signal }: Context): Pr
       time: plain(time),
       from: plain(request.remote_address ?? '-'),
       operation: plain(request.operation),
-      path: plain((request.namespace?.path ?? '') + request.path),
+      path: plain((request.namespace?.path ?? '') + request.path).replaceAll(search.token, '[secret]'),
       refused: error !== undefined,
     });
   }

@@ -65,6 +65,9 @@ export class LogParser {
     if (text === undefined) return this.#skip('too-long');
     const record = parseObject(text);
     if (isEntry(record)) return record;
+    // A shipper may have parsed the line, and put it into a field of its own record.
+    const inner = record && Object.values(record).find(isEntry);
+    if (inner !== undefined) return inner;
     const part = record === undefined ? partOfCriLine(text) : partOfRecord(record);
     return part === undefined ? this.#find(text) : this.#join(part);
   }

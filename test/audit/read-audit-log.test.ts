@@ -48,6 +48,7 @@ it.each(
     'Compose with colours': each(line => `\x1b[36mbao-1 |\x1b[0m ${line}`),
     journald: each(line => JSON.stringify({ _PID: '7', MESSAGE: line })),
     'a shipper': each(line => JSON.stringify({ log: line, stream: 'stdout' })),
+    'a shipper that parses': each(line => `{"host":"a","event":${line}}`),
     Docker: each(line => inParts(`${line}\n`, log => JSON.stringify({ log, stream: 'stdout', time }))),
     containerd: cri,
   }),
