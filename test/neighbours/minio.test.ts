@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { VaultClient } from '../../src/index.ts';
 import { findGoodBackup, pruneBackups, takeBackup } from '../../src/lifecycle/index.ts';
+import { openSnapshot } from '../../src/lifecycle/opening/open-snapshot.ts';
 import { backupBucket } from '../../src/node/bucket/backup-bucket.ts';
 import { textOf } from '../../src/node/bucket/xml.ts';
 import { signAwsRequest } from '../../src/node/logins/sign-aws-request.ts';
@@ -80,7 +81,8 @@ describeOnServer('openbao-2.7.2', 'the programs of the manual', ({ id: flavor })
   it('back up in parts, and restore a locked backup that was deleted', async () => {
     await using cluster = await startCluster({ flavor, nodes: 1 });
     const { address } = cluster.first;
-    const vault = new VaultClient({ address, token: (await initAndUnseal(cluster)).rootToken });
+    const { rootToken: token, keys: shares } = await initAndUnseal(cluster);
+    const vault = new VaultClient({ address, token });
     await vault.sys.mounts.enable('kv', { type: 'kv' });
     const secret = { filler: randomBytes(300_000).toString('hex') };
     for (let n = 0; n < 10; n++) await vault.kv1('kv').write(`app-${n}`, secret);
@@ -106,7 +108,9 @@ describeOnServer('openbao-2.7.2', 'the programs of the manual', ({ id: flavor })
     const store = await run('buckets', 'COMPLIANCE', 'store');
     for (const name of await store.list()) await byHand(options, { method: 'DELETE', name });
     await vault.kv1('kv').delete('app-0');
-    await runProgram('backup', 'findGoodBackup', { given: { vault, store } });
+    const source = await runProgram('backup', 'findGoodBackup', { given: { vault, store }, keep: 'source' });
+    await using opened = await openSnapshot(source, { shares });
+    expect((await opened.secrets('kv').get('app-0')).data).toEqual(secret);
     expect(await vault.kv1('kv').read('app-0')).toEqual(secret);
   });
 });

@@ -2,6 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { productOf } from '../../core/product.ts';
 import type { SnapshotOrigin } from '../../raft/archive/snapshot-origin.ts';
+import { compareVersions } from '../upgrade/versions.ts';
 import type { RestoreSnapshotOptions } from './restore-options.ts';
 
 const names = { openbao: 'OpenBao', vault: 'Vault' } as const;
@@ -50,14 +51,4 @@ async function hasRun(
 ): Promise<boolean> {
   const history = await leader.list('sys/version-history', { signal }).catch(unknownIfRefused);
   return history?.data.keys?.includes(version) === true;
-}
-
-/** Compares the first `parts` numbers. What follows them, such as `+ent`, is ignored. */
-function compareVersions(one: string, other: string, parts: number): number {
-  const [left, right] = [one, other].map(version => version.match(/\d+/g));
-  for (let at = 0; at < parts; at++) {
-    const difference = Number(left?.[at] ?? 0) - Number(right?.[at] ?? 0);
-    if (difference !== 0) return difference;
-  }
-  return 0;
 }
