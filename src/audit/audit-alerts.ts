@@ -32,8 +32,8 @@ interface Alerts extends AsyncGenerator<AuditAlert, void, undefined> {
  * @example
  * ```ts
  * const log = followAuditLog('audit.log', { positionFile: 'position.json' });
- * for await (const alert of auditAlerts(log, { sensitivePaths: ['secret/data/pay/*'] }))
- *   process.stdout.write(formatNdjson(alert));
+ * const alerts = auditAlerts(log, { sensitivePaths: ['secret/data/pay/*'] });
+ * for await (const alert of alerts) console.log(alert.message);
  * ```
  */
 export function auditAlerts(entries: Entries, options: AuditAlertOptions = {}): Alerts {

@@ -26,7 +26,8 @@ interface TokenSearch {
  * import { createReadStream } from 'node:fs';
  *
  * const log = readAuditLog(createReadStream('audit.log'));
- * for await (const { type, time, request } of tokenEntries(vault, log, { token: process.env.LEAKED ?? '' }))
+ * const found = tokenEntries(vault, log, { token: process.env.LEAKED ?? '' });
+ * for await (const { type, time, request } of found)
  *   if (type === 'request') console.log({ time, path: request.path });
  * ```
  */

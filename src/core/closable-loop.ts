@@ -1,9 +1,11 @@
 import { eitherSignal } from './either-signal.ts';
 import { isVaultError } from './errors.ts';
 
-/** `close()` ends the loop over the items, also while it waits for one. */
 export type ClosableLoop<Item> = AsyncGenerator<Item, void, undefined> &
-  AsyncDisposable & { close(): Promise<void> };
+  AsyncDisposable & {
+    /** Ends the loop over the items, also while it waits for one. */
+    close(): Promise<void>;
+  };
 
 /** Runs a generator until `close()` is called or `outer` fires. Both fire its signal, and neither is an error. */
 export function closableLoop<Item>(

@@ -41,7 +41,8 @@ interface FollowedLog extends ClosableLoop<AuditLogEntry>, Pick<AuditLog, 'count
  * @example
  * ```ts
  * await using log = followAuditLog('audit.log', { positionFile: 'position.json' });
- * for await (const alert of auditAlerts(log)) console.log(alert.message);
+ * const alerts = auditAlerts(log);
+ * for await (const alert of alerts) console.log(alert.message);
  * ```
  */
 export function followAuditLog(path: string, options: FollowAuditLogOptions = {}): FollowedLog {
