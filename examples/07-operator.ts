@@ -9,6 +9,7 @@ import { VaultClient } from '@org/vault-lifecycle';
 import { fromEnv } from '@org/vault-lifecycle/node';
 import { backup } from './07-operator/backup.ts';
 import { type Command, exit, type Outcome, tokenHint, wholeNumber } from './07-operator/command.ts';
+import { diff } from './07-operator/diff.ts';
 import { doctor } from './07-operator/doctor.ts';
 import { log } from './07-operator/log.ts';
 import { peers } from './07-operator/peers.ts';
@@ -22,6 +23,7 @@ const commands: Readonly<Record<string, Command>> = {
   status,
   doctor,
   log,
+  diff,
   peers,
   unseal,
   backup,

@@ -1,44 +1,50 @@
 import type { VaultClient } from '../../client.ts';
-import { NotConvergedError } from '../../seal/errors.ts';
-import { applyAppRoles, applyAudit, applyMounts, applyPolicies } from './apply-plan.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
+import { applyAudit } from './changes/audit-devices.ts';
+import { applyMounts } from './changes/mounts.ts';
+import { applyPolicies } from './changes/policies.ts';
+import { applyAppRoles } from './changes/roles.ts';
 import { deliverCredentials } from './deliver-credentials.ts';
 
 /**
  * Makes audit devices, engines, policies and roles as the plan has them, hands out credentials, and calls `configure`.
  *
- * @throws {@link NotConvergedError} with everything that is there and differs from the plan.
+ * @throws {@link NotConvergedError} with everything that cannot be made as the plan has it.
  */
-export async function applyConfiguration(run: BootstrapRun, vault: VaultClient): Promise<void> {
+export async function applyConfiguration(run: BootstrapRun, client: VaultClient): Promise<void> {
+  // Old values from a standby would hide a difference.
+  const vault = client.withReads('leader');
   const { audit, mounts, policies, appRoles, configure } = run.plan;
   const done = (step: 'audit' | 'mounts' | 'policies' | 'approle', names: readonly string[]): void =>
     run.report(step, 'done', undefined, names.join(', '));
-  const missing: string[] = [];
+  const { ledger } = run;
   if (audit !== undefined) {
-    missing.push(...(await applyAudit(vault, audit, run.call)));
-    if (missing.length === 0) done('audit', Object.keys(audit));
+    await applyAudit(run, vault, audit);
+    if (!ledger.isStopped) done('audit', Object.keys(audit));
   }
   if (mounts !== undefined) {
-    missing.push(...(await applyMounts(vault, mounts, run.call)));
+    await applyMounts(run, vault, mounts);
     done('mounts', Object.keys(mounts));
   }
   if (policies !== undefined) {
-    await applyPolicies(vault, policies, run.call);
+    await applyPolicies(run, vault, policies);
     done('policies', Object.keys(policies));
   }
   if (appRoles !== undefined) {
-    missing.push(...(await applyAppRoles(vault, appRoles, run.call)));
+    await applyAppRoles(run, vault, appRoles);
     done(
       'approle',
       Object.values(appRoles).flatMap(roles => Object.keys(roles)),
     );
   }
   // The root token stays alive: whoever fixes this needs it.
-  if (missing.length > 0) throw new NotConvergedError('bootstrapCluster', missing);
+  ledger.throwIfStopped();
   await deliverCredentials(run, vault, appRoles);
-  if (configure !== undefined) {
+  if (configure === undefined) return;
+  if (ledger.planOnly) ledger.notes.push('a run also calls "configure", whose changes a dry run cannot show');
+  else {
     run.report('configure', 'started');
-    await configure(vault);
+    await configure(client);
     run.report('configure', 'done');
   }
 }

@@ -9,7 +9,11 @@ import type { SealStatus } from '../../sys/routes.ts';
 import { findAdminLimit } from './admin-lifetime.ts';
 import { applyConfiguration } from './apply-configuration.ts';
 import { type BootstrapPlan, checkPlan } from './bootstrap-plan.ts';
+import { type BootstrapReport, describeCluster } from './bootstrap-report.ts';
 import { type BootstrapOptions, BootstrapRun, checkOptions } from './bootstrap-run.ts';
+import { applyAutopilot } from './changes/autopilot.ts';
+import { compareMembers } from './changes/members.ts';
+import { findUnplanned } from './changes/unplanned.ts';
 import { applyEmergencyLogin } from './emergency-login.ts';
 import { howToGetRootToken, rootTokenNotStored } from './errors.ts';
 import { findActiveNode } from './find-active-node.ts';
@@ -25,31 +29,23 @@ import { type RootOutcome, revokeRoot } from './revoke-root.ts';
 import { markNewKeys, reviewStoredKeys } from './stored-generation.ts';
 import { untilUsable } from './until-usable.ts';
 
+export type { AppRoleCredentials } from './bootstrap-plan.ts';
+export type { BootstrappedNode, BootstrapReport } from './bootstrap-report.ts';
 export type { BootstrapEvent, BootstrapOptions, BootstrapStep } from './bootstrap-run.ts';
-export type { AppRoleCredentials } from './deliver-credentials.ts';
 
-/** One node as the leader and the node itself describe it in the end. */
-export interface BootstrappedNode {
-  readonly id: string;
-  readonly address: string;
-  readonly state: 'active' | 'standby';
-  /** False on a storage other than raft. */
-  readonly voter: boolean;
-  readonly version: string;
-}
-
-export interface BootstrapReport {
-  readonly clusterId: string | undefined;
-  readonly clusterName: string | undefined;
-  readonly nodes: readonly BootstrappedNode[];
-  /** False when the cluster was initialized before. */
-  readonly initialized: boolean;
-  /** True when the root token was revoked, now or by an earlier run, and was seen to be dead. */
-  readonly rootTokenRevoked: boolean;
-  /** What is left for you to do, each as a sentence. Empty when nothing is. */
-  readonly nextSteps: readonly string[];
-}
-
+/**
+ * Returns what a bootstrap would create or change, with old and new values, and what the cluster has beside the plan.
+ * Changes nothing: it sends only reads, apart from the login of `admin`.
+ *
+ * Token: one that may read and list what a plan can have; see docs/bootstrap.md.
+ *
+ * @throws {@link VaultError} `SEALED` when every node is sealed, `PERMISSION_DENIED` when something cannot be compared.
+ */
+export function bootstrapCluster(
+  nodes: readonly ClusterNode[],
+  plan: BootstrapPlan,
+  options: BootstrapOptions & { readonly planOnly: true },
+): Promise<Required<BootstrapReport>>;
 /**
  * Makes a cluster out of servers that were just started: initializes one, has the keys stored, unseals it, joins and
  * unseals the others, waits until all vote, and applies the plan. When the plan's `admin` has proven that someone else
@@ -85,6 +81,11 @@ export interface BootstrapReport {
  * });
  * ```
  */
+export function bootstrapCluster(
+  nodes: readonly ClusterNode[],
+  plan: BootstrapPlan,
+  options?: BootstrapOptions,
+): Promise<BootstrapReport>;
 export async function bootstrapCluster(
   nodes: readonly ClusterNode[],
   plan: BootstrapPlan,
@@ -96,8 +97,11 @@ export async function bootstrapCluster(
   const run = new BootstrapRun(nodes, plan, options);
   const statuses = await reachNodes(run);
   checkStorage(run, statuses);
+  run.statuses = statuses;
   run.hasRaft = statuses.every(storesInRaft);
   const fresh = statuses.every(status => !status.initialized);
+  const { planOnly, changes, conflicts, notes } = run.ledger;
+  const initialized = fresh && !planOnly;
   const keys = await findKeys(run, options, fresh);
   try {
     const active = await (fresh ? openSeed(run, keys) : openCluster(run, statuses, keys));
@@ -105,19 +109,31 @@ export async function bootstrapCluster(
     const ofStore = await (fresh
       ? markNewKeys(run, login.vault)
       : reviewStoredKeys(run, login.vault, keys.stored));
-    const { configuration, root } = await build(run, active, login, keys, fresh);
+    const { configuration, root } = await build(run, active, login, keys);
+    const unplanned =
+      planOnly && ((await run.ledger.read(() => findUnplanned(run, login.vault, configuration))) ?? []);
     const nextSteps = [
       ...ofStore,
       ...root.nextSteps,
       ...(fresh ? [] : reviewScheme(plan, await active.vault.sys.sealStatus(run.call))),
       ...(await reviewClearCopy(plan)),
+      ...conflicts.map(({ message }) => message),
+      ...notes,
     ];
-    const cluster = await describe(run, nodes, active, configuration);
+    const cluster = await describeCluster(run, nodes, active, configuration);
     run.advance();
-    return { ...cluster, initialized: fresh, ...root, nextSteps };
+    return {
+      ...cluster,
+      initialized,
+      rootTokenRevoked: root.rootTokenRevoked,
+      changes,
+      conflicts,
+      ...(unplanned && { unplanned }),
+      nextSteps,
+    };
   } catch (error) {
     if (!fresh && keys.areStored) nameStore(error, plan);
-    if (!fresh || !dropsRootToken(plan) || run.rootRevoked) throw error;
+    if (!initialized || !dropsRootToken(plan) || run.rootRevoked) throw error;
     throw rootTokenNotStored(addressOf(run.nodes[0] as ClusterNode), reveal(keys.token as Secret), error);
   } finally {
     await keys.close();
@@ -135,6 +151,7 @@ async function findKeys(run: BootstrapRun, options: BootstrapOptions, fresh: boo
 
 async function openSeed(run: BootstrapRun, keys: KnownKeys): Promise<ClusterNode> {
   const seed = run.nodes[0] as ClusterNode;
+  if (run.ledger.planOnly) return seed;
   await openNode(run, seed, keys);
   return await findActiveNode(run, seed, []);
 }
@@ -158,18 +175,20 @@ async function build(
   active: ClusterNode,
   login: Login,
   keys: KnownKeys,
-  fresh: boolean,
 ): Promise<{ readonly configuration: RaftConfiguration | undefined; readonly root: RootOutcome }> {
   const { vault } = login;
+  const { planOnly } = run.ledger;
   try {
     // First, so that a run that is killed while nodes join has left a way in.
     await applyEmergencyLogin(run, vault);
-    const configuration = await (run.hasRaft
-      ? joinOthers(run, active, vault, keys)
-      : openOthers(run, active, keys));
+    const before = await compareMembers(run, vault);
+    await applyAutopilot(run, vault);
+    const configuration = planOnly
+      ? before
+      : await (run.hasRaft ? joinOthers(run, active, vault, keys) : openOthers(run, active, keys));
     await applyConfiguration(run, vault);
-    await untilUsable(run, active, login);
-    return { configuration, root: await endRoot(run, active, login, keys, fresh) };
+    if (!planOnly) await untilUsable(run, active, login);
+    return { configuration, root: await endRoot(run, active, login, keys) };
   } catch (error) {
     if (isVaultError(error, 'PERMISSION_DENIED') && !(await isAlive(run, vault))) throw deadToken(error);
     if (isVaultError(error, 'PERMISSION_DENIED') && !login.hasGivenToken)
@@ -184,15 +203,16 @@ async function endRoot(
   active: ClusterNode,
   login: Login,
   { token }: KnownKeys,
-  fresh: boolean,
 ): Promise<RootOutcome> {
-  if (token !== undefined && login.hasGivenToken) {
-    const outcome = await revokeRoot(run, login.vault, { token, fresh });
-    if (outcome.rootTokenRevoked || !fresh || !dropsRootToken(run.plan)) return outcome;
+  const { planOnly, isNewCluster } = run.ledger;
+  if (login.hasGivenToken) {
+    const outcome = await revokeRoot(run, login);
+    if (outcome.rootTokenRevoked || planOnly || !isNewCluster || !dropsRootToken(run.plan)) return outcome;
     const step = `nobody has the root token: ${run.plan.keyStore?.name} does not store it ("rootTokenTo"), and no "admin" has taken over. Check that someone can log in before you store data. ${howToGetRootToken(run.plan)}`;
     return { ...outcome, nextSteps: [step] };
   }
-  const limit = await findAdminLimit(run, login.vault, login.vault);
+  // A secret_id is looked up with a POST.
+  const limit = planOnly ? undefined : await findAdminLimit(run, login.vault, login.vault);
   return {
     rootTokenRevoked: token !== undefined && !(await isAlive(run, active.vault.withToken(token))),
     nextSteps: limit === undefined ? [] : [limit.message],
@@ -215,28 +235,4 @@ function deadToken(cause: unknown): NotConvergedError {
     ],
     { cause },
   );
-}
-
-async function describe(
-  run: BootstrapRun,
-  nodes: readonly ClusterNode[],
-  active: ClusterNode,
-  configuration: RaftConfiguration | undefined,
-): Promise<Omit<BootstrapReport, 'initialized' | keyof RootOutcome>> {
-  const statuses = await Promise.all(nodes.map(node => node.vault.sys.sealStatus(run.call)));
-  const open = statuses.find(status => status.cluster_id !== undefined);
-  return {
-    clusterId: open?.cluster_id,
-    clusterName: open?.cluster_name,
-    nodes: nodes.map((node, index): BootstrappedNode => {
-      const server = configuration?.servers.find(member => member.node_id === node.id);
-      return {
-        id: node.id,
-        address: addressOf(node),
-        state: (server?.leader ?? node === active) ? 'active' : 'standby',
-        voter: server?.voter === true,
-        version: statuses[index]?.version ?? '',
-      };
-    }),
-  };
 }

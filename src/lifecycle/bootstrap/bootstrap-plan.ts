@@ -6,8 +6,17 @@ import type { ShareSource } from '../../seal/shares/share-source.ts';
 import type { KeyStore } from '../../seal/stores/key-store.ts';
 import type { AuditRequest, InitRequest, InitResult, MountRequest } from '../../sys/routes.ts';
 import { checkTrust, type JoinPlan } from '../members/join-node.ts';
-import type { AppRoleCredentials } from './deliver-credentials.ts';
 import { checkInitPlan, type KeySink } from './init-cluster.ts';
+
+/** What a service needs to log in by AppRole. */
+export interface AppRoleCredentials {
+  /** Where AppRole is mounted, below `auth/`. */
+  readonly mount: string;
+  readonly role: string;
+  readonly role_id: string;
+  /** Works as soon as `deliver` has returned. */
+  readonly secret_id: string;
+}
 
 /** What a cluster should be in the end. */
 export interface BootstrapPlan {
@@ -36,7 +45,7 @@ export interface BootstrapPlan {
   readonly audit?: Readonly<Record<string, AuditRequest>> | undefined;
   /** ACL policies by name. */
   readonly policies?: Readonly<Record<string, string>> | undefined;
-  /** Secrets engines by path, for example `{ secret: { type: 'kv', options: { version: '2' } } }`. */
+  /** Secrets engines by path, for example `{ secret: { type: 'kv', options: { version: '2' } } }`. Later runs tune them. */
   readonly mounts?: Readonly<Record<string, MountRequest>> | undefined;
   /** AppRole, by mount and role: `{ approle: { app: { token_policies: ['app'] } } }`. */
   readonly appRoles?: Readonly<Record<string, Readonly<Record<string, AppRoleRequest>>>> | undefined;

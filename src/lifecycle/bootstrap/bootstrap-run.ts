@@ -1,13 +1,16 @@
 import { checkWaits } from '../../cluster/check-waits.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
-import { InvalidInputError } from '../../core/errors.ts';
+import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
-import type { PollOptions } from '../../core/poll.ts';
+import { type PollOptions, pollUntil } from '../../core/poll.ts';
 import type { Secret } from '../../core/secret.ts';
-import { refuseMisplaced, refuseOptions } from '../../http/protective-options.ts';
+import { refuseMisplaced, refuseMisspelt, refuseOptions } from '../../http/protective-options.ts';
+import type { CallOptions } from '../../routes.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
 import type { UnsealNodeOptions, UnsealProgress } from '../../seal/unseal-node.ts';
+import type { SealStatus } from '../../sys/routes.ts';
 import type { BootstrapPlan } from './bootstrap-plan.ts';
+import { Ledger } from './changes/ledger.ts';
 
 const steps = [
   'reach',
@@ -40,6 +43,8 @@ export interface BootstrapEvent {
 }
 
 export interface BootstrapOptions {
+  /** Changes nothing, and reports what a run would do. Sends only reads, apart from the login of `admin`. */
+  readonly planOnly?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly onEvent?: ((event: BootstrapEvent) => void) | undefined;
   /** Counts the steps. Those that the plan does not need count as done. */
@@ -61,7 +66,13 @@ export interface BootstrapOptions {
 /** Refuses options that would be dropped: scripts run without a type check. */
 export function checkOptions(plan: BootstrapPlan, options: BootstrapOptions): void {
   checkWaits(options, 'timeoutMs');
-  for (const argument of [plan, options]) refuseOptions(argument, 'planOnly', 'wrapTtl');
+  for (const argument of [plan, options]) {
+    refuseOptions(argument, 'wrapTtl');
+    refuseMisspelt(argument, 'planOnly');
+  }
+  if (typeof (options.planOnly ?? false) !== 'boolean')
+    throw new InvalidInputError('planOnly', 'must be true or false');
+  if (!Object.is(plan, options)) refuseMisplaced('plan', plan, 'planOnly');
   // One object may serve as both arguments.
   const all: { readonly [Name in keyof (BootstrapPlan & BootstrapOptions)]?: unknown } = {
     ...plan,
@@ -84,6 +95,9 @@ export class BootstrapRun {
   readonly plan: BootstrapPlan;
   readonly call: { readonly signal: AbortSignal | undefined };
   readonly timeoutMs: number;
+  readonly ledger: Ledger;
+  /** What the nodes said before anything was changed. */
+  statuses: readonly SealStatus[] = [];
   /** Known once the nodes have answered. */
   hasRaft = true;
   /** True once the root token is revoked: a failure after that has no token to hand over. */
@@ -94,6 +108,7 @@ export class BootstrapRun {
   constructor(nodes: readonly ClusterNode[], plan: BootstrapPlan, options: BootstrapOptions) {
     this.nodes = [...nodes].sort((one, other) => (one.id < other.id ? -1 : 1));
     this.plan = plan;
+    this.ledger = new Ledger(options.planOnly === true);
     this.call = { signal: options.signal };
     this.timeoutMs = options.timeoutMs ?? 180_000;
     this.#options = options;
@@ -105,10 +120,32 @@ export class BootstrapRun {
     return { ...this.call, clock, timeoutMs: this.timeoutMs, intervalMs, where: 'bootstrapCluster' };
   }
 
+  /** Right after an election a node may turn a request away once or twice. */
+  async pastElection<Answer>(what: string, send: (call: CallOptions) => Promise<Answer>): Promise<Answer> {
+    const [answer] = await pollUntil(
+      async signal => {
+        try {
+          return [await send({ signal })];
+        } catch (error) {
+          if (isVaultError(error, 'NO_ACTIVE_NODE')) return [];
+          throw error;
+        }
+      },
+      answers => answers.length > 0,
+      {
+        ...this.waiting(this.nodes[0] as ClusterNode, 250),
+        where: `bootstrapCluster: ${what}`,
+        missing: () => 'the cluster has no active node',
+      },
+    );
+    return answer as Answer;
+  }
+
   report(step: BootstrapStep, status: BootstrapEvent['status'], node?: ClusterNode, detail?: string): void {
+    const onlyCompared = this.ledger.planOnly && steps.indexOf(step) > steps.indexOf('active');
     this.#publish({
       step,
-      status,
+      status: onlyCompared ? 'skipped' : status,
       ...(node !== undefined && { node: addressOf(node) }),
       ...(detail !== undefined && { detail }),
     });

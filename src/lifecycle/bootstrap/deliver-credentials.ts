@@ -7,16 +7,7 @@ import { isVaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
 import type { BootstrapPlan } from './bootstrap-plan.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
-
-/** What a service needs to log in by AppRole. */
-export interface AppRoleCredentials {
-  /** Where AppRole is mounted, below `auth/`. */
-  readonly mount: string;
-  readonly role: string;
-  readonly role_id: string;
-  /** Works as soon as `deliver` has returned. */
-  readonly secret_id: string;
-}
+import { roleName } from './changes/roles.ts';
 
 /**
  * Hands the credentials of each role that has no secret_id yet to the plan's `deliver`. The server learns of a
@@ -30,17 +21,22 @@ export async function deliverCredentials(
   appRoles: BootstrapPlan['appRoles'] = {},
 ): Promise<void> {
   const { deliver } = run.plan;
-  if (deliver === undefined) return;
+  const { ledger } = run;
+  if (deliver === undefined || ledger.isStopped) return;
   for (const [mount, roles] of Object.entries(appRoles)) {
     const approle = root.auth.approle(mount);
     for (const [role, request] of Object.entries<AppRoleRequest>(roles)) {
       if (request.bind_secret_id === false) continue;
-      if ((await approle.listSecretIdAccessors(role, run.call)).length > 0) continue;
-      const role_id = await approle.readRoleId(role, run.call);
-      const secret_id = crypto.randomUUID();
-      await deliver({ mount, role, role_id, secret_id });
-      await register(run, approle, role, secret_id);
-      run.report('approle', 'progress', undefined, `the credentials of ${role} were delivered`);
+      const name = roleName(mount, role);
+      const exists = !ledger.isOnlyPlanned({ kind: 'role', name });
+      if (exists && (await approle.listSecretIdAccessors(role, run.call)).length > 0) continue;
+      await ledger.make({ action: 'create', kind: 'secret-id', name, fields: {} }, async () => {
+        const role_id = await approle.readRoleId(role, run.call);
+        const secret_id = crypto.randomUUID();
+        await deliver({ mount, role, role_id, secret_id });
+        await register(run, approle, role, secret_id);
+        run.report('approle', 'progress', undefined, `the credentials of ${role} were delivered`);
+      });
     }
   }
 }

@@ -1,7 +1,8 @@
 import type { VaultClient } from '../../client.ts';
-import { NotConvergedError } from '../../seal/errors.ts';
-import { applyAppRoles, applyPolicies } from './apply-plan.ts';
+import type { BootstrapPlan } from './bootstrap-plan.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
+import { applyPolicies } from './changes/policies.ts';
+import { applyAppRoles } from './changes/roles.ts';
 import { deliverCredentials } from './deliver-credentials.ts';
 
 const policyName = 'emergency-generate-root';
@@ -32,11 +33,16 @@ const roles = {
   },
 };
 
+const policies = { [policyName]: policy };
+
+/** What `emergencyLogin` adds to a plan. */
+export const emergencyPlan: Pick<BootstrapPlan, 'policies' | 'appRoles'> = { policies, appRoles: roles };
+
 /** Creates the login that may only generate a root token, if the plan has it, and delivers its credentials. */
 export async function applyEmergencyLogin(run: BootstrapRun, vault: VaultClient): Promise<void> {
   if (run.plan.emergencyLogin !== true) return;
-  await applyPolicies(vault, { [policyName]: policy }, run.call);
-  const missing = await applyAppRoles(vault, roles, run.call);
-  if (missing.length > 0) throw new NotConvergedError('bootstrapCluster', missing);
+  await applyPolicies(run, vault, policies);
+  await applyAppRoles(run, vault, roles);
+  run.ledger.throwIfStopped();
   await deliverCredentials(run, vault, roles);
 }

@@ -4,6 +4,7 @@ import { isVaultError } from '../../core/errors.ts';
 import { NotConvergedError } from '../../seal/errors.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import { howToGetRootToken } from './errors.ts';
+import { keyStoreOf } from './init-seed.ts';
 import type { KnownKeys } from './known-keys.ts';
 
 /** The token that applies the plan. */
@@ -25,6 +26,9 @@ export interface Login {
 export async function findLogin(run: BootstrapRun, active: ClusterNode, keys: KnownKeys): Promise<Login> {
   const { admin } = run.plan;
   const { token } = keys;
+  // The root token does not exist yet, and nothing that needs it is sent.
+  if (run.ledger.planOnly && run.ledger.isNewCluster)
+    return { vault: active.vault, at: node => node.vault, hasGivenToken: true };
   if (token !== undefined) {
     const vault = active.vault.withToken(token);
     // Without another way in, the first refusal tells more: the token may live and not be allowed to look itself up.
@@ -36,7 +40,7 @@ export async function findLogin(run: BootstrapRun, active: ClusterNode, keys: Kn
     throw new NotConvergedError(
       'bootstrapCluster',
       [
-        `a token: the cluster is initialized and unsealed; to check its members and apply the plan, pass "token". ${howToGetRootToken(run.plan)}`,
+        `a token: the cluster is initialized and unsealed; to check its members and apply the plan, pass "token". ${await wayIn(run, keys)}`,
       ],
       keys.none ? { code: 'ALREADY_INITIALIZED' } : {},
     );
@@ -53,11 +57,24 @@ export async function findLogin(run: BootstrapRun, active: ClusterNode, keys: Kn
     throw new NotConvergedError(
       'bootstrapCluster',
       [
-        `a way to log in: ${token === undefined ? 'no token is known' : 'the known token was rejected'}, and "admin" failed${reason}. Pass another token as "token". ${howToGetRootToken(run.plan)}`,
+        `a way to log in: ${token === undefined ? 'no token is known' : 'the known token was rejected'}, and "admin" failed${reason}. Pass another token as "token". ${await wayIn(run, keys)}`,
       ],
       { cause },
     );
   }
+}
+
+/** With auto-unseal, a cluster whose keys were lost during its init is open, and looks like any other. */
+async function wayIn({ plan, statuses }: BootstrapRun, keys: KnownKeys): Promise<string> {
+  const store = keyStoreOf(plan);
+  const usual = howToGetRootToken(plan);
+  if (store === undefined || !keys.none || !statuses.some(status => status.recovery_seal)) return usual;
+  // A store that cannot read its shares still has their mark.
+  if (await store.loadMark?.().catch(() => true)) return usual;
+  return (
+    `${usual}. No keys could be read from ${store.name}. If the cluster may be in use, find its keys and leave its data alone. ` +
+    'Only if the first run was killed before it stored them, and the cluster was never used: stop its nodes, move each data directory aside, start them with empty ones, and run this again'
+  );
 }
 
 export async function isAlive(run: BootstrapRun, vault: VaultClient): Promise<boolean> {

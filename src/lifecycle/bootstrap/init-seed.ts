@@ -5,6 +5,7 @@ import { checkStoreScheme } from '../../seal/stores/store-scheme.ts';
 import type { InitResult } from '../../sys/routes.ts';
 import type { BootstrapPlan } from './bootstrap-plan.ts';
 import type { BootstrapOptions, BootstrapRun } from './bootstrap-run.ts';
+import { compareFields, count } from './changes/compare-fields.ts';
 import { initCluster, type KeySink } from './init-cluster.ts';
 import { areGiven } from './known-keys.ts';
 
@@ -48,14 +49,27 @@ export function expectNoEarlierCluster(
   );
 }
 
-/** Makes the cluster on its first node and has its keys stored, before anything else happens. */
-export async function initSeed(run: BootstrapRun, seed: ClusterNode): Promise<InitResult> {
+/** Makes the cluster on its first node and has its keys stored, before anything else happens. A dry run has no keys. */
+export async function initSeed(run: BootstrapRun, seed: ClusterNode): Promise<InitResult | undefined> {
   const store = keyStoreOf(run.plan);
-  for (const each of keyStoresOf(run.plan)) await each.prepare();
+  if (!run.ledger.planOnly) for (const each of keyStoresOf(run.plan)) await each.prepare();
   if (store?.init !== undefined) {
     const { recovery_seal: byKms } = await seed.vault.sys.sealStatus(run.call);
     checkStoreScheme(store, run.plan.init, byKms ? 'recovery' : 'secret', 'init.');
   }
+  const forms = {
+    secret_shares: count,
+    secret_threshold: count,
+    recovery_shares: count,
+    recovery_threshold: count,
+  };
+  const fields = compareFields(forms, run.plan.init);
+  return await run.ledger.make({ action: 'create', kind: 'cluster', name: '', fields }, () =>
+    makeKeys(run, seed),
+  );
+}
+
+async function makeKeys(run: BootstrapRun, seed: ClusterNode): Promise<InitResult> {
   run.report('init', 'started', seed);
   const keys = await initOnce(run, seed);
   run.report('init', 'done', seed);

@@ -1,20 +1,18 @@
 import type { VaultClient } from '../../client.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
-import { isVaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
 import type { RaftConfiguration } from '../../raft/routes.ts';
 import { joinNode } from '../members/join-node.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import type { KnownKeys } from './known-keys.ts';
 
-/** Sets up autopilot, joins and unseals every other node, and waits until all vote and autopilot says healthy. */
+/** Joins and unseals every other node, and waits until all vote and autopilot says healthy. */
 export async function joinOthers(
   run: BootstrapRun,
   active: ClusterNode,
   member: VaultClient,
   keys: KnownKeys,
 ): Promise<RaftConfiguration> {
-  await applyAutopilot(run, member);
   const others = run.nodes.filter(node => node !== active);
   const statuses = await Promise.all(others.map(node => node.vault.sys.sealStatus(run.call)));
   // Whoever holds the shares is asked for them only when a node needs them.
@@ -34,30 +32,6 @@ export async function joinOthers(
   const failed = (await Promise.allSettled(joining)).find(result => result.status === 'rejected');
   if (failed !== undefined) throw failed.reason;
   return await untilVoters(run, member);
-}
-
-/** Right after an election a node may turn a request away once or twice. */
-async function applyAutopilot(run: BootstrapRun, member: VaultClient): Promise<void> {
-  const { autopilot } = run.plan;
-  if (autopilot === undefined) return;
-  await pollUntil(
-    async signal => {
-      try {
-        await member.raft.autopilot.configure(autopilot, { signal });
-        return true;
-      } catch (error) {
-        if (isVaultError(error, 'NO_ACTIVE_NODE')) return false;
-        throw error;
-      }
-    },
-    done => done,
-    {
-      ...run.waiting(run.nodes[0] as ClusterNode, 250),
-      where: 'bootstrapCluster: autopilot',
-      missing: () => 'the cluster has no active node',
-    },
-  );
-  run.report('autopilot', 'done');
 }
 
 async function untilVoters(run: BootstrapRun, member: VaultClient): Promise<RaftConfiguration> {

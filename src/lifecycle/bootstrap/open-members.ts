@@ -1,5 +1,5 @@
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
-import { isVaultError, type VaultErrorCode } from '../../core/errors.ts';
+import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
 import { NotConvergedError } from '../../seal/errors.ts';
 import { unsealNode } from '../../seal/unseal-node.ts';
@@ -18,6 +18,7 @@ export async function openMembers(
   statuses: readonly SealStatus[],
   keys: KnownKeys,
 ): Promise<void> {
+  if (run.ledger.planOnly) return expectUnsealed(statuses);
   const failures: unknown[] = [];
   const members = run.nodes.filter((_, index) => statuses[index]?.initialized === true);
   // Of a cluster that is being made at this moment, only the first node is initialized.
@@ -49,6 +50,14 @@ export async function openNode(
     await unsealNode(node.vault, shares, run.unsealing());
   } else await untilOpensItself(run, node);
   run.report('unseal', 'done', node);
+}
+
+function expectUnsealed(statuses: readonly SealStatus[]): void {
+  if (statuses.some(status => !status.sealed)) return;
+  throw new VaultError(
+    'SEALED',
+    'bootstrapCluster: every node is sealed, so the cluster cannot be compared with the plan. "planOnly" does not unseal: use unsealNode first',
+  );
 }
 
 function noShares(node: ClusterNode, code: VaultErrorCode): NotConvergedError {

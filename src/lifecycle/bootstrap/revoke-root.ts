@@ -3,12 +3,12 @@ import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { leaderWentAway } from '../../cluster/find-leader.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
-import type { Secret } from '../../core/secret.ts';
 import { NotConvergedError } from '../../seal/errors.ts';
 import { revokeRootToken } from '../../seal/root-token/revoke-root-token.ts';
 import { findAdminLimit } from './admin-lifetime.ts';
 import type { BootstrapPlan } from './bootstrap-plan.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
+import type { Login } from './find-login.ts';
 import { whatAdminLacks } from './prove-admin.ts';
 
 /** What became of the root token, and what its owner should do when it was kept. */
@@ -21,16 +21,13 @@ export interface RootOutcome {
  * Revokes the root token when someone else has proven that they can administer the cluster, and waits until every
  * node refuses it.
  */
-export async function revokeRoot(
-  run: BootstrapRun,
-  root: VaultClient,
-  { token, fresh }: { readonly token: string | Secret; readonly fresh: boolean },
-): Promise<RootOutcome> {
+export async function revokeRoot(run: BootstrapRun, login: Login): Promise<RootOutcome> {
+  const root = login.vault;
   const { admin, configure, revokeRootToken: asked } = run.plan;
-  if (asked === false) return kept();
-  const own = await root.auth.token.lookupSelf(run.call);
-  if (!own.policies.includes('root')) return skipped(run, 'the token given is not a root token');
-  if (!fresh && own.path !== 'auth/token/root')
+  if (asked === false || run.ledger.isStopped) return kept();
+  const own = run.ledger.isNewCluster ? undefined : await root.auth.token.lookupSelf(run.call);
+  if (own && !own.policies.includes('root')) return skipped(run, 'the token given is not a root token');
+  if (own && own.path !== 'auth/token/root')
     return skipped(run, 'the token given is not the one that init made');
   if (admin === undefined && (asked !== true || configure === undefined)) {
     skipped(run, 'nobody else has proven that they can administer');
@@ -38,12 +35,18 @@ export async function revokeRoot(
       'the root token is still alive, since nobody else has proven that they can administer the cluster. Add "admin" to the plan: a function that logs in as an administrator. Then run this again',
     );
   }
+  const change = { action: 'revoke', kind: 'root-token', name: '', fields: {} } as const;
+  return (await run.ledger.make(change, () => revoke(run, login))) ?? kept();
+}
+
+async function revoke(run: BootstrapRun, { vault: root, at }: Login): Promise<RootOutcome> {
+  const { admin } = run.plan;
   run.report('revoke-root', 'started');
   const proof = admin === undefined ? undefined : await proveAdmin(run, root, admin);
   if (proof === undefined) await root.auth.token.revokeSelf(run.call);
   else await handOver(run, root, proof.successor);
   run.rootRevoked = true;
-  for (const node of run.nodes) await untilDead(run, node, token);
+  for (const node of run.nodes) await untilDead(run, node, at(node));
   run.report('revoke-root', 'done', undefined, 'every node rejects it');
   return { rootTokenRevoked: true, nextSteps: proof?.nextSteps ?? [] };
 }
@@ -90,8 +93,8 @@ function skipped(run: BootstrapRun, why: string): RootOutcome {
 }
 
 /** Standbys of OpenBao answer reads themselves, and learn of a revocation a moment later. */
-async function untilDead(run: BootstrapRun, node: ClusterNode, token: string | Secret): Promise<void> {
-  const dead = node.vault.withToken(token).withReads('any');
+async function untilDead(run: BootstrapRun, node: ClusterNode, root: VaultClient): Promise<void> {
+  const dead = root.withReads('any');
   await pollUntil(
     async signal => {
       try {

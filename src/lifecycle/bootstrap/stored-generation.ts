@@ -11,7 +11,7 @@ import { keyStoreOf, keyStoresOf } from './init-seed.ts';
 /** Records in the stores which cluster and generation their new keys belong to. Returns next steps for those that failed. */
 export async function markNewKeys(run: BootstrapRun, leader: VaultClient): Promise<string[]> {
   const stores = keyStoresOf(run.plan).filter(store => store.saveMark !== undefined);
-  if (stores.length === 0) return [];
+  if (stores.length === 0 || run.ledger.planOnly) return [];
   const mark = await readClusterMark(leader, run.call.signal);
   const saved = await Promise.allSettled(stores.map(async store => await store.saveMark?.(mark)));
   return stores

@@ -1,7 +1,7 @@
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { pollUntil } from '../../core/poll.ts';
-import { isKv2, isUpgraded } from './apply-plan.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
+import { isKv2, isUpgraded } from './changes/mounts.ts';
 import type { Login } from './find-login.ts';
 
 /**

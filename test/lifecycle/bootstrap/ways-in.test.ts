@@ -7,7 +7,7 @@ import {
 import type { BootstrapPlan } from '../../../src/lifecycle/bootstrap/bootstrap-plan.ts';
 import { KeysNotHandedOverError } from '../../../src/lifecycle/bootstrap/errors.ts';
 import type { ClusterKeys, KeyStore } from '../../../src/seal/stores/key-store.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
+import { createFakeCluster, createFakeVault } from '../../../src/testing/index.ts';
 import { failure } from '../../failure.ts';
 import { movingClock } from '../../moving-clock.ts';
 
@@ -43,6 +43,28 @@ function administrator(): (policy: string) => Partial<BootstrapPlan> {
     admin: async vault => vault.withToken((await vault.auth.approle().login(credentials)).client_token),
   });
 }
+
+it('says how to start over with auto-unseal, only if no keys were stored', async () => {
+  const fake = createFakeCluster({ seal: { type: 'transit' } });
+  const vault = new VaultClient({
+    address: fake.nodes[0]?.url ?? '',
+    transport: fake.transport,
+    clock: movingClock(fake),
+  });
+  const recovery = { recovery_shares: 3, recovery_threshold: 2 };
+  const keys = await vault.sys.init(recovery);
+  const told = async (plan: Partial<BootstrapPlan>) =>
+    (
+      await failure(
+        bootstrapCluster([{ id: 'node1', vault }], { init: recovery, keyStore: envelopes, ...plan }),
+      )
+    ).message;
+  for (const plan of [{}, administrator()(everything)]) {
+    expect(await told(plan)).toMatch(/Only if the first run was killed.*never used.*data directory/);
+    const keyStore = { ...envelopes, load: async () => ({ ...keys, root_token: '' }) };
+    expect(await told({ ...plan, keyStore })).toMatch(/make-a-root-token$/);
+  }
+});
 
 describe('a root token that no store keeps', () => {
   it.each([

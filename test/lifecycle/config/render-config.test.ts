@@ -25,6 +25,10 @@ const local = { type: 'static', current_key_id: 'k1', current_key: 'file:///key'
 const render = (changes: object): string => renderServerConfig({ ...facts, ...changes }).replace(/ +/g, ' ');
 const at = (apiAddress: string): object => ({ nodes: [{ id: 'a', apiAddress }] });
 
+it('escapes what HCL would read as the start of a template', () => {
+  expect(render({ clusterName: `%{a} \${b} 5%` })).toContain('"\\u0025{a} \\u0024{b} 5%"');
+});
+
 describe('renderServerConfig', () => {
   it.each([
     [{}, 'disable_unauthed_generate_root_endpoints = false'],

@@ -1,0 +1,78 @@
+import { type Duration, durationMs } from '../../../core/duration.ts';
+import type { Fields } from './change.ts';
+
+/** Turns every spelling of a value into one. */
+type Form = (value: unknown) => unknown;
+/** Only these fields are shown. Any other is compared as it is, and hidden: it may be a secret. */
+export type Forms = Readonly<Record<string, Form>>;
+
+/** Returns the fields that `wanted` sets and that differ from `found`. Without `found`, all of them. */
+export function compareFields(forms: Forms, wanted: object, found?: object): Fields {
+  const old = new Map(Object.entries(found ?? {}));
+  const different = Object.entries(wanted).flatMap(([name, value]) => {
+    if (value === undefined) return [];
+    const form = Object.hasOwn(forms, name) ? forms[name] : undefined;
+    const to = (form ?? asIs)(value);
+    const from = found && (form ?? asIs)(old.get(name));
+    if (canonical(from) === canonical(to)) return [];
+    const show = (each: unknown): unknown => (form ? each : '(hidden)');
+    return [[name, { ...(from !== undefined && { from: show(from) }), to: show(to) }]];
+  });
+  return Object.fromEntries(different);
+}
+
+/** Splits an object into the fields whose names pass a test, and the others. */
+export function splitFields<Value>(
+  fields: Readonly<Record<string, Value>>,
+  test: (name: string) => boolean,
+): [Record<string, Value>, Record<string, Value>] {
+  const where = (passes: boolean): Record<string, Value> =>
+    Object.fromEntries(Object.entries(fields).filter(([name]) => test(name) === passes));
+  return [where(true), where(false)];
+}
+
+/** `{ version: '2' }` becomes `{ 'options.version': '2' }`. */
+export function optionFields<Value>(
+  options: Readonly<Record<string, Value>> | null | undefined,
+): Record<string, Value> {
+  return Object.fromEntries(Object.entries(options ?? {}).map(([name, value]) => [`options.${name}`, value]));
+}
+
+export function text(value: unknown): string {
+  return String(value ?? '');
+}
+
+export function flag(value: unknown): unknown {
+  if (/^(?:1|t|true)$/i.test(text(value))) return true;
+  return /^(?:0|f|false|)$/i.test(text(value)) ? false : value;
+}
+
+export function count(value: unknown): unknown {
+  return Number.isSafeInteger(Number(value ?? 0)) ? Number(value ?? 0) : text(value);
+}
+
+/** Servers cut off fractions of a second. What is no duration stays as it is, for the server to refuse. */
+export function seconds(value: unknown): unknown {
+  try {
+    return Math.trunc(durationMs((value || 0) as Duration) / 1000);
+  } catch {
+    return value;
+  }
+}
+
+/** A list whose order means nothing. Servers also take a string with commas. */
+export function setOf(each: (item: string) => string = text): Form {
+  return value => {
+    const items: unknown[] = Array.isArray(value) ? value : text(value).split(',');
+    return [...new Set(items.map(item => each(text(item).trim())))].filter(item => item !== '').sort();
+  };
+}
+
+function asIs(value: unknown): unknown {
+  return value;
+}
+
+function canonical(value: unknown): string | undefined {
+  if (typeof value === 'object' && value !== null) return JSON.stringify(Object.entries(value).sort());
+  return value === undefined ? undefined : text(value);
+}

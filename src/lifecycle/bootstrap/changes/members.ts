@@ -1,0 +1,56 @@
+import type { VaultClient } from '../../../client.ts';
+import { addressOf, type ClusterNode } from '../../../cluster/cluster-node.ts';
+import type { RaftConfiguration } from '../../../raft/routes.ts';
+import type { SealStatus } from '../../../sys/routes.ts';
+import type { BootstrapRun } from '../bootstrap-run.ts';
+import { compareFields, flag } from './compare-fields.ts';
+
+/** Records which nodes have to join, be unsealed or come to vote. Returns the members as they are before that. */
+export async function compareMembers(
+  run: BootstrapRun,
+  vault: VaultClient,
+): Promise<RaftConfiguration | undefined> {
+  const { ledger } = run;
+  const configuration =
+    run.hasRaft && !ledger.isNewCluster
+      ? await run.pastElection('members', call => vault.raft.configuration(call))
+      : undefined;
+  for (const [index, node] of run.nodes.entries()) {
+    const status = run.statuses[index] as SealStatus;
+    const subject = { kind: 'member', name: node.id };
+    const server = configuration?.servers.find(({ node_id }) => node_id === node.id);
+    // A run waits instead: the node may be on its way in.
+    const obstacle =
+      ledger.planOnly &&
+      !ledger.isNewCluster &&
+      (await findObstacle(run, vault, node, status, server?.voter));
+    if (obstacle) ledger.stop(subject, {}, `${addressOf(node)} ${obstacle}`);
+    else if (!status.initialized || (run.hasRaft && server === undefined)) {
+      ledger.record({ action: 'create', ...subject, fields: { address: { to: addressOf(node) } } });
+    } else {
+      const found = { sealed: status.sealed, voter: server?.voter ?? true };
+      const fields = compareFields({ sealed: flag, voter: flag }, { sealed: false, voter: true }, found);
+      ledger.record({ action: 'update', ...subject, fields });
+    }
+  }
+  return configuration;
+}
+
+/** Why a run would wait for this node in vain. `votes` is `undefined` for a node that is no member. */
+async function findObstacle(
+  run: BootstrapRun,
+  vault: VaultClient,
+  { id }: ClusterNode,
+  status: SealStatus,
+  votes: boolean | undefined,
+): Promise<string | undefined> {
+  if (!run.hasRaft)
+    return status.initialized
+      ? undefined
+      : 'does not find the cluster. Give it the storage of the other nodes';
+  if (status.removed_from_cluster || (votes === undefined && !status.sealed))
+    return `is not the member ${id}. Check its node_id. If it was removed, wipe its data directory and restart it`;
+  if (votes === false && (await vault.raft.autopilot.state(run.call))?.non_voters?.includes(id))
+    return 'is a permanent non-voter. Promote it, or take it out of the nodes';
+  return undefined;
+}

@@ -1,0 +1,160 @@
+import type { VaultClient } from '../../../client.ts';
+import { isVaultError } from '../../../core/errors.ts';
+import { pollUntil } from '../../../core/poll.ts';
+import type { CallOptions } from '../../../routes.ts';
+import type { MountInfo, MountRequest } from '../../../sys/routes.ts';
+import type { BootstrapRun } from '../bootstrap-run.ts';
+import { type Fields, type Subject, slashed } from './change.ts';
+import {
+  compareFields,
+  type Forms,
+  flag,
+  optionFields,
+  seconds,
+  setOf,
+  splitFields,
+  text,
+} from './compare-fields.ts';
+
+const ttl = (value: unknown): unknown => (value === 'system' ? 0 : seconds(value));
+
+/** What a run changes in an engine that exists. None of it touches the engine's data. */
+const tunable: Forms = {
+  description: text,
+  default_lease_ttl: ttl,
+  max_lease_ttl: ttl,
+  listing_visibility: value => value || 'hidden',
+  audit_non_hmac_request_keys: setOf(),
+  audit_non_hmac_response_keys: setOf(),
+  passthrough_request_headers: setOf(),
+  allowed_response_headers: setOf(),
+};
+
+const forms: Forms = {
+  ...tunable,
+  type: text,
+  'options.version': value => text(value) || '1',
+  local: flag,
+  seal_wrap: flag,
+  external_entropy_access: flag,
+  force_no_cache: flag,
+  plugin_version: text,
+  allowed_managed_keys: setOf(),
+};
+
+/** Enables the engines that are missing, tunes those that differ, and waits until each answers. */
+export async function applyMounts(
+  run: BootstrapRun,
+  vault: VaultClient,
+  mounts: Readonly<Record<string, MountRequest>>,
+): Promise<void> {
+  const { ledger, call } = run;
+  const present = await ledger.read(() => vault.sys.mounts.list(call));
+  for (const [path, request] of Object.entries(mounts)) {
+    const subject = { kind: 'mount', name: slashed(path) };
+    const found = present?.[subject.name];
+    const fields = compareFields(forms, fieldsOf(request), found && fieldsOf(found));
+    const other = fields['type'] ?? fields['options.version'];
+    if (found === undefined) {
+      await ledger.make({ action: 'create', ...subject, fields }, () =>
+        vault.sys.mounts.enable(path, request, call),
+      );
+    } else if (other !== undefined) {
+      const what = 'type' in fields ? 'type' : 'version';
+      ledger.stop(
+        subject,
+        fields,
+        `secrets engine ${subject.name} is of ${what} ${other.from}, not ${other.to}`,
+      );
+      continue;
+    } else await tune(run, vault, subject, fields);
+    if (isKv2(request) && !ledger.planOnly) await untilUpgraded(vault, path, call);
+  }
+}
+
+async function tune(
+  { ledger, call }: BootstrapRun,
+  vault: VaultClient,
+  subject: Subject,
+  different: Fields,
+): Promise<void> {
+  const [fields, fixed] = splitFields(different, name => name in tunable);
+  ledger.leave(
+    subject,
+    fixed,
+    'a bootstrap sets that only when it enables an engine. Change the engine or the plan',
+  );
+  const settings = Object.fromEntries(Object.entries(fields).map(([name, { to }]) => [name, to]));
+  try {
+    await ledger.make({ action: 'update', ...subject, fields }, () =>
+      vault.sys.mounts.tune(subject.name, settings, call),
+    );
+  } catch (error) {
+    // The engine works as it is, and an administrator need not be allowed to tune it.
+    if (!isVaultError(error, 'PERMISSION_DENIED') && !isVaultError(error, 'INVALID_REQUEST')) throw error;
+    ledger.leave(subject, fields, `tune it yourself, because the server refused (${error.message})`);
+  }
+}
+
+function fieldsOf(mount: MountRequest | MountInfo): object {
+  const { description, local, seal_wrap, external_entropy_access, plugin_version } = mount;
+  const { type, version } = asListed(mount);
+  // Servers ignore or do not list the rest of `config`.
+  const [config] = splitFields<unknown>({ ...mount.config }, name => name in forms);
+  const options = optionFields({ ...mount.options, version });
+  return {
+    type,
+    ...options,
+    plugin_version,
+    ...config,
+    description,
+    local,
+    seal_wrap,
+    external_entropy_access,
+  };
+}
+
+/** Tells whether a request makes a KV engine of version 2. */
+export function isKv2(request: MountRequest): boolean {
+  const { type, version } = asListed(request);
+  return type === 'kv' && version === '2';
+}
+
+/**
+ * Tells whether a KV engine of version 2 can be used on the node that `vault` speaks to. A new one refuses everything for
+ * a moment, through a standby of OpenBao for about a second.
+ */
+export async function isUpgraded(vault: VaultClient, mount: string, options: CallOptions): Promise<boolean> {
+  try {
+    await vault.kv(mount).readConfig(options);
+    return true;
+  } catch (error) {
+    const { message } = error as Error;
+    if (isVaultError(error) && /[Uu]pgrad(?:ing|e from)|no handler for route/.test(message)) return false;
+    // An administrator need not have access to secrets. The client repeats what a new engine refuses.
+    if (isVaultError(error, 'PERMISSION_DENIED')) return true;
+    throw error;
+  }
+}
+
+async function untilUpgraded(root: VaultClient, mount: string, options: CallOptions): Promise<void> {
+  await pollUntil(
+    signal => isUpgraded(root, mount, { ...options, signal }),
+    ready => ready,
+    {
+      clock: root.clock,
+      where: `secrets engine ${slashed(mount)}`,
+      timeoutMs: 30_000,
+      intervalMs: 50,
+      signal: options.signal,
+      missing: () => 'it is still upgrading itself to version 2',
+    },
+  );
+}
+
+/** Type and version as the server will list them: it takes `kv-v2` for `kv` with version 2, whatever the options say. */
+function asListed(mount: MountRequest | MountInfo): { type: string; version: string | undefined } {
+  const type = (mount.type === 'plugin' && 'plugin_name' in mount && mount.plugin_name) || mount.type;
+  const alias = /^kv-v([12])$/.exec(type);
+  return alias === null ? { type, version: mount.options?.version } : { type: 'kv', version: alias[1] };
+}

@@ -1,0 +1,73 @@
+import type { VaultClient } from '../../../client.ts';
+import { fromBase64 } from '../../../core/bytes.ts';
+import { isVaultError } from '../../../core/errors.ts';
+import { productOf } from '../../../core/product.ts';
+import { lintPolicy } from '../../../policy/lint-policy.ts';
+import type { PolicyRequest } from '../../../sys/routes.ts';
+import type { BootstrapRun } from '../bootstrap-run.ts';
+import { compareFields, type Forms, flag, text } from './compare-fields.ts';
+
+/** The policies that servers make and list. */
+export const builtInPolicies: readonly string[] = ['root', 'default', 'default-ceiling'];
+
+/** What OpenBao keeps beside the text, and resets at a write that does not set it. */
+const unset = {
+  expiration: '',
+  allow_slashes_in_identity_templates: false,
+  allow_wildcards_in_identity_templates: false,
+};
+
+const forms: Forms = {
+  policy: policyText,
+  expiration: text,
+  allow_slashes_in_identity_templates: flag,
+  allow_wildcards_in_identity_templates: flag,
+};
+
+/** Writes the policies that are missing or differ. */
+export async function applyPolicies(
+  run: BootstrapRun,
+  vault: VaultClient,
+  policies: Readonly<Record<string, string | PolicyRequest>>,
+): Promise<void> {
+  const { ledger, call } = run;
+  const byName = new Map(Object.entries(policies).map(([name, policy]) => [policyName(name), policy]));
+  for (const [name, policy] of byName) {
+    const request = typeof policy === 'string' ? { policy } : policy;
+    const old = await ledger.readOld(() => vault.sys.policies.read(name, call));
+    const fields =
+      typeof old === 'object'
+        ? compareFields(forms, { ...unset, ...request }, old)
+        : compareFields(forms, request);
+    const action = old === 'absent' && name !== 'default' ? 'create' : 'update';
+    await ledger.make({ action, kind: 'policy', name, fields }, () =>
+      vault.sys.policies.write(name, request, call),
+    );
+    if (!ledger.planOnly || !('policy' in fields)) continue;
+    const problems = refusalsOf(policyText(request.policy), productOf(await vault.sys.health(call)));
+    ledger.notes.push(...problems.map(problem => `fix policy ${name} before the run: ${problem}`));
+  }
+}
+
+export function policyName(name: string): string {
+  return name.trim().toLowerCase();
+}
+
+/** Without what depends on the editor. Servers decode base64, which HCL never is. */
+function policyText(value: unknown): string {
+  const packed = text(value).replace(/[\r\n]/g, '');
+  const isBase64 = packed.length % 4 === 0 && /^[a-z\d+/]+={0,2}$/i.test(packed);
+  const plain = isBase64 ? new TextDecoder().decode(fromBase64(packed)) : text(value);
+  return plain.replaceAll('\r\n', '\n').trim() || plain;
+}
+
+function refusalsOf(policy: string, product: 'openbao' | 'vault'): string[] {
+  try {
+    return lintPolicy(policy, { product })
+      .filter(({ rule, severity }) => rule === 'refused' && severity === 'error')
+      .map(({ message }) => message);
+  } catch (error) {
+    if (!isVaultError(error, 'INVALID_INPUT')) throw error;
+    return [error.message.replace(/^policy: /, '')];
+  }
+}

@@ -1,0 +1,72 @@
+import type { VaultClient } from '../../../client.ts';
+import { isVaultError } from '../../../core/errors.ts';
+import type { RaftConfiguration } from '../../../raft/routes.ts';
+import { readShareDate } from '../../../seal/shares/share-date.ts';
+import type { MountTable } from '../../../sys/routes.ts';
+import type { BootstrapRun } from '../bootstrap-run.ts';
+import { emergencyPlan } from '../emergency-login.ts';
+import { type Subject, slashed } from './change.ts';
+import { builtInPolicies, policyName } from './policies.ts';
+import { roleName } from './roles.ts';
+
+const builtInType = /^(?:ns_)?(?:system|identity|cubbyhole|token|agent_registry)$/;
+
+/** Returns what the cluster has and the plan does not, without what servers make themselves. */
+export async function findUnplanned(
+  { plan, nodes, call }: BootstrapRun,
+  vault: VaultClient,
+  raft: RaftConfiguration | undefined,
+): Promise<Subject[]> {
+  const parts = plan.emergencyLogin ? [plan, emergencyPlan] : [plan];
+  const appRoles = parts.flatMap(part => Object.entries(part.appRoles ?? {}));
+  const planned = {
+    member: nodes.map(({ id }) => id),
+    audit: Object.keys(plan.audit ?? {}).map(slashed),
+    mount: Object.keys(plan.mounts ?? {}).map(slashed),
+    policy: [...builtInPolicies, ...parts.flatMap(part => Object.keys(part.policies ?? {}).map(policyName))],
+    auth: appRoles.map(([mount]) => slashed(mount)),
+    role: appRoles.flatMap(([mount, roles]) => Object.keys(roles).map(role => roleName(mount, role))),
+  };
+  const others = (kind: keyof typeof planned, present: readonly string[]): Subject[] =>
+    present
+      .filter(name => !planned[kind].includes(name))
+      .sort()
+      .map(name => ({ kind, name }));
+
+  const methods = await vault.sys.auth.list(call);
+  const roles: string[] = [];
+  for (const mount of new Set(planned.auth)) {
+    if (methods[mount]?.type !== 'approle') continue;
+    for (const role of await vault.auth.approle(mount).listRoles(call)) roles.push(roleName(mount, role));
+  }
+  const policies: Subject[] = [];
+  for (const policy of others('policy', await vault.sys.policies.list(call)))
+    if (!(await isDatePolicy(vault, policy.name, call.signal))) policies.push(policy);
+  return [
+    ...others('member', raft?.servers.map(({ node_id }) => node_id) ?? []),
+    ...others('audit', Object.keys(await vault.sys.audit.list(call))),
+    ...others('mount', madeByPeople(await vault.sys.mounts.list(call))),
+    ...policies,
+    ...others('auth', madeByPeople(methods)),
+    ...others('role', roles),
+  ];
+}
+
+/** The comments in which a rekey records its date. No plan can have them. */
+async function isDatePolicy(
+  vault: VaultClient,
+  name: string,
+  signal: AbortSignal | undefined,
+): Promise<boolean> {
+  try {
+    const { policy } = await vault.sys.policies.read(name, { signal });
+    return /^(?:#.*\n)+$/.test(policy) && (await readShareDate(vault, name, signal)) !== undefined;
+  } catch (error) {
+    if (isVaultError(error, 'PERMISSION_DENIED') || isVaultError(error, 'NOT_FOUND')) return false;
+    throw error;
+  }
+}
+
+function madeByPeople(table: MountTable): string[] {
+  return Object.entries(table).flatMap(([path, { type }]) => (builtInType.test(type) ? [] : [path]));
+}

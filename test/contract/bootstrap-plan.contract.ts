@@ -1,0 +1,173 @@
+/** `VAULT_LIFECYCLE_PLANS=300` plays more pairs of random plans. */
+import fc from 'fast-check';
+import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+import type { VaultClient } from '../../src/client.ts';
+import { type BootstrapPlan, bootstrapCluster } from '../../src/lifecycle/index.ts';
+import { writeShareDate } from '../../src/seal/shares/share-date.ts';
+import { type State, stateOf } from '../lifecycle/bootstrap/cluster-state.ts';
+import { randomSettings } from '../lifecycle/bootstrap/random-plans.ts';
+import { policyOf } from '../policy/policy-helpers.ts';
+import { type ReadySubject, startReady } from './shared.ts';
+import { target } from './target.ts';
+
+const numRuns = Number(process.env['VAULT_LIFECYCLE_PLANS'] ?? 5);
+const isVault = target().line.startsWith('vault');
+const base = { init: { secret_shares: 3, secret_threshold: 2 }, onKeys() {}, revokeRootToken: false };
+let subject: ReadySubject;
+let root: VaultClient;
+
+beforeAll(async () => {
+  subject = await startReady({ allowApiAudit: true });
+  root = subject.root;
+});
+beforeEach(clear);
+afterAll(() => subject.stop());
+
+async function bootstrap(plan: Partial<BootstrapPlan>, planOnly: boolean, token = subject.rootToken) {
+  const writes: string[] = [];
+  const vault = subject.connect({
+    clock: subject.clock,
+    transport: request => {
+      if (!['GET', 'LIST'].includes(request.method)) writes.push(request.path);
+      return subject.transport(request);
+    },
+  });
+  const nodes = subject.nodes.map(({ id }) => ({ id, vault }));
+  const report = await bootstrapCluster(nodes, { ...base, ...plan }, { planOnly, token });
+  const { changes = [], conflicts = [], unplanned = [], nextSteps } = report;
+  expect(writes).toHaveLength(
+    planOnly ? 0 : changes.length + nextSteps.filter(step => step.includes('refused')).length,
+  );
+  return { changes, conflicts, unplanned, nextSteps };
+}
+
+const dryRun = (plan: Partial<BootstrapPlan>, token?: string) => bootstrap(plan, true, token);
+const run = (plan: Partial<BootstrapPlan>, token?: string) => bootstrap(plan, false, token);
+const keyOf = ({ kind, name }: { kind: string; name: string }): string => `${kind} ${name}`;
+
+async function clear(): Promise<void> {
+  const paths: Record<string, string> = {
+    audit: 'audit',
+    mount: 'mounts',
+    auth: 'auth',
+    policy: 'policies/acl',
+  };
+  for (const { kind, name } of (await dryRun({})).unplanned)
+    await root.delete(`sys/${paths[kind]}/${name.replace(/\/$/, '')}`);
+}
+
+it('a run does exactly what its plan said, and the plan after it is empty', {
+  timeout: 60_000 * numRuns,
+}, async () => {
+  const met = new Set<string>();
+  const property = fc.asyncProperty(fc.tuple(randomSettings, randomSettings), async plans => {
+    await clear();
+    let state = await stateOf(root);
+    for (const settings of plans) {
+      const plan = { ...settings, deliver() {} };
+      const { changes, unplanned } = await dryRun(plan);
+      expect((await run(plan)).changes).toEqual(changes);
+      const expected: State = { ...state };
+      for (const change of changes) {
+        const side = (which: 'from' | 'to') =>
+          Object.fromEntries(Object.entries(change.fields).map(([name, field]) => [name, field[which]]));
+        const old = state[keyOf(change)];
+        expect(old).toEqual(change.action === 'create' ? undefined : { ...old, ...side('from') });
+        expected[keyOf(change)] = old ? { ...old, ...side('to') } : expect.objectContaining(side('to'));
+        met.add(change.action);
+      }
+      state = await stateOf(root);
+      expect(state).toEqual(expected);
+      expect(await dryRun(plan)).toEqual({ changes: [], conflicts: [], unplanned, nextSteps: [] });
+    }
+  });
+  await fc.assert(property, { numRuns, endOnFailure: subject.fake === undefined });
+  expect([...met].sort()).toEqual(['create', 'update']);
+});
+
+it('a plan shows old and new values, and no secret or other spelling', async () => {
+  const web = { role_id: 'old-hush', token_ttl: '1h', token_max_ttl: '2h' };
+  await run({ appRoles: { approle: { web } } });
+  const appRoles = { approle: { web: { role_id: 'new-hush', token_ttl: 3600, token_max_ttl: '3h' } } };
+  const options = { uri: 'https://logs.example/hush', headers: 'hush' };
+  const shown = await dryRun({
+    appRoles,
+    audit: { web: { type: 'http', options } },
+    mounts: { kv: { type: 'kv', options } },
+  });
+  expect(JSON.stringify(shown)).not.toContain('hush');
+  expect(shown.changes.at(-1)?.fields).toEqual({
+    role_id: { from: '(hidden)', to: '(hidden)' },
+    token_max_ttl: { from: 7200, to: 10_800 },
+  });
+  await run({ appRoles });
+  expect(await root.auth.approle().readRoleId('web')).toBe('new-hush');
+});
+
+it('a plan names what people made beside it, and a run leaves that', async () => {
+  const plan = { emergencyLogin: true, deliver() {}, appRoles: { approle: {} } };
+  await run({
+    ...plan,
+    audit: { log: { type: 'file', options: { file_path: 'discard' } } },
+    mounts: { old: { type: 'kv' } },
+    policies: { old: '# nothing' },
+    appRoles: { approle: { old: {} }, other: {} },
+  });
+  await writeShareDate(root, 'key-date', undefined, true);
+  await run(plan);
+  expect((await dryRun(plan)).unplanned.map(keyOf)).toEqual([
+    'audit log/',
+    'mount old/',
+    'policy old',
+    'auth other/',
+    'role approle/old',
+  ]);
+});
+
+it('a plan says what a run cannot change, and whether that stops it', async () => {
+  const audit = (log_raw: string) => ({ log: { type: 'file', options: { file_path: 'discard', log_raw } } });
+  await run({ audit: audit('true'), mounts: { kv: { type: 'kv' } } });
+  const mild = {
+    audit: audit('false'),
+    mounts: { kv: { type: 'kv', local: true } },
+    appRoles: { approle: { web: { token_strictly_bind_ip: true } } },
+  };
+  const left = await dryRun(mild);
+  expect(left.conflicts.map(keyOf)).toEqual([
+    'audit log/',
+    'mount kv/',
+    ...(isVault ? ['role approle/web'] : []),
+  ]);
+  expect(await run(mild)).toEqual(left);
+
+  const grave = {
+    deliver() {},
+    mounts: { kv: { type: 'kv-v2' } },
+    appRoles: { token: {}, approle: { web: { local_secret_ids: true } } },
+  };
+  const { changes, conflicts, nextSteps } = await dryRun(grave);
+  expect([changes, conflicts.map(({ stopsRun }) => stopsRun)]).toEqual([[], [true, true, true]]);
+  await expect(run(grave)).rejects.toMatchObject({ code: 'NOT_CONVERGED', missing: nextSteps });
+});
+
+it('a plan tells of a policy that the server will refuse', async () => {
+  const plan = { policies: { app: policyOf(isVault ? 'a scan' : 'a subscribe') } };
+  expect((await dryRun(plan)).nextSteps).toEqual([expect.stringContaining('fix policy app')]);
+  await expect(run(plan)).rejects.toMatchObject({ code: 'INVALID_REQUEST' });
+});
+
+it('a token that may write and not read can run a plan, and cannot compare it', async () => {
+  const writer = policyOf(
+    'sys/policies/acl/* create update; sys/storage/* read; sys/mounts read; sys/auth read; auth/approle/role/* create update',
+  );
+  await run({ policies: { writer }, mounts: { kv: { type: 'kv' } }, appRoles: { approle: {} } });
+  const { client_token } = await root.auth.token.create({ policies: ['writer'] });
+  const plan = {
+    policies: { app: '# new' },
+    mounts: { kv: { type: 'kv', description: 'shop' } },
+    appRoles: { approle: { web: {} } },
+  };
+  await expect(dryRun(plan, client_token)).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
+  expect((await run(plan, client_token)).nextSteps).toEqual([expect.stringContaining('tune it yourself')]);
+  expect((await dryRun(plan)).changes.map(keyOf)).toEqual(['mount kv/']);
+});
