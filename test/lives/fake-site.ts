@@ -1,4 +1,5 @@
 import type { Clock } from '../../src/core/clock.ts';
+import { kmsKey } from '../../src/testing/cluster/kms.ts';
 import { createFakeCluster } from '../../src/testing/index.ts';
 import { machines, type Site } from './site.ts';
 
@@ -56,6 +57,7 @@ export async function fakeSite(seed: number): Promise<Site> {
     },
     clock,
     transport: fake.transport,
+    keyService: { type: 'static', key: kmsKey({ type: 'transit' }) as Uint8Array },
     address: id => fake.node(id).url,
     start: async (id, type, previous) =>
       fake.restart(id, { flavor: installed, seal: { type }, previousSeal: previous && { type: previous } }),

@@ -1,4 +1,5 @@
 import type { Product } from './product.ts';
+import type { Shelf, ShelfKind } from './shelf.ts';
 import type { SealType, Site } from './site.ts';
 
 export interface Scheme {
@@ -27,6 +28,7 @@ export interface Login {
 /** The operator's diary: what counted when a backup was taken. */
 export interface Backup {
   readonly name: string;
+  readonly takenMs: number;
   readonly generation: string | undefined;
   readonly set: ShareSet;
   readonly seal: SealType;
@@ -40,6 +42,7 @@ export interface Birth {
   readonly seal: SealType;
   readonly custody: 'key file' | 'envelopes';
   readonly adminExpires: boolean;
+  readonly shelf: ShelfKind;
 }
 
 /** A cluster before its keys exist. */
@@ -48,6 +51,7 @@ export interface Beginning {
   readonly product: Product;
   readonly birth: Birth;
   readonly folder: string;
+  readonly shelf: Shelf;
   /** Everything that reports and errors have said during this step. */
   heard: string[];
   /** Counts a situation, so that a test can tell that its lives have met it. */

@@ -2,10 +2,11 @@
 import { expect, it } from 'vitest';
 import { fakeSite } from './fake-site.ts';
 import { allSteps, playLives } from './play.ts';
-import { today } from './product.ts';
+import { type Product, today } from './product.ts';
 
 const numRuns = Number(process.env['VAULT_LIFECYCLE_LIVES'] ?? 60);
 const situations = [
+  'backup refuses other shares',
   'bootstrap with outdated keys',
   'emergency login',
   'killed restore',
@@ -13,6 +14,8 @@ const situations = [
   'newer version',
   'node opened with earlier shares',
   'old shares destroyed',
+  'recovery across a migration',
+  'recovery across a rekey',
   'restore across a migration',
   'restore across a rekey',
 ];
@@ -39,5 +42,31 @@ it.each([
   const product = { ...today, [name]: silent };
   await expect(
     playLives({ site: fakeSite, product, only, length: 4, seed: 1, endOnFailure: true }),
+  ).rejects.toThrow(broken);
+});
+
+it.each<[string, string, RegExp, Partial<Product>]>([
+  [
+    'a recovery that always overwrites',
+    'recover a secret',
+    /law 4: a recovery overwrites/,
+    {
+      recoverSecrets: (vault, backup, plan) =>
+        today.recoverSecrets(vault, backup, { ...plan, overwrite: true }),
+    },
+  ],
+  [
+    'a recovery that only plans',
+    'recover a secret',
+    /law 4: the data is not the reported one/,
+    {
+      recoverSecrets: (vault, backup, plan) =>
+        today.recoverSecrets(vault, backup, { ...plan, planOnly: true }),
+    },
+  ],
+])('%s breaks a law', async (_, name, broken, fault) => {
+  const product = { ...today, ...fault };
+  await expect(
+    playLives({ site: fakeSite, product, only: [name], length: 2, seed: 1, endOnFailure: true }),
   ).rejects.toThrow(broken);
 });

@@ -8,17 +8,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { messageOf } from '../../src/core/is-error.ts';
-import { MemoryStore } from '../lifecycle/memory-store.ts';
 import type { Beginning, Birth, Life } from './life.ts';
 import { logIn, writeSecret } from './operator.ts';
 import { type Product, today } from './product.ts';
 import { type Kill, kills } from './script.ts';
+import { createShelf } from './shelf.ts';
 import { machines, type Site } from './site.ts';
 import { type Command, type Step, seldom } from './step.ts';
 import { backUp, backupSteps } from './steps/backups.ts';
 import { bootstrapSteps, firstBootstrap } from './steps/bootstrap.ts';
 import { keySteps } from './steps/keys.ts';
 import { nodeSteps } from './steps/nodes.ts';
+import { recoverySteps } from './steps/recovery.ts';
 import { timeSteps } from './steps/time.ts';
 import { upgradeSteps } from './steps/upgrade.ts';
 
@@ -26,6 +27,7 @@ export const allSteps: readonly Step[] = [
   ...bootstrapSteps,
   ...keySteps,
   ...backupSteps,
+  ...recoverySteps,
   ...nodeSteps,
   ...timeSteps,
   ...upgradeSteps,
@@ -46,6 +48,7 @@ const births: fc.Arbitrary<Birth> = fc.record({
   // encrypting and opening envelopes costs as much as the rest of a life
   custody: fc.nat(7).map(eighth => (eighth === 7 ? 'envelopes' : 'key file')),
   adminExpires: seldom,
+  shelf: fc.nat(5).map(sixth => (sixth < 4 ? 'memory' : sixth < 5 ? 'bucket' : 'locked bucket')),
 });
 
 /** Returns how often each step and situation was met. Throws with the shortest life that breaks a law. */
@@ -57,8 +60,10 @@ export async function playLives(lives: Lives): Promise<Record<string, number>> {
     length,
   );
   const property = fc.asyncProperty(births, kills(100), commands, async (birth, kill, drawn) => {
+    const place = await site(birth.seed);
     const life: Beginning = {
-      site: await site(birth.seed),
+      site: place,
+      shelf: createShelf(birth.shelf, place),
       product,
       birth,
       folder: mkdtempSync(join(tmpdir(), 'life-')),
@@ -91,7 +96,7 @@ export async function playLives(lives: Lives): Promise<Record<string, number>> {
 async function begin(beginning: Beginning, kill: Kill | undefined, stepsLeft: number): Promise<Life> {
   // These envelopes keep no root token, so only a script with a key file can be resumed.
   const valid = await firstBootstrap(beginning, beginning.birth.custody === 'key file' ? kill : undefined);
-  const store = new MemoryStore();
+  const store = beginning.shelf.open();
   const life = Object.assign(beginning, {
     valid,
     sets: [valid],

@@ -2,6 +2,10 @@
 import fc from 'fast-check';
 import type { VaultClient } from '../../src/client.ts';
 import type { ClusterNode } from '../../src/cluster/cluster-node.ts';
+import type { Clock } from '../../src/core/clock.ts';
+import type { Transport } from '../../src/http/transport.ts';
+import type { BackupStore } from '../../src/lifecycle/index.ts';
+import { bytesOf } from '../node/bucket/s3-stand-in.ts';
 import { type Beginning, wasTold } from './life.ts';
 import type { Site } from './site.ts';
 
@@ -24,7 +28,14 @@ export function kills(requests: number): fc.Arbitrary<Kill | undefined> {
 export interface Script {
   /** Knows all members. */
   readonly vault: VaultClient;
+  readonly store: BackupStore;
   node(id: string): ClusterNode;
+}
+
+/** What runs a script. All its requests go `through` it: to the cluster, and to a bucket. */
+interface Process {
+  readonly clock: Clock;
+  through(transport: Transport): Transport;
 }
 
 export type Ending<Report> =
@@ -34,8 +45,9 @@ export type Ending<Report> =
 
 export function connect(
   life: Beginning,
-  { transport, clock }: Pick<Site, 'transport' | 'clock'> = life.site,
+  { through, clock }: Process = { clock: life.site.clock, through: transport => transport },
 ): Script {
+  const transport = through(life.site.transport);
   const client = (ids: readonly string[]): VaultClient => {
     const [address = '', ...nodes] = ids.map(life.site.address);
     return new life.product.VaultClient({
@@ -47,7 +59,13 @@ export function connect(
       random: () => 0.5,
     });
   };
-  return { vault: client(life.members), node: id => ({ id, vault: client([id]) }) };
+  return {
+    vault: client(life.members),
+    get store() {
+      return life.shelf.open(through);
+    },
+    node: id => ({ id, vault: client([id]) }),
+  };
 }
 
 /** Runs a script, and lets the operator read its report or its error. A killed one never runs another line. */
@@ -58,7 +76,7 @@ export async function runScript<Report>(
 ): Promise<Ending<Report>> {
   try {
     const ending = await new Promise<Ending<Report>>((resolve, reject) => {
-      const machine = kill ? mortal(life.site, kill, () => resolve({ killed: true })) : life.site;
+      const machine = kill && mortal(life.site, kill, () => resolve({ killed: true }));
       work(connect(life, machine)).then(report => resolve({ report }), reject);
     });
     if ('report' in ending) life.heard.push(...(Object(ending.report).nextSteps ?? []));
@@ -83,7 +101,8 @@ export async function runToEnd<Report>(
     const takeOver = run > 1;
     const ending = await runScript(life, script => work(script, { takeOver }), takeOver ? undefined : kill);
     if ('report' in ending || run === 3) return ending;
-    if ('code' in ending && (!unsteady.includes(ending.code) || wasTold(life, /is not empty/))) return ending;
+    if ('code' in ending && (!unsteady.includes(ending.code) || wasTold(life, /is not empty|data directory/)))
+      return ending;
     life.met('code' in ending ? 'unsteady cluster' : 'killed script');
     life.heard.push('(another run)');
     await life.site.pass(2000);
@@ -96,7 +115,7 @@ export function reportOf<Report>(ending: Ending<Report>): Report {
   throw new Error(`a script failed: ${JSON.stringify(ending)}`);
 }
 
-function mortal(site: Site, kill: Kill, onKilled: () => void): Pick<Site, 'transport' | 'clock'> {
+function mortal(site: Site, kill: Kill, onKilled: () => void): Process {
   const never = new Promise<never>(() => {});
   let left = kill.atRequest;
   return {
@@ -104,12 +123,13 @@ function mortal(site: Site, kill: Kill, onKilled: () => void): Pick<Site, 'trans
       ...site.clock,
       schedule: (ms, callback) => (left < 0 ? () => {} : site.clock.schedule(ms, callback)),
     },
-    async transport(request) {
-      if (left-- > 0) return await site.transport(request).finally(() => left < 0 && never);
+    through: transport => async given => {
+      // An upload may stream from a bucket, and a killed script would never finish it.
+      const request = typeof given.body === 'object' ? { ...given, body: await bytesOf(given.body) } : given;
+      if (left-- > 0) return await transport(request).finally(() => left < 0 && never);
       if (left < -1) return await never;
       if (kill.sent)
-        await site
-          .transport(request)
+        await transport(request)
           .then(answer => answer.text())
           .catch(() => {});
       onKilled();

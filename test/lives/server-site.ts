@@ -1,5 +1,6 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
+import { VaultClient } from '../../src/client.ts';
 import { systemClock } from '../../src/core/clock.ts';
 import { renderSealConfig } from '../../src/lifecycle/config/index.ts';
 import { nodeTransport } from '../../src/node/transport/node-transport.ts';
@@ -19,6 +20,16 @@ export async function serverSite(flavor: Flavor, kms: TransitSeal): Promise<Site
     newer: { version: newest.version, install },
     clock: systemClock,
     transport: nodeTransport(),
+    keyService: {
+      type: 'transit',
+      mount_path: 'transit',
+      key_name: 'unseal',
+      vault: new VaultClient({
+        address: kms.first.address,
+        token: kms.env['VAULT_TOKEN'],
+        tls: { ca: kms.caPem },
+      }),
+    },
     address: id => cluster.node(id).address,
     async start(id, seal, previousSeal) {
       const node = cluster.node(id);

@@ -1,5 +1,6 @@
 import type { Clock } from '../../src/core/clock.ts';
 import type { Transport } from '../../src/http/transport.ts';
+import type { AutoSeal } from '../../src/lifecycle/opening/seals.ts';
 
 export type SealType = 'shamir' | 'transit';
 
@@ -9,6 +10,8 @@ export const machines: readonly string[] = ['node1', 'node2', 'node3', 'node4'];
 export interface Site {
   readonly transport: Transport;
   readonly clock: Clock;
+  /** The key service, as `openSnapshot` takes it. */
+  readonly keyService: AutoSeal;
   address(id: string): string;
   /** Ends the process if it runs, and starts it with these seals. */
   start(id: string, seal: SealType, previousSeal?: SealType): Promise<void>;

@@ -1,28 +1,46 @@
 import fc from 'fast-check';
+import type { BackupManifest } from '../../../src/lifecycle/index.ts';
 import { ask, askLeader } from '../ask.ts';
 import { destroyUnneeded, noteGeneration, replaceValid } from '../custody.ts';
 import { type Backup, type Life, law, running, wasTold } from '../life.ts';
 import { restartAndUnseal, startStopped, writeSecret } from '../operator.ts';
 import { type Kill, kills, reportOf, runScript, runToEnd } from '../script.ts';
+import { lockMs } from '../shelf.ts';
 import { anyOne, pick, type Step, step } from '../step.ts';
 
 export async function backUp(life: Life, kill?: Kill): Promise<void> {
+  const ending = await runToEnd(life, ({ vault, store }) => life.product.takeBackup(vault, store), kill);
+  await noteBackup(life, reportOf(ending));
+}
+
+/** Writes a backup into the diary. A killed script may have finished one too, which the operator finds in the list. */
+export async function noteBackup(life: Life, reported: BackupManifest): Promise<void> {
   const { product, store, valid: set, seal, secret, logins } = life;
-  const { snapshot: name, mark } = reportOf(
-    await runToEnd(life, ({ vault }) => product.takeBackup(vault, store), kill),
-  );
-  life.backups = [
-    ...life.backups,
-    { name, generation: mark?.generation, set, seal, secret, admin: logins['admin'] },
-  ];
-  await writeSecret(life, `after ${name}`);
+  const listed = wasTold(life, /another run/) ? (await product.listBackups(store)).backups : [];
+  for (const { snapshot: name, takenAt, mark } of [
+    ...listed.filter(one => one.snapshot !== reported.snapshot),
+    reported,
+  ]) {
+    if (life.backups.some(backup => backup.name === name)) continue;
+    const takenMs = Date.parse(takenAt);
+    life.backups = [
+      ...life.backups,
+      { name, takenMs, generation: mark?.generation, set, seal, secret, admin: logins['admin'] },
+    ];
+  }
+  await writeSecret(life, `after ${reported.snapshot}`);
+}
+
+function lockedBackups({ birth, backups, site }: Life): readonly Backup[] {
+  return birth.shelf === 'locked bucket'
+    ? backups.filter(({ takenMs }) => site.clock.nowMs() < takenMs + lockMs)
+    : [];
 }
 
 async function restore(life: Life, backup: Backup, force: boolean, kill?: Kill): Promise<void> {
-  const { product, store } = life;
   const ending = await runScript(
     life,
-    ({ vault }) => product.restoreSnapshot(vault, () => store.read(backup.name), { force }),
+    ({ vault, store }) => life.product.restoreSnapshot(vault, () => store.read(backup.name), { force }),
     kill,
   );
   if ('killed' in ending || ('code' in ending && wasTold(life, /run this again/))) {
@@ -60,7 +78,7 @@ async function afterInterruption(life: Life, backup: Backup, force: boolean): Pr
 }
 
 export const backupSteps: readonly Step[] = [
-  step('back up', { choices: { kill: kills(12) }, run: (life, { kill }) => backUp(life, kill) }),
+  step('back up', { choices: { kill: kills(24) }, run: (life, { kill }) => backUp(life, kill) }),
 
   step('prune', {
     choices: { last: fc.integer({ min: 1, max: 3 }), monthly: fc.nat(2) },
@@ -72,8 +90,17 @@ export const backupSteps: readonly Step[] = [
         !life.backups.slice(-keep.last).some(({ name }) => removed.includes(name)),
         'one of the newest backups was pruned',
       );
+      law(4, !lockedBackups(life).some(({ name }) => removed.includes(name)), 'a locked backup was pruned');
       life.backups = life.backups.filter(({ name }) => !removed.includes(name));
       destroyUnneeded(life);
+    },
+  }),
+
+  step('somebody empties the locked bucket', {
+    choices: {},
+    when: life => lockedBackups(life).length > 0,
+    async run({ store, shelf }) {
+      for (const name of await store.list()) await shelf.deleteByHand(name);
     },
   }),
 

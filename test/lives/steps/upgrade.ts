@@ -1,13 +1,13 @@
-import { upgradeCluster } from '../../../src/lifecycle/upgrade/upgrade-cluster.ts';
 import { ask, askLeader } from '../ask.ts';
 import { type Life, law, wasTold } from '../life.ts';
-import { startStopped, writeSecret } from '../operator.ts';
+import { startStopped } from '../operator.ts';
 import { type Kill, kills, reportOf, runScript, runToEnd } from '../script.ts';
 import { type Step, step } from '../step.ts';
+import { noteBackup } from './backups.ts';
 
 /** Upgrades where the site has a newer version, and restarts every node otherwise. */
 async function upgrade(life: Life, kill: Kill | undefined): Promise<void> {
-  const { site, store, valid: set, seal, secret, logins } = life;
+  const { site, product, valid, seal } = life;
   const { version } = await askLeader(life, 'sys/seal-status');
   const to = site.newer?.version === version ? undefined : site.newer?.version;
   const restarted = new Set<string>();
@@ -16,9 +16,9 @@ async function upgrade(life: Life, kill: Kill | undefined): Promise<void> {
     site.newer?.install();
     await site.start(id, seal);
   };
-  const plan = { to, restart, shares: set.shares, backup: store };
+  const plan = { to, restart, shares: valid.shares };
   if (life.stopped !== undefined) {
-    await runScript(life, ({ vault }) => upgradeCluster(vault, plan));
+    await runScript(life, ({ vault, store }) => product.upgradeCluster(vault, { ...plan, backup: store }));
     law(
       4,
       restarted.size === 0 && wasTold(life, /does not answer/),
@@ -27,7 +27,12 @@ async function upgrade(life: Life, kill: Kill | undefined): Promise<void> {
     await startStopped(life);
   }
   const { backup } = reportOf(
-    await runToEnd(life, ({ vault }, again) => upgradeCluster(vault, plan, { ...again, pauseMs: 0 }), kill),
+    await runToEnd(
+      life,
+      ({ vault, store }, again) =>
+        product.upgradeCluster(vault, { ...plan, backup: store }, { ...again, pauseMs: 0 }),
+      kill,
+    ),
   );
   for (const id of life.members) {
     const now = await ask(life, id, 'sys/seal-status');
@@ -42,12 +47,7 @@ async function upgrade(life: Life, kill: Kill | undefined): Promise<void> {
     backup !== undefined && backup.version === version,
     'an upgrade leaves no backup of the old version',
   );
-  const { snapshot: name, mark } = backup;
-  life.backups = [
-    ...life.backups,
-    { name, generation: mark?.generation, set, seal, secret, admin: logins['admin'] },
-  ];
-  await writeSecret(life, `after ${name}`);
+  await noteBackup(life, backup);
   if (to !== undefined) life.met('newer version');
 }
 
