@@ -52,7 +52,7 @@ export function expectNoEarlierCluster(
 /** Makes the cluster on its first node and has its keys stored, before anything else happens. A dry run has no keys. */
 export async function initSeed(run: BootstrapRun, seed: ClusterNode): Promise<InitResult | undefined> {
   const store = keyStoreOf(run.plan);
-  if (!run.ledger.planOnly) for (const each of keyStoresOf(run.plan)) await each.prepare();
+  if (!run.ledger.planOnly) for (const each of keyStoresOf(run.plan)) await each.prepare(run.call);
   if (store?.init !== undefined) {
     const { recovery_seal: byKms } = await seed.vault.sys.sealStatus(run.call);
     checkStoreScheme(store, run.plan.init, byKms ? 'recovery' : 'secret', 'init.');

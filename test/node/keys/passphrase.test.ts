@@ -73,6 +73,19 @@ it.each([
   expect((await vault.sys.sealStatus()).initialized).toBe(false);
 });
 
+it('ends the prompt with the signal of a bootstrap', async () => {
+  const fake = createFakeCluster({ nodes: 1 });
+  const vault = new VaultClient({ address: fake.node('node1').url, transport: fake.transport });
+  const stop = new AbortController();
+  const keyStore = storeWith({ ...keyboard(), output: { write: () => stop.abort() }, rootTokenTo: 'Bob' });
+  const made = bootstrapCluster(
+    [{ id: 'node1', vault }],
+    { keyStore, init: keyStore.init },
+    { signal: stop.signal },
+  );
+  expect((await failure(made)).message).toContain('holderFiles: aborted');
+});
+
 it('ends the prompt with the signal of a rekey, and restores the terminal', async () => {
   const { vault, keys: shares } = openCluster();
   const { input } = keyboard();
