@@ -1,7 +1,7 @@
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type Database, database } from '../../src/engines/database/index.ts';
 import { LeaseSet } from '../../src/secrets/index.ts';
-import type { Fake } from '../../src/testing/index.ts';
+import type { Fake, FakeFlavor } from '../../src/testing/index.ts';
 import { notRun } from '../needs-program.ts';
 import { postgresPlugin } from '../servers/postgres-plugin.ts';
 import {
@@ -18,7 +18,7 @@ import { target } from './target.ts';
 type Users = Pick<Postgres, 'connection' | 'canLogIn' | 'stop'>;
 
 /** The users of a new PostgreSQL, kept by the fake's callback. */
-function usersOf(fake: Fake): Users {
+function usersOf(fake: Fake<FakeFlavor>): Users {
   const connection = postgresConnection('127.0.0.1:0');
   const passwords = new Map(['vault', 'legacy'].map(name => [name, connection.password]));
   const stop = fake.onDatabaseUser(change => {

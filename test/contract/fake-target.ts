@@ -1,12 +1,11 @@
 import type { Transport } from '../../src/http/transport.ts';
-import { createFakeCluster, createFakeVault, type Fake } from '../../src/testing/index.ts';
+import { createFakeCluster, createFakeVault, type Fake, type FakeFlavor } from '../../src/testing/index.ts';
 import { movingClock } from '../moving-clock.ts';
 import { connector } from './connect.ts';
 import type { StartOptions, Subject, SubjectNode } from './target.ts';
-import type { Line } from './target-ids.ts';
 
 /** Makes fakes in this process. Their time is moved, never waited for. */
-export function startFakes(flavor: Line, options: StartOptions): Subject {
+export function startFakes(flavor: FakeFlavor, options: StartOptions): Subject {
   const { nodes: count = 1, storage = 'raft', audit = false, allowApiAudit, disableStandbyReads } = options;
   const settings = {
     flavor,
@@ -34,7 +33,11 @@ export function startFakes(flavor: Line, options: StartOptions): Subject {
   return subjectOf(fake, nodes, fake.node('node1').fetch);
 }
 
-function subjectOf(fake: Fake, nodes: readonly SubjectNode[], fetch: typeof globalThis.fetch): Subject {
+function subjectOf(
+  fake: Fake<FakeFlavor>,
+  nodes: readonly SubjectNode[],
+  fetch: typeof globalThis.fetch,
+): Subject {
   const connect = connector(nodes, fake.transport);
   let turn = 0;
   const balanced: Transport = request => {

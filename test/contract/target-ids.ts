@@ -1,9 +1,10 @@
+import type { FakeFlavor } from '../../src/testing/index.ts';
 import type { FlavorId } from '../servers/index.ts';
 
 /** A product at a version line; what the table of facts is keyed by. */
 export type Line = 'openbao-2.7' | 'openbao-2.6' | 'vault-1.21';
 
-export type TargetId = `fake-${Line}` | FlavorId;
+export type TargetId = `fake-${FakeFlavor}` | FlavorId;
 
 /**
  * How the clients of a run reach a cluster: `leader`: its first node is the active one · `standby`: the first is a
@@ -23,6 +24,7 @@ export interface Target {
 export const targets: Readonly<Record<TargetId, Target>> = {
   'fake-openbao-2.7': fake('openbao-2.7', '2.7.2'),
   'fake-openbao-2.6': fake('openbao-2.6', '2.6.2'),
+  'fake-vault-2.0': { ...fake('vault-1.21', '2.0.1'), id: 'fake-vault-2.0' },
   'fake-vault-1.21': fake('vault-1.21', '1.21.0'),
   'openbao-2.7.2': server('openbao-2.7.2', 'openbao-2.7', '2.7.2'),
   'openbao-2.6.2': server('openbao-2.6.2', 'openbao-2.6', '2.6.2'),
@@ -38,7 +40,17 @@ export const targets: Readonly<Record<TargetId, Target>> = {
   'vault-2.0.1': server('vault-2.0.1', 'vault-1.21', '2.0.1'),
 };
 
-export const fakeTargets: readonly TargetId[] = ['fake-openbao-2.7', 'fake-openbao-2.6', 'fake-vault-1.21'];
+export const fakeTargets: readonly TargetId[] = [
+  'fake-openbao-2.7',
+  'fake-openbao-2.6',
+  'fake-vault-2.0',
+  'fake-vault-1.21',
+];
+
+/** The flavor of the fake that stands for a target. */
+export function fakeFlavorOf({ id, line }: Target): FakeFlavor {
+  return id.includes('vault-2.') ? 'vault-2.0' : line;
+}
 
 function fake(line: Line, version: string): Target {
   return { id: `fake-${line}`, line, flavor: undefined, version };

@@ -2,8 +2,8 @@ import { inject } from 'vitest';
 import type { VaultClient, VaultClientOptions } from '../../src/client.ts';
 import type { Clock } from '../../src/core/clock.ts';
 import type { Transport } from '../../src/http/transport.ts';
-import type { Fake } from '../../src/testing/index.ts';
-import { type Target, type TargetId, targets } from './target-ids.ts';
+import type { Fake, FakeFlavor } from '../../src/testing/index.ts';
+import { fakeFlavorOf, type Target, type TargetId, targets } from './target-ids.ts';
 
 /** One node of whatever is tested. */
 export interface SubjectNode {
@@ -40,7 +40,7 @@ export interface StartOptions {
 export interface Subject {
   readonly nodes: readonly SubjectNode[];
   /** The fake, if it is one: for setting up what surrounds a real server, such as its database. */
-  readonly fake?: Fake;
+  readonly fake?: Fake<FakeFlavor>;
   /** A client of all nodes, without a token. */
   readonly vault: VaultClient;
   /** A client of its own; what it sends and says is watched for secrets. */
@@ -75,11 +75,11 @@ export function target(): Target {
 
 /** Starts nodes of the target. They are uninitialized and know nothing of each other. */
 export async function start(options: StartOptions = {}): Promise<Subject> {
-  const { flavor, line } = target();
+  const { flavor } = target();
   // The fake has hundreds of files, which a run on real servers does without.
   const subject =
     flavor === undefined
-      ? (await import('./fake-target.ts')).startFakes(line, options)
+      ? (await import('./fake-target.ts')).startFakes(fakeFlavorOf(target()), options)
       : await (await import('./server-target.ts')).startServers(flavor, options);
   started.add(subject);
   return subject;

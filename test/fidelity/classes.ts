@@ -1,9 +1,9 @@
 import { X509Certificate } from 'node:crypto';
-import type { Flavor } from '../../src/testing/wire/flavor.ts';
+import type { FakeFlavor } from '../../src/testing/wire/flavor.ts';
 
 /** Where a leaf stands. */
 export interface Place {
-  readonly flavor: Flavor;
+  readonly flavor: FakeFlavor;
   /** The step's `do`. */
   readonly what: string;
   /** The key the leaf stands under; that of the list for members of a list. */

@@ -1,4 +1,4 @@
-import type { Flavor } from '../../src/testing/wire/flavor.ts';
+import type { FakeFlavor } from '../../src/testing/wire/flavor.ts';
 import { isRunningDown, isUnordered } from './classes.ts';
 import { type JsonTree, readJson } from './json-tree.ts';
 import type { RenamedExchange } from './rename.ts';
@@ -19,11 +19,11 @@ export const noHeader = '(none)';
 
 /** What is compared step by step over a whole scenario: a symbol of one side stands for the same symbol ever after. */
 export class Comparison {
-  readonly #flavor: Flavor;
+  readonly #flavor: FakeFlavor;
   readonly #toFake = new Map<string, string>();
   readonly #toReal = new Map<string, string>();
 
-  constructor(flavor: Flavor) {
+  constructor(flavor: FakeFlavor) {
     this.#flavor = flavor;
   }
 
@@ -70,7 +70,7 @@ export class Comparison {
 }
 
 interface Where {
-  readonly flavor: Flavor;
+  readonly flavor: FakeFlavor;
   readonly what: string;
   readonly slackSeconds: number;
 }

@@ -1,10 +1,10 @@
 /**
- * Asks the three real servers what they can be asked for and writes `operations.json`.
+ * Asks the four real servers what they can be asked for and writes `operations.json`.
  *
  *   npx tsx test/fidelity/derive-operations.ts
  */
 import { writeFileSync } from 'node:fs';
-import type { Flavor } from '../../src/testing/wire/flavor.ts';
+import type { FakeFlavor } from '../../src/testing/wire/flavor.ts';
 import type { Verb } from './operations.ts';
 import { allFlavors } from './scenario.ts';
 import { realServer } from './targets.ts';
@@ -22,7 +22,7 @@ interface Described {
 }
 type Paths = Readonly<Record<string, Readonly<Record<string, Described>>>>;
 
-const found = new Map<string, Flavor[]>();
+const found = new Map<string, FakeFlavor[]>();
 for (const flavor of allFlavors) {
   const running = await realServer.start(flavor, 'dev');
   try {
@@ -46,7 +46,7 @@ const lines = Object.entries(operations).map(
 );
 writeFileSync(
   new URL('./operations.json', import.meta.url),
-  `{\n  "source": "GET sys/internal/specs/openapi of the three servers, without the plugins of engines out of scope",\n  "operations": {\n${lines.join(',\n')}\n  }\n}\n`,
+  `{\n  "source": "GET sys/internal/specs/openapi of the four servers, without the plugins of engines out of scope",\n  "operations": {\n${lines.join(',\n')}\n  }\n}\n`,
 );
 console.log(`${found.size} operations`);
 

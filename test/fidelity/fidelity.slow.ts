@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Flavor } from '../../src/testing/wire/flavor.ts';
+import type { FakeFlavor } from '../../src/testing/wire/flavor.ts';
 import { flavors as servers } from '../servers/flavors.ts';
 import { figureNames, readFigures } from './figures.ts';
 import { describe as describeDifferences, judge, playRenamed, type Verdict } from './judge.ts';
@@ -16,7 +16,7 @@ const scenarios = readScenarios();
 const register = readRegister();
 const recordings = new Map(allFlavors.map(flavor => [flavor, readRecording(flavor, scenarios)]));
 /** Replaced as a whole when a test is tried again. */
-const verdicts = new Map<Flavor, readonly Verdict[]>();
+const verdicts = new Map<FakeFlavor, readonly Verdict[]>();
 
 describe.each(allFlavors)('the fake as %s', flavor => {
   const recording = recordings.get(flavor);

@@ -1,4 +1,4 @@
-import type { Flavor } from '../../src/testing/wire/flavor.ts';
+import type { FakeFlavor } from '../../src/testing/wire/flavor.ts';
 import { Comparison, type Difference } from './compare.ts';
 import { play } from './play.ts';
 import { type KnownDivergence, knownDivergence } from './register.ts';
@@ -8,7 +8,7 @@ import type { Target } from './targets.ts';
 
 /** What one step showed. */
 export interface Verdict {
-  readonly flavor: Flavor;
+  readonly flavor: FakeFlavor;
   readonly file: string;
   readonly step: number;
   readonly what: string;
@@ -24,7 +24,7 @@ export interface Renamed {
 /** Plays a scenario on one target and renames what came back. */
 export async function playRenamed(
   scenario: Scenario,
-  flavor: Flavor,
+  flavor: FakeFlavor,
   target: Target,
   startMs?: number,
 ): Promise<Renamed> {
@@ -34,7 +34,7 @@ export async function playRenamed(
 /** Compares step by step. Both sides are of the same scenario file. */
 export function judge(
   file: string,
-  flavor: Flavor,
+  flavor: FakeFlavor,
   fake: readonly RenamedExchange[],
   real: readonly RenamedExchange[],
   register: readonly KnownDivergence[],

@@ -1,4 +1,4 @@
-import type { Flavor } from '../../src/testing/wire/flavor.ts';
+import type { FakeFlavor } from '../../src/testing/wire/flavor.ts';
 import { Comparison } from './compare.ts';
 import { countSymbols, type Draw, mutators } from './mutators.ts';
 import type { RecordedScenario } from './recording.ts';
@@ -18,7 +18,7 @@ export interface KillCount {
 
 /** Puts wrong answers among recorded ones, one at a time, and counts how many the comparator sees. */
 export function measureKills(
-  flavor: Flavor,
+  flavor: FakeFlavor,
   scenarios: readonly RecordedScenario[],
   each: number,
   seed: number,
@@ -45,7 +45,7 @@ export function measureKills(
 }
 
 function seesIt(
-  flavor: Flavor,
+  flavor: FakeFlavor,
   right: readonly RenamedExchange[],
   at: number,
   wrong: RenamedExchange,

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import type { Flavor } from '../../src/testing/wire/flavor.ts';
+import type { FakeFlavor } from '../../src/testing/wire/flavor.ts';
 
 export type Verb = 'read' | 'list' | 'scan' | 'write' | 'patch' | 'delete';
 
@@ -8,12 +8,12 @@ export interface Operation {
   readonly verb: Verb;
   /** Below /v1/, `{name}` for what differs. The first segment of an engine's paths names its kind. */
   readonly path: string;
-  readonly flavors: readonly Flavor[];
+  readonly flavors: readonly FakeFlavor[];
 }
 
 export function readOperations(): readonly Operation[] {
   const text = readFileSync(new URL('./operations.json', import.meta.url), 'utf8');
-  const { operations } = JSON.parse(text) as { operations: Readonly<Record<string, readonly Flavor[]>> };
+  const { operations } = JSON.parse(text) as { operations: Readonly<Record<string, readonly FakeFlavor[]>> };
   return Object.entries(operations).map(([name, flavors]) => {
     const [verb = '', path = ''] = name.split(' ');
     return { verb: verb as Verb, path, flavors };

@@ -1,4 +1,4 @@
-import type { Flavor } from '../../src/testing/wire/flavor.ts';
+import type { FakeFlavor } from '../../src/testing/wire/flavor.ts';
 import type { RawAnswer, RawRequest } from './raw-request.ts';
 import type { Scenario, Step, Until } from './scenario.ts';
 import type { Running, Target } from './targets.ts';
@@ -30,7 +30,7 @@ const betweenTriesMs = 100;
 /** Plays one scenario on a target: the same steps, whatever it is. */
 export async function play(
   scenario: Scenario,
-  flavor: Flavor,
+  flavor: FakeFlavor,
   target: Target,
   startMs?: number,
 ): Promise<Played> {
@@ -41,6 +41,7 @@ export async function play(
     const exchanges: Exchange[] = [];
     for (const [index, step] of scenario.steps.entries()) {
       if (step.only !== undefined && !step.only.includes(flavor)) continue;
+      saved.set('ceremony', flavor === 'vault-2.0' ? (saved.get('root') ?? '') : '');
       const where = `scenarios/${scenario.file}.json step ${index + 1} (${step.do})`;
       try {
         const answer = await take(step, running, saved);

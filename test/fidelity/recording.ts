@@ -2,13 +2,13 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Flavor } from '../../src/testing/wire/flavor.ts';
+import type { FakeFlavor } from '../../src/testing/wire/flavor.ts';
 import type { LeafCount, RenamedExchange } from './rename.ts';
 import type { Scenario } from './scenario.ts';
 
 /** Where a recording comes from. */
 export interface Provenance {
-  readonly flavor: Flavor;
+  readonly flavor: FakeFlavor;
   readonly version: string;
   /** What the binary says of itself. */
   readonly build: string;
@@ -44,7 +44,7 @@ export function timeOf({ provenance }: Recording): number {
   return Date.parse(provenance.date);
 }
 
-export function recordingPath(flavor: Flavor): string {
+export function recordingPath(flavor: FakeFlavor): string {
   return fileURLToPath(new URL(`./recordings/${flavor}.ndjson`, import.meta.url));
 }
 
@@ -70,7 +70,7 @@ export function writeRecording({ provenance, scenarios }: Recording): void {
 }
 
 /** Reads the committed recording of a flavour. What a step asked stands in the scenario file alone. */
-export function readRecording(flavor: Flavor, all: readonly Scenario[]): Recording | undefined {
+export function readRecording(flavor: FakeFlavor, all: readonly Scenario[]): Recording | undefined {
   const path = recordingPath(flavor);
   if (!existsSync(path)) return undefined;
   const [first = '{}', ...lines] = readFileSync(path, 'utf8').trimEnd().split('\n');

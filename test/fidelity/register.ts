@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import type { Flavor } from '../../src/testing/wire/flavor.ts';
+import type { FakeFlavor } from '../../src/testing/wire/flavor.ts';
 import { type Difference, noHeader } from './compare.ts';
 
 /** A divergence that is known: where it shows, and why it stands. */
@@ -9,7 +9,7 @@ export interface KnownDivergence {
   /** `<file> <step>`, or `<file> *`; a trailing `*` in the file name covers what begins so. */
   readonly steps: readonly string[];
   /** Default all. */
-  readonly flavors?: readonly Flavor[];
+  readonly flavors?: readonly FakeFlavor[];
   /**
    * The leaves of the answer it covers, as a difference names them; a trailing `*` covers what begins so. Default all.
    * Whatever stands here, an entry covers what a leaf says and never whether it is there: a status, a key, a header
@@ -30,7 +30,7 @@ export function knownDivergence(
   register: readonly KnownDivergence[],
   file: string,
   step: number,
-  flavor: Flavor,
+  flavor: FakeFlavor,
   difference: Difference,
 ): KnownDivergence | undefined {
   if (!isOfOneLeaf(difference)) return undefined;

@@ -1,4 +1,4 @@
-import type { Flavor } from '../../src/testing/wire/flavor.ts';
+import type { FakeFlavor } from '../../src/testing/wire/flavor.ts';
 import { insideText, isRaftIndex, isUnixTime, labelOf, type Place, timeForm } from './classes.ts';
 import { type JsonTree, readJson, writeJson } from './json-tree.ts';
 import type { Exchange, Played } from './play.ts';
@@ -27,14 +27,17 @@ export interface LeafCount {
 }
 
 /** Renames what one run of one scenario gave. */
-export function rename(played: Played, flavor: Flavor): { exchanges: RenamedExchange[]; count: LeafCount } {
+export function rename(
+  played: Played,
+  flavor: FakeFlavor,
+): { exchanges: RenamedExchange[]; count: LeafCount } {
   const renamer = new Renamer(flavor, played.startedMs, played.saved);
   const exchanges = played.exchanges.map(exchange => renamer.exchange(exchange));
   return { exchanges, count: renamer.count };
 }
 
 class Renamer {
-  readonly #flavor: Flavor;
+  readonly #flavor: FakeFlavor;
   readonly #startedMs: number;
   readonly #symbols = new Map<string, string>();
   readonly #used = new Map<string, number>();
@@ -49,7 +52,7 @@ class Renamer {
   #otherLeaves = 0;
   #otherRenamed = 0;
 
-  constructor(flavor: Flavor, startedMs: number, saved: ReadonlyMap<string, string>) {
+  constructor(flavor: FakeFlavor, startedMs: number, saved: ReadonlyMap<string, string>) {
     this.#flavor = flavor;
     this.#startedMs = startedMs;
     this.#saved = saved;

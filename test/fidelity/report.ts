@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import type { Flavor } from '../../src/testing/wire/flavor.ts';
+import type { FakeFlavor } from '../../src/testing/wire/flavor.ts';
 import { type Figure, type FigureName, figureGoals, figureNames, type readFigures } from './figures.ts';
 import type { KillCount } from './kill-rate.ts';
 import { nameOf, type Operation } from './operations.ts';
@@ -70,8 +70,8 @@ ${table(
   ],
 )}
 
-- ${score.scenarios} scenarios send ${score.interactions} requests to the three servers together.
-- The three servers list ${score.operations.listed} operations in this scope. The scenarios use ${score.operations.asked} of them, and ${score.operations.covered} with
+- ${score.scenarios} scenarios send ${score.interactions} requests to the four servers together.
+- The four servers list ${score.operations.listed} operations in this scope. The scenarios use ${score.operations.asked} of them, and ${score.operations.covered} with
   a success and an error.
 - Known differences count as unequal. They are listed below.
 
@@ -83,9 +83,6 @@ ${register.length === 0 ? 'None.' : register.map(divergence).join('\n')}
 
 Each has the last result of its command. Run the command with \`VAULT_LIFECYCLE_FIGURES=write\` to put a new one here.
 [bench/fake.md](bench/fake.md) has the speed of the fake.
-
-Each result is of the fake at its date. Today the cluster run with seed 1403 breaks a law: a node that has just stopped
-leading can answer a read without its own last write.
 
 ${figureNames
   .filter(name => !isSpeed(figures[name]))
@@ -110,7 +107,7 @@ compared to the byte. Only lists that are sorted by such values may have another
 **Does the comparison notice mistakes?** ${mutatorCount} kinds of mistakes were put into ${made} recorded answers. It noticed ${killed}
 (${rate({ equal: killed, of: made })}).
 
-An operation is a method and a path of \`GET sys/internal/specs/openapi\` (\`test/fidelity/operations.json\`). The three servers had
+An operation is a method and a path of \`GET sys/internal/specs/openapi\` (\`test/fidelity/operations.json\`). The four servers had
 KV 1 and 2, transit, AppRole, userpass and JWT mounted.
 
 \`\`\`sh
@@ -130,7 +127,7 @@ ${table(
   provenance.map(({ flavor, build, source, date }) => [flavor, build, source, date]),
 )}
 
-That build of Vault has no logins for clouds, GitHub or Okta. Their scenarios (\`dev-full\`) are recorded on Vault 1.21.2 from
+That build of Vault 1.21 has no logins for clouds, GitHub or Okta. Their scenarios (\`dev-full\`) are recorded on Vault 1.21.2 from
 conda-forge, with stand-ins on loopback for the providers.
 
 ## Per operation
@@ -189,7 +186,7 @@ function divergence({ id, flavors, steps, paths, reason }: KnownDivergence): str
 }
 
 function each(score: Score, show: (figures: Figures) => string): string[] {
-  return allFlavors.map((flavor: Flavor) => show(score.flavors[flavor]));
+  return allFlavors.map((flavor: FakeFlavor) => show(score.flavors[flavor]));
 }
 
 function cell(figures: Figures | undefined): string {

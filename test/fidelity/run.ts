@@ -13,7 +13,7 @@
  */
 import { execFileSync } from 'node:child_process';
 import { parseArgs } from 'node:util';
-import type { Flavor } from '../../src/testing/wire/flavor.ts';
+import type { FakeFlavor } from '../../src/testing/wire/flavor.ts';
 import { serverBinary, flavors as servers } from '../servers/flavors.ts';
 import { readFigures } from './figures.ts';
 import { describe, judge, playRenamed, type Renamed, type Verdict } from './judge.ts';
@@ -75,7 +75,7 @@ for (const text of worse) console.log(`fell: ${text}`);
 if (options.report) report();
 process.exitCode = unknown + broken + worse.length === 0 ? 0 : 1;
 
-async function runFlavor(flavor: Flavor): Promise<void> {
+async function runFlavor(flavor: FakeFlavor): Promise<void> {
   const before = readRecording(flavor, all);
   const startMs = options.recorded && before !== undefined ? timeOf(before) : undefined;
   const fresh = new Map<string, RecordedScenario>();
@@ -136,7 +136,7 @@ async function recorded(
   return found;
 }
 
-function record(flavor: Flavor, known: ReadonlyMap<string, RecordedScenario>): void {
+function record(flavor: FakeFlavor, known: ReadonlyMap<string, RecordedScenario>): void {
   const id = realIdOf(flavor);
   const kept = all.filter(each => each.flavors.includes(flavor)).flatMap(({ file }) => known.get(file) ?? []);
   const provenance = {

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Flavor } from '../../src/testing/wire/flavor.ts';
+import type { FakeFlavor } from '../../src/testing/wire/flavor.ts';
 import { proofNames } from './proofs.ts';
 
 /** `dev-full` is a Vault with every plugin, whose providers and clouds are stand-ins. */
@@ -17,7 +17,10 @@ export interface Until {
 export interface Step {
   /** Method and path below /v1/. */
   readonly do: string;
-  /** The token: the root token unless told otherwise, none when empty. */
+  /**
+   * The token: the root token unless told otherwise, none when empty. `${ceremony}` is what a rekey or a new root token
+   * needs: the root token on Vault 2, and none elsewhere.
+   */
   readonly as?: string;
   readonly body?: unknown;
   /** A body as it is, in place of JSON. */
@@ -31,7 +34,7 @@ export interface Step {
   readonly after?: string;
   /** Asks again, 30 s at most; only the last answer counts. */
   readonly until?: Until;
-  readonly only?: readonly Flavor[];
+  readonly only?: readonly FakeFlavor[];
   /** Keys of values that follow from what the scenario sent: they are compared as they are, whatever their form. */
   readonly exact?: readonly string[];
   readonly why?: string;
@@ -42,13 +45,13 @@ export interface Scenario {
   readonly file: string;
   readonly title: string;
   readonly server: ServerKind;
-  readonly flavors: readonly Flavor[];
+  readonly flavors: readonly FakeFlavor[];
   readonly steps: readonly Step[];
   /** The file as it is, for the fingerprint of the set. */
   readonly text: string;
 }
 
-export const allFlavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
+export const allFlavors: readonly FakeFlavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-2.0', 'vault-1.21'];
 
 const folder = fileURLToPath(new URL('./scenarios/', import.meta.url));
 
@@ -88,7 +91,7 @@ export function parseScenario(file: string, text: string): Scenario {
   }
   if (!isFlavors(flavors)) throw where('', `"flavors" must be some of ${allFlavors.join(', ')}`);
   if (!Array.isArray(steps) || steps.length === 0) throw where('', '"steps" must be a list with steps');
-  const saved = new Set(server === 'dev-postgres' ? ['root', 'postgres'] : ['root']);
+  const saved = new Set(server === 'dev-postgres' ? ['root', 'postgres'] : ['root', 'ceremony']);
   if (server === 'dev-full') for (const name of proofNames) saved.add(name);
   const read = steps.map((step: unknown, index) =>
     readStep(step, saved, problem => where(` step ${index + 1}`, problem)),
@@ -173,7 +176,7 @@ function isTexts(value: unknown): value is Record<string, string> {
   return isRecord(value) && Object.values(value).every(each => typeof each === 'string');
 }
 
-function isFlavors(value: unknown): value is readonly Flavor[] {
+function isFlavors(value: unknown): value is readonly FakeFlavor[] {
   return (
     Array.isArray(value) && value.length > 0 && value.every(each => allFlavors.some(known => known === each))
   );

@@ -1,4 +1,4 @@
-import type { Flavor } from '../../src/testing/wire/flavor.ts';
+import type { FakeFlavor } from '../../src/testing/wire/flavor.ts';
 import type { Verdict } from './judge.ts';
 import { nameOf, type Operation, OperationFinder } from './operations.ts';
 import type { LeafCount } from './rename.ts';
@@ -23,14 +23,14 @@ export interface Figures {
 
 export interface OperationScore {
   readonly operation: string;
-  readonly flavors: Partial<Record<Flavor, Figures>>;
+  readonly flavors: Partial<Record<FakeFlavor, Figures>>;
   /** Some real server did it, and some refused it. */
   readonly succeeded: boolean;
   readonly failed: boolean;
 }
 
 export interface Score {
-  readonly flavors: Readonly<Record<Flavor, Figures>>;
+  readonly flavors: Readonly<Record<FakeFlavor, Figures>>;
   readonly interactions: number;
   readonly operations: {
     readonly listed: number;
@@ -67,7 +67,7 @@ export function score(
     }));
   const sum = (of: keyof LeafCount): number => counts.reduce((total, each) => total + each[of], 0);
   return {
-    flavors: perFlavor(verdicts) as Record<Flavor, Figures>,
+    flavors: perFlavor(verdicts) as Record<FakeFlavor, Figures>,
     interactions: verdicts.length,
     operations: {
       listed: operations.length,
@@ -100,7 +100,7 @@ function sortByOperation(
   return sorted;
 }
 
-function perFlavor(verdicts: readonly Verdict[]): Partial<Record<Flavor, Figures>> {
+function perFlavor(verdicts: readonly Verdict[]): Partial<Record<FakeFlavor, Figures>> {
   return Object.fromEntries(
     allFlavors.flatMap(flavor => {
       const own = verdicts.filter(each => each.flavor === flavor);

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createFakeCluster, createFakeVault, type Fake } from '../../src/testing/index.ts';
-import type { Flavor } from '../../src/testing/wire/flavor.ts';
+import type { FakeFlavor } from '../../src/testing/wire/flavor.ts';
 import { directories, startClouds } from '../logins/cloud-stand-ins.ts';
 import { fullVault } from '../logins/plugin-server.ts';
 import { freePort, returnPort } from '../servers/free-port.ts';
@@ -41,21 +41,26 @@ export interface Target {
   readonly name: string;
   readonly real: boolean;
   /** A fake's time begins at `startMs`, or now; a real server's is what it is. */
-  start(flavor: Flavor, kind: ServerKind, startMs?: number): Promise<Running>;
+  start(flavor: FakeFlavor, kind: ServerKind, startMs?: number): Promise<Running>;
 }
 
-const realIds: Readonly<Record<Flavor, FlavorId>> = {
+const realIds: Readonly<Record<FakeFlavor, FlavorId>> = {
   'openbao-2.7': 'openbao-2.7.2',
   'openbao-2.6': 'openbao-2.6.2',
+  'vault-2.0': 'vault-2.0.1',
   'vault-1.21': 'vault-1.21.0',
 };
 
-export function realIdOf(flavor: Flavor): FlavorId {
+export function realIdOf(flavor: FakeFlavor): FlavorId {
   return realIds[flavor];
 }
 
 /** The fake connects to no database and no provider. It is told the users that the stand-ins have. */
-function surroundings(fake: Fake, kind: ServerKind, ask: Running['ask']): Pick<Running, 'names' | 'ask'> {
+function surroundings(
+  fake: Fake<FakeFlavor>,
+  kind: ServerKind,
+  ask: Running['ask'],
+): Pick<Running, 'names' | 'ask'> {
   if (kind !== 'dev-full') return { names: new Map([['postgres', '127.0.0.1:0']]), ask };
   return {
     names: proofsAt(fake.clock.now()),
@@ -105,16 +110,16 @@ export const realServer: Target = {
   real: true,
   start(flavor, kind) {
     if (kind === 'dev-postgres') return startWithPostgres(flavor);
-    if (kind === 'dev-full') return startWithClouds();
+    if (kind === 'dev-full') return startWithClouds(flavor === 'vault-1.21' ? fullVault : realIdOf(flavor));
     return kind === 'dev' ? startDev(realIdOf(flavor)) : startRaft(flavor, kind);
   },
 };
 
 function makeFake(
-  flavor: Flavor,
+  flavor: FakeFlavor,
   kind: ServerKind,
   startMs: number = Date.now(),
-): { fake: Fake; urls: readonly string[]; rootToken: string; fetch: typeof globalThis.fetch } {
+): { fake: Fake<FakeFlavor>; urls: readonly string[]; rootToken: string; fetch: typeof globalThis.fetch } {
   if (kind.startsWith('dev')) {
     const fake = createFakeVault({ flavor, rootToken: 'root', seed: 'fidelity', now: standing(startMs) });
     return { fake, urls: [fake.url], rootToken: 'root', fetch: fake.fetch };
@@ -141,7 +146,7 @@ function standing(startMs: number): () => number {
   return () => ms;
 }
 
-function timeOf(fake: Fake): Pick<Running, 'passTime' | 'nowMs'> {
+function timeOf(fake: Fake<FakeFlavor>): Pick<Running, 'passTime' | 'nowMs'> {
   return {
     passTime: async ms => fake.clock.advance(ms),
     nowMs: () => fake.clock.now(),
@@ -153,7 +158,7 @@ const realTime: Pick<Running, 'passTime' | 'nowMs'> = {
   nowMs: () => Date.now(),
 };
 
-async function startRaft(flavor: Flavor, kind: ServerKind): Promise<Running> {
+async function startRaft(flavor: FakeFlavor, kind: ServerKind): Promise<Running> {
   const cluster = await startCluster({ flavor: realIdOf(flavor), nodes: kind === 'raft' ? 1 : 3 });
   try {
     const rootToken = kind === 'raft' ? '' : await formInOrder(cluster);
@@ -193,7 +198,7 @@ async function formInOrder(cluster: ServerCluster): Promise<string> {
   return rootToken;
 }
 
-async function startWithPostgres(flavor: Flavor): Promise<Running> {
+async function startWithPostgres(flavor: FakeFlavor): Promise<Running> {
   const plugin = await postgresPlugin(realIdOf(flavor));
   const [server, postgres] = await Promise.all([startDev(realIdOf(flavor), plugin?.extra), startPostgres()]);
   await plugin?.register(server.address, server.rootToken);
@@ -208,10 +213,10 @@ async function startWithPostgres(flavor: Flavor): Promise<Running> {
   };
 }
 
-async function startWithClouds(): Promise<Running> {
-  await installServer(fullVault);
+async function startWithClouds(id: FlavorId): Promise<Running> {
+  await installServer(id);
   const clouds = await startClouds();
-  const server = await startDev(fullVault, undefined, clouds.env);
+  const server = await startDev(id, undefined, clouds.env);
   return {
     ...server,
     names: proofsAt(Date.now()),

@@ -4,7 +4,7 @@
  *   npx tsx test/fuzz/differential.ts --flavor openbao-2.7 --kind raft --runs 200 --seed 1
  *
  * Kinds: `dev` asks for everything a dev server has; `raft` for what makes, seals and re-keys one raft node that is
- * unsealed; `fresh` the same of one that is not initialized. `--flavor all` is all three, one after the other.
+ * unsealed; `fresh` the same of one that is not initialized. `--flavor all` is all four, one after the other.
  *
  * Each run has servers of its own and up to 30 drawn steps. What differs is shrunk and saved as a scenario below
  * `failures/`, once for each kind of difference; play it with `npx tsx test/fidelity/run.ts` after moving it to
@@ -14,7 +14,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import fc from 'fast-check';
-import type { Flavor } from '../../src/testing/wire/flavor.ts';
+import type { FakeFlavor } from '../../src/testing/wire/flavor.ts';
 import type { Difference } from '../fidelity/compare.ts';
 import { type FigureName, noteFigure } from '../fidelity/figures.ts';
 import { allFlavors, type ServerKind, type Step } from '../fidelity/scenario.ts';
@@ -61,7 +61,7 @@ const kind = kinds[values.kind] as Kind;
 if (kind === undefined) throw new Error(`--kind must be one of ${Object.keys(kinds).join(', ')}`);
 const chosen = allFlavors.filter(each => values.flavor === 'all' || each === values.flavor);
 if (chosen.length === 0) throw new Error(`--flavor must be all, or one of ${allFlavors.join(', ')}`);
-let flavor: Flavor = chosen[0] as Flavor;
+let flavor: FakeFlavor = chosen[0] as FakeFlavor;
 const runs = Number(values.runs);
 const firstSeed = Number(values.seed);
 const folder = fileURLToPath(new URL('./failures/', import.meta.url));

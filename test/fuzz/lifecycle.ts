@@ -182,7 +182,7 @@ const raft: readonly fc.Arbitrary<Step>[] = [
     'POST',
     'sys/storage/raft/join',
     body({
-      leader_api_addr: fc.constantFrom<unknown>('http://127.0.0.1:1', '', 5),
+      leader_api_addr: fc.constantFrom<unknown>('http://127.0.0.1:0', '', 5),
       retry: fc.constantFrom<unknown>(false, null),
       non_voter: flags,
       leader_ca_cert: fc.constantFrom<unknown>('', 'x'),

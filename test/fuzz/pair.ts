@@ -1,4 +1,4 @@
-import type { Flavor } from '../../src/testing/wire/flavor.ts';
+import type { FakeFlavor } from '../../src/testing/wire/flavor.ts';
 import { Comparison, type Difference } from '../fidelity/compare.ts';
 import { type Exchange, take } from '../fidelity/play.ts';
 import type { RawAnswer } from '../fidelity/raw-request.ts';
@@ -16,13 +16,13 @@ export class NotServed extends Error {
 
 /** The fake and a real server, side by side: asked the same, compared answer by answer. */
 export class Pair {
-  readonly flavor: Flavor;
+  readonly flavor: FakeFlavor;
   readonly steps: Step[] = [];
   readonly #fake: Side;
   readonly #real: Side;
   readonly #comparison: Comparison;
 
-  constructor(flavor: Flavor, fake: Running, real: Running) {
+  constructor(flavor: FakeFlavor, fake: Running, real: Running) {
     this.flavor = flavor;
     this.#fake = new Side(fake);
     this.#real = new Side(real);
@@ -106,7 +106,7 @@ class Side {
   }
 
   /** Symbols depend on what came before: all of it is renamed again. */
-  last(flavor: Flavor): RenamedExchange {
+  last(flavor: FakeFlavor): RenamedExchange {
     const { exchanges } = rename(
       { exchanges: this.#exchanges, startedMs: this.#startedMs, saved: this.#saved },
       flavor,

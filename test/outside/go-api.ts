@@ -32,19 +32,19 @@ async function drive(what: string, address: string): Promise<void> {
 try {
   const build = ['build', '-tags', 'minimal', '-trimpath', '-o', program, here('go-api/main.go')];
   await run('go', build, { cwd: here('../servers/vault') });
-  for (const flavor of ['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const) {
+  for (const flavor of ['openbao-2.7', 'openbao-2.6', 'vault-2.0', 'vault-1.21'] as const) {
     const fake = createFakeCluster({ flavor, nodes: 1 });
     const { urls, close } = await fake.listen();
     await drive(`fake of ${flavor}`, urls[0] as string);
     await close();
   }
-  for (const flavor of ['openbao-2.7.2', 'openbao-2.6.2', 'vault-1.21.4'] as const) {
+  for (const flavor of ['openbao-2.7.2', 'openbao-2.6.2', 'vault-2.0.1', 'vault-1.21.4'] as const) {
     await using cluster = await startCluster({ flavor, nodes: 1 });
     await drive(flavor, cluster.first.address);
   }
   noteFigure(
     "HashiCorp's Go client",
-    'as it should be: 3 flavours of the fake, OpenBao 2.7.2 and 2.6.2, Vault 1.21.4',
+    'as it should be: 4 flavours of the fake, OpenBao 2.7.2 and 2.6.2, Vault 2.0.1 and 1.21.4',
     true,
   );
 } finally {

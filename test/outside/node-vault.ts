@@ -45,7 +45,7 @@ try {
   writeFileSync(join(folder, 'package.json'), '{"private":true}');
   execFileSync('npm', ['install', '--silent', '--no-audit', '--no-fund', 'node-vault'], { cwd: folder });
   const make = createRequire(join(folder, 'package.json'))('node-vault') as MakeNodeVault;
-  for (const flavor of ['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const) {
+  for (const flavor of ['openbao-2.7', 'openbao-2.6', 'vault-2.0', 'vault-1.21'] as const) {
     for (const door of ['agent', 'listen'] as const) {
       await using vault = createFakeVault({ flavor, state: 'uninitialized' });
       const endpoint = door === 'listen' ? (await vault.listen()).url : vault.url;
@@ -57,7 +57,7 @@ try {
       );
     }
   }
-  noteFigure('node-vault', 'as it should be: 3 flavours, through the Agent and over loopback', true);
+  noteFigure('node-vault', 'as it should be: 4 flavours, through the Agent and over loopback', true);
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }

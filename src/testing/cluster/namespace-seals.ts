@@ -15,14 +15,16 @@ import type { FakeNode } from './fake-node.ts';
 import { sameBytes } from './key-ceremony.ts';
 
 /**
- * The seal of a namespace on one node. Each node opens it with the namespace's own shares, and keeps it open until
- * the server is sealed.
+ * The seal of a namespace on one node. The active node opens it with the namespace's own shares, and standbys get the
+ * key from it. Each keeps it open until the server is sealed.
  */
 export interface NamespaceSeal {
   readonly parts: readonly Uint8Array[];
   readonly nonce: string;
   readonly unsealKey: Uint8Array | undefined;
   readonly wasOpen: boolean;
+  /** From when on standbys get its key. */
+  readonly sharedMs?: number;
   /** A namespace without its own seal was sealed anyway: its mounts are gone until they are loaded again. */
   readonly unloaded: boolean;
 }
@@ -64,7 +66,10 @@ export function sealNewNamespace(
 export function closeNamespace(node: FakeNode, core: ServerCore, namespace: Namespace): void {
   const unloaded = !isSealable(core, namespace);
   const { wasOpen } = sealOf(node, namespace);
-  node.state.namespaceSeals[namespace.id] = { ...closed, wasOpen, unloaded };
+  for (const other of node.world.nodes) {
+    if (other === node || (other.group === node.group && sealOf(other, namespace).unsealKey))
+      other.state.namespaceSeals[namespace.id] = { ...closed, wasOpen, unloaded };
+  }
 }
 
 export function forgetNamespace(node: FakeNode, { id }: Namespace): void {
@@ -110,7 +115,17 @@ export function addNamespacePart(
       'unable to retrieve stored keys: invalid key: failed to decrypt keys from storage: cipher: message authentication failed',
     );
   }
-  namespaceSeals[namespace.id] = { ...closed, unsealKey: key, wasOpen: true };
+  const sharedMs = core.now() + node.world.timing.heartbeatMs;
+  namespaceSeals[namespace.id] = { ...closed, unsealKey: key, wasOpen: true, sharedMs };
+}
+
+/** Gives standbys the keys of the active node, so that a namespace stays open through a rolling restart. */
+export function shareNamespaceKeys({ group, state, world }: FakeNode): void {
+  for (const [id, seal] of Object.entries(state.namespaceSeals)) {
+    if (seal.sharedMs === undefined || seal.sharedMs > world.clock.now()) continue;
+    for (const node of world.nodes)
+      if (node.group === group && node.state.fed) node.state.namespaceSeals[id] = seal;
+  }
 }
 
 export function dropNamespaceParts(node: FakeNode, namespace: Namespace): void {

@@ -4,6 +4,7 @@ import { duePeerChange } from './autopilot.ts';
 import { elect, startActive } from './election.ts';
 import type { FakeNode } from './fake-node.ts';
 import { tryRetryJoin } from './join.ts';
+import { shareNamespaceKeys } from './namespace-seals.ts';
 import { leaveBehind } from './own-disk.ts';
 import type { RaftGroup } from './raft-group.ts';
 import { keyringOf, reloadKeys } from './reload-keys.ts';
@@ -29,7 +30,7 @@ export function settle(world: World): void {
   if (!isQuiet) noteDisks(world);
   let next = earliest(world, isQuiet ? [] : world.nodes);
   for (; next !== undefined && next.atMs <= now; next = earliest(world, world.nodes)) next.run();
-  expire(world);
+  tendActiveNodes(world);
   if (world.nodes.length > 1) for (const group of world.groups) closeChanges(world, group);
 }
 
@@ -42,11 +43,12 @@ function areSettled(nodes: readonly FakeNode[]): boolean {
   return true;
 }
 
-function expire(world: World): void {
+function tendActiveNodes(world: World): void {
   let groupsLeft = world.groups.length;
   for (const node of world.nodes) {
     if (!node.isActive) continue;
     node.core.expire();
+    if (world.nodes.length > 1) shareNamespaceKeys(node);
     if (--groupsLeft === 0) return;
   }
 }

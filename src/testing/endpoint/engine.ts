@@ -53,6 +53,8 @@ export interface Endpoint {
   readonly only: readonly FakeFlavor[] | undefined;
   /** The flavors that have a field. Absent: all. The others ignore it with a warning. */
   readonly fieldsOnly?: Readonly<Record<string, readonly FakeFlavor[] | undefined>> | undefined;
+  /** What other flavors have at the same route. */
+  readonly instead?: Readonly<Partial<Record<FakeFlavor, Endpoint>>>;
   /**
    * Whether something exists at the path. Then a POST is `update`, otherwise `create`. Without this it is always
    * `update`.

@@ -71,7 +71,8 @@ export class RouteIndex {
     this.#mountSegments = mountSegments;
     this.#segment = names === 'any' ? '([^/]+)' : plainName;
     const patterns = new Map<string, Pattern>();
-    for (const [route, endpoint] of Object.entries(table)) {
+    for (const [route, usual] of Object.entries(table)) {
+      const endpoint = usual.instead?.[flavor] ?? usual;
       if (endpoint.only?.includes(flavor) === false) continue;
       const space = route.indexOf(' ');
       const method = route.slice(0, space) === 'PUT' ? 'POST' : route.slice(0, space);

@@ -9,7 +9,8 @@ import { folderOf } from './list-page.ts';
 /** The part of the storage that belongs to the caller. */
 function own(call: Call): Storage {
   if (call.caller.type === 'batch') {
-    const service = call.core.facts.openbao ? "'service'" : '"service"';
+    const { openbao, vault2 } = call.core.facts;
+    const service = openbao ? "'service'" : `"service"${vault2 ? ' or enterprise' : ''}`;
     throw refuse(`cubbyhole operations are only supported by ${service} type tokens`);
   }
   return call.storage.below(`${call.caller.id}/`);

@@ -1,4 +1,5 @@
 import type { FieldValue } from '../endpoint/fields.ts';
+import type { Facts } from '../wire/flavor.ts';
 import { goQuote } from '../wire/go-quote.ts';
 import type { JsonObject } from '../wire/json.ts';
 import { refuse } from '../wire/refusal.ts';
@@ -98,7 +99,7 @@ export function mergeTokenSettings(
 }
 
 /** The settings, as a read of a role shows them. */
-export function tokenSettingsView(settings: TokenSettings, openbao: boolean): JsonObject {
+export function tokenSettingsView(settings: TokenSettings, { openbao, vault2 }: Facts): JsonObject {
   const { token_strictly_bind_ip, ...shared } = settings;
   return {
     token_bound_cidrs: shared.token_bound_cidrs,
@@ -110,6 +111,7 @@ export function tokenSettingsView(settings: TokenSettings, openbao: boolean): Js
     token_policies: shared.token_policies,
     token_ttl: shared.token_ttl,
     token_type: shared.token_type,
+    ...(vault2 && { alias_metadata: {} }),
     ...(openbao && { token_strictly_bind_ip }),
   };
 }

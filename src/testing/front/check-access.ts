@@ -1,7 +1,6 @@
 import { endpointOf } from '../endpoint/route-index.ts';
 import type { Decision } from '../policy/decision.ts';
 import { inCidrs } from '../server/cidr.ts';
-import { isDead } from '../server/mount-table.ts';
 import { multiError, Refusal, refuseMulti } from '../wire/refusal.ts';
 import type { LogicalExchange } from './logical-exchange.ts';
 import { neededAccess } from './needed-access.ts';
@@ -16,7 +15,7 @@ const open: Decision = { allowed: true, root: false, sudo: false, granting: [] }
 export function checkAccess(exchange: LogicalExchange): Refusal | undefined {
   const { core, mount } = exchange;
   // Without the engine, nobody knows which paths need a token. The next step says that the fake lacks it.
-  if (mount && mount.type !== 'ns_identity' && !isDead(mount) && core.servingEngineOf(mount) === undefined)
+  if (mount && mount.type !== 'ns_identity' && !mount.dead && core.servingEngineOf(mount) === undefined)
     return undefined;
   return checkToken(exchange) ?? checkPolicies(exchange);
 }

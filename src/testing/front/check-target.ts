@@ -29,6 +29,8 @@ export function checkTarget(wire: WireRequest, { facts, world: { ui } }: FakeNod
       throw error;
     }
   }
+  if (facts.vault2 && cleanPath(path) !== path)
+    return errorsReply(400, 'vault request paths must be canonical and not relative');
   const help = asksForHelp(wire);
   const clean = help ? encoded : cleanPath(encoded);
   if (clean !== encoded) return movedReply(method, clean + query);

@@ -1,3 +1,4 @@
+import type { Engine } from '../endpoint/engine.ts';
 import { LazyPart } from '../endpoint/lazy-part.ts';
 import { approleEngine } from '../engines/approle/approle-engine.ts';
 import { cubbyholeEngine } from '../engines/cubbyhole-engine.ts';
@@ -8,12 +9,24 @@ import { userpassEngine } from '../engines/userpass/userpass-engine.ts';
 import { EngineCatalog } from '../server/engine-catalog.ts';
 import { sysEngine } from '../sys/sys-engine.ts';
 
+/** The Community Edition of Vault 2 mounts it, without any path. */
+const agentRegistry: Engine = { type: 'agent_registry', class: 'secret', routes: {} };
+
 /**
  * Every engine and auth method that the fake supports. Those that few tests need are loaded by the first request for
  * them: they are a quarter of the fake's code.
  */
 export const engineCatalog: EngineCatalog = new EngineCatalog(
-  [sysEngine, tokenEngine, approleEngine, userpassEngine, kv1Engine, kv2Engine, cubbyholeEngine],
+  [
+    sysEngine,
+    tokenEngine,
+    approleEngine,
+    userpassEngine,
+    kv1Engine,
+    kv2Engine,
+    cubbyholeEngine,
+    agentRegistry,
+  ],
   [
     {
       type: 'transit',

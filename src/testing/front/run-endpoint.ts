@@ -5,7 +5,6 @@ import type { Call } from '../endpoint/engine.ts';
 import { frameWarnings } from '../endpoint/frame-warnings.ts';
 import { endpointOf } from '../endpoint/route-index.ts';
 import { checkOwnSeal } from '../server/in-namespace.ts';
-import { isDead } from '../server/mount-table.ts';
 import { Refusal, refuse, refuseMulti } from '../wire/refusal.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 import { answerHelp } from './help/path-help.ts';
@@ -17,7 +16,7 @@ export function runEndpoint(exchange: LogicalExchange): Answer | undefined {
   const { path } = input;
   if (mount === undefined || isAboutClosedNamespace(exchange))
     throw refuse(`no handler for route ${JSON.stringify(path)}. route entry not found.`, 404);
-  if (isDead(mount))
+  if (mount.dead)
     throw refuse(`no handler for route ${JSON.stringify(path)}. route entry found, but backend is nil.`, 404);
   const engine = core.servingEngineOf(mount);
   if (engine === undefined) throw new UnsupportedByFake(`${wire.method} /${path} (a ${mount.type} mount)`);
@@ -37,6 +36,7 @@ export function runEndpoint(exchange: LogicalExchange): Answer | undefined {
   }
   if (core.namespace.path !== '') checkOwnSeal(path, namespaceKeys(node, core) !== undefined);
   if (hit.kind === 'hit') {
+    if (core.facts.vault2) checkNewFields(exchange);
     const answer = hit.endpoint.run(exchange.callWith(checkedInput(exchange, hit)));
     return withParameterWarnings(exchange, hit, answer);
   }
@@ -54,6 +54,14 @@ function isAboutClosedNamespace({ core, input }: LogicalExchange): boolean {
   const { token } = data;
   const entry = typeof token === 'string' ? core.tokens.find(token) : undefined;
   return entry !== undefined && core.namespaces.closure(entry.namespace) !== 'open';
+}
+
+/** Vault 2 has fields for aliases that the fake shows empty and does not apply. */
+function checkNewFields({ input: { data, path }, mount }: LogicalExchange): void {
+  const ofAlias = /^identity\/(entity-)?alias/.test(path) ? ['external_id', 'issuer'] : [];
+  const names = mount?.class === 'auth' ? ['alias_metadata'] : ofAlias;
+  const set = names.find(name => Object.keys(data[name] ?? {}).length > 0);
+  if (set !== undefined) throw new UnsupportedByFake(`${set} of /${path}`);
 }
 
 function checkedInput(exchange: LogicalExchange, hit: Hit): Call['input'] {

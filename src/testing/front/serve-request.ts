@@ -13,6 +13,7 @@ import { asksForHelp, type LogicalInput, readRequest } from '../server/read-requ
 import type { ServerCore } from '../server/server-core.ts';
 import { StorageFailure } from '../server/storage-failure.ts';
 import { wrappingToken } from '../server/wrapping.ts';
+import { isCeremony } from '../sys/keys/ceremonies-with-token.ts';
 import type { WireOutcome, WireRequest, WireResponse } from '../wire/message.ts';
 import { Refusal, refuse, refuseMulti } from '../wire/refusal.ts';
 import { emptyReply, errorReply, errorsReply } from '../wire/reply.ts';
@@ -97,6 +98,9 @@ function servePath(node: FakeNode, wire: WireRequest, path: string): WireOutcome
   }
 
   // 9. Some endpoints of sys/ also work on a sealed server: init, unseal, health and others.
+  // For a rekey and a root token, the version of the active server decides whether they are among them.
+  if (isCeremony(path) && node.reachableActive()?.facts.vault2 === !node.facts.vault2)
+    return forwardWhole(node, wire);
   const raw = path.includes('sys/') ? serveRaw(node, wire, path) : undefined;
   if (raw) return answered(raw);
 
@@ -134,7 +138,8 @@ export function serveLogical(
       ? namespaceTarget(core, wire, path)
       : { namespace: core.namespace, path };
     if (target === undefined) return errorsReply(404, 'namespace not found');
-    const input = readRequest(wire, target.path, isSnapshotPath(target.path), core.facts);
+    const readsOwnBody = isSnapshotPath(target.path) || (core.facts.vault2 && isCeremony(target.path));
+    const input = readRequest(wire, target.path, readsOwnBody, core.facts);
     if (input.path.startsWith('sys/leases/')) checkLeaseId(input, core.facts);
     exchange = findEndpoint({ node, core: coreFor(core, target.namespace, input), wire }, input);
   } catch (error) {

@@ -1,4 +1,4 @@
-import { factsOf } from '../wire/flavor.ts';
+import { factsOf, flavors } from '../wire/flavor.ts';
 import { calledAs } from './flavor-of-name.ts';
 import { type LauncherIo, LauncherProblem } from './launcher-io.ts';
 import { asksToDecode, runDecode } from './run-decode.ts';
@@ -74,5 +74,6 @@ Commands:
     version    Print the version
 
 Linked as "vault" it is Vault 1.21, as "bao" OpenBao 2.7; VAULT_FAKE_FLAVOR overrides.
+Its values: ${flavors.join(', ')}.
 `;
 }

@@ -1,7 +1,7 @@
 import { type Facts, vaultFlavors } from '../wire/flavor.ts';
 
 // The texts are copied from `GET /sys/policies/acl/default` and `…/response-wrapping` on new servers
-// (OpenBao 2.7.2 and 2.6.2, Vault 1.21.0), to the byte: clients may compare them.
+// (OpenBao 2.7.2 and 2.6.2, Vault 2.0.1 and 1.21.0), to the byte: clients may compare them.
 
 const openingRules = `
 # Allow tokens to look up their own properties
@@ -130,6 +130,22 @@ path "cubbyhole/control-group" {
 
 path "sys/wrapping/unwrap" {
     capabilities = ["update"]
+}
+`;
+
+/** `default-ceiling` of Vault 2. */
+export const ceilingPolicy = `
+# Allow an entity to inspect its own registration information
+path "agent-registry/registration/entity_id/{{identity.entity.id}}" {
+  capabilities = ["read"]
+}
+
+# Allow an entity to read the default policies
+path "policy/default" {
+  capabilities = ["read"]
+}
+path "policy/default-ceiling" {
+  capabilities = ["read"]
 }
 `;
 

@@ -2,5 +2,5 @@
 
 export type { Verdict } from './acl-rule.ts';
 export { buildAcl, type PolicyAcl, type PolicyFlags, parsePolicy } from './build-acl.ts';
-export { builtinPolicy, controlGroupPolicy } from './built-in-policies.ts';
+export { builtinPolicy, ceilingPolicy, controlGroupPolicy } from './built-in-policies.ts';
 export { globMatches } from './parameters.ts';

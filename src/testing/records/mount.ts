@@ -30,4 +30,6 @@ export type Mount = {
   readonly config: MountConfig;
   readonly plugin_version: string;
   readonly running_plugin_version: string;
+  /** It is listed, but this version of the server has no plugin for it. */
+  readonly dead?: boolean;
 };

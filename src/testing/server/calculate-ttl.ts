@@ -31,11 +31,11 @@ export function calculateTtl(question: TtlQuestion): {
   let ttl: number;
   if (question.period > 0) {
     ttl = question.period;
-    if (ttl > maxSeconds) {
+    if (ttl > max) {
       warnings.push(
-        `period of ${JSON.stringify(shortDuration(ttl))} exceeded the effective max_ttl of ${JSON.stringify(shortDuration(maxSeconds))}; period value is capped accordingly`,
+        `period of ${JSON.stringify(shortDuration(ttl))} exceeded the effective max_ttl of ${JSON.stringify(shortDuration(max))}; period value is capped accordingly`,
       );
-      ttl = maxSeconds;
+      ttl = max;
     }
     if (explicitMaxTtl === 0) return { ttl, warnings };
     max = Math.min(explicitMaxTtl, maxSeconds);

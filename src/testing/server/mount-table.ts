@@ -95,8 +95,11 @@ export class MountTable implements Mounts {
   /** A mount that another version made runs with the plugin of this one, or with none. */
   #running(mount: Mount): Mount {
     const version = pluginVersion(this.#facts, mount.class, mount.type);
-    if (mount.running_plugin_version === version) return mount;
-    return { ...mount, running_plugin_version: this.#facts.lacksPlugins.includes(mount.type) ? '' : version };
+    const { lacksPlugins, openbao } = this.#facts;
+    const made = mount.running_plugin_version;
+    if (made === version && !mount.dead) return mount;
+    if (!lacksPlugins.includes(mount.type)) return { ...mount, dead: false, running_plugin_version: version };
+    return { ...mount, dead: true, running_plugin_version: openbao ? '' : made };
   }
 
   #table(): Map<string, Mount> {
@@ -111,11 +114,6 @@ export class MountTable implements Mounts {
     }
     return this.#byPath;
   }
-}
-
-/** Whether a mount is listed, but has no plugin in this version. */
-export function isDead(mount: Mount): boolean {
-  return mount.running_plugin_version === '';
 }
 
 export function defaultMountConfig(isAuth: boolean): MountConfig {

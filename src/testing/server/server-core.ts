@@ -16,7 +16,7 @@ import type { Facts } from '../wire/flavor.ts';
 import { AuditBroker, type AuditLine } from './audit-broker.ts';
 import type { EngineCatalog } from './engine-catalog.ts';
 import { IdentityStore } from './identity-store.ts';
-import { isDead, MountTable } from './mount-table.ts';
+import { MountTable } from './mount-table.ts';
 import { NamespaceStore, namespacePrefix } from './namespace-store.ts';
 import { namespaceSuffix } from './new-token.ts';
 import { PolicyStore } from './policy-store.ts';
@@ -152,13 +152,13 @@ export class ServerCore implements Core {
 
   /** The engine of a mount, to tell it that something happened. `undefined` if its code was never needed. */
   engineOf(mount: Mount): Engine | undefined {
-    if (isDead(mount)) return undefined;
+    if (mount.dead) return undefined;
     return this.#stubs.get(mount.uuid) ?? this.#parts.engines.loadedEngineFor(mount);
   }
 
   /** The engine of a mount, for a request. */
   servingEngineOf(mount: Mount): Engine | undefined {
-    if (isDead(mount)) return undefined;
+    if (mount.dead) return undefined;
     return this.#stubs.get(mount.uuid) ?? this.#parts.engines.engineFor(mount);
   }
 

@@ -109,6 +109,42 @@ export function shipsWith(facts: Facts, type: PluginType, name: string): boolean
   return pluginNames(facts, type).includes(name) || (!facts.openbao && ofFullVault[type].includes(name));
 }
 
-export function pluginVersion(facts: Facts, _type: PluginType, name: string): string {
-  return /^(kv|jwt)$/.test(name) ? facts.kvPluginVersion : facts.builtinPluginVersion;
+/** The versions of plugins whose code is in a repository of its own. */
+const ownVersions: Readonly<Partial<Record<FakeFlavor, Readonly<Record<string, string>>>>> = {
+  'vault-2.0': {
+    'auth alicloud': '0.23.1',
+    'auth azure': '0.24.0',
+    'auth cf': '0.23.0',
+    'auth gcp': '0.23.1',
+    'auth jwt': '0.26.3',
+    'auth kerberos': '0.17.1',
+    'auth kubernetes': '0.24.1',
+    'auth oci': '0.21.1',
+    'database couchbase-database-plugin': '0.16.1',
+    'database elasticsearch-database-plugin': '0.20.1',
+    'database mongodbatlas-database-plugin': '0.17.1',
+    'database redis-database-plugin': '0.8.1',
+    'database redis-elasticache-database-plugin': '0.9.1',
+    'database snowflake-database-plugin': '0.16.0',
+    'secret ad': '0.22.1',
+    'secret alicloud': '0.22.1',
+    'secret azure': '0.25.0',
+    'secret gcp': '0.24.0',
+    'secret gcpkms': '0.24.0',
+    'secret kubernetes': '0.13.1',
+    'secret kv': '0.26.2',
+    'secret mongodbatlas': '0.17.1',
+    'secret openldap': '0.18.0',
+    'secret terraform': '0.14.1',
+  },
+  'vault-1.21': { 'auth jwt': '0.25.0', 'secret kv': '0.25.0' },
+};
+
+export function pluginVersion(facts: Facts, type: PluginType, name: string): string {
+  const own = ownVersions[facts.flavor]?.[`${type} ${name}`];
+  return own === undefined ? facts.builtinPluginVersion : `v${own}+builtin`;
+}
+
+export function deprecationStatus(name: string): 'deprecated' | 'supported' {
+  return name === 'ad' || name === 'pcf' ? 'deprecated' : 'supported';
 }

@@ -28,7 +28,8 @@ function document(call: Call<{ readonly generic_mount_paths?: boolean }>) {
   for (const mount of token ? core.mounts.all() : []) {
     const engine = core.servingEngineOf(mount);
     if (token === undefined || engine === undefined || !core.acl(token).reachesBelow(mount.path)) continue;
-    for (const [route, endpoint] of Object.entries(engine.routes)) {
+    for (const [route, usual] of Object.entries(engine.routes)) {
+      const endpoint = usual.instead?.[facts.flavor] ?? usual;
       const isServed = unsupportedSysRoutes()[route] !== endpoint;
       if (isServed && endpoint.only?.includes(facts.flavor) !== false)
         addOperation(paths, route, endpoint, mount, {

@@ -6,6 +6,7 @@ import type { Call, RouteTable } from '../endpoint/engine.ts';
 import { controlGroupPolicy, parsePolicy } from '../policy/index.ts';
 import type { StoredPolicy } from '../server/policy-store.ts';
 import { anyNames } from '../wire/any-names.ts';
+import type { Facts } from '../wire/flavor.ts';
 import { goTime } from '../wire/go-time.ts';
 import type { Json, JsonObject } from '../wire/json.ts';
 import { refuse } from '../wire/refusal.ts';
@@ -174,7 +175,7 @@ function write(call: AnyCall, asked: string, input: PolicyInput): Answer | undef
   const text = decoded(input.policy ?? '');
   if (text === '') throw refuse("'policy' parameter not supplied or empty");
   parsePolicy(name, text, facts);
-  refuseProtected(name, 'update', facts.openbao);
+  refuseProtected(name, 'update', facts);
   const known = policies.get(name);
   const stored = facts.openbao ? withFlags(call, known, text, input) : { ...plain(known), text };
   if (facts.openbao) checkCas(known, input.cas, facts.flavor === 'openbao-2.7');
@@ -189,7 +190,7 @@ function patch(call: AnyCall, asked: string, input: PolicyInput): Answer {
   const name = asked.toLowerCase();
   const known = core.policies.get(name);
   if (known === undefined) throw refuse('policy not found');
-  refuseProtected(name, 'update', true);
+  refuseProtected(name, 'update', core.facts);
   const text = decoded(input.policy ?? '') || known.text;
   const { expiration: _gone, ...rest } = known;
   const keeps = input.expiration === undefined && input.ttl === undefined && known.expiration !== undefined;
@@ -260,13 +261,14 @@ function checkCas(
 function remove(call: AnyCall, asked: string): undefined {
   const core = coreOf(call);
   const name = asked.toLowerCase();
-  refuseProtected(name, 'delete', core.facts.openbao);
+  refuseProtected(name, 'delete', core.facts);
   core.policies.delete(name);
   return undefined;
 }
 
-function refuseProtected(name: string, action: 'update' | 'delete', openbao: boolean): void {
-  if (name === 'default' && action === 'delete') throw refuse('cannot delete default policy');
+function refuseProtected(name: string, action: 'update' | 'delete', { openbao, vault2 }: Facts): void {
+  const isDefault = name === 'default' || (vault2 && name === 'default-ceiling');
+  if (isDefault && action === 'delete') throw refuse(`cannot delete ${name} policy`);
   const kept = name === 'root' || name === 'response-wrapping' || (!openbao && name === 'control-group');
   if (kept) throw refuse(`cannot ${action} ${JSON.stringify(name)} policy`);
 }

@@ -3,6 +3,7 @@ import type { Covering } from '../endpoint/covering.ts';
 import type { Facts } from '../wire/flavor.ts';
 import type { WireRequest, WireResponse } from '../wire/message.ts';
 import { errorsReply } from '../wire/reply.ts';
+import { isCeremony } from './keys/ceremonies-with-token.ts';
 import { generateRootHandlers } from './keys/generate-root.ts';
 import { getInit, putInit } from './keys/init.ts';
 import { rekeyHandlers } from './keys/rekey.ts';
@@ -69,6 +70,7 @@ const onlyVault = new Map<string, Methods>(
 
 /** The handler of a path outside the mount table, for any method. `undefined` if there is none. */
 export function rawHandler(path: string, facts: Facts): RawHandler | undefined {
+  if (facts.vault2 && isCeremony(path)) return undefined;
   const methods: Methods | undefined = byPath.get(path) ?? (facts.openbao ? undefined : onlyVault.get(path));
   if (methods === undefined || (facts.openbao && path === 'sys/seal-backend-status')) return undefined;
   return (node, wire) => {

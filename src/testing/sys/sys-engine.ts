@@ -5,6 +5,7 @@ import { closedDoorRoutes } from './closed-doors.ts';
 import { corsRoutes } from './cors.ts';
 import { enterpriseOnlyRoutes } from './enterprise-only.ts';
 import { internalRoutes } from './internal.ts';
+import { withCeremoniesOfVault2 } from './keys/ceremonies-with-token.ts';
 import { generateRootRoutes } from './keys/generate-root-token.ts';
 import { rekeyRoutes } from './keys/rekey-routes.ts';
 import { rotateRootRoutes } from './keys/rotate-root.ts';
@@ -57,7 +58,7 @@ export const sysEngine: Engine = {
       ...quotaRoutes,
       ...lockedUserRoutes,
       ...namespaceRoutes,
-      ...rekeyRoutes,
+      ...withCeremoniesOfVault2(rekeyRoutes),
       ...rotateRootRoutes,
       ...generateRootRoutes,
       ...closedDoorRoutes,

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Answer } from '../endpoint/answer.ts';
+import { checkRandomBytes } from '../endpoint/check-random-bytes.ts';
 import type { Core } from '../endpoint/core.ts';
 import { endpoints } from '../endpoint/endpoints.ts';
 import type { RouteTable } from '../endpoint/engine.ts';
@@ -71,9 +72,7 @@ function random(
       `error parsing url-set byte count: strconv.Atoi: parsing ${JSON.stringify(inUrl)}: invalid syntax`,
     );
   const count = inUrl === undefined ? bytes : Number(inUrl);
-  const name = core.facts.openbao ? "'bytes'" : '"bytes"';
-  if (count < 1) throw refuse(`${name} cannot be less than 1`);
-  if (count > 131_072) throw refuse(`${name} should be less than 131072`);
+  checkRandomBytes(count, core.facts);
   if (format !== 'hex' && format !== 'base64')
     throw refuse(`unsupported encoding format ${JSON.stringify(format)}; must be "hex" or "base64"`);
   if (!sources.includes(source))

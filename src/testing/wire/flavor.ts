@@ -13,6 +13,8 @@ export const flavors: readonly FakeFlavor[] = ['openbao-2.7', 'openbao-2.6', ...
 export interface Facts {
   readonly flavor: FakeFlavor;
   readonly openbao: boolean;
+  /** Vault 2, for the many fields and messages that it changed. */
+  readonly vault2: boolean;
   readonly version: string;
   /** `commit_date` on OpenBao, `build_date` on Vault. */
   readonly dateMember: 'commit_date' | 'build_date';
@@ -40,7 +42,6 @@ export interface Facts {
   readonly defaultAuditedHeaders: Readonly<Record<string, { readonly hmac: boolean }>>;
   /** The display name of wrapping tokens. */
   readonly wrapDisplayName: string;
-  readonly kvPluginVersion: string;
   readonly builtinPluginVersion: string;
   /** Types of mounts and seals that another version of the product has built in, and this one has not. */
   readonly lacksPlugins: readonly string[];
@@ -54,6 +55,7 @@ const systemTtls = { defaultSeconds: 768 * 3600, maxSeconds: 768 * 3600 };
 
 const openbao = {
   openbao: true,
+  vault2: false,
   dateMember: 'commit_date',
   product: 'OpenBao',
   servicePrefix: 's.',
@@ -100,7 +102,6 @@ const table: Readonly<Record<FakeFlavor, Facts>> = {
     checksServerId: true,
     defaultAuditedHeaders: {},
     wrapDisplayName: 'token',
-    kvPluginVersion: 'v2.7.2+builtin.bao',
     builtinPluginVersion: 'v2.7.2+builtin.bao',
     lacksPlugins: [
       ...['kerberos', 'ldap', 'openldap', 'radius'],
@@ -118,7 +119,6 @@ const table: Readonly<Record<FakeFlavor, Facts>> = {
     checksServerId: false,
     defaultAuditedHeaders: {},
     wrapDisplayName: '',
-    kvPluginVersion: 'v2.6.2+builtin.bao',
     builtinPluginVersion: 'v2.6.2+builtin.bao',
     lacksPlugins: [],
     failsAfter: '2.7.2',
@@ -126,18 +126,19 @@ const table: Readonly<Record<FakeFlavor, Facts>> = {
   'vault-2.0': {
     ...vault,
     flavor: 'vault-2.0',
+    vault2: true,
     version: '2.0.1',
-    date: '2025-10-21T19:12:14Z',
-    kvPluginVersion: 'v0.25.0+builtin',
+    // the recorded build has no date of its own
+    date: '2026-05-01T00:00:00Z',
     builtinPluginVersion: 'v2.0.1+builtin.vault',
     lacksPlugins: [],
   },
   'vault-1.21': {
     ...vault,
     flavor: 'vault-1.21',
+    vault2: false,
     version: '1.21.0',
     date: '2025-10-21T19:12:14Z',
-    kvPluginVersion: 'v0.25.0+builtin',
     builtinPluginVersion: 'v1.21.0+builtin.vault',
     lacksPlugins: ['agent_registry'],
   },

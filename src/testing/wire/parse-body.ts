@@ -82,7 +82,8 @@ export function parseRawBody(body: Uint8Array, struct: string, shape: RawShape, 
     if (kind === undefined || member === null || member === undefined) continue;
     const field = `${struct}.${name}`;
     const isV2 = facts.jsonDialect === 'v2';
-    checkKind(member, kind, isV2 ? field : (goNames[field] ?? field), start, isV2);
+    const hasJsonName = isV2 || (facts.vault2 && struct === 'GenerateRootUpdateRequest');
+    checkKind(member, kind, hasJsonName ? field : (goNames[field] ?? field), start, isV2);
     made[name] = Array.isArray(member) ? member.map(item => item ?? '') : member;
   }
   return made;

@@ -1,4 +1,4 @@
-import { createHash, type KeyObject } from 'node:crypto';
+import { createHash, type KeyObject, type X509Certificate } from 'node:crypto';
 import { childAt, childrenOf, contentOf, der, integer, objectId, sequence } from './der.ts';
 import { type AlternativeNames, generalNames, uriName } from './names.ts';
 
@@ -95,4 +95,17 @@ export function crlLocations(urls: readonly string[]): Buffer[] {
 export function findExtension(extensions: Buffer, id: string): Buffer | undefined {
   const found = childrenOf(extensions).find(each => childAt(each, 0).equals(objectId(id)));
   return found && contentOf(childAt(found, -1));
+}
+
+export function keyIdsOf({ raw }: X509Certificate): Record<'authority_key_id' | 'subject_key_id', string> {
+  const extensions = childrenOf(childAt(raw, 0)).find(part => part[0] === 0xa3);
+  const idAt = (extension: string, ...path: readonly number[]): string => {
+    const value = extensions && findExtension(childAt(extensions, 0), extension);
+    return value
+      ? contentOf(childAt(value, ...path))
+          .toString('hex')
+          .replace(/..(?!$)/g, '$&:')
+      : '';
+  };
+  return { authority_key_id: idAt('551d23', 0), subject_key_id: idAt(subjectKeyIdId) };
 }

@@ -39,6 +39,13 @@ function cluster(options: FakeClusterOptions = {}) {
 }
 
 describe('the newest write', () => {
+  it('stays with the node that made it when it steps down', async () => {
+    const { fake, readAt, write } = cluster();
+    await write(1);
+    fake.stepDown();
+    expect([await readAt('node1'), await readAt('node2')]).toEqual([1, 0]);
+  });
+
   it('reaches a standby of OpenBao 100 ms later', async () => {
     for (const flavor of ['openbao-2.7', 'openbao-2.6'] as const) {
       const { fake, readAt, write } = cluster({ flavor });

@@ -58,9 +58,10 @@ describe.each(flavors)('help on %s', flavor => {
   it('does not describe paths whose fields are unknown', async () => {
     const fake = createFakeVault({ flavor, rootToken: 'root' });
     fake.stubEngine('pki', () => undefined);
-    for (const path of ['sys/pprof/heap', 'pki/roles']) {
+    for (const path of ['sys/pprof/heap', 'pki/']) {
       await expect(ask(fake, `GET ${path}?help=1`)).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_FAKE' });
     }
+    expect((await ask(fake, 'GET pki/roles?help=1')).status).toBe(404);
     const { help } = (await ask(fake, 'GET sys?help=1')).body as unknown as Help;
     expect(help).not.toContain('pprof');
   });

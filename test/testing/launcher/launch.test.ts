@@ -27,6 +27,7 @@ describe('the name of the command', () => {
       {},
       'OpenBao v2.7.2 (9e0a0d3c3504a0a00b45e61355afac5e35c78379), committed 2026-10-26T20:32:27Z\n',
     ],
+    ['vault', { VAULT_FAKE_FLAVOR: 'vault-2.0' }, 'Vault v2.0.1, built 2026-05-01T00:00:00Z\n'],
     ['vault', {}, 'Vault v1.21.0, built 2025-10-21T19:12:14Z\n'],
     [
       'vault-fake.js',

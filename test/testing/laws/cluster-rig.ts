@@ -1,6 +1,11 @@
 import { createHash } from 'node:crypto';
 import type { WorldEvent } from '../../../src/testing/cluster/world.ts';
-import { createFakeCluster, type FakeCluster, type Flavor } from '../../../src/testing/index.ts';
+import {
+  createFakeCluster,
+  type FakeCluster,
+  type FakeFlavor,
+  type Flavor,
+} from '../../../src/testing/index.ts';
 import { Chance } from './chance.ts';
 import { law } from './law-broken.ts';
 import { SecretModel } from './secret-model.ts';
@@ -30,7 +35,7 @@ const longestWaitMs = 20_000;
 /** A cluster made from a seed, what is known about it from outside, and everything that was said. */
 export class ClusterRig {
   readonly chance: Chance;
-  readonly cluster: FakeCluster;
+  readonly cluster: FakeCluster<FakeFlavor>;
   readonly rootToken: string;
   readonly keys: readonly string[];
   readonly threshold: number;
@@ -60,7 +65,7 @@ export class ClusterRig {
     this.chance = new Chance(seed);
     const flavor = this.chance.pick(flavors);
     this.cluster = createFakeCluster({
-      flavor,
+      flavor: flavor === 'vault-1.21' && seed % 2 === 0 ? 'vault-2.0' : flavor,
       nodes: this.chance.pick([3, 3, 5]),
       seed,
       now: () => startMs,
@@ -91,7 +96,7 @@ export class ClusterRig {
   }
 
   get openbao(): boolean {
-    return this.cluster.flavor !== 'vault-1.21';
+    return this.cluster.flavor.startsWith('openbao');
   }
 
   /** The ids of all nodes. */

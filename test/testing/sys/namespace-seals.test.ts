@@ -72,7 +72,7 @@ describe.each(openbao)('a namespace of %s with a seal of its own', flavor => {
     expect((await inNamespace(vault.fetch, root)).errors).toEqual(['namespace is sealed']);
   });
 
-  it('is opened on the active node only, and stays open there after a step-down', async () => {
+  it('is opened on the active node first, and stays open there after a step-down', async () => {
     const cluster = createFakeCluster({ flavor, nodes: 3, seed: 5 });
     const { rootToken } = cluster.initAndUnseal({ shares: 1, threshold: 1 });
     cluster.clock.advance('30s');

@@ -88,7 +88,7 @@ const routes = endpoints({
     fields: {},
     run({ storage, params, core }) {
       const role = readAppRole(storage, params.role);
-      return role && { data: appRoleView(role, core.facts.openbao) };
+      return role && { data: appRoleView(role, core.facts) };
     },
   },
   'POST /auth/{+approle}/role/{role}': {

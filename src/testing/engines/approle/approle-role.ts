@@ -3,6 +3,7 @@ import type { Call } from '../../endpoint/engine.ts';
 import type { FieldValue } from '../../endpoint/fields.ts';
 import type { Storage } from '../../storage/storage.ts';
 import { DroppedConnection } from '../../wire/dropped-connection.ts';
+import type { Facts } from '../../wire/flavor.ts';
 import { goDuration } from '../../wire/go-time.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { refuse, refuseMulti } from '../../wire/refusal.ts';
@@ -169,14 +170,14 @@ export function checkPeriod(period: number, shown: number, maxSeconds: number): 
 }
 
 /** A role as it is read. */
-export function appRoleView(role: AppRole, openbao: boolean): JsonObject {
+export function appRoleView(role: AppRole, facts: Facts): JsonObject {
   return {
     bind_secret_id: role.bind_secret_id,
     local_secret_ids: role.local_secret_ids,
     secret_id_bound_cidrs: role.secret_id_bound_cidrs,
     secret_id_num_uses: role.secret_id_num_uses,
     secret_id_ttl: role.secret_id_ttl,
-    ...tokenSettingsView(role, openbao),
+    ...tokenSettingsView(role, facts),
     ...(role.policies.length > 0 && { policies: role.policies }),
     ...(role.period !== 0 && { period: role.period }),
   };

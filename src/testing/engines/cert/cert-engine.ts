@@ -90,7 +90,7 @@ const routes = endpoints({
     fields: {},
     run({ storage, params, core }) {
       const role = storage.get<LoginSettings>(`cert/${params.name.toLowerCase()}`);
-      return role && { data: settingsView(roleSettings, role, core.facts.openbao) };
+      return role && { data: settingsView(roleSettings, role, core.facts) };
     },
   },
   'POST /auth/{+cert}/certs/{name}': { ...fieldsOf(roleSettings), run: writeRole },

@@ -4,8 +4,7 @@ import type { Call } from '../../endpoint/engine.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { refuse } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
-import { childAt, childrenOf, contentOf } from '../../x509/der.ts';
-import { findExtension, subjectKeyIdId } from '../../x509/extensions.ts';
+import { keyIdsOf } from '../../x509/extensions.ts';
 import { checkAddress, grantOf } from '../login-grant.ts';
 import type { LoginSettings } from '../login-settings.ts';
 import { hasNames, isValidAt, subjectPart, trustsChain } from './trusts-chain.ts';
@@ -56,17 +55,4 @@ export function logIn(call: Call<{ readonly name?: string }, unknown>): Answer {
     };
   }
   throw refuse(openbao ? mismatch : 'failed to match all constraints for this login certificate');
-}
-
-function keyIdsOf({ raw }: X509Certificate): Readonly<Record<string, string>> {
-  const extensions = childrenOf(childAt(raw, 0)).find(part => part[0] === 0xa3);
-  const idAt = (extension: string, ...path: readonly number[]): string => {
-    const value = extensions && findExtension(childAt(extensions, 0), extension);
-    return value
-      ? contentOf(childAt(value, ...path))
-          .toString('hex')
-          .replace(/..(?!$)/g, '$&:')
-      : '';
-  };
-  return { authority_key_id: idAt('551d23', 0), subject_key_id: idAt(subjectKeyIdId) };
 }

@@ -31,6 +31,7 @@ const ofEnterprise: SettingsTable = {
   identity_token_audience: ['string', ''],
   identity_token_ttl: ['duration', 0],
   rotation_period: ['duration', 0],
+  rotation_policy: ['string', '', 'vault-2'],
   rotation_schedule: ['string', ''],
   rotation_window: ['duration', 0],
 };
@@ -41,9 +42,9 @@ export function cloudConfigRoutes(path: string, spec: SettingsSpec, unset?: Json
   const { read, write } = endpoints({
     read: {
       fields: {},
-      run({ storage }) {
+      run({ storage, core }) {
         const own = storage.get<JsonObject>('config') ?? unset;
-        return own && { data: { ...ownView(table, own, false), ...spec.view?.(own) } };
+        return own && { data: { ...ownView(table, own, core.facts), ...spec.view?.(own) } };
       },
     },
     write: {
@@ -68,7 +69,9 @@ export function cloudRoleRoutes(type: string, spec: SettingsSpec, written?: Answ
       fields: {},
       run(call) {
         const role = stored(call);
-        return role && { data: { ...settingsView(spec.table, role, false), ...spec.view?.(role.own) } };
+        return (
+          role && { data: { ...settingsView(spec.table, role, call.core.facts), ...spec.view?.(role.own) } }
+        );
       },
     },
     write: {

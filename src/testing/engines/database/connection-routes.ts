@@ -79,6 +79,7 @@ function read({ core, storage }: Place, name: string): Answer | undefined {
       ...shown,
       connection_details: { ...details, connection_url },
       ...(!core.facts.openbao && { ...enterpriseFields, verify_connection }),
+      ...(core.facts.vault2 && { rotation_policy: '' }),
     },
   };
 }

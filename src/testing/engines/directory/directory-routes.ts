@@ -26,7 +26,7 @@ export function configRoutes(
         const config = storage.get<LoginSettings>('config');
         return (
           config && {
-            data: settingsView(table, config, core.facts.openbao),
+            data: settingsView(table, config, core.facts),
             warnings: warningsOf(config.own),
           }
         );

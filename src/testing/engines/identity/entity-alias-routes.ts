@@ -13,9 +13,10 @@ import {
   rereadAlias,
 } from '../../server/entity-records.ts';
 import { momentMs, newEntity } from '../../server/identity-store.ts';
+import type { Facts } from '../../wire/flavor.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import type { Json } from '../../wire/json.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { type Refusal, refuse } from '../../wire/refusal.ts';
 import { loneAliasView, mountsOfList } from './identity-views.ts';
 
 const aliasFields = {
@@ -32,9 +33,13 @@ type AliasInput = InputOf<typeof aliasFields>;
 type AliasCall = Call<AliasInput, unknown>;
 
 const already = {
-  onMount: "Alias cannot be updated as the entity already has an alias for the given 'mount_accessor' ",
-  onEntity: 'Alias cannot be updated as the given entity already has an alias for this mount ',
+  onMount: "cannot be updated as the entity already has an alias for the given 'mount_accessor' ",
+  onEntity: 'cannot be updated as the given entity already has an alias for this mount ',
 };
+
+function conflict({ vault2 }: Facts, text: string): Refusal {
+  return refuse(`${vault2 ? 'alias' : 'Alias'} ${text}`);
+}
 
 function writeAlias(call: AliasCall, id = ''): Answer | undefined {
   const { core, input } = call;
@@ -59,7 +64,7 @@ function createAlias({ core, input }: AliasCall, name: string, accessor: string)
   const known = readEntity(root, canonicalId);
   if (canonicalId !== '' && known === undefined) throw refuse('invalid canonical ID');
   if (known?.aliases.some(alias => alias.mount_accessor === accessor)) {
-    throw refuse('Alias already exists for requested entity and mount accessor');
+    throw conflict(facts, 'already exists for requested entity and mount accessor');
   }
   const entity = known ? reread(known) : newEntity(random, facts, core.now());
   const alias: EntityAlias = {
@@ -93,14 +98,15 @@ function updateAlias(
   checkAccessor(call, accessor);
   if (renamed && !isNamed(alias, accessor, name)) {
     const others = owner.aliases.filter(each => each.id !== alias.id);
-    if (others.some(each => each.mount_accessor === accessor)) throw refuse(already.onMount);
+    if (others.some(each => each.mount_accessor === accessor)) throw conflict(core.facts, already.onMount);
     if (entityByAlias(root, accessor, name)) {
       throw refuse('alias with combination of mount accessor and name already exists');
     }
   }
   const target = readEntity(root, canonicalId);
   if (target === undefined) throw refuse("given 'canonical_id' is not associated with an entity");
-  if (moved && target.aliases.some(each => each.mount_accessor === accessor)) throw refuse(already.onEntity);
+  if (moved && target.aliases.some(each => each.mount_accessor === accessor))
+    throw conflict(core.facts, already.onEntity);
   const changed = {
     ...alias,
     name,

@@ -35,10 +35,12 @@ function writeEntity(call: Call<EntityInput, unknown>, id = '', name = ''): Answ
   const { core, input } = call;
   const { root, facts, random } = core;
   const byId = readEntity(root, id);
-  if (id !== '' && byId === undefined) throw refuse('entity not found from id');
+  if (id !== '' && byId === undefined)
+    throw refuse(`entity not found from id${facts.vault2 ? `: ${id}` : ''}`);
   const known = byId ?? entityByName(root, name);
   const sameName = entityByName(root, name);
-  if (known && sameName && sameName.id !== known.id) throw refuse('entity name is already in use');
+  if (known && sameName && sameName.id !== known.id)
+    throw refuse(`entity name ${facts.vault2 ? `'${name}' ` : ''}is already in use`);
   const policies = input.policies && identityPolicies(input.policies, facts);
   const before = known ? reread(known) : newEntity(random, facts, core.now());
   putEntity(root, {
@@ -49,7 +51,7 @@ function writeEntity(call: Call<EntityInput, unknown>, id = '', name = ''): Answ
     disabled: input.disabled ?? before.disabled,
     updatedMs: core.now(),
   });
-  if (known) return undefined;
+  if (known) return facts.vault2 ? { data: null } : undefined;
   return { data: { aliases: null, id: before.id, name: name === '' ? before.name : name } };
 }
 

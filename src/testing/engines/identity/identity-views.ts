@@ -37,9 +37,13 @@ function entityAliasView(core: Core, alias: EntityAlias, entity: Entity): JsonOb
   };
 }
 
+function loneMembers({ facts }: Core): JsonObject {
+  return { namespace_id: 'root', ...(facts.vault2 && { external_id: '', issuer: '' }) };
+}
+
 /** An alias, read by its own id. */
 export function loneAliasView(core: Core, alias: EntityAlias, entity: Entity): JsonObject {
-  return { ...entityAliasView(core, alias, entity), namespace_id: 'root' };
+  return { ...entityAliasView(core, alias, entity), ...loneMembers(core) };
 }
 
 export function entityView(core: Core, entity: Entity): JsonObject {
@@ -83,7 +87,7 @@ export function loneGroupAliasView(core: Core, alias: GroupAlias, group: Group):
     ...groupAliasView(core, alias, group),
     custom_metadata: null,
     local: false,
-    namespace_id: 'root',
+    ...loneMembers(core),
   };
 }
 

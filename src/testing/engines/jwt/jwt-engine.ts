@@ -39,7 +39,7 @@ const routes = endpoints({
     fields: {},
     run({ storage, params, core }) {
       const role = readRole(storage, params.name);
-      return role && { data: roleView(role, core.facts.openbao) };
+      return role && { data: roleView(role, core.facts) };
     },
   },
   'POST /auth/{+jwt}/role/{name}': {

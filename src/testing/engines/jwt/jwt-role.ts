@@ -2,6 +2,7 @@ import type { Answer } from '../../endpoint/answer.ts';
 import type { Call } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
 import type { Storage } from '../../storage/storage.ts';
+import type { Facts } from '../../wire/flavor.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { refuse } from '../../wire/refusal.ts';
@@ -184,14 +185,14 @@ function checkClaims(role: JwtRole): void {
   }
 }
 
-export function roleView(role: JwtRole, openbao: boolean): JsonObject {
+export function roleView(role: JwtRole, facts: Facts): JsonObject {
   const { name: _name, old, ...rest } = role;
   return {
     ...rest,
-    ...tokenSettingsView(role, openbao),
+    ...tokenSettingsView(role, facts),
     ...old,
-    callback_mode: openbao ? role.callback_mode : undefined,
-    ...(openbao
+    callback_mode: facts.openbao ? role.callback_mode : undefined,
+    ...(facts.openbao
       ? { oauth2_metadata: null, oidc_disable_confirmation: false, token_policies_template_claims: false }
       : { token_strictly_bind_ip: undefined }),
   };

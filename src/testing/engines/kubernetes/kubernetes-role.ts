@@ -2,6 +2,7 @@ import type { Answer } from '../../endpoint/answer.ts';
 import type { Call } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
 import type { Storage } from '../../storage/storage.ts';
+import type { Facts } from '../../wire/flavor.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { refuse } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
@@ -86,9 +87,9 @@ function checkRole({ names, namespaces, aliasSource, token_ttl, token_max_ttl }:
   }
 }
 
-export function roleView(role: KubernetesRole, openbao: boolean): JsonObject {
+export function roleView(role: KubernetesRole, facts: Facts): JsonObject {
   return {
-    ...tokenSettingsView(role, openbao),
+    ...tokenSettingsView(role, facts),
     ...role.old,
     alias_name_source: role.aliasSource,
     audience: role.audience || undefined,

@@ -1,11 +1,20 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
+import type { Facts } from '../../wire/flavor.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { fromPem } from '../../x509/der.ts';
+import { keyIdsOf } from '../../x509/extensions.ts';
 import type { RequestInput } from './certificate-request.ts';
 import { isSignedBy } from './issuers.ts';
 
 export function serialOf(pem: string): string {
   return new X509Certificate(pem).serialNumber.toLowerCase().replaceAll(/..(?!$)/g, '$&:');
+}
+
+/** Vault 2 names the key that has signed a certificate. */
+export function authorityOf(pem: string, { vault2 }: Facts): JsonObject {
+  if (!vault2) return {};
+  const { authority_key_id, subject_key_id } = keyIdsOf(new X509Certificate(pem));
+  return { authority_key_id: authority_key_id || subject_key_id };
 }
 
 export function expiryMsOf(pem: string): number {

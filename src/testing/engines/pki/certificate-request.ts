@@ -84,7 +84,7 @@ export function namesOf(
   commonName: string,
   csr?: AlternativeNames,
 ): AlternativeNames {
-  const { openbao } = core.facts;
+  const { openbao, vault2 } = core.facts;
   const { names, ips, uris } = csr ?? {
     // OpenBao does not trim them, so it drops a name that follows a blank.
     names: openbao ? (input.alt_names ?? '').split(',') : splitList(input.alt_names),
@@ -97,7 +97,11 @@ export function namesOf(
   const all = csr ? [...names, ...own] : [...own, ...names];
   const invalid = (csr ? own : all).find(name => !name.includes('@') && hasEmptyLabel(name, core.facts));
   if (invalid !== undefined) throw refuse(`idna: invalid label "${invalid}"`);
-  const kept = [...all.filter(isHostname).map(toAscii), ...all.filter(name => name.includes('@'))];
+  const isHost = (name: string): boolean => isHostname(vault2 ? name.replace(/^([^.*]*)\*/, '$1x') : name);
+  const dropped = names.find(name => !name.includes('@') && !isHost(name));
+  if (vault2 && !csr && dropped !== undefined)
+    throw refuse(`subject alternate name ${dropped} is not a valid DNS name and cannot be included as a SAN`);
+  const kept = [...all.filter(isHost).map(toAscii), ...all.filter(name => name.includes('@'))];
   return { names: [...new Set(openbao ? kept : kept.sort())], ips, uris };
 }
 

@@ -5,6 +5,7 @@ import { unsupportedRoute } from '../../engine-parts/settings.ts';
 import { refuse } from '../../wire/refusal.ts';
 import { fromPem } from '../../x509/der.ts';
 import { listPage, pageFields, pageOf } from '../list-page.ts';
+import { authorityOf } from './certificate-answer.ts';
 import type { Revocation } from './crl.ts';
 import { chainOf, findIssuer, noDefaultIssuer } from './issuers.ts';
 import { revocationTimes, revoke, storedSerial } from './revocation.ts';
@@ -39,7 +40,12 @@ function readPublished(call: Call<unknown>, what: Published): Answer {
   const certificate = published(call, what);
   if (certificate === undefined) throw refuse(noDefaultIssuer, what === 'crl' ? 500 : 400);
   return {
-    data: { certificate, ...revocationTimes(), ...(what === 'ca_chain' && { ca_chain: certificate }) },
+    data: {
+      certificate,
+      ...(what !== 'crl' && authorityOf(certificate, call.core.facts)),
+      ...revocationTimes(),
+      ...(what === 'ca_chain' && { ca_chain: certificate }),
+    },
   };
 }
 
@@ -74,6 +80,7 @@ export const certificateRoutes: RouteTable = endpoints({
       return {
         data: {
           certificate,
+          ...authorityOf(certificate, call.core.facts),
           ...revocationTimes(revocation),
           ...(revocation && { issuer_id: revocation.issuerId }),
         },

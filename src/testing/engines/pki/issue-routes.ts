@@ -9,7 +9,7 @@ import { refuse } from '../../wire/refusal.ts';
 import { type SigningRequest, writeCertificate } from '../../x509/documents.ts';
 import { alternativeNames, basicConstraints, extendedKeyUsage, keyUsage } from '../../x509/extensions.ts';
 import { distinguishedName } from '../../x509/names.ts';
-import { certificateData, expiryMsOf, serialOf } from './certificate-answer.ts';
+import { authorityOf, certificateData, expiryMsOf, serialOf } from './certificate-answer.ts';
 import {
   checkRequest,
   endOf,
@@ -62,6 +62,7 @@ function issue(call: Call<RequestInput>, role: Role, csr?: SigningRequest): Answ
   return {
     data: {
       ...certificateData(input, { pem, key, chain: chainOf(storage, issuer) }),
+      ...authorityOf(pem, core.facts),
       ...(openbao && { not_before: Math.floor(notBeforeMs / 1000) }),
     },
     // Vault says it twice.

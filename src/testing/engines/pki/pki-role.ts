@@ -1,3 +1,4 @@
+import { X509Certificate } from 'node:crypto';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import { keyBits } from '../../engine-parts/private-key.ts';
@@ -10,7 +11,7 @@ import {
   withZeroes,
 } from '../../engine-parts/settings.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { Refusal, refuse } from '../../wire/refusal.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { findIssuer } from './issuers.ts';
 
@@ -142,6 +143,24 @@ function warningsOf({ storage, core }: Call<unknown>, role: Role): string[] {
   return warnings;
 }
 
+function roleKeyBits({ core }: Call<unknown>, role: Role): number {
+  try {
+    return keyBits(role);
+  } catch (error) {
+    if (!(error instanceof Refusal && core.facts.vault2)) throw error;
+    throw refuse(
+      `error setting keyBits ${role.key_bits} on role for keyType ${role.key_type}: ${error.text}`,
+    );
+  }
+}
+
+/** Whether `signature_bits` gets a default. Vault 2 goes by the key of the issuer, and takes a missing one for RSA. */
+function presetsHash({ core: { facts }, storage }: Call<unknown>, role: Role): boolean {
+  if (!facts.vault2) return role.key_type === 'rsa' && facts.flavor !== 'openbao-2.7';
+  const issuer = findIssuer(storage, role.issuer_ref);
+  return issuer === undefined || new X509Certificate(issuer.pem).publicKey.asymmetricKeyType === 'rsa';
+}
+
 export const roleRoutes: RouteTable = endpoints({
   'LIST /{+pki}/roles': { fields: pageFields, run: call => listPage(call, call.storage.list('role/')) },
   'GET /{+pki}/roles/{name}': {
@@ -158,10 +177,10 @@ export const roleRoutes: RouteTable = endpoints({
       const role = { ...defaults, ...storedDefaults, signature_bits: 0, ...call.input };
       if (role.max_ttl > 0 && role.ttl > role.max_ttl)
         throw refuse('"ttl" value must be less than "max_ttl" value');
-      role.key_bits = keyBits(role);
+      role.key_bits = roleKeyBits(call, role);
       const warnings = warningsOf(call, role);
       role.generate_lease &&= !role.no_store;
-      if (role.key_type === 'rsa' && call.core.facts.flavor !== 'openbao-2.7') role.signature_bits ||= 256;
+      if (presetsHash(call, role)) role.signature_bits ||= 256;
       call.storage.put(`role/${call.params.name}`, role);
       return { data: shownSettings(call, role, fieldsOnly), warnings };
     },

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Answer } from '../../endpoint/answer.ts';
+import { checkRandomBytes } from '../../endpoint/check-random-bytes.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import { hashAlgorithm } from '../../endpoint/hash-algorithms.ts';
@@ -8,7 +9,6 @@ import { goQuote } from '../../wire/go-quote.ts';
 import { refuse } from '../../wire/refusal.ts';
 import { decodeInput, replacedByPath } from './request-input.ts';
 
-const mostBytes = 131072;
 const sources = new Set(['platform', 'seal', 'all']);
 
 interface RandomInput {
@@ -23,9 +23,7 @@ function random(call: Call<RandomInput>, first: string, second: string): Answer 
   const source = isSource ? first || 'platform' : 'platform';
   const count = isSource ? second : first;
   const bytes = count === '' ? (input.bytes ?? 32) : parseCount(count);
-  const quoted = core.facts.openbao ? "'bytes'" : '"bytes"';
-  if (bytes < 1) throw refuse(`${quoted} cannot be less than 1`);
-  if (bytes > mostBytes) throw refuse(`${quoted} should be less than ${mostBytes}`);
+  checkRandomBytes(bytes, core.facts);
   const { format = 'base64' } = input;
   if (format !== 'hex' && format !== 'base64') {
     throw refuse(`unsupported encoding format ${goQuote(format)}; must be "hex" or "base64"`);

@@ -87,7 +87,7 @@ const routes = endpoints({
     fields: {},
     run({ storage, params, core }) {
       const user = readUser(storage, params.username);
-      return user && { data: userView(user, core.facts.openbao) };
+      return user && { data: userView(user, core.facts) };
     },
   },
   'POST /auth/{+userpass}/users/{username}': {

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import type { Call } from '../../endpoint/engine.ts';
 import type { FieldValue } from '../../endpoint/fields.ts';
 import type { Storage } from '../../storage/storage.ts';
+import type { Facts } from '../../wire/flavor.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { refuse, refuseMulti } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
@@ -142,9 +143,9 @@ export function oldNames(input: UserInput): Partial<User> {
 }
 
 /** A user as it is read, without the password. */
-export function userView(user: User, openbao: boolean): JsonObject {
+export function userView(user: User, facts: Facts): JsonObject {
   return {
-    ...tokenSettingsView(user, openbao),
+    ...tokenSettingsView(user, facts),
     ...(user.policies.length > 0 && { policies: user.token_policies }),
     ...(user.ttl > 0 && { ttl: user.ttl }),
     ...(user.max_ttl > 0 && { max_ttl: user.max_ttl }),

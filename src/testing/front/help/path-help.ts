@@ -45,6 +45,8 @@ export function helpHit({ engine, facts, path }: Pick<HelpTopic, 'engine' | 'fac
 export function answerHelp(topic: HelpTopic): Answer {
   const { engine, facts, mount, path } = topic;
   const asked = `GET /${mount.path}${path}?help=1`;
+  // a stub describes no paths
+  if (topic.isStub && path !== '') throw refuseMulti('unsupported path', 404);
   if (topic.isStub) throw new UnsupportedByFake(`${asked} (an engine that the test has mounted)`);
   if (engine.type === 'approle' && path === 'login') {
     // the servers look for the role before they notice that this is not a login

@@ -8,7 +8,7 @@ import { struct } from '../../wire/go-json-write.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import type { WireRequest, WireResponse } from '../../wire/message.ts';
 import { parseRawBody } from '../../wire/parse-body.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse, refuseMulti } from '../../wire/refusal.ts';
 import { emptyReply, jsonReply } from '../../wire/reply.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { checkShareConfig } from './check-share-config.ts';
@@ -20,7 +20,7 @@ type Handler = (node: FakeNode, wire: WireRequest) => WireResponse;
 /** For a short time, only who knows its nonce can cancel an attempt. */
 const nonceNeededMs = 10 * 60 * 1000;
 
-/** Rekeying on Vault. Needs no token, answers plain JSON, runs on the active node. OpenBao has disabled it. */
+/** Rekeying on Vault. Before 2.0 it needs no token. Answers plain JSON, runs on the active node. OpenBao has disabled it. */
 const getRekey: Handler = node => jsonReply(200, rekeyStatus(node.state));
 
 const putRekey: Handler = (node, wire) => {
@@ -59,7 +59,10 @@ const deleteRekey: Handler = (node, wire) => {
   const body = parseRawBody(wire.body, 'RekeyDeleteRequest', { nonce: 'string' }, node.facts);
   const { rekey } = state;
   const isYoung = rekey !== undefined && world.clock.now() - rekey.startedMs < nonceNeededMs;
-  if (isYoung && body['nonce'] !== rekey.nonce) throw refuse('invalid request');
+  if (isYoung && body['nonce'] !== rekey.nonce)
+    throw node.facts.vault2
+      ? refuseMulti('failed to cancel rekey: invalid request', 400)
+      : refuse('invalid request');
   state.rekey = undefined;
   return emptyReply(204);
 };

@@ -2,11 +2,11 @@ import { coreOf } from '../../cluster/node-of.ts';
 import type { Answer } from '../../endpoint/answer.ts';
 import type { Call } from '../../endpoint/engine.ts';
 import type { Mount } from '../../records/mount.ts';
-import { shipsWith } from '../../server/shipped-plugins.ts';
+import { isAgentRegistry } from '../../server/built-ins.ts';
+import { deprecationStatus, shipsWith } from '../../server/shipped-plugins.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { refuse } from '../../wire/refusal.ts';
 import { mountConfig } from './mount-config.ts';
-import { isDeprecated } from './mount-info.ts';
 import { pathsOf } from './mount-paths.ts';
 
 interface MountInput {
@@ -42,7 +42,8 @@ export function enableMount(
     const what = kind === 'auth' ? 'auth method' : 'secrets engine';
     throw refuse(`${what} ${JSON.stringify(type)} does not allow setting a version`);
   }
-  if (kind === 'secret' && protectedMount.test(full)) throw refuse(`cannot mount ${JSON.stringify(full)}`);
+  if (kind === 'secret' && (protectedMount.test(full) || isAgentRegistry(full, core.facts)))
+    throw refuse(`cannot mount ${JSON.stringify(full)}`);
   if (kind === 'auth' && type === 'token' && facts.openbao) {
     throw refuse('token credential backend cannot be instantiated');
   }
@@ -52,7 +53,10 @@ export function enableMount(
     throw refuse(`path is already in use at ${kind === 'auth' ? taken.slice(5) : taken}`);
   }
   if (kind === 'auth' && type === 'token') throw refuse('token credential backend cannot be instantiated');
-  if (kind === 'secret' && /^(identity|cubbyhole|system|token)$/.test(type)) {
+  if (
+    kind === 'secret' &&
+    (/^(identity|cubbyhole|system|token)$/.test(type) || (facts.vault2 && type === 'agent_registry'))
+  ) {
     throw refuse(`mount type of ${JSON.stringify(type)} is not mountable`);
   }
   if (!shipsWith(facts, kind, type)) {
@@ -70,7 +74,7 @@ export function enableMount(
     external_entropy_access: input.external_entropy_access ?? false,
   });
   core.engineOf(mount)?.mounted?.(mounts.storage(mount), core);
-  return isDeprecated(mount)
+  return deprecationStatus(mount.type) === 'deprecated'
     ? { data: null, warnings: ['mount entry associated with deprecated builtin'] }
     : undefined;
 }
@@ -105,7 +109,8 @@ function conflict(call: Pick<Call, 'core'>, full: string): string | undefined {
 export function disableMount(call: Pick<Call, 'core'>, kind: Mount['class'], path: string): undefined {
   const core = coreOf(call);
   const { full } = pathsOf(kind, path);
-  if (kind === 'secret' && protectedMount.test(full)) throw refuse(`cannot unmount ${JSON.stringify(full)}`);
+  if (kind === 'secret' && (protectedMount.test(full) || isAgentRegistry(full, core.facts)))
+    throw refuse(`cannot unmount ${JSON.stringify(full)}`);
   if (full === 'auth/token/') throw refuse('token credential backend cannot be disabled');
   const mount = core.mounts.at(full);
   if (mount === undefined) return undefined;

@@ -10,6 +10,7 @@ export function mountConfig(kind: Mount['class'], sent: JsonObject, systemMaxSec
   }
   const seconds = (which: 'default' | 'max'): number => {
     const given = sent[`${which}_lease_ttl`];
+    if (given === 'system') return 0;
     return ttlSeconds(given, `unable to parse ${which} TTL of ${given}: `) ?? 0;
   };
   const visibility = textIn(sent, 'listing_visibility');
@@ -112,7 +113,7 @@ function ttlSeconds(value: Json | undefined, start: string): number | undefined 
   }
 }
 
-/** The same for an existing mount, where `system` means 0. */
+/** The same for an existing mount. `system` means 0. */
 export function tunedTtl(value: Json | undefined): number | undefined {
   return value === 'system' ? 0 : ttlSeconds(value, '');
 }

@@ -1,5 +1,5 @@
 import type { Mount } from '../../records/mount.ts';
-import { isDead } from '../../server/mount-table.ts';
+import { deprecationStatus } from '../../server/shipped-plugins.ts';
 import type { JsonObject } from '../../wire/json.ts';
 
 const builtIn = new Set([
@@ -12,17 +12,13 @@ const builtIn = new Set([
   'agent_registry',
 ]);
 
-export function isDeprecated({ type }: Mount): boolean {
-  return type === 'ad' || type === 'pcf';
-}
-
 /** A mount as lists show it. */
 export function mountInfo(mount: Mount): JsonObject {
-  const status = isDeprecated(mount) ? 'deprecated' : 'supported';
+  const status = deprecationStatus(mount.type);
   return {
     accessor: mount.accessor,
     config: mount.config,
-    deprecation_status: isDead(mount) || builtIn.has(mount.type.replace(/^ns_/, '')) ? undefined : status,
+    deprecation_status: mount.dead || builtIn.has(mount.type.replace(/^ns_/, '')) ? undefined : status,
     description: mount.description,
     external_entropy_access: mount.external_entropy_access,
     local: mount.local,

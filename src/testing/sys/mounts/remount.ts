@@ -2,6 +2,8 @@ import { coreOf } from '../../cluster/node-of.ts';
 import type { Covering } from '../../endpoint/covering.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { RouteTable } from '../../endpoint/engine.ts';
+import { isAgentRegistry } from '../../server/built-ins.ts';
+import type { Facts } from '../../wire/flavor.ts';
 import { struct } from '../../wire/go-json-write.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { refuse } from '../../wire/refusal.ts';
@@ -21,7 +23,7 @@ const routes = endpoints({
       if (from === '' || to === '') throw refuse("both 'from' and 'to' path must be specified as a string");
       const source = asMountPath(from);
       const target = asMountPath(to);
-      checkMovable(source, target);
+      checkMovable(source, target, call.core.facts);
       const mount = core.mounts.at(source);
       if (mount === undefined) throw refuse(`no matching mount at ${JSON.stringify(source)}`);
       const taken = core.mounts.all().find(one => one.path.startsWith(target) || target.startsWith(one.path));
@@ -55,8 +57,9 @@ export const remountRoutes: RouteTable = routes;
 const fixed = /^(auth\/token|sys|cubbyhole|identity)\//;
 
 /** Built-in mounts cannot be moved or replaced. */
-function checkMovable(source: string, target: string): void {
-  if (fixed.test(source)) throw refuse(`cannot remount ${JSON.stringify(source)}`);
+function checkMovable(source: string, target: string, facts: Facts): void {
+  if (fixed.test(source) || isAgentRegistry(source, facts))
+    throw refuse(`cannot remount ${JSON.stringify(source)}`);
   const isAuth = source.startsWith('auth/');
   if (isAuth && !target.startsWith('auth/')) {
     throw refuse(`cannot remount auth mount to non-auth mount ${JSON.stringify(target)}`);

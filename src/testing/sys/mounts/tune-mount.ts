@@ -2,6 +2,7 @@ import { coreOf } from '../../cluster/node-of.ts';
 import type { Answer } from '../../endpoint/answer.ts';
 import type { Call } from '../../endpoint/engine.ts';
 import type { Mount } from '../../records/mount.ts';
+import { isAgentRegistry } from '../../server/built-ins.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
 import { refuse } from '../../wire/refusal.ts';
 import {
@@ -18,7 +19,8 @@ export function readTune(call: Pick<Call, 'core'>, kind: Mount['class'], path: s
   const { mounts } = coreOf(call);
   const { full } = pathsOf(kind, path);
   const mount = mounts.at(full);
-  if (mount === undefined) throw refuse(`cannot fetch sysview for path ${JSON.stringify(full)}`);
+  if (mount === undefined || mount.dead || isAgentRegistry(full, call.core.facts))
+    throw refuse(`cannot fetch sysview for path ${JSON.stringify(full)}`);
   const { defaultSeconds, maxSeconds } = mounts.ttls(mount);
   const { config } = mount;
   const data: Record<string, Json> = {
@@ -48,7 +50,7 @@ export function tuneMount(
   const { full } = pathsOf(kind, path);
   const mount = mounts.at(full);
   if (mount === undefined) throw refuse(`tune of path ${JSON.stringify(full)} failed: no mount entry found`);
-  if (/^(sys|cubbyhole|identity)\/$/.test(full)) {
+  if (/^(sys|cubbyhole|identity)\/$/.test(full) || isAgentRegistry(full, facts)) {
     if (!facts.openbao) throw refuse(`cannot tune ${JSON.stringify(full)}`);
     const refused = Object.keys(input).find(name => !name.startsWith('audit_non_hmac_'));
     if (refused !== undefined) throw refuse(`cannot tune parameter ${refused} of ${full}`);

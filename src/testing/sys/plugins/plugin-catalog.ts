@@ -1,15 +1,13 @@
-import { type PluginType, pluginNames } from '../../server/shipped-plugins.ts';
+import {
+  deprecationStatus,
+  type PluginType,
+  pluginNames,
+  pluginVersion,
+} from '../../server/shipped-plugins.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import type { JsonObject } from '../../wire/json.ts';
 
 export const pluginTypes: readonly PluginType[] = ['auth', 'database', 'secret'];
-
-export function pluginVersion(facts: Facts, type: PluginType, name: string): string {
-  if (type === 'secret' && name === 'kv') return facts.kvPluginVersion;
-  // the code of KV and JWT is in repositories of their own
-  if (!facts.openbao && type === 'auth' && name === 'jwt') return facts.kvPluginVersion;
-  return facts.builtinPluginVersion;
-}
 
 /** A plugin as the catalog describes it. `undefined` if name and version do not exist. */
 export function pluginInfo(
@@ -25,7 +23,7 @@ export function pluginInfo(
     args: null,
     builtin: true,
     command: '',
-    deprecation_status: 'supported',
+    deprecation_status: deprecationStatus(name),
     name,
     sha256: '',
     version: known,

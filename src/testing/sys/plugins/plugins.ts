@@ -2,12 +2,17 @@ import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { RouteTable } from '../../endpoint/engine.ts';
 import { noList } from '../../endpoint/no-list.ts';
-import { type PluginType, pluginNames } from '../../server/shipped-plugins.ts';
+import {
+  deprecationStatus,
+  type PluginType,
+  pluginNames,
+  pluginVersion,
+} from '../../server/shipped-plugins.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
 import { refuse, refuseMulti } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
-import { pluginInfo, pluginTypes, pluginVersion } from './plugin-catalog.ts';
+import { pluginInfo, pluginTypes } from './plugin-catalog.ts';
 import { reloadMounts, reloadPlugin } from './plugin-reload.ts';
 
 const registerFields = {
@@ -32,7 +37,7 @@ const routes = endpoints({
         if (names.length > 0) data[type] = names;
         for (const name of names) {
           const version = pluginVersion(facts, type, name);
-          detailed.push({ builtin: true, deprecation_status: 'supported', name, type, version });
+          detailed.push({ builtin: true, deprecation_status: deprecationStatus(name), name, type, version });
         }
       }
       return { data: { ...data, detailed } };

@@ -38,6 +38,7 @@ function sanitized(node: FakeNode): JsonObject {
     enable_response_header_hostname: false,
     enable_response_header_raft_node_id: false,
     enable_ui: ui,
+    ...(facts.vault2 && { enable_unauthenticated_access: null }),
     imprecise_lease_role_tracking: false,
     // dev mode enables it without listing it here
     introspection_endpoint: !dev && diagnostics.introspection,

@@ -11,9 +11,14 @@ const routes = endpoints({
   'GET /sys/experiments': {
     fields: {},
     only,
-    run: () => ({
+    run: ({ core }) => ({
       data: {
-        available: ['events.alpha1', 'core.audit.events.alpha1', 'secrets.import.alpha1'],
+        available: [
+          'events.alpha1',
+          'core.audit.events.alpha1',
+          'secrets.import.alpha1',
+          ...(core.facts.vault2 ? ['kmip.client_api.alpha1'] : []),
+        ],
         enabled: [],
       },
     }),
