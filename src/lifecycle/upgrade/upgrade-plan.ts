@@ -111,5 +111,6 @@ export function checkUpgradePlan(plan: UpgradePlan): UpgradePlan {
     throw new InvalidInputError('shares', 'must be an array or an async iterable of key shares');
   if (admin !== undefined && typeof admin?.login !== 'function')
     throw new InvalidInputError('admin', 'must be a login method, such as appRole(…)');
+  if (admin?.loginMs !== undefined) checkTimeLimit('admin.loginMs', admin.loginMs);
   return { ...plan, to };
 }
