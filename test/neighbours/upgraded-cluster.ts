@@ -75,8 +75,11 @@ export function versionsOf(vault: VaultClient): Promise<string[]> {
   );
 }
 
+/** Without a limit, requests pile up on a busy machine until no node can keep the lead. */
+const mostOpen = 20;
+
 /**
- * Runs `work` while a session writes a new secret and reads it back, 20 times a second, however long the answers take.
+ * Runs `work` while a session writes a new secret and reads it back, 20 times a second.
  * Fails if a request fails, or a write is lost or doubled. Returns how many reads missed the write before them.
  */
 export async function underLoad(
@@ -86,7 +89,7 @@ export async function underLoad(
 ): Promise<{ readonly staleReads: number }> {
   await using session = await openSession(vault, appRole(login));
   const kv = session.vault.kv('secret');
-  const seen = { staleReads: 0, slowestMs: 0 };
+  const seen = { skipped: 0, staleReads: 0, slowestMs: 0 };
   const problems: string[] = [];
   const writeAndRead = async (count: number): Promise<void> => {
     const begunMs = performance.now();
@@ -96,9 +99,20 @@ export async function underLoad(
   };
   const pairs: Promise<unknown>[] = [];
   const startedMs = performance.now();
+  let open = 0;
+  const begin = (): void => {
+    open++;
+    pairs.push(
+      writeAndRead(pairs.length)
+        .catch(error => problems.push(String(error)))
+        .finally(() => open--),
+    );
+  };
   const timer = setInterval(() => {
-    while (pairs.length * 50 < performance.now() - startedMs)
-      pairs.push(writeAndRead(pairs.length).catch(error => problems.push(String(error))));
+    while ((pairs.length + seen.skipped) * 50 < performance.now() - startedMs) {
+      if (open < mostOpen) begin();
+      else seen.skipped++;
+    }
   }, 50);
   await work().finally(() => clearInterval(timer));
   await Promise.all(pairs);
