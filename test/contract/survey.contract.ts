@@ -66,7 +66,9 @@ describe('a survey', () => {
   it('is denied nothing with surveyPolicy', async () => {
     const name = unique('survey');
     const leader = subject.root.withNode((await subject.active()).address);
-    await leader.write(`sys/policies/acl/${name}`, { policy: surveyPolicy() });
+    await leader.write(`sys/policies/acl/${name}`, {
+      policy: surveyPolicy({ mounts: await leader.sys.mounts.list() }),
+    });
     const { auth } = await leader.write('auth/token/create', { policies: [name], no_default_policy: true });
     const { unseen } = await surveyCluster(leader.withToken(auth?.client_token), patient);
     expect(unseen.filter(({ code }) => code === 'PERMISSION_DENIED')).toEqual([]);
@@ -81,6 +83,9 @@ describe('a survey', () => {
     expect(partial.members.value).toHaveLength(3);
     expect(finding(auditCluster(partial), 'NODE-2').result).toBe('pass');
     expect(finding(auditCluster(partial), 'RFT-4').result).toBe('unknown');
+    expect(finding(auditCluster(partial), 'SEAL-4').result).toBe('unknown');
+    expect(partial.unseen.filter(({ code }) => code === 'NOT_ASKED')).toHaveLength(2);
+    expect(finding(auditCluster(survey), 'SEAL-4').result).toBe('pass');
     expect(planRecovery(partial).action).toBe('nothing');
   });
 });

@@ -25,6 +25,7 @@ const faults: readonly Fault[] = [
   ['TOK-4', 'a token role for root', 'auth/token/roles/a', { allowed_policies: ['root'] }],
   ['TOK-4', 'a token role for any orphan', 'auth/token/roles/b', { orphan: true }],
   ['TOK-4', 'a token role without an end', 'auth/token/roles/c', { token_period: '1h' }],
+  ['TOK-4', 'a token role that only forbids', 'auth/token/roles/d', { disallowed_policies: 'all-kv' }],
   ['AUD-3', 'a raw audit log', 'sys/audit/raw', auditTo('raw.log', { log_raw: 'true' })],
   [
     'AUD-4',
@@ -81,6 +82,20 @@ const faults: readonly Fault[] = [
   ['AUT-2', 'a public auth method', 'sys/auth/approle/tune', { listing_visibility: 'unauth' }],
   ['AUT-2', 'tokens for a year', 'sys/auth/approle/tune', { max_lease_ttl: '8760h' }],
   ['MNT-1', 'KV 1 with shell syntax in its name', "sys/mounts/-it's;$(false)", { type: 'kv' }],
+  [
+    'AUT-2',
+    'a default of a year',
+    'sys/auth/approle/tune',
+    { default_lease_ttl: '8760h', max_lease_ttl: '8760h' },
+  ],
+  [
+    'AUT-3',
+    'JWT logins for a month',
+    'auth/ci/jwt/role/a',
+    { role_type: 'jwt', user_claim: 'sub', bound_subject: 'a' },
+  ],
+  ['QTA-1', 'a rate limit for one mount only', 'sys/quotas/rate-limit/global', { rate: 500, path: 'kv/' }],
+  ['MNT-1', 'KV 1 by its old name', 'sys/mounts/old', { type: 'generic' }],
   ['MNT-1', 'a deletable transit key', 'transit/keys/a/config', { deletion_allowed: true }],
   ['MNT-1', 'a PKI role for any name', 'pki/roles/a', { allow_any_name: true }],
 ];
@@ -95,9 +110,11 @@ describeOnServers('a fault made through the API', flavor => {
     for (const type of ['transit', 'pki']) await root.write(`sys/mounts/${type}`, { type });
     for (const name of ['one', 'two']) await root.write(`sys/audit/${name}`, auditTo(`${name}.log`));
     await root.write('sys/mounts/kv', { type: 'kv-v2' });
+    await root.write('sys/auth/ci/jwt', { type: 'jwt' });
+    await root.write('sys/mounts/pki-int', { type: 'pki' });
     await root.write('transit/keys/a');
     await root.write('sys/policies/acl/all-kv', allow('kv/data/*', 'read'));
-    await root.write('sys/quotas/rate-limit/first', { rate: 10_000 });
+    await root.write('sys/quotas/rate-limit/global', { rate: 10_000 });
     const { data } = await root.write<{ method_id: string }>('identity/mfa/method/totp', { issuer: 'test' });
     const { accessor } = (await root.read<{ accessor: string }>('sys/auth/userpass')).data;
     await root.write('identity/mfa/login-enforcement/all', {
@@ -129,6 +146,18 @@ describeOnServers('a fault made through the API', flavor => {
   const isVault = flavor.product === 'vault';
   const rekey = isVault ? 'sys/rekey' : 'sys/rotate/root';
 
+  it('the fixes of KEY-4 and QTA-1 have kept the stricter settings', async () => {
+    expect((await root.read('sys/rotate/config')).data).toMatchObject({ interval: '48h0m0s' });
+    expect((await root.read('sys/quotas/rate-limit/global')).data).toMatchObject({ rate: 500, path: 'kv/' });
+  });
+
+  if (!isVault)
+    it('APR-1 alone finds a role in a namespace, and its fix mends it there', async () => {
+      await root.write('sys/namespaces/shop');
+      await root.write('shop/sys/auth/approle', { type: 'approle' });
+      await expectOnly('APR-1', () => root.write('shop/auth/approle/role/a', { ...role, secret_id_ttl: 0 }));
+    });
+
   it('KEY-2 alone finds a rekey that was left, and its fix mends it', () =>
     expectOnly('KEY-2', () => root.write(`${rekey}/init`, { secret_shares: 3, secret_threshold: 2 })));
 
@@ -152,7 +181,10 @@ describeOnServers('a fault made through the API', flavor => {
   });
 
   it('TOK-5 alone tells a survey as root from one with surveyPolicy, which sees everything', async () => {
-    await root.write('sys/policies/acl/survey', { policy: surveyPolicy({ lookUpTokens: true }) });
+    const [mounts, authMethods] = [await root.sys.mounts.list(), await root.sys.auth.list()];
+    await root.write('sys/policies/acl/survey', {
+      policy: surveyPolicy({ lookUpTokens: true, mounts, authMethods, namespaces: { shop: {} } }),
+    });
     const { auth } = await root.write('auth/token/create', { policies: ['survey'], no_default_policy: true });
     const survey = await surveyCluster(root.withToken(auth?.client_token), {
       lookUpTokens: true,
@@ -173,7 +205,9 @@ describeOnServers('a fault made through the API', flavor => {
   });
 
   it('QTA-1 alone finds that there is no rate limit, and its fix mends it', () =>
-    expectOnly('QTA-1', () => root.delete('sys/quotas/rate-limit/first')));
+    expectOnly('QTA-1', () =>
+      Promise.all(['global', 'global-2'].map(name => root.delete(`sys/quotas/rate-limit/${name}`))),
+    ));
 
   it('AUD-2 alone finds a single audit device', () =>
     expectOnly(

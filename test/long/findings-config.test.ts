@@ -28,6 +28,7 @@ const faults: readonly Fault[] = [
   ['AUD-7', 'audit prefixes', also('allow_audit_log_prefixing = true')],
   ['TLS-1 TLS-2 TLS-4', 'a server without TLS', { tls: false }],
   ['TLS-4', 'an http address in the environment', { env: { VAULT_API_ADDR: 'http://vault.invalid:8200' } }],
+  ['TLS-4', 'an address of no machine in the environment', { env: { VAULT_API_ADDR: 'https://[::]:8200' } }],
   ['TLS-2', 'TLS 1.0', { extraListener: 'tls_min_version = "tls10"' }],
   ['LSN-1 LSN-4', 'public metrics', { extraListener: 'telemetry { unauthenticated_metrics_access = true }' }],
   [
@@ -44,7 +45,7 @@ const faults: readonly Fault[] = [
     },
   ],
   ['CFG-1', 'raw storage', also('raw_storage_endpoint = true')],
-  ['CFG-3', 'leases of a year', also('max_lease_ttl = "8760h"')],
+  ['AUT-2 CFG-3', 'leases of a year', also('max_lease_ttl = "8760h"')],
   ['CFG-4', 'a cache that is off', also('disable_cache = true')],
   [
     'CFG-6',

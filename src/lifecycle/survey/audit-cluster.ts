@@ -1,9 +1,11 @@
 import { checkAuditOptions, checkSurvey, endOf } from './audit-options.ts';
+import { type Check, runCheck } from './check.ts';
 import { auditChecks } from './checks/audit-devices.ts';
 import { configurationChecks } from './checks/configuration.ts';
 import { keyChecks } from './checks/keys.ts';
 import { listenerChecks } from './checks/listeners.ts';
 import { loginChecks } from './checks/logins.ts';
+import { mountChecks } from './checks/mounts.ts';
 import { nodeChecks } from './checks/nodes.ts';
 import { operationChecks } from './checks/operations.ts';
 import { policyChecks } from './checks/policies.ts';
@@ -12,13 +14,13 @@ import { sealChecks } from './checks/seals.ts';
 import { tokenChecks } from './checks/tokens.ts';
 import { versionChecks } from './checks/versions.ts';
 import type { AuditOptions, Finding } from './finding.ts';
-import { type Check, Inspection, lines, severities } from './inspection.ts';
 import type { ClusterSurvey } from './survey.ts';
+import { lines, severities, Verdict } from './verdict.ts';
 
 /**
  * Judges a survey, and returns one finding for each check: failures first, the worst at the top. What the survey could
- * not see, for example after a 403, is `unknown` and never `pass`. Pure: it sends nothing, and takes the time of the
- * survey for now.
+ * not see, such as a member, a namespace or a denied path, is `unknown` and never `pass`. Pure: it sends nothing, and
+ * takes the time of the survey for now.
  *
  * @throws {@link InvalidInputError} for an entry of `ignore` without a known id, a reason or an end date.
  *
@@ -37,10 +39,11 @@ export function auditCluster(survey: ClusterSurvey, options: AuditOptions = {}):
     options,
     checks.map(({ id }) => id),
   );
+  const cli = survey.product === 'vault' ? 'vault' : 'bao';
   const findings = checks.map(check => {
-    const inspection = new Inspection(survey, options, limits);
-    check.run(inspection);
-    return applyIgnore(inspection.conclude(check), options, new Date(survey.at));
+    const verdict = new Verdict();
+    runCheck(check, { survey, options, limits, verdict });
+    return applyIgnore(verdict.toFinding(check, cli), options, new Date(survey.at));
   });
   return findings.sort((a, b) => rank(a) - rank(b));
 }
@@ -58,6 +61,7 @@ export function allChecks(): readonly Check[] {
     versionChecks,
     policyChecks,
     loginChecks,
+    mountChecks,
     operationChecks,
   ].flat();
 }

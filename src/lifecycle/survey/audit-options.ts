@@ -3,11 +3,12 @@ import { InvalidInputError } from '../../core/errors.ts';
 import type { AuditLimits, AuditOptions } from './finding.ts';
 import type { ClusterSurvey } from './survey.ts';
 
-const defaultLimits: AuditLimits = {
+const defaultLimits: Required<AuditLimits> = {
   certificateDays: 30,
   clockSkewSeconds: 5,
   keyAgeDays: 365,
   tokenAgeDays: 90,
+  loginHours: 24,
   leases: 256_000,
   diskFreePercent: 15,
   backupAgeHours: 48,
@@ -25,7 +26,7 @@ export function checkNames(where: string, names: readonly string[] | undefined):
 }
 
 /** Refuses bad options, and returns the limits with their defaults. */
-export function checkAuditOptions(options: AuditOptions, ids: readonly string[]): AuditLimits {
+export function checkAuditOptions(options: AuditOptions, ids: readonly string[]): Required<AuditLimits> {
   const { ignore = [], backups, lastDrillAt, limits = {} } = options;
   checkNames('expectedMembers', options.expectedMembers);
   checkNames('adminPolicies', options.adminPolicies);
@@ -50,6 +51,8 @@ export function checkAuditOptions(options: AuditOptions, ids: readonly string[])
       );
     checkNumber(`limits.${name}`, value, { min: 0 });
   }
+  // A fix would write 0, which is no limit.
+  checkNumber('limits.loginHours', limits.loginHours ?? defaultLimits.loginHours, { unit: 'hours' });
   return { ...defaultLimits, ...Object.fromEntries(given) };
 }
 

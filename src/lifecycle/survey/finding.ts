@@ -14,7 +14,10 @@ export interface Finding {
   readonly result: 'pass' | 'fail' | 'unknown' | 'manual';
   /** What is wrong, then what could not be seen. One line each, without control characters. */
   readonly evidence: readonly string[];
-  /** For `fail`: lines for a POSIX shell. What a person must do is a `#` comment. Read them before you run them. */
+  /**
+   * For `fail`: lines for a POSIX shell. What a person must do is a `#` comment, and so is a command that could lock an
+   * administrator out. Read them before you run them.
+   */
   readonly fix: string | undefined;
   /** The place in the manual that explains it. */
   readonly docs: string;
@@ -40,6 +43,8 @@ export interface AuditLimits {
   readonly keyAgeDays: number;
   /** TOK-3. Default 90. */
   readonly tokenAgeDays: number;
+  /** APR-4 and AUT-3: how long the token of a login may last, with all renewals. Default 24. */
+  readonly loginHours?: number;
   /** LEA-1. Default 256000, where the servers begin to warn. */
   readonly leases: number;
   /** HST-1. Default 15. */
@@ -55,7 +60,7 @@ export interface AuditOptions {
   readonly ignore?: readonly IgnoredFinding[] | undefined;
   /** The `node_id` of every raft member that there should be. */
   readonly expectedMembers?: readonly string[] | undefined;
-  /** The policies that are meant to have an administrator's power. */
+  /** The policies that are meant to have an administrator's power. In a namespace: `shop/admin`. */
   readonly adminPolicies?: readonly string[] | undefined;
   /** The result of `listBackups`. */
   readonly backups?: Pick<BackupList, 'backups'> | undefined;

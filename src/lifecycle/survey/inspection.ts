@@ -1,56 +1,43 @@
-import type { AuditLimits, AuditOptions, Finding, FindingSeverity } from './finding.ts';
+import type { AuditLimits, AuditOptions } from './finding.ts';
 import type { NodeSettings } from './node-settings.ts';
 import type { Seen, SeenList } from './seen.ts';
 import type { ClusterSurvey, SurveyedNode } from './survey.ts';
+import type { NamespaceSettings } from './survey-namespace.ts';
 import type { ClusterSettings } from './survey-settings.ts';
 import type { SurveyedConfig } from './surveyed-config.ts';
+import type { Failure, Verdict } from './verdict.ts';
 
-export interface Check {
-  readonly id: string;
-  readonly severity: FindingSeverity;
-  readonly title: string;
-  /** What a person must do about a failure that has no command. */
-  readonly advice?: string;
-  run(it: Inspection): void;
-}
-
-/** The arguments for `bao` or `vault`. A list inside stands for the output of another such command. */
-export type Command = readonly (string | Command)[];
-
-interface Failure {
-  readonly severity?: FindingSeverity | undefined;
-  /** What fixes it. */
-  readonly command?: Command | undefined;
-}
-
-export const severities: readonly FindingSeverity[] = ['critical', 'high', 'medium', 'low', 'info'];
-
-/** One check at work. It gets values only through methods that note what is missing, so that it cannot pass unseen. */
-export class Inspection {
+export interface Audit {
   readonly survey: ClusterSurvey;
   readonly options: AuditOptions;
-  readonly limits: AuditLimits;
-  readonly #failures: (Failure & { readonly evidence: string })[] = [];
-  readonly #gaps: string[] = [];
-  #isManual = false;
+  readonly limits: Required<AuditLimits>;
+  readonly verdict: Verdict;
+}
 
-  constructor(survey: ClusterSurvey, options: AuditOptions, limits: AuditLimits) {
-    this.survey = survey;
-    this.options = options;
-    this.limits = limits;
+/** What a check sees of the cluster as a whole. The methods that return values note what is missing. */
+export class Inspection {
+  readonly survey: Omit<ClusterSurvey, 'nodes' | 'settings'>;
+  readonly options: AuditOptions;
+  readonly limits: Audit['limits'];
+  readonly #audit: Audit;
+
+  constructor(audit: Audit) {
+    this.survey = audit.survey;
+    this.options = audit.options;
+    this.limits = audit.limits;
+    this.#audit = audit;
   }
 
   fail(evidence: string, failure: Failure = {}): void {
-    this.#failures.push({ evidence, ...failure });
+    this.#audit.verdict.failures.push({ evidence, ...failure });
   }
 
   unknown(reason: string, node?: SurveyedNode): void {
-    this.#gaps.push(`not seen: ${node === undefined ? '' : `${nameOf(node)}: `}${reason}`);
+    this.#audit.verdict.gaps.push(`not seen: ${node === undefined ? '' : `${nameOf(node)}: `}${reason}`);
   }
 
   manual(task: string): void {
-    this.#isManual = true;
-    this.#gaps.push(task);
+    this.#audit.verdict.tasks.push(task);
   }
 
   see<Value>(seen: Seen<Value> | undefined, node?: SurveyedNode): Value | undefined {
@@ -68,15 +55,36 @@ export class Inspection {
     }
   }
 
-  get settings(): ClusterSettings | undefined {
-    return this.see(this.survey.settings);
+  get settings(): Omit<ClusterSettings, keyof NamespaceSettings | 'namespaces'> | undefined {
+    return this.see(this.#audit.survey.settings);
   }
+
+  get leader(): SurveyedNode | undefined {
+    const leader = this.someNodes.find(({ state }) => state === 'active');
+    if (leader === undefined) this.unknown('no node of the client is active');
+    return leader;
+  }
+
+  /** Perhaps not all. They can show that something exists, and never that something holds for every node. */
+  get someNodes(): readonly SurveyedNode[] {
+    return this.#audit.survey.nodes;
+  }
+
+  /** Days from a time to the survey. Negative for the future. */
+  daysSince(time: string | Date): number {
+    return (Date.parse(this.survey.at) - new Date(time).getTime()) / 86_400_000;
+  }
+}
+
+/** For a check that needs every node. */
+export class NodesInspection extends Inspection {
+  readonly nodes: readonly SurveyedNode[] = this.someNodes;
 
   /** One part of every node where it was seen, with the node's name. */
   *ofNodes<Value>(
     part: (node: SurveyedNode) => Seen<Value>,
   ): Iterable<[name: string, value: Value, node: SurveyedNode]> {
-    for (const node of this.survey.nodes) {
+    for (const node of this.nodes) {
       const value = this.see(part(node), node);
       if (value !== undefined) yield [nameOf(node), value, node];
     }
@@ -91,48 +99,37 @@ export class Inspection {
   configs(): Iterable<[string, SurveyedConfig, SurveyedNode]> {
     return this.ofNodeSettings(({ config }) => config);
   }
+}
 
-  /** Days from a time to the survey. Negative for the future. */
-  daysSince(time: string | Date): number {
-    return (Date.parse(this.survey.at) - new Date(time).getTime()) / 86_400_000;
+type Namespace = readonly [path: string, settings: NamespaceSettings];
+
+/** For a check that needs every namespace. It runs once in each. */
+export class NamespaceInspection extends Inspection {
+  /** Such as `shop/`. Empty for the root. */
+  readonly namespace: string;
+  readonly here: NamespaceSettings;
+  readonly #all: readonly Namespace[];
+
+  constructor(audit: Audit, [path, settings]: Namespace, all: readonly Namespace[]) {
+    super(audit);
+    this.namespace = path;
+    this.here = settings;
+    this.#all = all;
   }
 
-  conclude({ id, title, severity, advice }: Check): Omit<Finding, 'ignored'> {
-    const failures = this.#failures;
-    const cli = this.survey.product === 'vault' ? 'vault' : 'bao';
-    const commands = failures.flatMap(({ command }) => (command ? shellLine(cli, command) : []));
-    const unproven = this.#isManual ? 'manual' : this.#gaps.length > 0 ? 'unknown' : 'pass';
-    return {
-      id,
-      title,
-      docs: `@org/vault-lifecycle/docs/findings.md#${id.toLowerCase()}`,
-      severity:
-        severities.find(level => failures.some(one => (one.severity ?? severity) === level)) ?? severity,
-      result: failures.length > 0 ? 'fail' : unproven,
-      evidence: lines([...failures.map(({ evidence }) => evidence), ...this.#gaps]),
-      fix:
-        failures.length > 0 ? lines([...(advice ? [`# ${advice}`] : []), ...commands]).join('\n') : undefined,
-    };
+  override fail(evidence: string, failure: Failure = {}): void {
+    const { namespace } = this;
+    super.fail(namespace ? `namespace ${namespace}: ${evidence}` : evidence, { ...failure, namespace });
+  }
+
+  /** What a policy of this namespace reaches: the namespace and those below it, by their paths from here. */
+  reach(): readonly Namespace[] {
+    return this.#all
+      .filter(([path]) => path.startsWith(this.namespace))
+      .map(([path, settings]) => [path.slice(this.namespace.length), settings]);
   }
 }
 
 export function nameOf(node: SurveyedNode): string {
   return node.id ?? node.address;
-}
-
-/** Names come from the server's users, and end up in terminals. */
-export function lines(texts: readonly string[]): readonly string[] {
-  const spell = (character: string): string => `\\u{${character.codePointAt(0)?.toString(16)}}`;
-  return [...new Set(texts)].map(text => text.replace(/[\p{Cc}\p{Cf}\u2028\u2029]/gu, spell));
-}
-
-function shellLine(cli: string, command: Command): string {
-  const words = command.map(word =>
-    typeof word === 'string' ? shellWord(word) : `"$(${shellLine(cli, word)})"`,
-  );
-  return [cli, ...words].join(' ');
-}
-
-function shellWord(word: string): string {
-  return /^[\w./-][\w./:=,-]*$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }

@@ -1,7 +1,8 @@
 import type { VaultClient } from '../../client.ts';
 import type { NodeCall } from '../../cluster/ask-nodes.ts';
 import { isVaultError } from '../../core/errors.ts';
-import { runAtMost, waitFor } from '../../core/wait.ts';
+import { runAtMost, sleep, waitFor } from '../../core/wait.ts';
+import { RateLimitedError } from '../../http/error-from-response.ts';
 import { type ListAnswer, listAll } from '../../http/list-all.ts';
 import type { Seen, SeenList, Unseen } from './seen.ts';
 import type { ClusterSurvey } from './survey.ts';
@@ -21,15 +22,25 @@ interface ReadOptions<Value> {
 /** Requests at a time for one node. A burst of TLS handshakes can cost a leader that is short of CPU its place. */
 const lanes = 5;
 
-/** Reads that share one deadline. Each is sent once, and a failure is a result. */
+type Queues = Map<VaultClient, { open: number; readonly waiting: (() => void)[] }>;
+
+/** Reads that share one deadline. A failure is a result. Only what a rate limit refused is sent again. */
 export class Look {
+  /** What comes before each path, such as `shop/`. */
+  readonly namespace: string;
   readonly #call: NodeCall;
   readonly #gaps: Gap[];
-  readonly #queues = new Map<VaultClient, { open: number; readonly waiting: (() => void)[] }>();
+  readonly #queues: Queues;
 
-  constructor(call: NodeCall, gaps: Gap[]) {
+  constructor(call: NodeCall, gaps: Gap[], namespace = '', queues: Queues = new Map()) {
+    this.namespace = namespace;
     this.#call = call;
     this.#gaps = gaps;
+    this.#queues = queues;
+  }
+
+  inNamespace(namespace: string): Look {
+    return new Look(this.#call, this.#gaps, namespace, this.#queues);
   }
 
   async see<Value>(
@@ -37,14 +48,25 @@ export class Look {
     path: string,
     ask: (call: NodeCall) => Promise<Value>,
   ): Promise<Seen<Value>> {
+    for (let refusals = 0, pauseMs = 0; ; refusals++) {
+      try {
+        if (refusals > 0) await sleep(node.clock, pauseMs, this.#call);
+        return { value: await this.#inLane(node, ask) };
+      } catch (error) {
+        if (!(error instanceof RateLimitedError && error.status === 429))
+          return this.#miss(node, path, this.#explain(error, refusals > 0));
+        pauseMs = Math.max(error.retryAfterMs ?? 0, Math.min(250 * 2 ** refusals, 1000));
+      }
+    }
+  }
+
+  async #inLane<Value>(node: VaultClient, ask: (call: NodeCall) => Promise<Value>): Promise<Value> {
     const queue = this.#queues.get(node) ?? { open: 0, waiting: [] };
     this.#queues.set(node, queue);
     if (queue.open++ >= lanes) await new Promise<void>(resolve => queue.waiting.push(resolve));
     try {
       this.#call.signal.throwIfAborted();
-      return { value: await waitFor(ask(this.#call), this.#call) };
-    } catch (error) {
-      return this.#miss(node, path, this.#explain(path, error));
+      return await waitFor(ask(this.#call), this.#call);
     } finally {
       queue.open--;
       queue.waiting.shift()?.();
@@ -64,7 +86,7 @@ export class Look {
       const reply = await node.send({
         ...call,
         route: 'GET /{+path}',
-        params: { path },
+        params: { path: this.namespace + path },
         query,
         needs,
         accept,
@@ -74,12 +96,16 @@ export class Look {
       return keep(((reply.body as { readonly data?: unknown }).data ?? reply.body) as Data);
     });
     if (!(local && redirected)) return seen;
-    const reason = `${path}: this server answers it only while it is the leader`;
+    const reason = 'this server answers it only while it is the leader';
     return this.#miss(node, path, { code: 'UNSUPPORTED_BY_SERVER', reason });
   }
 
   list(node: VaultClient, path: string): Promise<Seen<readonly string[]>> {
-    const request = { route: 'LIST /{+path}', params: { path }, accept: (status: number) => status === 404 };
+    const request = {
+      route: 'LIST /{+path}',
+      params: { path: this.namespace + path },
+      accept: (status: number) => status === 404,
+    };
     return this.see(node, path, async call => {
       const { data } = await listAll(
         async query => ((await node.send({ ...call, ...request, query })).body ?? {}) as ListAnswer,
@@ -107,7 +133,7 @@ export class Look {
     };
     await Promise.all(Array.from({ length: lanes }, lane));
     if (next < names.length) {
-      const reason = `${path}: no time for ${names.length - next} of ${names.length} entries; raise timeoutMs`;
+      const reason = `no time for ${names.length - next} of ${names.length} entries; raise timeoutMs`;
       found.push({ path, ...this.#miss(node, path, { code: 'TIMEOUT', reason }) });
     }
     return found.sort((a, b) => (a.path < b.path ? -1 : 1));
@@ -125,17 +151,23 @@ export class Look {
     );
   }
 
-  #miss(node: VaultClient, path: string, unseen: Unseen): { readonly unseen: Unseen } {
+  #miss(node: VaultClient, relative: string, { code, reason }: Unseen): { readonly unseen: Unseen } {
+    const path = this.namespace + relative;
+    const unseen = { code, reason: `${path}: ${reason}` };
     this.#gaps.push({ node: node.nodes[0] as string, path, ...unseen });
     return { unseen };
   }
 
-  #explain(path: string, error: unknown): Unseen {
-    if (this.#call.signal.aborted)
-      return { code: 'TIMEOUT', reason: `${path}: no answer within ${this.#call.timeoutMs} ms` };
-    if (!isVaultError(error))
-      return { code: 'PROTOCOL', reason: `${path}: the answer has an unexpected shape` };
-    return { code: error.code, reason: `${path}: ${error.message.replace(/^[A-Z]+ \/\S+?:? /, '')}` };
+  #explain(error: unknown, wasLimited: boolean): Unseen {
+    const { signal, timeoutMs } = this.#call;
+    if (signal.aborted && wasLimited)
+      return {
+        code: 'RATE_LIMITED',
+        reason: 'a rate limit refused it until the time was up; raise timeoutMs',
+      };
+    if (signal.aborted) return { code: 'TIMEOUT', reason: `no answer within ${timeoutMs} ms` };
+    if (!isVaultError(error)) return { code: 'PROTOCOL', reason: 'the answer has an unexpected shape' };
+    return { code: error.code, reason: error.message.replace(/^[A-Z]+ \/\S+?:? /, '') };
   }
 }
 

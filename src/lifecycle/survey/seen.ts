@@ -18,3 +18,8 @@ export type SeenList<Value> = readonly (Seen<Value> & { readonly path: string })
 export function notAsked(reason: string): { readonly unseen: Unseen } {
   return { unseen: { code: 'NOT_ASKED', reason } };
 }
+
+/** Stands for a part that a stored survey does not have. */
+export function olderSurvey(part: string): { readonly unseen: Unseen } {
+  return notAsked(`${part}: an older version made this survey; make a new one`);
+}

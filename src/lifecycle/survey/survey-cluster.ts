@@ -8,6 +8,7 @@ import { notify } from '../../core/notify.ts';
 import { type Gap, type Look, lookWithin } from './look.ts';
 import { matchMembers } from './match-members.ts';
 import { nodeSettings } from './node-settings.ts';
+import { unaskedMembers } from './scope.ts';
 import { notAsked } from './seen.ts';
 import type { ClusterSurvey, LeaderSurvey, SurveyedNode } from './survey.ts';
 import { surveyLeader, withoutLeader } from './survey-leader.ts';
@@ -36,8 +37,8 @@ export interface SurveyOptions {
  * be seen and why. It returns within `timeoutMs`, and does not throw for any state of the cluster. Pass the result to
  * `auditCluster` or `planRecovery`.
  *
- * Wire: only `GET`, unless `lookUpTokens` is set; only to the client's nodes, in the root namespace. Token: none for the
- * state of the nodes, one with `surveyPolicy()` for the rest. Retried: never.
+ * Wire: only `GET`, unless `lookUpTokens` is set; only to the client's nodes, in every namespace. Token: none for the
+ * state of the nodes, one with `surveyPolicy()` for the rest. Retried: only after a 429, while there is time.
  *
  * @throws {@link VaultError} `ABORTED` when the signal fires.
  *
@@ -92,7 +93,7 @@ export async function surveyCluster(
       depth === 'full'
         ? surveySettings(source.client, look, {
             lookUpTokens: lookUpTokens === true,
-            isOpenBao: source.node.product === 'openbao',
+            node: source.node,
           })
         : undefined,
     ]);
@@ -112,6 +113,8 @@ export async function surveyCluster(
 
   const leader = active.length === 1 ? nodes.find(({ state }) => state === 'active') : undefined;
   const [clusterId, otherId] = new Set(nodes.flatMap(node => node.clusterId ?? []));
+  const matched = matchMembers(nodes, cluster, source?.node);
+  const unasked = unaskedMembers({ ...cluster, nodes: matched, storage }).value ?? [];
   return {
     format: 1,
     at,
@@ -119,12 +122,9 @@ export async function surveyCluster(
     clusterId: otherId === undefined ? clusterId : undefined,
     storage,
     leader: leader?.address,
-    nodes: matchMembers(nodes, cluster, source?.node).map(node => ({
-      ...node,
-      lagEntries: lagOf(node, leader),
-    })),
+    nodes: matched.map(node => ({ ...node, lagEntries: lagOf(node, leader) })),
     ...cluster,
-    unseen: gaps,
+    unseen: [...gaps, ...unasked],
   };
 }
 

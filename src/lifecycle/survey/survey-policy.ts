@@ -1,25 +1,40 @@
+import { InvalidInputError } from '../../core/errors.ts';
 import type { SurveyOptions } from './survey-cluster.ts';
+import { folders } from './survey-mounts.ts';
+
+/** A list of mounts as the server returns it, or types by path, such as `{ 'pki/int': 'pki' }`. */
+type Mounts = Readonly<Record<string, { readonly type: string } | string>>;
+
+interface MountedInNamespace {
+  /** The result of `vault.sys.mounts.list()`. Default: transit at `transit/` and PKI at `pki/`. */
+  readonly mounts?: Mounts | undefined;
+  /** The result of `vault.sys.auth.list()`. Needed only for paths of several segments. */
+  readonly authMethods?: Mounts | undefined;
+}
+
+interface SurveyPolicyOptions extends Pick<SurveyOptions, 'lookUpTokens'>, MountedInNamespace {
+  /** Every namespace by its full path, such as `{ shop: {}, 'shop/eu': { mounts } }`. */
+  readonly namespaces?: Readonly<Record<string, MountedInNamespace>> | undefined;
+}
 
 /**
- * Returns the text of an ACL policy for {@link surveyCluster}. It can change nothing and read no secret. It covers AppRole
- * at any mount of one segment, and transit and PKI at `transit/` and `pki/`: a wildcard there would also match KV secrets.
+ * Returns the text of an ACL policy for {@link surveyCluster}. It can change nothing and read no secret. Pass the
+ * cluster's mounts and namespaces: a wildcard for them would also match KV secrets.
+ *
+ * @throws {@link InvalidInputError} for a path that a policy would read as a wildcard or a template.
+ *
+ * @example
+ * ```ts
+ * await vault.sys.policies.write('survey', surveyPolicy({ mounts: await vault.sys.mounts.list() }));
+ * ```
  */
-export function surveyPolicy({ lookUpTokens }: Pick<SurveyOptions, 'lookUpTokens'> = {}): string {
-  const rules = (capabilities: readonly string[], paths: readonly string[]): readonly string[] =>
-    paths.map(path => `path "${path}" { capabilities = ["${capabilities.join('", "')}"] }\n`);
-  const folders = [
-    'auth/token/roles',
-    'auth/+/role',
-    'identity/mfa/login-enforcement',
-    'transit/keys',
-    'pki/roles',
-  ];
+export function surveyPolicy(options: SurveyPolicyOptions = {}): string {
+  const { lookUpTokens = false, namespaces = {} } = options;
   return [
     ...rules(
       ['read'],
       [
         'auth/token/lookup-self',
-        'sys/auth',
         'sys/config/state/sanitized',
         'sys/ha-status',
         'sys/host-info',
@@ -27,14 +42,13 @@ export function surveyPolicy({ lookUpTokens }: Pick<SurveyOptions, 'lookUpTokens
         'sys/leases/count',
         'sys/loggers',
         'sys/metrics',
-        'sys/mounts',
-        'sys/policies/acl/*',
+        'sys/mounts/sys/tune',
+        'sys/quotas/rate-limit/+',
         'sys/rekey/backup',
         'sys/rekey/recovery-key-backup',
         'sys/storage/raft/autopilot/configuration',
         'sys/storage/raft/autopilot/state',
         'sys/storage/raft/configuration',
-        ...folders.map(folder => `${folder}/+`),
       ],
     ),
     ...rules(
@@ -53,11 +67,73 @@ export function surveyPolicy({ lookUpTokens }: Pick<SurveyOptions, 'lookUpTokens
         'sys/rotate/root/init',
       ],
     ),
+    ...rules(['list'], ['sys/quotas/rate-limit/']),
+    ...namespaceRules('', options, lookUpTokens),
+    ...byPath('namespaces', namespaces).flatMap(([path, mounted]) =>
+      namespaceRules(prefixOf('namespaces', path), mounted ?? {}, lookUpTokens),
+    ),
+  ].join('');
+}
+
+function namespaceRules(
+  namespace: string,
+  { mounts = { transit: 'transit', pki: 'pki' }, authMethods = {} }: MountedInNamespace,
+  lookUpTokens: boolean,
+): readonly string[] {
+  const listed = [
+    'auth/token/roles',
+    'auth/+/role',
+    'auth/+/certs',
+    'identity/mfa/login-enforcement',
+    ...foldersOf('authMethods', authMethods, folders.auth).map(folder => `auth/${folder}`),
+    ...foldersOf('mounts', mounts, folders.secrets),
+  ];
+  return [
+    ...rules(
+      ['read'],
+      ['sys/auth', 'sys/mounts', 'sys/policies/acl/*', ...listed.map(folder => `${folder}/+`)],
+      namespace,
+    ),
     ...rules(
       ['list'],
-      ['sys/policies/acl/', 'sys/quotas/rate-limit/', ...folders.map(folder => `${folder}/`)],
+      ['sys/namespaces/', 'sys/policies/acl/', ...listed.map(folder => `${folder}/`)],
+      namespace,
     ),
-    ...rules(['list', 'sudo'], lookUpTokens ? ['auth/token/accessors/'] : []),
-    ...rules(['update'], lookUpTokens ? ['auth/token/lookup-accessor'] : []),
-  ].join('');
+    ...rules(['list', 'sudo'], lookUpTokens ? ['auth/token/accessors/'] : [], namespace),
+    ...rules(['update'], lookUpTokens ? ['auth/token/lookup-accessor'] : [], namespace),
+  ];
+}
+
+function rules(capabilities: readonly string[], paths: readonly string[], namespace = ''): readonly string[] {
+  return paths.map(
+    path => `path ${JSON.stringify(namespace + path)} { capabilities = ["${capabilities.join('", "')}"] }\n`,
+  );
+}
+
+function foldersOf(where: string, mounts: Mounts, byType: ReadonlyMap<string, string>): readonly string[] {
+  return byPath(where, mounts).flatMap(([path, mount]) => {
+    const type = typeof mount === 'string' ? mount : mount?.type;
+    if (typeof type !== 'string')
+      throw new InvalidInputError(where, `${JSON.stringify(path)} needs a type, such as "pki"`);
+    return byType.has(type) ? prefixOf(where, path) + byType.get(type) : [];
+  });
+}
+
+function byPath<Value>(where: string, table: Readonly<Record<string, Value>>): readonly [string, Value][] {
+  if (Object.prototype.toString.call(table) !== '[object Object]')
+    throw new InvalidInputError(
+      where,
+      'must be an object with paths as its keys, and not an array or a promise',
+    );
+  return Object.entries(table);
+}
+
+function prefixOf(where: string, path: string): string {
+  const prefix = `${path.replace(/^\/|\/$/g, '')}/`;
+  if (/(?:^|\/)\+?\/|[*{}]/.test(prefix))
+    throw new InvalidInputError(
+      where,
+      `a policy cannot name exactly the path ${JSON.stringify(path)}; leave it out`,
+    );
+  return prefix;
 }

@@ -72,6 +72,6 @@ export interface ClusterSurvey extends LeaderSurvey {
   /** In the order of the client's nodes. */
   readonly nodes: readonly SurveyedNode[];
   readonly settings: Seen<ClusterSettings>;
-  /** Every read that failed. */
+  /** Every read that failed, and every member that was not asked. */
   readonly unseen: readonly (Unseen & { readonly node: string; readonly path: string })[];
 }

@@ -65,6 +65,7 @@ it.each([
   [{ expectedMembers: 'node1' }, 'expectedMembers'],
   [{ limits: { lease: 1 } }, 'is not a limit'],
   [{ limits: { leases: -1 } }, 'limits.leases'],
+  [{ limits: { loginHours: 0 } }, 'limits.loginHours'],
   [{ backups: [] }, 'listBackups'],
 ])('%j is refused', (options, message) => {
   expect(() => auditCluster(survey, options as unknown as AuditOptions)).toThrow(message);
@@ -81,7 +82,9 @@ it('a name cannot steer the terminal or add a command', () => {
   };
   const { evidence, fix } = finding(auditCluster({ ...survey, auditDevices: { value: [device] } }), 'AUD-3');
   expect(evidence).toEqual(["the device a\\u{a}\\u{1b}[2J'b has log_raw"]);
-  expect(fix?.split('\n').slice(1)).toEqual(["bao delete 'sys/audit/a\\u{a}\\u{1b}[2J'\\''b'"]);
+  expect(fix?.split('\n').slice(1)).toEqual([
+    "# Only if another device keeps a log: bao delete 'sys/audit/a\\u{a}\\u{1b}[2J'\\''b'",
+  ]);
 });
 
 it.each([
@@ -130,6 +133,8 @@ it.each([
   ['auth/token/create-orphan', true],
   ['sys/auth/*', true],
   ['sys/raw/*', true],
+  ['auth/approle/role/*', true],
+  ['auth/userpass/users/+', true],
   ['sys/policies/acl/team-*', false],
   ['secret/data/shop/*', false],
 ])('the audit and the lint agree whether writing to %s is dangerous: %s', (path, dangerous) => {

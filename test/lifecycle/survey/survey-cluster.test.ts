@@ -46,6 +46,38 @@ it('a login that hangs costs what needs a token, and is not blamed on the leader
   expect(finding(auditCluster(survey), 'AUD-8').result).toBe('unknown');
 });
 
+it.each([
+  [60_000, [], 'pass'],
+  [1000, ['RATE_LIMITED'], 'unknown'],
+])('under a rate limit it reads on for %d ms, and lacks %j', async (timeoutMs, codes, result) => {
+  vi.useFakeTimers();
+  const { cluster, vault } = onFake(1);
+  await surveyCluster(vault);
+  await vault.write('sys/quotas/rate-limit/all', { rate: 4 });
+  setInterval(() => cluster.clock.advance('1s'), 1000);
+  const surveying = surveyCluster(vault, { timeoutMs });
+  await vi.advanceTimersByTimeAsync(timeoutMs);
+  const survey = await surveying;
+  expect([...new Set(survey.unseen.map(({ code }) => code))].slice(0, 1)).toEqual(codes);
+  expect(finding(auditCluster(survey), 'POL-1').result).toBe(result);
+  expect(finding(auditCluster(survey), 'AUD-8').result).not.toBe('fail');
+});
+
+it.each([
+  [404, 'route entry found, but backend is nil.'],
+  [500, 'plugin is shut down'],
+])('a mount that answers %d %s is a finding, and its roles are unknown', async (status, error) => {
+  const { cluster, vault } = onFake(1);
+  await vault.write('sys/auth/ci', { type: 'approle' });
+  cluster.faults.on({ path: 'auth/ci/*' }).respond(status, { errors: [error] });
+  const findings = auditCluster(await surveyCluster(vault, { timeoutMs: 60_000 }));
+  expect(finding(findings, 'MNT-2')).toMatchObject({
+    result: 'fail',
+    evidence: [expect.stringContaining('auth/ci/')],
+  });
+  expect(finding(findings, 'APR-3').result).toBe('unknown');
+});
+
 it('the signal ends it, also with a transport that ignores signals', async () => {
   const vault = new VaultClient({ address: 'http://127.0.0.1:8200', transport: () => new Promise(() => {}) });
   await expect(surveyCluster(vault, { signal: AbortSignal.timeout(5) })).rejects.toMatchObject({

@@ -29,7 +29,7 @@ export interface SurveyedServers extends AsyncDisposable {
   readonly keys: readonly string[];
   survey(): Promise<ClusterSurvey>;
   audit(options?: AuditOptions): Promise<readonly Finding[]>;
-  /** Runs the `fix` of a finding in a shell, with the product's own command line. */
+  /** Runs the `fix` of a finding in a shell, with the product's own command line. Commands in comments are run too. */
   mend(finding: Finding): Promise<void>;
 }
 
@@ -89,7 +89,10 @@ export async function startSurveyed(
         VAULT_CACERT: join(cluster.folder, 'ca.pem'),
       };
       writeFileSync(env.VAULT_CACERT, cluster.caPem ?? '');
-      await promisify(execFile)('/bin/sh', ['-ec', fix], { env, cwd: cluster.folder });
+      await promisify(execFile)('/bin/sh', ['-ec', fix.replace(/^# Only if [^:]+: /gm, '')], {
+        env,
+        cwd: cluster.folder,
+      });
     },
     [Symbol.asyncDispose]: cluster.stop,
   };

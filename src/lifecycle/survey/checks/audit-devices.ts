@@ -1,4 +1,6 @@
-import type { Check, Inspection } from '../inspection.ts';
+import type { Check } from '../check.ts';
+import type { Inspection } from '../inspection.ts';
+import { type Command, type Failure, freeName } from '../verdict.ts';
 
 const secretField =
   /password|passphrase|^(?:client_)?(?:token|secret)$|^secret_(?:id|key)$|private_key|^(?:jwt|plaintext|data)$/i;
@@ -6,18 +8,22 @@ const secretField =
 export const auditChecks: readonly Check[] = [
   {
     id: 'AUD-1',
+    needs: 'the cluster',
     severity: 'critical',
     title: 'Requests are audited',
     advice: 'Add two audit devices. OpenBao takes them as audit blocks in the configuration of every node.',
     run(it) {
-      if (it.see(it.survey.auditDevices)?.length === 0)
-        it.fail('there is no audit device', {
-          command: enable(it, 'file', 'file_path=/var/log/vault/audit.log'),
-        });
+      const devices = it.see(it.survey.auditDevices);
+      if (devices?.every(discards))
+        it.fail(
+          devices.length > 0 ? 'every audit device discards its log' : 'there is no audit device',
+          toFile(it),
+        );
     },
   },
   {
     id: 'AUD-2',
+    needs: 'the cluster',
     severity: 'high',
     title: 'One failing audit device does not stop the cluster',
     advice:
@@ -25,26 +31,33 @@ export const auditChecks: readonly Check[] = [
     run(it) {
       const [target, other] = new Set(it.see(it.survey.auditDevices)?.map(device => device.target));
       if (target !== undefined && other === undefined)
-        it.fail(`the audit log goes only to ${target}`, {
-          command:
-            target === 'stdout'
-              ? enable(it, 'syslog')
-              : enable(it, '-path=stdout', 'file', 'file_path=stdout'),
-        });
+        it.fail(
+          `the audit log goes only to ${target}`,
+          target === 'stdout' ? toFile(it) : { command: enable(it, 'stdout', 'file_path=stdout') },
+        );
     },
   },
   {
     id: 'AUD-3',
+    needs: 'the cluster',
     severity: 'critical',
     title: 'The audit log holds no secret in clear',
     advice: 'First add a device without log_raw. Treat every secret in the old log as leaked.',
     run(it) {
-      for (const { path, logRaw } of it.see(it.survey.auditDevices) ?? [])
-        if (logRaw) it.fail(`the device ${path} has log_raw`, { command: ['delete', `sys/audit/${path}`] });
+      const devices = it.see(it.survey.auditDevices) ?? [];
+      const onlyIf = devices.every(device => device.logRaw || discards(device))
+        ? 'another device keeps a log'
+        : it.survey.product === 'vault'
+          ? undefined
+          : 'no audit block of the configuration declares it';
+      for (const { path, logRaw } of devices)
+        if (logRaw)
+          it.fail(`the device ${path} has log_raw`, { command: ['delete', `sys/audit/${path}`], onlyIf });
     },
   },
   {
     id: 'AUD-4',
+    needs: 'the cluster',
     severity: 'medium',
     title: 'The audit devices have safe options',
     advice: 'Options cannot be changed: add a file device with the default options, then remove the old one.',
@@ -55,17 +68,17 @@ export const auditChecks: readonly Check[] = [
       for (const { path, hmacAccessor, hasPrefix, target } of devices) {
         if (!hmacAccessor) it.fail(`the device ${path} logs token accessors in clear`);
         if (hasPrefix) it.fail(`the device ${path} has a prefix`);
-        if (target === 'discard' || target === '/dev/null')
-          it.fail(`the device ${path} discards its log`, { severity: 'high' });
+        if (discards({ target })) it.fail(`the device ${path} discards its log`, { severity: 'high' });
       }
     },
   },
   {
     id: 'AUD-5',
+    needs: 'every namespace',
     severity: 'high',
     title: 'No mount exempts a secret field from hashing',
     run(it) {
-      for (const { path, config } of [it.settings?.mounts, it.settings?.authMethods].flatMap(
+      for (const { path, config } of [it.here.mounts, it.here.authMethods].flatMap(
         all => it.see(all) ?? [],
       )) {
         for (const option of ['audit_non_hmac_request_keys', 'audit_non_hmac_response_keys'] as const) {
@@ -83,16 +96,18 @@ export const auditChecks: readonly Check[] = [
   },
   {
     id: 'AUD-6',
+    needs: 'the cluster',
     severity: 'high',
     title: 'Audit writes succeed',
-    advice: "The leader's log names the device. Mend its disk or its receiver.",
+    advice: "The leader's log names the device. Fix its disk or its receiver.",
     run(it) {
-      const failures = it.see(it.settings?.metrics)?.auditFailures ?? 0;
+      const failures = it.see(it.leader && it.settings?.metrics)?.auditFailures ?? 0;
       if (failures > 0) it.fail(`${failures} audit writes failed in the leader's last metrics interval`);
     },
   },
   {
     id: 'AUD-7',
+    needs: 'every node',
     severity: 'high',
     title: 'The API cannot make the server write files of its choice',
     advice: 'Remove the option from the configuration, and restart the node.',
@@ -104,13 +119,14 @@ export const auditChecks: readonly Check[] = [
   },
   {
     id: 'AUD-8',
+    needs: 'the cluster',
     severity: 'critical',
     title: 'The leader answers audited requests',
     advice:
       "An audit device or the storage probably hangs or is full. Read the leader's log, and check its disks.",
     run(it) {
-      const { nodes, auditDevices, members, autopilot, unseen } = it.survey;
-      const leader = nodes.find(({ state }) => state === 'active');
+      const { auditDevices, members, autopilot, unseen } = it.survey;
+      const { leader } = it;
       // sys/leader is not audited, and is asked at the same time: if it fails too, the node or the network is slow.
       const answers =
         leader && !unseen.some(({ node, path }) => node === leader.address && path === 'sys/leader');
@@ -126,11 +142,24 @@ export const auditChecks: readonly Check[] = [
         (code === 'TIMEOUT' || code === 'SERVER_ERROR')
       )
         it.fail(`${leader.address} tells its status, but fails requests that are audited: ${reason}`);
-      else if (it.see(auditDevices) && !leader) it.unknown('no node is active');
+      else it.see(auditDevices);
     },
   },
 ];
 
-function enable(it: Inspection, ...device: readonly string[]): readonly string[] | undefined {
-  return it.survey.product === 'vault' ? ['audit', 'enable', ...device] : undefined;
+function discards({ target }: { readonly target: string }): boolean {
+  return target === 'discard' || target === '/dev/null';
+}
+
+function toFile(it: Inspection): Failure {
+  return {
+    command: enable(it, 'file', 'file_path=/var/log/vault/audit.log'),
+    onlyIf: 'every node can write to this file',
+  };
+}
+
+function enable(it: Inspection, name: string, option: string): Command | undefined {
+  if (it.survey.product !== 'vault') return undefined;
+  const taken = it.see(it.survey.auditDevices)?.map(({ path }) => path.replace(/\/.*/, '')) ?? [];
+  return ['audit', 'enable', `-path=${freeName(name, taken)}`, 'file', option];
 }

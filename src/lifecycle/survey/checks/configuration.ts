@@ -1,10 +1,12 @@
-import type { Check, Inspection } from '../inspection.ts';
+import type { Check } from '../check.ts';
+import type { NodesInspection } from '../inspection.ts';
 
 const hour = 3600;
 
 export const configurationChecks: readonly Check[] = [
   {
     id: 'CFG-1',
+    needs: 'every node',
     severity: 'high',
     title: 'Raw storage and introspection are off',
     advice: 'Remove the option from the configuration, and restart the node.',
@@ -16,6 +18,7 @@ export const configurationChecks: readonly Check[] = [
   },
   {
     id: 'CFG-2',
+    needs: 'every node',
     severity: 'medium',
     title: 'No node logs at debug or trace level',
     advice: 'Also set log_level = "info" in the configuration.',
@@ -30,6 +33,7 @@ export const configurationChecks: readonly Check[] = [
   },
   {
     id: 'CFG-3',
+    needs: 'every node',
     severity: 'medium',
     title: 'Leases are short by default',
     advice:
@@ -45,6 +49,7 @@ export const configurationChecks: readonly Check[] = [
   },
   {
     id: 'CFG-4',
+    needs: 'every node',
     severity: 'medium',
     title: 'No safeguard is turned off',
     advice: 'Remove the option from the configuration, and restart the node.',
@@ -53,6 +58,7 @@ export const configurationChecks: readonly Check[] = [
   },
   {
     id: 'CFG-5',
+    needs: 'the cluster',
     severity: 'high',
     title: 'Not every web site may call the API',
     advice: 'Turn CORS off, or list your own sites in allowed_origins.',
@@ -63,6 +69,7 @@ export const configurationChecks: readonly Check[] = [
   },
   {
     id: 'CFG-6',
+    needs: 'every node',
     severity: 'low',
     title: 'The web UI keeps its HSTS header',
     advice: 'Remove Strict-Transport-Security from custom_response_headers, and restart the node.',
@@ -74,6 +81,7 @@ export const configurationChecks: readonly Check[] = [
   },
   {
     id: 'CFG-7',
+    needs: 'every node',
     severity: 'low',
     title: 'Telemetry is configured',
     advice: 'Add telemetry { prometheus_retention_time = "1m" } to the configuration, and restart the node.',
@@ -84,6 +92,7 @@ export const configurationChecks: readonly Check[] = [
   },
   {
     id: 'CFG-8',
+    needs: 'every node',
     severity: 'low',
     title: 'All nodes are configured alike',
     advice: 'Write all configurations from one source, and restart the nodes that differ.',
@@ -108,7 +117,7 @@ export const configurationChecks: readonly Check[] = [
   },
 ];
 
-function refuse(it: Inspection, options: RegExp): void {
+function refuse(it: NodesInspection, options: RegExp): void {
   for (const [name, { enabled }] of it.configs())
     for (const option of enabled) if (options.test(option)) it.fail(`${name} has ${option}`);
 }

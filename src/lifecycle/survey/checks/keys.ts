@@ -1,9 +1,14 @@
-import type { Check, Command } from '../inspection.ts';
+import type { Check } from '../check.ts';
+import { durationText } from '../grants/lifetime.ts';
 import type { SurveyedNode } from '../survey.ts';
+import type { Command } from '../verdict.ts';
+
+const quarter = 90 * 86_400;
 
 export const keyChecks: readonly Check[] = [
   {
     id: 'KEY-1',
+    needs: 'the cluster',
     severity: 'medium',
     title: 'No copy of the key shares is left in storage',
     advice: 'First make sure that every holder can decrypt their share.',
@@ -14,6 +19,7 @@ export const keyChecks: readonly Check[] = [
   },
   {
     id: 'KEY-2',
+    needs: 'every node',
     severity: 'high',
     title: 'No rekey or root token generation is in progress',
     advice: 'Find out who started it. Cancel it if nobody is working on it.',
@@ -26,6 +32,7 @@ export const keyChecks: readonly Check[] = [
   },
   {
     id: 'KEY-3',
+    needs: 'every node',
     severity: 'high',
     title: 'Rekey and root token generation need a token',
     advice:
@@ -38,16 +45,22 @@ export const keyChecks: readonly Check[] = [
   },
   {
     id: 'KEY-4',
+    needs: 'the cluster',
     severity: 'low',
     title: 'The encryption key is rotated',
     run(it) {
       const installedAt = it.see(it.settings?.keyInstalledAt);
       if (installedAt !== undefined && it.daysSince(installedAt) > it.limits.keyAgeDays)
         it.fail(`the key is in use since ${installedAt}`, { command: ['operator', 'rotate'] });
+      if (it.see(it.settings?.rotatesKey) !== false) return;
+      const before = it.settings?.keyRotationSeconds;
+      const seconds = Math.min(before || quarter, quarter);
+      const onlyIf = before === undefined ? 'the interval is not shorter now' : undefined;
       // Vault ignores a change of "enabled" alone.
-      if (it.see(it.settings?.rotatesKey) === false)
+      for (const interval of seconds === before ? [seconds + 1, seconds] : [seconds])
         it.fail('automatic rotation is off', {
-          command: ['write', 'sys/rotate/config', 'enabled=true', 'interval=2160h'],
+          command: ['write', 'sys/rotate/config', 'enabled=true', `interval=${durationText(interval)}`],
+          onlyIf,
         });
     },
   },

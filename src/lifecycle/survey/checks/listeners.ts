@@ -1,23 +1,27 @@
-import { type Check, type Inspection, nameOf } from '../inspection.ts';
-import { hostOf } from '../match-members.ts';
+import { coversEveryone, isLoopback, isUnspecified } from '../addresses.ts';
+import type { Check } from '../check.ts';
+import { type NodesInspection, nameOf } from '../inspection.ts';
+import { bare } from '../match-members.ts';
 import type { SurveyedListener } from '../surveyed-config.ts';
 import { isCeremony } from './keys.ts';
 
 export const listenerChecks: readonly Check[] = [
   {
     id: 'TLS-1',
+    needs: 'every node',
     severity: 'critical',
     title: 'The client reaches every node over TLS',
     advice:
       'Give the listener a certificate, and use https:// addresses. Replace the tokens that were sent in clear.',
     run(it) {
-      for (const { address } of it.survey.nodes)
+      for (const { address } of it.nodes)
         if (address.startsWith('http:'))
           it.fail(`${address} is not encrypted`, { severity: isLoopback(address) ? 'high' : 'critical' });
     },
   },
   {
     id: 'TLS-2',
+    needs: 'every node',
     severity: 'high',
     title: 'Every listener has modern TLS',
     advice:
@@ -34,11 +38,12 @@ export const listenerChecks: readonly Check[] = [
   },
   {
     id: 'TLS-3',
+    needs: 'every node',
     severity: 'medium',
     title: 'Every certificate is trusted and far from its end',
     advice: 'Put a new certificate into tls_cert_file and tls_key_file, and send the server SIGHUP.',
     run(it) {
-      for (const node of it.survey.nodes)
+      for (const node of it.nodes)
         if (node.untrusted) it.fail(`${nameOf(node)}: the TLS handshake failed`, { severity: 'high' });
       for (const [name, certificate] of it.ofNodes(node => node.certificate)) {
         if (certificate === null) {
@@ -56,25 +61,39 @@ export const listenerChecks: readonly Check[] = [
   },
   {
     id: 'TLS-4',
+    needs: 'every node',
     severity: 'high',
     title: 'Every node advertises an address that others can use',
     advice: "Set api_addr and cluster_addr to https:// and the node's own name, and restart it.",
     run(it) {
       // The configuration does not show an address that came from the environment, or that the server chose.
-      const advertised = new Set(it.see(it.survey.haNodes)?.map(node => node.api_address));
-      for (const [name, { apiAddress, clusterAddress }, node] of it.configs()) {
-        advertised.add(apiAddress);
-        // A cluster on one machine works with these addresses.
-        const severity = isLoopback(node.address) || node.address.startsWith('unix:') ? 'low' : 'high';
-        for (const address of [apiAddress, clusterAddress].filter(isLoopback))
-          it.fail(`${name} advertises ${address}, which only its own machine reaches`, { severity });
+      const heard = it.see(it.survey.haNodes) ?? [];
+      const configs = Array.from(it.configs(), ([, config]) => config);
+      const forClients = [
+        ...heard.map(node => node.api_address),
+        ...configs.map(config => config.apiAddress),
+      ];
+      const forNodes = [
+        ...heard.map(node => node.cluster_address),
+        ...configs.map(config => config.clusterAddress),
+        ...(it.see(it.survey.members) ?? []).map(({ address }) => address),
+      ];
+      // A cluster on one machine works with loopback addresses.
+      const isLocal = it.nodes.every(({ address }) => isLoopback(address) || address.startsWith('unix:'));
+      for (const address of [...forClients, ...forNodes].map(bare)) {
+        if (isUnspecified(address)) it.fail(`a node advertises ${address}, which names no machine`);
+        else if (isLoopback(address))
+          it.fail(`a node advertises ${address}, which only its own machine reaches`, {
+            severity: isLocal ? 'low' : 'high',
+          });
       }
-      for (const address of advertised)
+      for (const address of forClients)
         if (address.startsWith('http:')) it.fail(`clients are sent to ${address}, without TLS`);
     },
   },
   {
     id: 'TLS-5',
+    needs: 'every node',
     severity: 'low',
     title: 'The certificates of all nodes have the same issuer',
     advice: 'Finish the change of the CA, or make sure that every client trusts both.',
@@ -92,6 +111,7 @@ export const listenerChecks: readonly Check[] = [
   },
   {
     id: 'LSN-1',
+    needs: 'every node',
     severity: 'medium',
     title: 'No listener is configured to give diagnostics to everyone',
     advice: 'Remove the option from the listener, restart the node, and give the scraper a token.',
@@ -103,6 +123,7 @@ export const listenerChecks: readonly Check[] = [
   },
   {
     id: 'LSN-2',
+    needs: 'every node',
     severity: 'high',
     title: 'No listener is configured to open key ceremonies to everyone',
     advice: 'Remove the option from the listener, and restart the node.',
@@ -114,18 +135,19 @@ export const listenerChecks: readonly Check[] = [
   },
   {
     id: 'LSN-3',
+    needs: 'every node',
     severity: 'high',
     title: 'Only your proxies may name the address of a client',
     advice:
       'List only your proxies in x_forwarded_for_authorized_addrs or proxy_protocol_authorized_addrs. Restart the node.',
     run(it) {
       for (const [name, { trustedProxies }] of listeners(it))
-        for (const network of trustedProxies)
-          if (network.endsWith('/0')) it.fail(`${name} trusts ${network}`);
+        if (coversEveryone(trustedProxies)) it.fail(`${name} trusts ${trustedProxies.join(', ')}`);
     },
   },
   {
     id: 'LSN-4',
+    needs: 'every node',
     severity: 'medium',
     title: 'Diagnostics need a token',
     advice: 'Remove the unauthenticated_*_access options from the listener, and restart the node.',
@@ -140,12 +162,8 @@ export const listenerChecks: readonly Check[] = [
   },
 ];
 
-function* listeners(it: Inspection): Iterable<[string, SurveyedListener]> {
+function* listeners(it: NodesInspection): Iterable<[string, SurveyedListener]> {
   for (const [name, config] of it.configs())
     for (const listener of config.listeners)
       if (listener.type === 'tcp') yield [`the listener ${listener.address} of ${name}`, listener];
-}
-
-function isLoopback(address: string): boolean {
-  return /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/.test(hostOf(address));
 }

@@ -1,117 +1,167 @@
-import type { Check } from '../inspection.ts';
-import type { SurveyedAppRole } from '../surveyed-roles.ts';
-import { powerfulPolicies } from './policies.ts';
+import { coversEveryone } from '../addresses.ts';
+import type { Check } from '../check.ts';
+import { durationText, leaseTimes, loginLifetime, longestSeconds, spanText } from '../grants/lifetime.ts';
+import { loginRoles, policiesOf } from '../grants/login-roles.ts';
+import { anotherWayIn, Rights } from '../grants/rights.ts';
+import type { NamespaceInspection } from '../inspection.ts';
+import type { SeenList } from '../seen.ts';
+import type { SurveyedAppRole, SurveyedLoginRole } from '../surveyed-roles.ts';
 
-const day = 86_400;
-const lockout =
-  'Do not let the secret ID of your only administrator or of an emergency login run out: that locks you out.';
+const shortAndNarrow =
+  'The service must log in again when its token ends. Narrow a powerful policy, or name it in adminPolicies.';
 
 export const loginChecks: readonly Check[] = [
   {
     id: 'APR-1',
+    needs: 'every namespace',
     severity: 'high',
     title: 'Secret IDs expire',
-    advice: `${lockout} First make sure that the service gets new secret IDs in time. Those that exist keep their lifetime.`,
+    advice:
+      'First make sure that the service gets new secret IDs in time. Those that exist keep their lifetime.',
     run(it) {
-      for (const [path, role] of it.each(it.settings?.appRoles))
+      const rights = new Rights(it);
+      for (const [path, role] of it.each(it.here.appRoles))
         if (role.bind_secret_id && role.secret_id_ttl === 0)
           it.fail(`the secret IDs of ${path} never expire`, {
             command: ['write', path, 'secret_id_ttl=720h'],
+            onlyIf: rights.beforeLimiting(policiesOf(role)),
           });
     },
   },
   {
     id: 'APR-2',
+    needs: 'every namespace',
     severity: 'high',
     title: 'Secret IDs are limited in uses or to a network',
-    advice: `${lockout} Set secret_id_bound_cidrs to the network of the service. Or, if it gets a new secret ID for each login:`,
+    advice:
+      'Set secret_id_bound_cidrs to the network of the service. Or, if it gets a new secret ID for each login:',
     run(it) {
-      for (const [path, role] of it.each(it.settings?.appRoles))
+      const rights = new Rights(it);
+      for (const [path, role] of it.each(it.here.appRoles))
         if (role.bind_secret_id && role.secret_id_num_uses === 0 && !isBound(role))
           it.fail(`a secret ID of ${path} works any number of times, from anywhere`, {
             command: ['write', path, 'secret_id_num_uses=1'],
+            onlyIf: rights.beforeLimiting(policiesOf(role)),
           });
     },
   },
   {
     id: 'APR-3',
+    needs: 'every namespace',
     severity: 'critical',
     title: 'A role ID alone does not log in from everywhere',
     advice: 'The service needs a secret ID after this.',
     run(it) {
-      for (const [path, role] of it.each(it.settings?.appRoles))
+      const rights = new Rights(it);
+      for (const [path, role] of it.each(it.here.appRoles))
         if (!role.bind_secret_id && !isBound(role))
           it.fail(`${path} needs no secret ID, from any network`, {
             command: ['write', path, 'bind_secret_id=true'],
+            onlyIf: rights.beforeLimiting(policiesOf(role)),
           });
     },
   },
   {
     id: 'APR-4',
+    needs: 'every namespace',
     severity: 'high',
     title: 'AppRole tokens are short-lived and not administrators',
-    advice:
-      "Give the role short tokens and a narrow policy. Name an administrator's policy in adminPolicies.",
-    run(it) {
-      const powerful = powerfulPolicies(it);
-      for (const [path, role] of it.each(it.settings?.appRoles)) {
-        const command = ['write', path, 'token_ttl=1h', 'token_max_ttl=24h', 'token_period=0'];
-        const lifetime = role.token_period || role.token_ttl;
-        if (lifetime > day) it.fail(`a token of ${path} lasts ${lifetime / 3600} hours`, { command });
-        else if (!role.token_max_ttl && !role.token_explicit_max_ttl)
-          it.fail(`${path} sets no maximum lifetime for its tokens`, {
-            command,
-            severity: lifetime > 0 ? 'medium' : 'high',
-          });
-        for (const policy of role.token_policies ?? [])
-          if (policy === 'root' || powerful.has(policy))
-            it.fail(`${path} hands out the powerful policy "${policy}"`);
-      }
-    },
+    advice: shortAndNarrow,
+    run: it => judgeTokens(it, it.here.appRoles),
   },
   {
     id: 'AUT-1',
+    needs: 'every namespace',
     severity: 'medium',
     title: 'Password logins have a second factor and a lockout',
     advice: 'Add the mount to an identity/mfa/login-enforcement, and keep the lockout on.',
     run(it) {
-      for (const { path, type, accessor, config } of it.see(it.settings?.authMethods) ?? []) {
+      for (const { path, type, accessor, config } of it.see(it.here.authMethods) ?? []) {
         if (type !== 'userpass' && type !== 'ldap') continue;
         if (config.user_lockout_config?.user_lockout_disable)
           it.fail(`${path} never locks a user out`, {
             command: ['auth', 'tune', '-user-lockout-disable=false', '--', path.slice('auth/'.length)],
           });
-        const rules = [...it.each(it.settings?.mfa)];
+        const rules = [...it.each(it.here.mfa)];
         const isCovered = rules.some(
           ([, rule]) =>
             rule.auth_method_accessors?.includes(accessor) || rule.auth_method_types?.includes(type),
         );
-        if (!isCovered && rules.length === it.settings?.mfa.length)
+        if (!isCovered && rules.length === it.here.mfa.length)
           it.fail(`no MFA is enforced for all of ${path}`);
       }
     },
   },
   {
     id: 'AUT-2',
+    needs: 'every namespace',
     severity: 'low',
     title: 'Auth methods are not listed publicly, and their tokens end',
     run(it) {
-      for (const { path, config } of it.see(it.settings?.authMethods) ?? []) {
+      for (const { path, config } of it.see(it.here.authMethods) ?? []) {
         if (config.listing_visibility === 'unauth')
           it.fail(`${path} is listed without a token`, {
             command: ['write', `sys/${path}tune`, 'listing_visibility=hidden'],
           });
-        if (config.max_lease_ttl > 32 * day)
-          it.fail(`a token of ${path} may last ${config.max_lease_ttl / 3600} hours`, {
-            command: ['write', `sys/${path}tune`, 'max_lease_ttl=768h'],
+        const seconds = config.max_lease_ttl || (leaseTimes(it, config)?.max_lease_ttl ?? 0);
+        // The server refuses a maximum below the default.
+        const fields = [
+          'max_lease_ttl',
+          ...(config.default_lease_ttl > longestSeconds ? ['default_lease_ttl'] : []),
+        ];
+        if (seconds > longestSeconds)
+          it.fail(`a token of ${path} may last ${spanText(seconds)}`, {
+            command: [
+              'write',
+              `sys/${path}tune`,
+              ...fields.map(field => `${field}=${durationText(longestSeconds)}`),
+            ],
+            // It shortens tokens that exist, and these come from no login that could be repeated.
+            onlyIf: path === 'auth/token/' ? anotherWayIn : undefined,
           });
       }
     },
   },
+  {
+    id: 'AUT-3',
+    needs: 'every namespace',
+    severity: 'high',
+    title: 'Tokens of Kubernetes, JWT and certificate logins are short-lived and not administrators',
+    advice: shortAndNarrow,
+    run: it => judgeTokens(it, loginRoles(it)),
+  },
 ];
+
+function judgeTokens(
+  it: NamespaceInspection,
+  roles: SeenList<SurveyedLoginRole & Partial<SurveyedAppRole>>,
+): void {
+  const rights = new Rights(it);
+  const limit = Math.ceil(it.limits.loginHours * 3600);
+  for (const [path, role] of it.each(roles)) {
+    const policies = policiesOf(role);
+    const { first = 0, total = 0 } = loginLifetime(it, path, role) ?? {};
+    const renewed = total > first ? `, and ${spanText(total)} if it is renewed` : '';
+    const kept = Object.entries(role.resetByWrite ?? {}).map(([field, value]) => `${field}=${value}`);
+    // Some methods refuse any write while the period is above the mount's maximum.
+    if (role.token_period > first) kept.push(`token_period=${durationText(first)}`);
+    if (total > limit)
+      it.fail(`a token of ${path} lasts ${spanText(first)}${renewed}`, {
+        severity: first > limit ? 'high' : 'medium',
+        // This field caps all others, and a period too.
+        command: ['write', path, `token_explicit_max_ttl=${durationText(limit)}`, ...kept],
+        // The token may be all that its holder has left.
+        onlyIf: role.secret_id_ttl || role.secret_id_num_uses ? rights.beforeLimiting(policies) : undefined,
+      });
+    const others = policies.filter(name => !rights.isAdmin(name));
+    const power = rights.powerOf(others);
+    if (power !== undefined)
+      it.fail(`${path} hands out "${others.join('", "')}", which lets a token ${power}`);
+  }
+}
 
 function isBound(role: SurveyedAppRole): boolean {
   return [role.secret_id_bound_cidrs, role.token_bound_cidrs].some(
-    networks => networks?.length && networks.every(network => !network.endsWith('/0')),
+    networks => networks?.length && !coversEveryone(networks),
   );
 }

@@ -1,14 +1,16 @@
-import { type Check, nameOf } from '../inspection.ts';
+import type { Check } from '../check.ts';
+import { nameOf } from '../inspection.ts';
 import { isOpen } from '../survey-node.ts';
 
 export const nodeChecks: readonly Check[] = [
   {
     id: 'NODE-1',
+    needs: 'every node',
     severity: 'high',
     title: 'Every node answers and is part of the cluster',
     advice: 'Start the node or fix the network to it. planRecovery(survey) returns the steps.',
     run(it) {
-      for (const node of it.survey.nodes) {
+      for (const node of it.nodes) {
         if (node.cutOff) it.fail(`${nameOf(node)} cannot reach the leader`);
         else if (!isOpen(node) && node.state !== 'sealed')
           it.fail(`${nameOf(node)} is ${node.state}${node.problem ? `: ${node.problem}` : ''}`);
@@ -17,12 +19,14 @@ export const nodeChecks: readonly Check[] = [
   },
   {
     id: 'NODE-2',
+    needs: 'the cluster',
     severity: 'critical',
     title: 'The cluster has a leader',
     advice:
       'Do not initialize, wipe or restore anything yet. planRecovery(survey) returns the mildest steps.',
     run(it) {
-      const { nodes, autopilot } = it.survey;
+      const nodes = it.someNodes;
+      const { autopilot } = it.survey;
       // Only a leader answers for autopilot, also through a standby.
       if (nodes.some(({ state }) => state === 'active') || autopilot.value) return;
       const named = nodes.find(({ follows }) => follows && nodes.every(({ address }) => address !== follows));
@@ -38,11 +42,12 @@ export const nodeChecks: readonly Check[] = [
   },
   {
     id: 'TIM-1',
+    needs: 'every node',
     severity: 'medium',
     title: 'The clocks agree',
     advice: 'Turn on NTP on the node, and on this machine: timedatectl set-ntp true',
     run(it) {
-      for (const node of it.survey.nodes) {
+      for (const node of it.nodes) {
         const skew = node.clockSkewSeconds;
         if (skew === undefined) it.unknown('it did not tell its time', node);
         else if (Math.abs(skew) > it.limits.clockSkewSeconds)
@@ -54,6 +59,7 @@ export const nodeChecks: readonly Check[] = [
   },
   {
     id: 'HST-1',
+    needs: 'every node',
     severity: 'medium',
     title: 'Every disk has room',
     advice: 'Free space or grow the disk. Look at the audit log and at old snapshots first.',
@@ -72,6 +78,7 @@ export const nodeChecks: readonly Check[] = [
   },
   {
     id: 'HST-2',
+    needs: 'every node',
     severity: 'medium',
     title: 'No host has swap',
     advice: 'Encrypt the swap, or set MemorySwapMax=0 in the systemd unit, or run: swapoff -a',

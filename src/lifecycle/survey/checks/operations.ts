@@ -1,33 +1,11 @@
-import type { Check } from '../inspection.ts';
+import type { Check } from '../check.ts';
+import { olderSurvey } from '../seen.ts';
+import { freeName } from '../verdict.ts';
 
 export const operationChecks: readonly Check[] = [
   {
-    id: 'MNT-1',
-    severity: 'medium',
-    title: 'Secrets engines have safe options',
-    advice:
-      'KV 2 has other API paths: change policies and clients with it. An exportable key must be replaced.',
-    run(it) {
-      for (const { path, type, version } of it.see(it.settings?.mounts) ?? [])
-        if (type === 'kv' && version !== '2')
-          it.fail(`${path} is KV 1, which keeps no old versions`, {
-            command: ['kv', 'enable-versioning', '--', path],
-          });
-      for (const [path, options] of it.each(it.settings?.transitKeys))
-        for (const option of options)
-          it.fail(`${path} has ${option}`, {
-            command:
-              option === 'deletion_allowed'
-                ? ['write', '--', `${path}/config`, `${option}=false`]
-                : undefined,
-          });
-      for (const [path, options] of it.each(it.settings?.pkiRoles))
-        for (const option of options)
-          it.fail(`${path} has ${option}`, { command: ['patch', '--', path, `${option}=false`] });
-    },
-  },
-  {
     id: 'LEA-1',
+    needs: 'the cluster',
     severity: 'medium',
     title: 'Leases are few, and can be revoked',
     advice:
@@ -35,7 +13,7 @@ export const operationChecks: readonly Check[] = [
     run(it) {
       const stuck = it.see(it.settings?.irrevocableLeases) ?? 0;
       if (stuck > 0) it.fail(`${stuck} ${stuck === 1 ? 'lease' : 'leases'} could not be revoked`);
-      const metrics = it.see(it.settings?.metrics);
+      const metrics = it.leader && it.see(it.settings?.metrics);
       if (metrics === undefined) return;
       if (metrics.leases === undefined) it.unknown('sys/metrics has no count of leases yet');
       else if (metrics.leases > it.limits.leases) it.fail(`there are ${metrics.leases} leases`);
@@ -43,18 +21,30 @@ export const operationChecks: readonly Check[] = [
   },
   {
     id: 'QTA-1',
+    needs: 'the cluster',
     severity: 'low',
     title: 'Requests have a rate limit',
     advice: 'Choose a rate above what your busiest client needs in a second.',
     run(it) {
-      if (it.see(it.settings?.rateLimits)?.length === 0)
-        it.fail('there is no rate limit quota', {
-          command: ['write', 'sys/quotas/rate-limit/global', 'rate=1000'],
-        });
+      const names = it.see(it.settings?.rateLimits);
+      if (names === undefined) return;
+      const quotas =
+        it.settings?.rateLimitPaths ?? names.map(path => ({ path, ...olderSurvey('the paths of quotas') }));
+      const paths = Array.from(it.each(quotas), ([, path]) => path);
+      if (paths.includes('') || paths.length < quotas.length) return;
+      it.fail(
+        paths.length > 0
+          ? `there is a rate limit only for ${paths.join(', ')}`
+          : 'there is no rate limit quota',
+        {
+          command: ['write', `sys/quotas/rate-limit/${freeName('global', names)}`, 'rate=1000'],
+        },
+      );
     },
   },
   {
     id: 'BKP-1',
+    needs: 'the cluster',
     severity: 'high',
     title: 'There is a recent verified backup',
     advice: 'Take one now with takeBackup, and find out why the schedule did not.',
@@ -78,6 +68,7 @@ export const operationChecks: readonly Check[] = [
   },
   {
     id: 'BKP-2',
+    needs: 'the cluster',
     severity: 'high',
     title: 'A restore was tried lately',
     advice: 'Restore the newest backup on a throw-away server with restoreDrill.',
@@ -91,6 +82,7 @@ export const operationChecks: readonly Check[] = [
   },
   {
     id: 'OUT-1',
+    needs: 'the cluster',
     severity: 'info',
     title: 'The hosts are hardened',
     run: it =>
@@ -98,18 +90,21 @@ export const operationChecks: readonly Check[] = [
   },
   {
     id: 'OUT-2',
+    needs: 'the cluster',
     severity: 'info',
     title: 'The audit log reaches a store that cannot be changed',
     run: it => it.manual('make a request, and find it in that store'),
   },
   {
     id: 'OUT-3',
+    needs: 'the cluster',
     severity: 'info',
     title: 'Every holder still has a working key share',
     run: it => it.manual('run rehearseShares each quarter'),
   },
   {
     id: 'OUT-4',
+    needs: 'the cluster',
     severity: 'info',
     title: 'Restarts, load and the runbook were tried',
     run: it => it.manual('restart each node in turn, test with your peak load, and print the runbook'),

@@ -1,9 +1,8 @@
-import { isVaultError } from '../../../core/errors.ts';
-import { Grants } from '../../../policy/grants.ts';
 import { anyName } from '../../../policy/patterns.ts';
-import { powerOf } from '../../../policy/powers.ts';
-import { type PolicyBlock, readPolicy } from '../../../policy/read-policy.ts';
-import type { Check, Inspection } from '../inspection.ts';
+import type { Check } from '../check.ts';
+import { loginRoles, policiesOf } from '../grants/login-roles.ts';
+import { Rights } from '../grants/rights.ts';
+import { isKv } from '../survey-mounts.ts';
 
 /** What the `default` policy of either product allows when it is new. */
 const shipped = [
@@ -19,20 +18,26 @@ const shipped = [
 export const policyChecks: readonly Check[] = [
   {
     id: 'POL-1',
+    needs: 'every namespace',
     severity: 'high',
     title: "Only your administrators' policies have their power",
     advice: 'Narrow the policy. If it is meant for administrators, name it in adminPolicies.',
     run(it) {
-      for (const [name, power] of powerfulPolicies(it)) it.fail(`the policy "${name}" ${power}`);
+      const rights = new Rights(it);
+      for (const name of rights.names()) {
+        const power = rights.isAdmin(name) ? undefined : rights.powerOf([name]);
+        if (power !== undefined) it.fail(`the policy "${name}" lets a token ${power}`);
+      }
     },
   },
   {
     id: 'POL-2',
+    needs: 'every namespace',
     severity: 'medium',
     title: 'The default policy allows no more than it came with',
     advice: 'Move these rules into a policy of their own.',
     run(it) {
-      for (const { path, capabilities } of policies(it).get('default') ?? []) {
+      for (const { path, capabilities } of new Rights(it).blocksOf('default') ?? []) {
         const usual: readonly string[] = shipped.find(([pattern]) => pattern.test(path))?.[1] ?? [];
         const added = capabilities.filter(capability => !usual.includes(capability));
         if (added.length > 0 && !added.includes('deny'))
@@ -42,52 +47,25 @@ export const policyChecks: readonly Check[] = [
   },
   {
     id: 'POL-3',
+    needs: 'every namespace',
     severity: 'medium',
-    title: 'No AppRole reads a whole KV mount',
+    title: 'No role reads a whole KV mount',
     advice: 'Give each service a folder, and allow only that.',
     run(it) {
-      const all = policies(it);
-      const mounts = it.see(it.settings?.mounts)?.filter(({ type }) => type === 'kv') ?? [];
-      for (const [role, { token_policies }] of it.each(it.settings?.appRoles)) {
-        const rules = (token_policies ?? []).flatMap(name =>
-          isAdmin(it, name) ? [] : (all.get(name) ?? []),
+      const rights = new Rights(it);
+      const mounts = it
+        .reach()
+        .flatMap(([namespace, { mounts }]) =>
+          (it.see(mounts) ?? [])
+            .filter(isKv)
+            .map(({ path, version }) => ({ path: namespace + path, version })),
         );
-        const grants = new Grants(rules);
+      for (const [name, role] of it.each([...it.here.appRoles, ...loginRoles(it)])) {
+        const grants = rights.grantsOf(policiesOf(role).filter(policy => !rights.isAdmin(policy)));
         for (const { path, version } of mounts)
           if (grants.at(path + (version === '2' ? 'data/' : '') + anyName)?.capabilities.has('read'))
-            it.fail(`${role} can read all of ${path}`);
+            it.fail(`${name} can read all of ${path}`);
       }
     },
   },
 ];
-
-/** The policies that have an administrator's power and are not meant to, each with what it can do. */
-export function powerfulPolicies(it: Inspection): ReadonlyMap<string, string> {
-  const found = new Map<string, string>();
-  for (const [name, rules] of policies(it)) {
-    if (isAdmin(it, name)) continue;
-    const grants = new Grants(rules);
-    for (const block of rules) {
-      const power = powerOf(block, grants, name);
-      if (power !== undefined && !found.has(name)) found.set(name, `lets a token ${power} (${block.path})`);
-    }
-  }
-  return found;
-}
-
-function isAdmin(it: Inspection, name: string): boolean {
-  return it.options.adminPolicies?.includes(name) === true;
-}
-
-function policies(it: Inspection): ReadonlyMap<string, readonly PolicyBlock[]> {
-  const found = new Map<string, readonly PolicyBlock[]>();
-  for (const [path, text] of it.each(it.settings?.policies)) {
-    try {
-      if (text !== '') found.set(path.slice('sys/policies/acl/'.length), readPolicy(text));
-    } catch (error) {
-      if (!isVaultError(error)) throw error;
-      it.unknown(`${path}: ${error.message}`);
-    }
-  }
-  return found;
-}

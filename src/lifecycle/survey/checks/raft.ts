@@ -1,10 +1,12 @@
 import { durationMs } from '../../../core/duration.ts';
-import { type Check, type Inspection, nameOf } from '../inspection.ts';
+import type { Check } from '../check.ts';
+import { type Inspection, type NodesInspection, nameOf } from '../inspection.ts';
 import type { SurveyedNode } from '../survey.ts';
 
 export const raftChecks: readonly Check[] = [
   {
     id: 'RFT-1',
+    needs: 'the cluster',
     severity: 'high',
     title: 'The cluster has at least three voters',
     advice:
@@ -21,6 +23,7 @@ export const raftChecks: readonly Check[] = [
   },
   {
     id: 'RFT-2',
+    needs: 'the cluster',
     severity: 'medium',
     title: 'The number of voters is odd',
     advice: 'Add a voter with addNode, or remove one with removeNode.',
@@ -32,6 +35,7 @@ export const raftChecks: readonly Check[] = [
   },
   {
     id: 'RFT-3',
+    needs: 'the cluster',
     severity: 'high',
     title: 'Every member is healthy, and one may fail',
     advice: 'Restart no healthy node now. Bring back the others, or add voters.',
@@ -47,18 +51,19 @@ export const raftChecks: readonly Check[] = [
   },
   {
     id: 'RFT-4',
+    needs: 'the cluster',
     severity: 'high',
     title: 'The members are the expected ones',
     advice: 'Add a missing node with addNode. Find out whose a stranger is, then remove it with removeNode.',
     run(it) {
-      const { nodes, members } = it.survey;
+      const { members } = it.survey;
       const { expectedMembers } = it.options;
       const ids = it.see(members)?.map(({ node_id }) => node_id);
       if (ids === undefined) {
         if (members.value === null && expectedMembers?.length)
           it.fail('the storage is not raft, so there are no members');
       } else if (expectedMembers === undefined) {
-        const known = new Set(nodes.map(({ id }) => id));
+        const known = new Set(it.someNodes.map(({ id }) => id));
         for (const id of ids)
           if (!known.has(id)) it.unknown(`the member ${id} matches no node of the client`);
       } else {
@@ -71,6 +76,7 @@ export const raftChecks: readonly Check[] = [
   },
   {
     id: 'RFT-5',
+    needs: 'the cluster',
     severity: 'medium',
     title: 'Autopilot removes dead members, and not too soon',
     run(it) {
@@ -84,8 +90,8 @@ export const raftChecks: readonly Check[] = [
         'autopilot',
         'set-config',
         '-cleanup-dead-servers=true',
-        `-min-quorum=${Math.max(3, count)}`,
-        '-dead-server-last-contact-threshold=24h',
+        `-min-quorum=${Math.max(3, count, Number(config.min_quorum))}`,
+        `-dead-server-last-contact-threshold=${durationMs(threshold) > 86_400_000 ? threshold : '24h'}`,
       ];
       if (!config.cleanup_dead_servers) it.fail('dead members are never removed', { command });
       else if (config.min_quorum < count)
@@ -96,6 +102,7 @@ export const raftChecks: readonly Check[] = [
   },
   {
     id: 'RFT-6',
+    needs: 'every node',
     severity: 'medium',
     title: 'All nodes run one version and keep up',
     advice: 'Finish the upgrade. For a node that lags, check its disk and its network to the leader.',
@@ -103,7 +110,7 @@ export const raftChecks: readonly Check[] = [
       reportDifferences(it, 'runs', node => node.version);
       const most = it.see(it.survey.autopilotConfiguration)?.max_trailing_logs;
       if (most === undefined) return;
-      for (const node of it.survey.nodes) {
+      for (const node of it.nodes) {
         if (node.lagEntries === undefined) it.unknown('its lag is not known', node);
         else if (node.lagEntries > most)
           it.fail(`${nameOf(node)} is ${node.lagEntries} entries behind the leader`);
@@ -112,17 +119,20 @@ export const raftChecks: readonly Check[] = [
   },
   {
     id: 'RFT-7',
+    needs: 'every node',
     severity: 'critical',
     title: 'The nodes are one cluster with one leader',
     advice:
       'Check again in 30 s: an election looks like this. If it stays, stop the writes and follow planRecovery(survey).',
     run(it) {
       reportDifferences(it, 'is in the cluster', node => node.clusterId);
-      const active = it.survey.nodes.filter(({ state }) => state === 'active');
+      const active = it.nodes.filter(({ state }) => state === 'active');
       if (active.length > 1) it.fail(`${active.map(nameOf).join(' and ')} each say that they lead`);
-      const leader = active[0]?.follows;
-      for (const node of it.survey.nodes)
-        if (node.state === 'standby' && leader && node.follows && node.follows !== leader)
+      if (it.nodes.length === 1) return;
+      const leader = it.leader?.follows;
+      for (const node of it.nodes)
+        if (node.follows === undefined) it.unknown('whom it follows', node);
+        else if (node.state === 'standby' && leader && node.follows !== leader)
           it.fail(`${nameOf(node)} follows ${node.follows}, and ${leader} leads`, { severity: 'high' });
     },
   },
@@ -133,11 +143,11 @@ function voters(it: Inspection): number | undefined {
 }
 
 function reportDifferences(
-  it: Inspection,
+  it: NodesInspection,
   verb: string,
   part: (node: SurveyedNode) => string | undefined,
 ): void {
-  const { nodes } = it.survey;
+  const { nodes } = it;
   const differ = new Set(nodes.flatMap(node => part(node) ?? [])).size > 1;
   for (const node of nodes) {
     if (part(node) === undefined) it.unknown(`the node is ${node.state}, and did not tell`, node);

@@ -1,9 +1,11 @@
 import type { SealStatus } from '../../../sys/routes.ts';
-import type { Check, Inspection } from '../inspection.ts';
+import type { Check } from '../check.ts';
+import type { NodesInspection } from '../inspection.ts';
 
 export const sealChecks: readonly Check[] = [
   {
     id: 'SEAL-1',
+    needs: 'every node',
     severity: 'critical',
     title: 'The data survives a restart',
     advice: 'Build a cluster with storage "raft", and copy the secrets over before this server stops.',
@@ -16,6 +18,7 @@ export const sealChecks: readonly Check[] = [
   },
   {
     id: 'SEAL-2',
+    needs: 'every node',
     severity: 'critical',
     title: 'No single key share opens the cluster',
     advice: 'Make 5 shares with a threshold of 3, with rekeyCluster.',
@@ -29,6 +32,7 @@ export const sealChecks: readonly Check[] = [
   },
   {
     id: 'SEAL-3',
+    needs: 'every node',
     severity: 'medium',
     title: 'The cluster survives the loss of one key share',
     advice: 'Make more shares than the threshold, with rekeyCluster.',
@@ -38,21 +42,26 @@ export const sealChecks: readonly Check[] = [
   },
   {
     id: 'SEAL-4',
+    needs: 'every node',
     severity: 'high',
     title: 'Every node is unsealed',
     advice:
       'Each holder runs the command once. With auto-unseal, fix the access to the KMS and restart the node.',
     run(it) {
-      for (const [name, { migration, warnings }, { state, address }] of it.ofNodes(({ seal }) => seal)) {
+      for (const [name, { sealed, migration, warnings }, { state, address }] of it.ofNodes(
+        ({ seal }) => seal,
+      )) {
         const command = ['operator', 'unseal', `-address=${address}`, ...(migration ? ['-migrate'] : [])];
         if (migration) it.fail(`${name} is in the middle of a seal migration`, { command });
         else if (state === 'sealed') it.fail(`${name} is sealed`, { command });
+        else if (sealed) it.unknown(`${name} is ${state}`);
         for (const warning of warnings ?? []) it.fail(`${name} warns: ${warning}`);
       }
     },
   },
   {
     id: 'SEAL-5',
+    needs: 'every node',
     severity: 'high',
     title: 'A cluster with auto-unseal has recovery keys',
     advice: 'The command prints the new shares once. Hand them to their holders.',
@@ -65,6 +74,7 @@ export const sealChecks: readonly Check[] = [
   },
   {
     id: 'SEAL-6',
+    needs: 'every node',
     severity: 'medium',
     title: 'No seal is left over or kept on the host',
     advice:
@@ -81,8 +91,8 @@ export const sealChecks: readonly Check[] = [
 ];
 
 /** A node that waits to join reports numbers that are not the cluster's. */
-function schemes(it: Inspection): readonly Omit<SealStatus, 'nonce'>[] {
-  const found = it.survey.nodes.flatMap(({ seal }) => (seal.value?.initialized ? seal.value : []));
+function schemes(it: NodesInspection): readonly Omit<SealStatus, 'nonce'>[] {
+  const found = [...it.ofNodes(({ seal }) => seal)].flatMap(([, seal]) => (seal.initialized ? seal : []));
   if (found.length === 0) it.unknown('no initialized node answers');
   const open = found.filter(({ sealed }) => !sealed);
   return open.length > 0 ? open : found;

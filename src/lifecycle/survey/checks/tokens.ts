@@ -1,69 +1,71 @@
+import type { Check } from '../check.ts';
 import type { FindingSeverity } from '../finding.ts';
-import type { Check, Inspection } from '../inspection.ts';
+import { durationText, longestSeconds, spanText, tokenRoleLifetime } from '../grants/lifetime.ts';
+import { anotherWayIn, Rights } from '../grants/rights.ts';
+import { allows, hasLists, isOpenEnded, narrowerLists } from '../grants/token-roles.ts';
+import type { NamespaceInspection } from '../inspection.ts';
+import { olderSurvey } from '../seen.ts';
 import type { SurveyedToken } from '../survey-tokens.ts';
+import type { SurveyedTokenRole } from '../surveyed-roles.ts';
+
+const month = 30 * 86_400;
 
 export const tokenChecks: readonly Check[] = [
   {
     id: 'TOK-1',
+    needs: 'every namespace',
     severity: 'critical',
     title: 'No root token exists',
-    advice:
-      'First make sure that an administrator can log in another way. This also revokes the tokens that it made.',
+    advice: 'Revoking a token also revokes the tokens that it made.',
     run(it) {
+      const rights = new Rights(it);
       for (const token of tokens(it))
-        if (token.isRoot) report(it, token, 'is a root token', token.expires ? 'high' : 'critical');
+        if (token.isRoot) report(it, rights, token, 'is a root token', token.expires ? 'high' : 'critical');
     },
   },
   {
     id: 'TOK-2',
+    needs: 'every namespace',
     severity: 'high',
     title: 'Every token expires',
     advice: 'First give its user another way to log in.',
     run(it) {
-      for (const token of tokens(it)) if (!token.expires) report(it, token, 'never expires');
+      const rights = new Rights(it);
+      for (const token of tokens(it)) if (!token.expires) report(it, rights, token, 'never expires');
     },
   },
   {
     id: 'TOK-3',
+    needs: 'every namespace',
     severity: 'medium',
     title: 'No old token can be renewed forever',
     advice: 'First give its user a new token, or a way to log in.',
     run(it) {
+      // The period of a token can come from its role.
+      tokenRoles(it);
+      const rights = new Rights(it);
       for (const token of tokens(it))
         if (token.renewsForever && it.daysSince(token.createdAt) > it.limits.tokenAgeDays)
-          report(it, token, 'is periodic and has no parent');
+          report(it, rights, token, 'is periodic and has no parent');
     },
   },
   {
     id: 'TOK-4',
+    needs: 'every namespace',
     severity: 'high',
     title: 'Token roles limit what they hand out',
     advice: 'Add the policies that the role needs to allowed_policies.',
     run(it) {
-      for (const [path, role] of it.each(it.settings?.tokenRoles)) {
-        const names = role.allowed_policies ?? [];
-        const globs = role.allowed_policies_glob ?? [];
-        const kept = names.filter(name => name !== 'root').join() || 'default';
-        const command = [
-          'write',
-          path,
-          `allowed_policies=${kept}`,
-          `allowed_policies_glob=${globs.filter(glob => glob !== '*')}`,
-        ];
-        if (names.includes('root') || globs.includes('*'))
-          it.fail(`${path} allows root or every policy`, { command });
-        else if (role.orphan && names.length + globs.length === 0)
-          it.fail(`${path} makes orphans with any policy of its caller`, { command });
-        if (role.token_period > 0 && !role.token_explicit_max_ttl)
-          it.fail(`${path} makes tokens that can be renewed forever`, {
-            severity: 'medium',
-            command: ['write', path, 'token_explicit_max_ttl=720h'],
-          });
+      const rights = new Rights(it);
+      for (const [path, role] of tokenRoles(it)) {
+        judgePolicies(it, rights, path, role);
+        judgeLifetime(it, rights, path, role);
       }
     },
   },
   {
     id: 'TOK-5',
+    needs: 'the cluster',
     severity: 'medium',
     title: 'The survey does not run as root',
     advice: 'Use a token with the policy that surveyPolicy() returns.',
@@ -73,13 +75,73 @@ export const tokenChecks: readonly Check[] = [
   },
 ];
 
-/** The survey's own token is known even if the others were not looked up. */
-function tokens(it: Inspection): readonly SurveyedToken[] {
-  const own = it.settings?.ownToken.value;
-  return [...Array.from(it.each(it.settings?.tokens), ([, token]) => token), ...(own ? [own] : [])];
+function tokenRoles(it: NamespaceInspection): readonly [string, SurveyedTokenRole][] {
+  const roles = [...it.each(it.here.tokenRoles)];
+  if (roles.some(([, role]) => role.disallowed_policies === undefined))
+    it.see(olderSurvey('some fields of token roles'));
+  return roles;
 }
 
-function report(it: Inspection, token: SurveyedToken, problem: string, severity?: FindingSeverity): void {
+/** The policies that a caller can get from a role without having them. */
+function policiesFor(role: SurveyedTokenRole, rights: Rights): readonly string[] {
+  if (!hasLists(role)) return [];
+  return [...new Set([...(role.allowed_policies ?? []), ...rights.names()])].filter(name =>
+    allows(role, name),
+  );
+}
+
+function judgePolicies(it: NamespaceInspection, rights: Rights, path: string, role: SurveyedTokenRole): void {
+  const granted = policiesFor(role, rights);
+  const alone = granted.filter(name => rights.isAdmin(name) || rights.powerOf([name]));
+  const powerful =
+    alone.length === 0 && rights.powerOf(granted) ? granted.filter(name => name !== 'default') : alone;
+  const fix = {
+    command: ['write', path, ...narrowerLists(role, powerful)],
+    onlyIf: rights.beforeLimiting(granted),
+  };
+  if (isOpenEnded(role)) it.fail(`${path} hands out every policy that it does not forbid`, fix);
+  if (powerful.length > 0)
+    it.fail(`${path} hands out an administrator's power: "${powerful.join('", "')}"`, fix);
+  if (role.orphan && !hasLists(role))
+    it.fail(`${path} makes orphans with any policy of its caller`, {
+      command: ['write', path, 'allowed_policies=default'],
+      onlyIf: anotherWayIn,
+    });
+}
+
+function judgeLifetime(it: NamespaceInspection, rights: Rights, path: string, role: SurveyedTokenRole): void {
+  const { service, batch } = tokenRoleLifetime(it, role);
+  const seconds = Math.max(service, batch);
+  if (seconds <= longestSeconds) return;
+  const end = Math.min(role.token_explicit_max_ttl || month, month);
+  it.fail(`${path} makes tokens that can last ${spanText(seconds)}`, {
+    severity: 'medium',
+    command: [
+      'write',
+      path,
+      `token_explicit_max_ttl=${durationText(end)}`,
+      ...(batch > longestSeconds ? ['token_type=service'] : []),
+    ],
+    // It also ends tokens that exist. Without lists, they have the policies of whoever made them.
+    onlyIf: hasLists(role) ? rights.beforeLimiting(policiesFor(role, rights)) : anotherWayIn,
+  });
+}
+
+/** The survey's own token is known even if the others were not looked up. */
+function tokens(it: NamespaceInspection): readonly SurveyedToken[] {
+  const own = it.see(it.settings?.ownToken);
+  const isHere = own !== undefined && (own.namespace ?? '') === it.namespace;
+  return [...Array.from(it.each(it.here.tokens), ([, token]) => token), ...(isHere ? [own] : [])];
+}
+
+function report(
+  it: NamespaceInspection,
+  rights: Rights,
+  token: SurveyedToken,
+  problem: string,
+  severity?: FindingSeverity,
+): void {
   const command = token.accessor ? ['token', 'revoke', '-accessor', token.accessor] : undefined;
-  it.fail(`"${token.displayName}" of ${token.createdAt} ${problem}`, { severity, command });
+  const onlyIf = token.policies ? rights.beforeLimiting(token.policies) : anotherWayIn;
+  it.fail(`"${token.displayName}" of ${token.createdAt} ${problem}`, { severity, command, onlyIf });
 }

@@ -1,4 +1,6 @@
-import { type Check, nameOf } from '../inspection.ts';
+import { compareVersions } from '../../upgrade/versions.ts';
+import type { Check } from '../check.ts';
+import { nameOf } from '../inspection.ts';
 
 /** When the table below was last compared with the products' change logs. */
 export const tableDate = '2026-10-26';
@@ -19,21 +21,23 @@ const defects = [
 export const versionChecks: readonly Check[] = [
   {
     id: 'VER-1',
+    needs: 'every node',
     severity: 'high',
     title: 'No node runs a version with a known serious defect',
     advice: 'Take a snapshot. Then upgrade the standbys one by one, and the leader last.',
     run(it) {
-      for (const node of it.survey.nodes) {
+      for (const node of it.nodes) {
         const version = /^\d+\.\d+\.\d+/.exec(node.version ?? '')?.[0];
         if (version === undefined) it.unknown('it did not tell its version', node);
         for (const { product, fixedIn, what } of defects)
-          if (version !== undefined && product === node.product && rank(version) < rank(fixedIn))
+          if (version !== undefined && product === node.product && compareVersions(version, fixedIn) < 0)
             it.fail(`${nameOf(node)} runs ${node.version}; before ${fixedIn}, ${what}`);
       }
     },
   },
   {
     id: 'VER-2',
+    needs: 'the cluster',
     severity: 'info',
     title: 'The list of known defects is recent',
     run(it) {
@@ -41,7 +45,3 @@ export const versionChecks: readonly Check[] = [
     },
   },
 ];
-
-function rank(version: string): number {
-  return version.split('.').reduce((sum, part) => sum * 10_000 + Number(part), 0);
-}

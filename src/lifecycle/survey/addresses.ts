@@ -1,0 +1,19 @@
+import { hostOf } from './match-members.ts';
+
+export function isLoopback(address: string): boolean {
+  return /^(?:localhost|127(?:\.\d+){3}|\[[0:]+:0*1\])$/.test(hostOf(address));
+}
+
+/** `0.0.0.0`, `[::]` or only a port: a server can listen there, and nobody else can connect. */
+export function isUnspecified(address: string): boolean {
+  return address !== '' && /^(?:[0.]*|\[[0:]+\])$/.test(hostOf(address));
+}
+
+/** Whether networks are together as large as all of IPv4 or IPv6, as `0.0.0.0/1` and `128.0.0.0/1` are. */
+export function coversEveryone(networks: readonly string[]): boolean {
+  const share = (isV6: boolean): number =>
+    [...new Set(networks)]
+      .filter(network => network.includes(':') === isV6)
+      .reduce((sum, network) => sum + 2 ** -Number(network.split('/')[1] ?? 128), 0);
+  return share(false) >= 1 || share(true) >= 1;
+}

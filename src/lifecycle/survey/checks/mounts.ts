@@ -1,0 +1,72 @@
+import { versionChanges } from '../../upgrade/version-changes.ts';
+import { compareVersions } from '../../upgrade/versions.ts';
+import type { Check } from '../check.ts';
+import { olderSurvey } from '../seen.ts';
+import { isKv } from '../survey-mounts.ts';
+
+export const mountChecks: readonly Check[] = [
+  {
+    id: 'MNT-1',
+    needs: 'every namespace',
+    severity: 'medium',
+    title: 'Secrets engines have safe options',
+    advice:
+      'KV 2 has other API paths: change policies and clients with it. An exportable key must be replaced.',
+    run(it) {
+      for (const { path, version } of it.see(it.here.mounts)?.filter(isKv) ?? [])
+        if (version !== '2')
+          it.fail(`${path} is KV 1, which keeps no old versions`, {
+            command: ['kv', 'enable-versioning', '--', path],
+          });
+      for (const [path, options] of it.each(it.here.transitKeys))
+        for (const option of options)
+          it.fail(`${path} has ${option}`, {
+            command:
+              option === 'deletion_allowed'
+                ? ['write', '--', `${path}/config`, `${option}=false`]
+                : undefined,
+          });
+      for (const [path, options] of it.each(it.here.pkiRoles))
+        for (const option of options)
+          it.fail(`${path} has ${option}`, { command: ['patch', '--', path, `${option}=false`] });
+    },
+  },
+  {
+    id: 'MNT-2',
+    needs: 'every namespace',
+    severity: 'high',
+    title: 'Everything that is mounted answers',
+    advice:
+      'Install and register the plugin, and restart the nodes. Do not disable the mount: that deletes its data.',
+    run(it) {
+      for (const table of [it.here.mounts, it.here.authMethods])
+        for (const { path, type, answers } of it.see(table) ?? [])
+          if (it.see(answers ?? olderSurvey('whether mounts answer')) === false)
+            it.fail(`${path} is listed and does not answer: its plugin "${type}" is missing or fails`);
+    },
+  },
+  {
+    id: 'MNT-3',
+    needs: 'every namespace',
+    severity: 'low',
+    title: 'No mount needs a built-in plugin that a later version lacks',
+    advice:
+      'Before you upgrade, register the plugin as an external one, or move to another method or engine.',
+    run(it) {
+      const { product, version } = it.leader ?? {};
+      if (version === undefined) return it.unknown('the version of the leader');
+      const ahead = versionChanges.filter(
+        change => change.product === product && compareVersions(version, change.version) < 0,
+      );
+      for (const [kind, table] of [
+        ['secret', it.here.mounts],
+        ['auth', it.here.authMethods],
+      ] as const)
+        for (const { path, type, external } of it.see(table) ?? []) {
+          const change = ahead.find(({ removed }) => removed[kind]?.includes(type));
+          if (change && !external)
+            it.fail(`${path} stops answering in ${change.version}, which has no "${type}"`);
+        }
+    },
+  },
+];

@@ -1,0 +1,87 @@
+import type { Inspection, NamespaceInspection } from '../inspection.ts';
+import type { SurveyedMount } from '../survey-mounts.ts';
+import type { LeaseTimes } from '../survey-settings.ts';
+import type { SurveyedLoginRole, SurveyedTokenRole } from '../surveyed-roles.ts';
+
+/** 32 days: the default and the maximum of a server that sets neither. */
+export const longestSeconds = 2_764_800;
+
+const forever = Number.POSITIVE_INFINITY;
+
+/** The seconds that the token of a login has at first, and in total if it is renewed as far as the server allows. */
+export function loginLifetime(
+  it: NamespaceInspection,
+  path: string,
+  role: SurveyedLoginRole,
+): { readonly first: number; readonly total: number } | undefined {
+  const mount = mountAt(it, path);
+  const times = mount && leaseTimes(it, mount);
+  if (mount === undefined || times === undefined) return undefined;
+  const end = role.token_explicit_max_ttl || forever;
+  const most = Math.min(times.max_lease_ttl, role.token_max_ttl || forever, end);
+  const first = Math.min(role.token_period || role.token_ttl || times.default_lease_ttl, most);
+  if (isBatch(mount.token_type, role.token_type)) return { first, total: first };
+  return { first, total: role.token_period ? end : most };
+}
+
+/** The most seconds that a caller can get from a token role, for each type of token. 0 if it makes none of that type. */
+export function tokenRoleLifetime(
+  it: NamespaceInspection,
+  role: SurveyedTokenRole,
+): { readonly service: number; readonly batch: number } {
+  const mount = mountAt(it, 'auth/token/');
+  const most = (mount && leaseTimes(it, mount))?.max_lease_ttl ?? 0;
+  const end = role.token_explicit_max_ttl || forever;
+  const service =
+    role.token_period && role.renewable !== false ? end : Math.min(most, role.token_period || forever, end);
+  // A batch token ignores the limits of its role.
+  return {
+    service: role.token_type === 'batch' ? 0 : service,
+    batch: role.token_type === 'service' ? 0 : most,
+  };
+}
+
+/** The times of a mount, with the server's where it has 0. */
+export function leaseTimes(it: Inspection, mount: LeaseTimes): LeaseTimes | undefined {
+  const server = it.see(it.settings?.leaseTimes) ?? configuredTimes(it);
+  return (
+    server && {
+      default_lease_ttl: mount.default_lease_ttl || server.default_lease_ttl,
+      max_lease_ttl: mount.max_lease_ttl || server.max_lease_ttl,
+    }
+  );
+}
+
+/** All that an older survey, or one with an older policy, has. */
+function configuredTimes(it: Inspection): LeaseTimes | undefined {
+  const config = it.see(it.see(it.leader?.settings)?.config);
+  return (
+    config && {
+      default_lease_ttl: config.defaultLeaseSeconds || longestSeconds,
+      max_lease_ttl: config.maxLeaseSeconds || longestSeconds,
+    }
+  );
+}
+
+function mountAt(it: NamespaceInspection, path: string): SurveyedMount['config'] | undefined {
+  const mount = it.see(it.here.authMethods)?.find(one => path.startsWith(one.path));
+  if (mount === undefined) it.unknown(`the mount of ${it.namespace}${path}`);
+  return mount?.config;
+}
+
+/** A batch token cannot be renewed. The mount's type wins, unless it is only a default. */
+function isBatch(ofMount: string | undefined, ofRole: string | undefined): boolean {
+  if (ofMount === 'batch' || ofMount === 'service') return ofMount === 'batch';
+  return ofRole === 'batch' || (ofRole === 'default' && ofMount === 'default-batch');
+}
+
+/** For people. */
+export function spanText(seconds: number): string {
+  return seconds === forever ? 'forever' : durationText(seconds);
+}
+
+/** For a command. */
+export function durationText(seconds: number): string {
+  if (seconds % 3600 === 0) return `${seconds / 3600}h`;
+  return seconds % 60 === 0 ? `${seconds / 60}m` : `${seconds}s`;
+}

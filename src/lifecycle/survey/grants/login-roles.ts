@@ -1,0 +1,21 @@
+import type { NamespaceInspection } from '../inspection.ts';
+import { olderSurvey, type SeenList } from '../seen.ts';
+import { loginTypes } from '../survey-namespace.ts';
+import type { SurveyedLoginRole } from '../surveyed-roles.ts';
+import { policyName } from './rights.ts';
+
+/** The roles of Kubernetes, JWT, OIDC and certificate logins. */
+export function loginRoles(it: NamespaceInspection): SeenList<SurveyedLoginRole> {
+  return (
+    it.here.loginRoles ??
+    (it.see(it.here.authMethods) ?? [])
+      .filter(({ type }) => loginTypes.includes(type))
+      .map(({ path }) => ({ path, ...olderSurvey(`the roles of ${path}`) }))
+  );
+}
+
+/** The policies of the token that a login gets. */
+export function policiesOf(role: SurveyedLoginRole): readonly string[] {
+  const named = (role.token_policies ?? []).map(policyName);
+  return [...new Set(role.token_no_default_policy ? named : [...named, 'default'])];
+}

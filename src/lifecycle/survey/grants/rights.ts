@@ -1,0 +1,106 @@
+import { isVaultError } from '../../../core/errors.ts';
+import { Grants } from '../../../policy/grants.ts';
+import { covers, exampleOf } from '../../../policy/patterns.ts';
+import { powerOf } from '../../../policy/powers.ts';
+import { type PolicyBlock, readPolicy } from '../../../policy/read-policy.ts';
+import type { NamespaceInspection } from '../inspection.ts';
+import { notAsked, type Seen } from '../seen.ts';
+
+const folder = 'sys/policies/acl';
+
+export const anotherWayIn = 'every administrator has another way to log in';
+
+/** A role keeps a name as it was written. The server goes by this form. */
+export function policyName(name: string): string {
+  return name.trim().toLowerCase();
+}
+
+/** What the policies of one namespace allow. Asking about one that was not seen makes the check `unknown`. */
+export class Rights {
+  readonly #it: NamespaceInspection;
+  readonly #texts: ReadonlyMap<string, Seen<string>>;
+  readonly #blocks = new Map<string, readonly PolicyBlock[] | undefined>();
+  readonly #powers = new Map<string, string | undefined>();
+
+  constructor(it: NamespaceInspection) {
+    this.#it = it;
+    this.#texts = new Map(it.here.policies.map(entry => [entry.path, entry]));
+  }
+
+  /** All policies but `root`. */
+  names(): readonly string[] {
+    const paths = Array.from(this.#it.each(this.#it.here.policies), ([path]) => path);
+    return paths.map(path => path.slice(folder.length + 1)).filter(name => name !== 'root');
+  }
+
+  /** Whether it is meant to be powerful. */
+  isAdmin(name: string): boolean {
+    const { options, namespace } = this.#it;
+    return options.adminPolicies?.map(policyName).includes(policyName(namespace + name)) === true;
+  }
+
+  /** Empty for a policy that does not exist, and `undefined` for one that was not seen. */
+  blocksOf(name: string): readonly PolicyBlock[] | undefined {
+    if (!this.#blocks.has(name)) this.#blocks.set(name, this.#read(name));
+    return this.#blocks.get(name);
+  }
+
+  grantsOf(names: readonly string[]): Grants {
+    return new Grants(names.flatMap(name => this.blocksOf(name) ?? []));
+  }
+
+  /** What a token with all of these policies can do that only administrators should, here or in a namespace below. */
+  powerOf(names: readonly string[]): string | undefined {
+    const key = JSON.stringify(names);
+    if (!this.#powers.has(key)) this.#powers.set(key, this.#findPower(names));
+    return this.#powers.get(key);
+  }
+
+  /** What to make sure of before a token or a role with these policies is limited, if it may be an administrator's. */
+  beforeLimiting(names: readonly string[]): string | undefined {
+    const mayBeAdmin = names.some(name => this.isAdmin(name) || !this.blocksOf(name) || this.powerOf([name]));
+    const isComplete = this.#it.here.policies.every(({ unseen }) => unseen === undefined);
+    return mayBeAdmin || !isComplete || this.powerOf(names) ? anotherWayIn : undefined;
+  }
+
+  #findPower(names: readonly string[]): string | undefined {
+    if (names.includes('root')) return 'do everything';
+    const all = names.flatMap(name => this.blocksOf(name) ?? []);
+    for (const [namespace] of this.#it.reach()) {
+      const blocks = namespace === '' ? all : inside(namespace, all);
+      const grants = new Grants(blocks);
+      for (const block of blocks)
+        for (const own of namespace === '' ? names : [undefined]) {
+          const power = powerOf(block, grants, own);
+          if (power !== undefined) return `${power} (${namespace}${block.path})`;
+        }
+    }
+    return undefined;
+  }
+
+  #read(name: string): readonly PolicyBlock[] | undefined {
+    const path = `${folder}/${name}`;
+    const absent = name.includes('{{') ? notAsked(`which policy a login makes of ${name}`) : { value: '' };
+    // The folder itself has an entry if the list is not complete.
+    const text = this.#it.see(this.#texts.get(path) ?? this.#texts.get(folder) ?? absent);
+    if (text === undefined) return undefined;
+    try {
+      return text === '' ? [] : readPolicy(text);
+    } catch (error) {
+      if (!isVaultError(error)) throw error;
+      this.#it.unknown(`${this.#it.namespace}${path}: ${error.message}`);
+      return undefined;
+    }
+  }
+}
+
+/** The blocks that decide about paths of a namespace below, as a policy of that namespace would write them. */
+function inside(namespace: string, blocks: readonly PolicyBlock[]): readonly PolicyBlock[] {
+  const grants = new Grants(blocks);
+  const depth = namespace.split('/').length - 1;
+  return blocks.flatMap(block => {
+    const path = block.path.split('/').slice(depth).join('/') || '*';
+    const example = namespace + exampleOf(path);
+    return covers(block.path, example) && grants.at(example)?.path === block.path ? { ...block, path } : [];
+  });
+}

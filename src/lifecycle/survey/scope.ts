@@ -1,0 +1,47 @@
+import type { Gap } from './look.ts';
+import { bare } from './match-members.ts';
+import { notAsked, olderSurvey, type Seen, type SeenList } from './seen.ts';
+import type { ClusterSurvey, SurveyedNode } from './survey.ts';
+import type { NamespaceSettings } from './survey-namespace.ts';
+
+type Roster = Pick<ClusterSurvey, 'nodes' | 'storage' | 'members' | 'haNodes'>;
+
+/** The members of the cluster that match no node of the survey. */
+export function unaskedMembers({ nodes, storage, members, haNodes }: Roster): Seen<readonly Gap[]> {
+  if (storage === 'inmem' || storage === 'file') return { value: [] };
+  if (members.value) {
+    const asked = new Set(nodes.map(({ id }) => id));
+    return { value: members.value.flatMap(({ node_id }) => (asked.has(node_id) ? [] : unasked(node_id))) };
+  }
+  const unseen = members.unseen ?? haNodes.unseen;
+  if (unseen !== undefined) return notAsked(`whether there are more nodes: ${unseen.reason}`);
+  const asked = new Set(
+    nodes
+      .flatMap(({ address, settings }) => [address, settings.value?.config.value?.apiAddress ?? address])
+      .map(bare),
+  );
+  const hasLeader = nodes.some(({ state }) => state === 'active');
+  return {
+    value: (haNodes.value ?? []).flatMap(({ api_address, active_node }) =>
+      asked.has(bare(api_address)) || (active_node && hasLeader) ? [] : unasked(api_address),
+    ),
+  };
+}
+
+function unasked(node: string): Gap {
+  const reason = `the member ${node} matches no node that answered; the client needs its api_addr in "nodes"`;
+  return { node, path: 'sys/health', code: 'NOT_ASKED', reason };
+}
+
+/** Every namespace, with the root first. Its path is empty. */
+export function namespacesOf({ settings, nodes }: ClusterSurvey): SeenList<NamespaceSettings> {
+  const root = { path: '', ...settings };
+  if (settings.unseen !== undefined) return [root];
+  const unlisted = nodes.some(lacksNamespaces) ? [] : [{ path: '', ...olderSurvey('namespaces') }];
+  return [root, ...(settings.value.namespaces ?? unlisted)];
+}
+
+/** Vault's Community edition has none. The version of an Enterprise server has `+ent` in it. */
+export function lacksNamespaces({ product, version }: SurveyedNode): boolean {
+  return product === 'vault' && version !== undefined && !version.includes('+');
+}

@@ -1,0 +1,110 @@
+import type { VaultClient } from '../../client.ts';
+import type { Policy } from '../../sys/routes.ts';
+import { allFields, type Look } from './look.ts';
+import { notAsked, type Seen, type SeenList } from './seen.ts';
+import { folders, type SurveyedMount, surveyMounts } from './survey-mounts.ts';
+import { type SurveyedToken, surveyTokens } from './survey-tokens.ts';
+import {
+  type SurveyedAppRole,
+  type SurveyedLoginRole,
+  type SurveyedMfa,
+  type SurveyedTokenRole,
+  surveyedAppRole,
+  surveyedLoginRole,
+  surveyedMfa,
+  surveyedTokenRole,
+} from './surveyed-roles.ts';
+
+/** What each namespace has for itself. Paths are relative to it. */
+export interface NamespaceSettings {
+  readonly mounts: Seen<readonly SurveyedMount[]>;
+  readonly authMethods: Seen<readonly SurveyedMount[]>;
+  /** The text of each ACL policy. */
+  readonly policies: SeenList<string>;
+  /** Root tokens, and tokens that need never end. */
+  readonly tokens: SeenList<SurveyedToken>;
+  readonly tokenRoles: SeenList<SurveyedTokenRole>;
+  readonly appRoles: SeenList<SurveyedAppRole>;
+  /** The roles of Kubernetes, JWT, OIDC and certificate logins. */
+  readonly loginRoles?: SeenList<SurveyedLoginRole> | undefined;
+  readonly mfa: SeenList<SurveyedMfa>;
+  /** For each transit key and PKI role: its risky options that are on. */
+  readonly transitKeys: SeenList<readonly string[]>;
+  readonly pkiRoles: SeenList<readonly string[]>;
+}
+
+export const loginTypes: readonly string[] = ['kubernetes', 'jwt', 'oidc', 'cert'];
+
+/** Reads the namespace of `look`. */
+export function surveyNamespace(
+  vault: VaultClient,
+  look: Look,
+  lookUpTokens: boolean,
+): Promise<NamespaceSettings> {
+  const tables = {
+    secrets: surveyMounts(vault, look, 'sys/mounts'),
+    auth: surveyMounts(vault, look, 'sys/auth'),
+  };
+  const inEach = async <Data, Value>(
+    kind: keyof typeof tables,
+    types: readonly string[],
+    keep: (data: Data) => Value,
+  ): Promise<SeenList<Value>> => {
+    const { value: mounts, unseen } = await tables[kind];
+    if (unseen !== undefined) return [{ path: kind === 'auth' ? 'sys/auth' : 'sys/mounts', unseen }];
+    const lists: SeenList<Value>[] = [];
+    for (const { path, type, answers } of mounts.filter(({ type }) => types.includes(type))) {
+      const list = await look.readAll(vault, path + folders[kind].get(type), keep);
+      // The 404 of a mount without its plugin looks like an empty list.
+      const isDoubtful = list.length === 0 && answers?.value !== true;
+      lists.push(isDoubtful ? [{ path, ...notAsked(`${look.namespace}${path} did not answer`) }] : list);
+    }
+    return lists.flat();
+  };
+  const tokenRoles = look.readAll(vault, 'auth/token/roles', surveyedTokenRole);
+  return allFields<NamespaceSettings>({
+    mounts: tables.secrets,
+    authMethods: tables.auth,
+    policies: look.readAll(vault, 'sys/policies/acl', ({ policy }: Policy) => policy),
+    tokens: tokenRoles.then(roles => surveyTokens(vault, look, lookUpTokens, roles)),
+    tokenRoles,
+    appRoles: inEach('auth', ['approle'], surveyedAppRole),
+    loginRoles: inEach('auth', loginTypes, surveyedLoginRole),
+    mfa: look.readAll(vault, 'identity/mfa/login-enforcement', surveyedMfa),
+    transitKeys: inEach(
+      'secrets',
+      ['transit'],
+      switchedOn('exportable', 'allow_plaintext_backup', 'deletion_allowed'),
+    ),
+    pkiRoles: inEach('secrets', ['pki'], switchedOn('allow_any_name')),
+  });
+}
+
+/**
+ * Reads all namespaces below the root, one after the other.
+ *
+ * @param home - The namespace of the survey's token, which cannot list those above it.
+ */
+export async function surveyNamespaces(
+  vault: VaultClient,
+  root: Look,
+  { lookUpTokens, home = '' }: { readonly lookUpTokens: boolean; readonly home: string | undefined },
+): Promise<SeenList<NamespaceSettings>> {
+  const found: SeenList<NamespaceSettings>[number][] = [];
+  const paths = new Set(['', home]);
+  for (const path of paths) {
+    const look = root.inNamespace(path);
+    const { value: children = [], unseen } = await look.list(vault, 'sys/namespaces');
+    for (const child of children) paths.add(path + child.replace(/\/?$/, '/'));
+    if (unseen !== undefined) found.push({ path: `${path}sys/namespaces`, unseen });
+    if (path !== '' && (unseen === undefined || unseen.code === 'PERMISSION_DENIED'))
+      found.push({ path, value: await surveyNamespace(vault, look, lookUpTokens) });
+  }
+  return found;
+}
+
+function switchedOn(
+  ...names: readonly string[]
+): (data: Readonly<Record<string, unknown>>) => readonly string[] {
+  return data => names.filter(name => data[name] === true);
+}

@@ -1,0 +1,79 @@
+import type { Finding, FindingSeverity } from './finding.ts';
+
+/** The arguments for `bao` or `vault`. A list inside stands for the output of another such command. */
+export type Command = readonly (string | Command)[];
+
+export interface Failure {
+  readonly severity?: FindingSeverity | undefined;
+  /** What fixes it. It must make no setting looser than it is. */
+  readonly command?: Command | undefined;
+  /** What a person must make sure of. With it, the command is printed as a comment. */
+  readonly onlyIf?: string | undefined;
+  readonly namespace?: string | undefined;
+}
+
+export const severities: readonly FindingSeverity[] = ['critical', 'high', 'medium', 'low', 'info'];
+
+/** What one check has found, and what it could not see. It passes only if there is neither. */
+export class Verdict {
+  readonly failures: (Failure & { readonly evidence: string })[] = [];
+  readonly gaps: string[] = [];
+  readonly tasks: string[] = [];
+
+  toFinding(
+    {
+      id,
+      title,
+      severity,
+      advice,
+    }: Pick<Finding, 'id' | 'title' | 'severity'> & { readonly advice?: string },
+    cli: 'bao' | 'vault',
+  ): Omit<Finding, 'ignored'> {
+    const { failures, gaps, tasks } = this;
+    const unproven = tasks.length > 0 ? 'manual' : gaps.length > 0 ? 'unknown' : 'pass';
+    const fix = [...(advice ? [`# ${advice}`] : []), ...failures.flatMap(one => fixLine(cli, one) ?? [])];
+    return {
+      id,
+      title,
+      docs: `@org/vault-lifecycle/docs/findings.md#${id.toLowerCase()}`,
+      severity:
+        severities.find(level => failures.some(one => (one.severity ?? severity) === level)) ?? severity,
+      result: failures.length > 0 ? 'fail' : unproven,
+      evidence: lines([...failures.map(({ evidence }) => evidence), ...tasks, ...gaps]),
+      fix: failures.length > 0 ? lines(fix).join('\n') : undefined,
+    };
+  }
+}
+
+/** A name for what a fix creates, so that it replaces nothing. */
+export function freeName(wanted: string, taken: readonly string[]): string {
+  let name = wanted;
+  for (let number = 2; taken.some(one => one.toLowerCase() === name); number++) name = `${wanted}-${number}`;
+  return name;
+}
+
+function fixLine(cli: string, { command, onlyIf, namespace }: Failure): string | undefined {
+  if (command === undefined) return undefined;
+  const line = shellLine(
+    namespace ? `${cli.toUpperCase()}_NAMESPACE=${shellWord(namespace)} ${cli}` : cli,
+    command,
+  );
+  return onlyIf === undefined ? line : `# Only if ${onlyIf}: ${line}`;
+}
+
+/** Names come from the server's users, and end up in terminals. */
+export function lines(texts: readonly string[]): readonly string[] {
+  const spell = (character: string): string => `\\u{${character.codePointAt(0)?.toString(16)}}`;
+  return [...new Set(texts)].map(text => text.replace(/[\p{Cc}\p{Cf}\u2028\u2029]/gu, spell));
+}
+
+function shellLine(cli: string, command: Command): string {
+  const words = command.map(word =>
+    typeof word === 'string' ? shellWord(word) : `"$(${shellLine(cli, word)})"`,
+  );
+  return [cli, ...words].join(' ');
+}
+
+function shellWord(word: string): string {
+  return /^[\w./-][\w./:=,-]*$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+}
