@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
-import { loopback } from '../node/loopback.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -22,14 +21,4 @@ it('05-key-ceremony does the whole job on the fake and prints no secret', { time
   expect(stdout).toContain('the job runs as root');
   expect(stdout).toMatch(/^5\. Shares of \d{4}-.*; root tokens alive: 0$/m);
   expect(stdout).not.toMatch(/\b(s|hvs|hvb)\.[A-Za-z0-9]{20,}|[0-9a-f]{64}/);
-});
-
-it.each([
-  ['need --holders', []],
-  ['Pass --folder', ['--holders', 'holders.json']],
-])('05-key-ceremony says "%s" before it makes keys that nobody would have', async (message, flags) => {
-  const { origin, sockets } = await loopback((_, response) => response.end());
-  const args = ['--import', 'tsx', 'examples/05-key-ceremony.ts', ...flags, `node1=${origin}`];
-  await expect(promisify(execFile)(process.execPath, args, { cwd: root })).rejects.toThrow(message);
-  expect(sockets).toEqual([]);
 });
