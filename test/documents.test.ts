@@ -30,8 +30,10 @@ const given: Readonly<Record<string, string>> = {
       part(piece: Uint8Array): Promise<void>; complete(): Promise<{ url: string }>; abort(): Promise<void> }>;`,
   'docs/bootstrap.md': `
     import type { VaultClient as Client } from '@org/vault-lifecycle';
-    import type { KeyStore } from '@org/vault-lifecycle/lifecycle';
-    declare const vault: Client, keyStore: KeyStore;`,
+    import type { BootstrapPlan, KeyStore } from '@org/vault-lifecycle/lifecycle';
+    declare const vault: Client, keyStore: KeyStore, plan: BootstrapPlan;`,
+  'docs/key-stores.md': `
+    declare const plan: import('@org/vault-lifecycle/lifecycle').BootstrapPlan;`,
   'docs/errors.md': `
     declare const vault: import('@org/vault-lifecycle').VaultClient, error: unknown;`,
   'docs/keys.md': `

@@ -13,9 +13,11 @@ const tasks: Readonly<Record<string, RegExp>> = {
   'Make a cluster': /^(lifecycle\/(config|bootstrap)|seal\/(unseal|keep-unsealed|migration))/,
   'Look after key shares and root tokens':
     /^(seal\/|shamir\/|node\/keys|sys\/(sys-keys|rekey|rotate|generate-root))/,
-  'Back up and restore': /^(lifecycle\/(backups|snapshots)|raft\/archive|node\/files)/,
+  'Back up and restore':
+    /^(lifecycle\/(backups|snapshots|opening|recovery)|raft\/archive|node\/(files|bucket))/,
   'Change members, upgrade and recover': /^(lifecycle\/(members|upgrade)|cluster\/|raft\/)/,
   'Check and watch a cluster': /^lifecycle\/(survey|watch)/,
+  'Read the audit log': /^(node\/)?audit\//,
   'Administer a server': /^(sys|engines|api)\//,
   'Test with the fake': /^testing\//,
 };

@@ -1,6 +1,8 @@
 /** What needs Node: connections, the environment, files. The only room that imports `node:*`. */
 
 export { type FollowAuditLogOptions, followAuditLog } from './audit/follow-audit-log.ts';
+export { backupBucket } from './bucket/backup-bucket.ts';
+export type { BackupBucketOptions } from './bucket/bucket-options.ts';
 export {
   type CertificateFiles,
   type CertificateFilesOptions,

@@ -41,6 +41,7 @@ export interface SnapshotMount {
 
 /** What one namespace of a snapshot holds. */
 export interface SnapshotView {
+  /** Returns a reader for the KV engine at `mount`, of either version. It answers as the server did at that time. */
   secrets(mount: string): SnapshotSecrets;
   /** Returns the secrets engines by path, and the login methods below `auth/`. Paths end in a slash. */
   mounts(): Promise<Readonly<Record<string, SnapshotMount>>>;

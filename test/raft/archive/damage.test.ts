@@ -375,7 +375,7 @@ describe('SHA256SUMS.sealed', () => {
     const data = Buffer.concat([sealed.data.subarray(0, -2), Uint8Array.of(0x2a, 4, 0x1a, 2, 0x6b, 0x31)]);
     const { problems } = await verifySnapshot(withSealed(data), { unsealKey: new Uint8Array(32) });
     expect(problems[0]?.message).toBe(
-      'SHA256SUMS.sealed: sealed by a key service (auto-unseal); only a server with that seal can open it',
+      'SHA256SUMS.sealed: sealed by a key service (auto-unseal); only a server with that seal can open it, or openSnapshot',
     );
   });
 });
