@@ -28,11 +28,16 @@ export async function decrypt(
   );
 }
 
+/** The term that a record claims. */
+export function termOf(value: Uint8Array): number {
+  return new DataView(value.buffer, value.byteOffset).getUint32(0);
+}
+
 /** Decrypts a record: term, format, then AES-GCM. Format 2 binds the record to its whole name. */
 export async function openRecord(keyring: Keyring, name: string, value: Uint8Array): Promise<Uint8Array> {
   const format = value[headBytes - 1];
   if (format !== 1 && format !== 2) throw unknownLayout(name, 'is not encrypted in a known format');
-  const key = keyring.get(new DataView(value.buffer, value.byteOffset).getUint32(0));
+  const key = keyring.get(termOf(value));
   if (key === undefined) throw unknownLayout(name, 'is not encrypted with a key of the keyring');
   const plain = await decrypt(key, value.subarray(headBytes), format === 2 ? name : '');
   if (plain === undefined) throw damagedRecord(name);

@@ -73,7 +73,7 @@ export async function openSnapshot(
   });
   const core = index.core.get('') ?? new Map();
   const root = await unlock({ prefix: '', core, option: 'shares', shares, seal, signal, onEvent });
-  await checkSealedSums(index, root);
+  await checkSealedSums(index, root, expectedSha256 !== undefined);
   const namespaces = await openNamespaces(index, root, { shares: namespaceShares, signal, onEvent });
   if (signal?.aborted) throw abortedError(signal, where);
   return handleOf(index, root.mark, namespaces, signal);

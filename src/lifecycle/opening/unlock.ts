@@ -14,7 +14,7 @@ import { combine } from '../../shamir/combine.ts';
 import { describeSeal } from '../snapshots/key-change.ts';
 import { unknownLayout, where } from './errors.ts';
 import { type SnapshotIndex, sha256Hex } from './index-snapshot.ts';
-import { type Keyring, openKeyring, openRecord } from './keyring.ts';
+import { type Keyring, openKeyring, openRecord, termOf } from './keyring.ts';
 import { readJson, readKey } from './record-forms.ts';
 import { type BlobOpener, keyOpener, readBlob, type SealedBlob } from './seals.ts';
 
@@ -56,22 +56,34 @@ export async function unlock(lock: Lock): Promise<Unlocked> {
   }
 }
 
-/** Throws unless the seal vouches for the sums. Only they show that no record was removed or exchanged for an older one. */
+/**
+ * Throws unless the seal vouches for the sums. Only they show that no record was removed or exchanged for an older one.
+ *
+ * @param isKnown - Whether the caller vouches for the file, by its SHA-256.
+ */
 export async function checkSealedSums(
   index: SnapshotIndex,
   { openBlob, keyring, mark }: Unlocked,
+  isKnown: boolean,
 ): Promise<void> {
   const blob = readBlob('SHA256SUMS.sealed', index.sealedSums);
   let sums = await openBlob(blob);
+  let detail =
+    'the key that opens the records does not open it, so they may have been changed; use another backup';
   // After a migration back to Shamir, servers seal the sums with their stored copy of an earlier unseal key.
   const copy = index.core.get('')?.get('core/shamir-kek');
   if (sums === undefined && copy !== undefined && mark.seal === 'shamir') {
     const key = await openRecord(keyring, 'core/shamir-kek', copy);
     if (key.length === 32) sums = await (await keyOpener(key))(blob);
+    key.fill(0);
+    // Whoever had the keyring before its last rotation can write such a copy, and other records with it.
+    if (sums !== undefined && !isKnown && termOf(copy) < Math.max(...keyring.keys())) {
+      sums = undefined;
+      detail =
+        'only a key from before the last keyring rotation opens it, so earlier shares could have forged it; if the cluster was migrated back to Shamir, pass the "expectedSha256" that you kept';
+    }
   }
   if (sums !== undefined && sameSums(sums, index.sums)) return;
-  const detail =
-    'the key that opens the records does not open it, so they may have been changed; use another backup';
   const found = problem(sums ? { code: 'sealed-sums-mismatch' } : { code: 'sealed-sums-malformed', detail });
   throw new SnapshotInvalidError(
     { ...index.verdict, ok: false, sealedSums: 'refused', problems: [found] },

@@ -3,7 +3,7 @@ import { writeSnapshot } from '../../../src/raft/archive/write-snapshot.ts';
 import { readBlob } from '../../../src/testing/storage/protobuf.ts';
 import { openBytes, sealRecord } from '../../../src/testing/storage/seal-bytes.ts';
 
-/** The records of a snapshot with a Shamir seal and one term, to be changed. */
+/** The records of a snapshot with a Shamir seal, to be changed with the key of its first term. */
 export interface SnapshotEditor {
   /** As they are stored. */
   readonly records: Map<string, Uint8Array>;
@@ -28,7 +28,9 @@ export async function editSnapshot(file: Uint8Array, unsealKey: Uint8Array): Pro
     `${openBytes(unsealKey, readBlob(stored('core/hsm/barrier-unseal-keys')) as Uint8Array)}`,
   );
   const key = Buffer.from(
-    JSON.parse(`${open(Buffer.from(rootKey, 'base64'), 'core/keyring')}`).Keys[0].Value,
+    JSON.parse(`${open(Buffer.from(rootKey, 'base64'), 'core/keyring')}`).Keys.find(
+      ({ Term }: { Term: number }) => Term === 1,
+    ).Value,
     'base64',
   );
   return {

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { inspect } from 'node:util';
 import { describe, expect, it } from 'vitest';
@@ -237,6 +238,19 @@ it('sums that were sealed with the stored copy of an earlier unseal key count', 
     { shares },
   );
   expect(await backup.secrets('one').list('app', { after: 'db', limit: 1 })).toEqual(['mail']);
+});
+
+it('a copy that a replaced key of the keyring has written counts only for a file whose sum is known', async () => {
+  const { vault, shares } = await fakeWithSecrets();
+  await vault.write('sys/rotate', {});
+  const editor = await editSnapshot(await snapshotOf(vault), unsealKeyOf(shares));
+  const own = new Uint8Array(32).fill(7);
+  editor.write('core/shamir-kek', own);
+  replace(/app\/db$/, '{"word":"forged"}')(editor);
+  const forged = await editor.pack(own);
+  expect(await refusal(openSnapshot(forged, { shares }))).toMatch(/^SNAPSHOT_INVALID .*could have forged/);
+  const expectedSha256 = createHash('sha256').update(forged).digest('hex');
+  expect((await openSnapshot(forged, { shares, expectedSha256 })).sha256).toBe(expectedSha256);
 });
 
 it('a snapshot of many blocks is read once more for a secret, and its source is closed each time', async () => {
