@@ -6,10 +6,14 @@ export type Keyring = ReadonlyMap<number, CryptoKey>;
 
 const [headBytes, nonceBytes] = [5, 12];
 
-/** Imports an AES key, and overwrites its bytes. */
-export async function takeKey(bytes: Uint8Array): Promise<CryptoKey> {
+/** Imports a key, and overwrites its bytes. */
+export async function takeKey(
+  bytes: Uint8Array,
+  algorithm: 'AES-GCM' | { readonly name: 'HMAC'; readonly hash: string } = 'AES-GCM',
+  use: 'decrypt' | 'encrypt' | 'sign' = 'decrypt',
+): Promise<CryptoKey> {
   try {
-    return await crypto.subtle.importKey('raw', bytes as BufferSource, 'AES-GCM', false, ['decrypt']);
+    return await crypto.subtle.importKey('raw', bytes as BufferSource, algorithm, false, [use]);
   } finally {
     bytes.fill(0);
   }

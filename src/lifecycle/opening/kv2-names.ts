@@ -1,5 +1,6 @@
 import { concatBytes, toBase64, toHex } from '../../core/bytes.ts';
 import { sha256Hex } from './index-snapshot.ts';
+import { takeKey } from './keyring.ts';
 import { bytesOf } from './record-forms.ts';
 
 /** The name of the record with the data of one version. */
@@ -13,21 +14,25 @@ export function segmentsOf(path: string): string[] {
 }
 
 /**
+ * Makes the key for {@link metadataName}, and overwrites `bytes`. It is HKDF-SHA256 in its steps: Node's own refuses a
+ * context of more than 1024 bytes, and paths can be longer.
+ */
+export async function takeNamesKey(bytes: Uint8Array): Promise<CryptoKey> {
+  return await takeHmacKey(await hmac(await takeHmacKey(new Uint8Array(32)), bytes));
+}
+
+/**
  * The name of the record with the metadata of a secret, or that of a folder of them. The engine encrypts each segment with
  * a key of its folder, and always to the same text. So one secret is found without decrypting any other.
  */
-export async function metadataName(key: Uint8Array, backendUuid: string, path: string): Promise<string> {
-  // HKDF-SHA256 in its steps: Node's own refuses a context of more than 1024 bytes, and paths can be longer.
-  const extracted = await hmac(new Uint8Array(32), key);
+export async function metadataName(key: CryptoKey, backendUuid: string, path: string): Promise<string> {
   let context = `${backendUuid}/metadata`;
   let name = 'metadata';
   for (const segment of segmentsOf(path)) {
-    const cipherKey = await hmac(extracted, bytesOf(`${context}\x01`));
-    const nonceKey = await hmac(extracted, cipherKey, bytesOf(`${context}\x02`));
+    const cipherKey = await hmac(key, bytesOf(`${context}\x01`));
+    const nonceKey = await takeHmacKey(await hmac(key, concatBytes([cipherKey, bytesOf(`${context}\x02`)])));
     const iv = (await hmac(nonceKey, bytesOf(segment))).slice(0, 12);
-    const aes = await crypto.subtle.importKey('raw', cipherKey as BufferSource, 'AES-GCM', false, [
-      'encrypt',
-    ]);
+    const aes = await takeKey(cipherKey, 'AES-GCM', 'encrypt');
     const sealed = await crypto.subtle.encrypt(
       { name: 'AES-GCM', iv },
       aes,
@@ -39,15 +44,17 @@ export async function metadataName(key: Uint8Array, backendUuid: string, path: s
   return name;
 }
 
-async function hmac(bytes: Uint8Array, ...parts: readonly Uint8Array[]): Promise<Uint8Array> {
-  const key = await crypto.subtle.importKey(
-    'raw',
-    bytes as BufferSource,
-    { name: 'HMAC', hash: 'SHA-256' },
-    false,
-    ['sign'],
-  );
-  return new Uint8Array(await crypto.subtle.sign('HMAC', key, concatBytes(parts) as BufferSource));
+function takeHmacKey(bytes: Uint8Array): Promise<CryptoKey> {
+  return takeKey(bytes, { name: 'HMAC', hash: 'SHA-256' }, 'sign');
+}
+
+/** Overwrites `message`, which may hold a key. */
+async function hmac(key: CryptoKey, message: Uint8Array): Promise<Uint8Array> {
+  try {
+    return new Uint8Array(await crypto.subtle.sign('HMAC', key, message as BufferSource));
+  } finally {
+    message.fill(0);
+  }
 }
 
 function base62(bytes: Uint8Array): string {

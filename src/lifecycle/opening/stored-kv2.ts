@@ -4,7 +4,7 @@ import type { Kv2VersionInfo } from '../../secrets/routes.ts';
 import { damagedRecord, orProblem, unknownLayout } from './errors.ts';
 import { openRecord } from './keyring.ts';
 import { parseConfig, parseMetadata } from './kv2-metadata.ts';
-import { metadataName, segmentsOf, versionName } from './kv2-names.ts';
+import { metadataName, segmentsOf, takeNamesKey, versionName } from './kv2-names.ts';
 import type { StoredMount } from './mounts.ts';
 import type { OpenNamespace } from './namespaces.ts';
 import type { Reading } from './reading.ts';
@@ -29,13 +29,13 @@ export async function storedKv2(
   }
 
   // An engine that was never used may lack any of these.
-  const namesKey = await read('policy/metadata', parseNamesKey);
+  const namesKey = await takeNamesKey((await read('policy/metadata', parseNamesKey)) ?? new Uint8Array());
   const salt = await read('salt', (_, plain) => textOf(plain));
   const isUpgraded = await read('upgrading', (record, plain) => new Message(record, plain).number(2) !== 0);
   if (!isUpgraded && (await reading.names(top)).some(name => !(top + name).startsWith(base)))
     throw unknownLayout(`${base}upgrading`, 'shows an unfinished upgrade from KV 1');
 
-  const nameOf = (path: string) => metadataName(namesKey ?? new Uint8Array(), mount.backendUuid, path);
+  const nameOf = (path: string) => metadataName(namesKey, mount.backendUuid, path);
   const keyIn = async ({ key, value }: SnapshotEntry) =>
     parseMetadata(key, await openRecord(keyring, key, value));
 
@@ -103,7 +103,11 @@ export async function storedKv2(
 }
 
 function parseNamesKey(record: string, plain: Uint8Array): Uint8Array {
-  return readKey(record, Object(readJson(record, plain)['keys'])[1]?.key);
+  try {
+    return readKey(record, Object(readJson(record, plain)['keys'])[1]?.key);
+  } finally {
+    plain.fill(0);
+  }
 }
 
 /** A deletion time after the snapshot is an expiry that had not come yet. */

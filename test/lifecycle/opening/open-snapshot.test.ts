@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { inspect } from 'node:util';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import { openSnapshot } from '../../../src/lifecycle/opening/open-snapshot.ts';
 import { recoverSecrets } from '../../../src/lifecycle/recovery/recover-secrets.ts';
@@ -139,6 +139,18 @@ describe('nothing is handed out', () => {
       expect(await refusal(work('../token'))).toMatch(/^INVALID_INPUT/);
     expect(inspect(backup, { depth: 9, showHidden: true })).not.toMatch(/CryptoKey|Uint8Array/);
     expect(JSON.stringify([await backup.prove(), await backup.mounts()])).not.toContain(fake.keys.root);
+  });
+
+  it('by a buffer that held a key: each is overwritten, and no key can be exported', async () => {
+    const [imports, decrypts] = [vi.spyOn(crypto.subtle, 'importKey'), vi.spyOn(crypto.subtle, 'decrypt')];
+    onTestFinished(() => void vi.restoreAllMocks());
+    await (await openSnapshot(file, { shares })).secrets('secret').get('app/db');
+    expect(imports.mock.calls.length).toBeGreaterThan(6);
+    for (const [, bytes, , extractable] of imports.mock.calls)
+      expect([bytes, extractable]).toEqual([new Uint8Array(32), false]);
+    const plain = decrypts.mock.settledResults.map(({ value }) => `${Buffer.from(value)}`).join();
+    expect(plain).toContain('hunter2');
+    expect(plain).not.toMatch(/"[A-Za-z0-9+/]{43}="/);
   });
 
   it('after close() or the signal', async () => {
