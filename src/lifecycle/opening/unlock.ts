@@ -109,6 +109,14 @@ async function bySeal(lock: Lock, mark: KeyMark, blob: SealedBlob): Promise<Open
     throw new InvalidInputError('seal', `is missing; ${needs}, and recovery shares cannot replace it`);
   const stored = await openBlob(blob);
   if (stored === undefined) throw new InvalidInputError('seal', `has another key; ${needs}`);
+  // A cipher without a tag, or the data key of an envelope, returns other bytes than the `["` that a list of keys begins with.
+  if (stored[0] !== 0x5b || stored[1] !== 0x22) {
+    stored.fill(0);
+    throw new InvalidInputError(
+      'seal',
+      `did not return the plaintext of the blob; ${needs}. If the blob has a wrappedKey, decrypt that first, and then the ciphertext with it`,
+    );
+  }
   const opened = { openBlob, stored, wrongShares: [] };
   if (shares === undefined) return opened;
   try {
@@ -141,6 +149,8 @@ async function tryShares<Result extends object>(
   const intake = openIntake(shares, threshold, { where, signal, onEvent });
   try {
     await takeShares(intake, threshold, onEvent);
+    // A key store with one share for a snapshot that has several, or the reverse.
+    if (intake.taken.length === 0 && intake.refused.length > 0) throw rejected(', or are mistyped');
     if (intake.taken.length < threshold) {
       const unusable = intake.refused.length > 0 ? `, without the unusable ${intake.refused.join(', ')}` : '';
       throw new InvalidInputError(option, `too few: ${intake.taken.length} given${unusable}; ${needs}`);

@@ -59,6 +59,21 @@ describe('shares', () => {
     );
   });
 
+  it('from a store count as another generation if it has a single one for several, or the reverse', async () => {
+    const single = createFakeCluster({ nodes: 1, seed: 4 });
+    const { keys, rootToken: token } = single.initAndUnseal({ shares: 1, threshold: 1 });
+    const address = single.nodes[0]?.url ?? '';
+    const ofSingle = await snapshotOf(new VaultClient({ address, transport: single.transport, token }));
+    async function* stored(all: readonly string[]) {
+      yield* all;
+    }
+    expect(await refusal(openSnapshot(file, { shares: stored(keys) }))).toMatch(/^SHARES_REJECTED .*2 of 3/);
+    expect(await refusal(openSnapshot(ofSingle, { shares: stored(shares) }))).toMatch(
+      /^SHARES_REJECTED .*1 of 1/,
+    );
+    expect(await refusal(openSnapshot(file, { shares: stored([]) }))).toMatch(/too few: 0 given/);
+  });
+
   it('are asked for only after the file is checked and while needed, and a wrong one is named', async () => {
     let asked = 0;
     async function* holders() {
@@ -96,6 +111,9 @@ describe('shares', () => {
       /seal: is missing.*"awskms" \(key v1\)/,
     );
     expect(await refusal(withKey(new Uint8Array(32)))).toMatch(/seal: has another key/);
+    expect(await refusal(openSnapshot(sealed, { seal: () => key }))).toMatch(
+      /^INVALID_INPUT seal: did not return the plaintext/,
+    );
     expect(await refusal(withKey('file://hunter'))).toMatch(/seal.key: must be the key itself/);
     expect(await refusal(withKey(key, shares))).toMatch(/^SHARES_REJECTED .*recovery shares/);
   });
