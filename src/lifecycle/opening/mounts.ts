@@ -1,4 +1,4 @@
-import type { VaultError } from '../../core/errors.ts';
+import { VaultError } from '../../core/errors.ts';
 import { orProblem, unknownLayout } from './errors.ts';
 import { openRecord } from './keyring.ts';
 import type { OpenNamespace } from './namespaces.ts';
@@ -25,6 +25,15 @@ export async function readMounts(
     orProblem(async () => parseMounts(prefix + name, await openRecord(keyring, prefix + name, value))),
   );
   return (await Promise.all(found)).flat();
+}
+
+/** Returns the secrets engine at a path. An entry that cannot be read matters only if it may be that one. */
+export async function findMount(namespace: OpenNamespace, path: string): Promise<StoredMount | undefined> {
+  const mounts = await readMounts(namespace, 'mounts');
+  const mount =
+    mounts.find(one => 'path' in one && one.path === path) ?? mounts.find(one => one instanceof VaultError);
+  if (mount instanceof VaultError) throw mount;
+  return mount;
 }
 
 /** Vault stores a whole table, as the letter G and gzip. OpenBao stores each entry by itself. */

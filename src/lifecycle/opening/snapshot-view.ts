@@ -1,11 +1,11 @@
 import { checkInteger } from '../../core/check-number.ts';
-import { InvalidInputError, VaultError } from '../../core/errors.ts';
+import { InvalidInputError } from '../../core/errors.ts';
 import { refuseSurplus } from '../../http/protective-options.ts';
 import { checkKvOptions } from '../../secrets/kv/check-kv-options.ts';
 import { asFolder } from '../../secrets/kv/walk-folders.ts';
 import { notFound, withoutProblems } from './errors.ts';
 import { openRecord } from './keyring.ts';
-import { readMounts } from './mounts.ts';
+import { findMount, readMounts } from './mounts.ts';
 import type { OpenNamespace } from './namespaces.ts';
 import type { Reading } from './reading.ts';
 import { readJson, readString } from './record-forms.ts';
@@ -54,10 +54,7 @@ export function snapshotView(access: Access): SnapshotView {
 /** Opens a KV engine, and no other kind: those hold tokens and keys that no server hands out. */
 export async function openKv(reading: Reading, namespace: OpenNamespace, given: string): Promise<StoredKv> {
   const path = asFolder('mount', given);
-  const mounts = await readMounts(namespace, 'mounts');
-  const mount =
-    mounts.find(one => 'path' in one && one.path === path) ?? mounts.find(one => one instanceof VaultError);
-  if (mount instanceof VaultError) throw mount;
+  const mount = await findMount(namespace, path);
   if (mount === undefined) throw notFound(`no secrets engine at ${path}; mounts() lists them`);
   const { type, options } = mount.info;
   if (type !== 'kv' && type !== 'generic')

@@ -92,7 +92,9 @@ export async function storedKv2(
       if (isDeleted && choice.includeDeleted !== true)
         return `version ${number} was deleted at ${version.deletion_time}; "includeDeleted" reads it`;
       if (salt === undefined) throw unknownLayout(`${base}salt`, 'is missing');
-      return { ...key, version, isDeleted, record: base + versionName(salt, key.path, number) };
+      // `a%2F%2Fb` is stored as `a//b`, and listed as `a/b`.
+      const path = segmentsOf(key.path).join('/');
+      return { ...key, path, version, isDeleted, record: base + versionName(salt, key.path, number) };
     },
     async decode(record, value) {
       if (value === undefined) throw damagedRecord(record, 'is missing');

@@ -8,6 +8,7 @@ import { concurrencyOf, isAboutPath } from '../../secrets/kv/walk-folders.ts';
 import type { LeaderReader } from '../../secrets/leader-reader.ts';
 import { mapInOrder } from '../../secrets/map-in-order.ts';
 import { orProblem } from '../opening/errors.ts';
+import { findMount } from '../opening/mounts.ts';
 import type { Reading } from '../opening/reading.ts';
 import type { SnapshotView } from '../opening/snapshot-types.ts';
 import { accessOf, byCodePoint, openKv } from '../opening/snapshot-view.ts';
@@ -19,7 +20,7 @@ import type {
   RecoverSecretsReport,
   RunOptions,
 } from './recovery-types.ts';
-import { checkPlan, type Paths, type Selection, selectSecrets } from './select-secrets.ts';
+import { checkPlan, type Paths, type Selection, selectSecrets, targetOf } from './select-secrets.ts';
 import { checkSamePlace, enableEngine, findEngine, type TargetEngine } from './target-engine.ts';
 
 /**
@@ -66,7 +67,7 @@ export async function recoverSecrets(
     const found = await findEngine(place, original, plan.to?.mount !== undefined);
     const isOriginal = found.uuid === original.uuid;
     if (!isOriginal && (plan.to?.mount ?? plan.to?.path) === undefined)
-      await checkSamePlace(place, (await backup.mounts())['sys/']?.uuid);
+      await checkSamePlace(place, (await findMount(namespace, 'sys/'))?.info.uuid);
     const missing = found.uuid === undefined;
     const target = missing && !planOnly ? await enableEngine(place, original, config) : found;
 
@@ -74,7 +75,7 @@ export async function recoverSecrets(
     const other = !isOriginal && target.config ? otherSettings(config, target.config) : [];
     if (other.length > 0)
       outcome.advice.push(`${target.mount}config differs from the snapshot in ${other.join(', ')}; check it`);
-    return reportOf(outcome, { planOnly, mount: { path: target.mount, missing } });
+    return reportOf(outcome, { planOnly, mount: { path: target.mount, missing } }, plan);
   });
 }
 
@@ -145,7 +146,7 @@ async function recoverOne(
   const stored = await orProblem(() => source.decode(record, value));
   if (stored instanceof VaultError) return void outcome.left.push({ path, reason: 'failed', error: stored });
   if (stored.data === null) return void outcome.skipped.push(path);
-  const to = paths.to + path.slice(paths.from.length);
+  const to = targetOf(paths, path);
   const result = await recoverSecret({
     ...target,
     original: { ...version, ...stored },
@@ -161,6 +162,7 @@ async function recoverOne(
 function reportOf(
   { secrets, skipped, left, advice }: Outcome,
   head: Pick<RecoverSecretsReport, 'planOnly' | 'mount'>,
+  { includeDeleted }: RecoverSecretsOptions,
 ): RecoverSecretsReport {
   for (const list of [secrets, left]) list.sort((one, other) => byCodePoint(one.path, other.path));
   skipped.sort(byCodePoint);
@@ -172,7 +174,7 @@ function reportOf(
     ...advice.sort(),
     ...step(
       skipped,
-      'skipped, without data in the snapshot: pass "includeDeleted", or use an earlier backup',
+      `skipped, without data in the snapshot: ${includeDeleted ? '' : 'pass "includeDeleted", or '}use an earlier backup`,
     ),
     ...step(pathsWith('keep'), 'kept as the target has it: pass "overwrite" to replace it, or "to" to copy'),
     ...step(head.planOnly ? pathsWith('write') : [], 'to write: run it again without "planOnly"'),

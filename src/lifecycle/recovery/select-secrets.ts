@@ -50,7 +50,10 @@ export function checkPlan(plan: RecoverSecretsOptions): Paths {
     );
   const mount = asFolder('mount', plan.mount);
   const toMount = asFolder('to.mount', to.mount ?? mount);
-  const [from, target] = [asFolder('path', plan.path), asFolder('to.path', to.path ?? plan.path)];
+  // With another target the path is never sent, so it may be a name that only the client refuses.
+  const from =
+    to.path === undefined ? asFolder('path', plan.path) : `${plan.path}/`.replace(/^\/+|(?<=\/)\/$/g, '');
+  const target = asFolder('to.path', to.path ?? plan.path);
   if (isFolder(plan.path)) {
     if (plan.version !== undefined)
       throw new InvalidInputError('version', 'selects a version of one secret, but "path" is a folder');
@@ -65,17 +68,35 @@ export function checkPlan(plan: RecoverSecretsOptions): Paths {
   };
 }
 
+/** Returns the name of a secret at the target. Servers take some names that the client does not send. */
+export function targetOf({ from, to }: Paths, path: string): string {
+  const target = to + path.slice(from.length);
+  try {
+    asFolder('path', target);
+    return target;
+  } catch {
+    throw new InvalidInputError(
+      'path',
+      'has a name that the client does not send, such as one with an invisible character; recover it alone, with another name in "to.path"',
+    );
+  }
+}
+
 /** Finds the secrets at a path of the snapshot, without their data. Throws `NOT_FOUND` if there is none. */
 export async function selectSecrets(kv: StoredKv, path: string, choice: VersionChoice): Promise<Selection> {
   if (!isFolder(path)) {
     const key = await kv.find(path);
-    const chosen = key ? kv.choose(key, choice) : 'no such secret; for a folder, end "path" with a slash';
+    const chosen = key
+      ? kv.choose(key, choice)
+      : `no such secret; ${prefixHint(kv, path) ?? 'for a folder, end "path" with a slash'}`;
     if (typeof chosen === 'string') throw notFound(chosen);
     return { versions: [chosen], skipped: [], problems: [] };
   }
   const keys = await kv.findAll(path);
   if (keys.length === 0)
-    throw notFound('no secret in this folder; for one secret, leave out the slash at the end');
+    throw notFound(
+      `no secret in this folder; ${prefixHint(kv, path) ?? 'for one secret, leave out the slash at the end'}`,
+    );
   const versions: StoredVersion[] = [];
   const skipped: string[] = [];
   for (const key of keys) {
@@ -86,4 +107,10 @@ export async function selectSecrets(kv: StoredKv, path: string, choice: VersionC
   }
   versions.sort((one, other) => byCodePoint(one.record, other.record));
   return { versions, skipped, problems: keys.filter(key => key instanceof VaultError) };
+}
+
+/** Command lines write the mount before the path, and policies `data/` as well. */
+function prefixHint({ mount }: StoredKv, path: string): string | undefined {
+  const prefix = [`${mount.path}data/`, mount.path, 'data/'].find(one => path.startsWith(one));
+  return prefix && `"path" begins inside the engine, so leave out ${prefix}`;
 }

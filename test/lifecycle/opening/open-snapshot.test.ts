@@ -233,6 +233,13 @@ describe('a bad record', () => {
     });
   });
 
+  it('of another mount does not stop the recovery of an engine that is gone', async () => {
+    const backup = await openSnapshot(await edited(damage(/^core\/auth\//)), { shares });
+    const { vault } = await fakeWithSecrets();
+    await vault.sys.mounts.disable('one');
+    expect((await recoverSecrets(vault, backup, { mount: 'one', path: '' })).secrets).toHaveLength(2);
+  });
+
   it.each(['versions', 'metadata'])('below %s/ costs a recovery only that secret', async folder => {
     const backup = await openSnapshot(await edited(damage(new RegExp(`^logical.*/${folder}/`))), { shares });
     const error = await failure(

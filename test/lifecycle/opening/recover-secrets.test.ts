@@ -1,9 +1,12 @@
 import { expect, it } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import type { Transport } from '../../../src/http/transport.ts';
+import { versionName } from '../../../src/lifecycle/opening/kv2-names.ts';
 import { openSnapshot } from '../../../src/lifecycle/opening/open-snapshot.ts';
 import { recoverSecrets } from '../../../src/lifecycle/recovery/recover-secrets.ts';
+import { unsealKeyOf } from '../../../src/lifecycle/snapshots/unseal-key.ts';
 import { failure } from '../../failure.ts';
+import { editSnapshot } from './edit-snapshot.ts';
 import { fakeWithSecrets } from './fake-with-secrets.ts';
 import { snapshotOf } from './random-tree.ts';
 
@@ -126,6 +129,47 @@ it('between the versions of KV, what would be rounded is left, and lost metadata
   ]);
 });
 
+it('a name that the client does not send is named by the plan, and comes back under another', async () => {
+  const { fake, vault, shares } = await fakeWithSecrets();
+  const [path, headers] = ['app/a\u3164b', { 'X-Vault-Token': fake.keys.root }];
+  await fake.fetch(`${fake.url}/v1/one/${encodeURI(path)}`, { method: 'POST', headers, body: '{"a":1}' });
+  const backup = await openSnapshot(await snapshotOf(vault), { shares });
+  await vault.sys.mounts.disable('one');
+  expect(
+    await failure(recoverSecrets(vault, backup, { mount: 'one', path: '', planOnly: true })),
+  ).toMatchObject({
+    left: [{ path, error: { message: expect.stringContaining('another name in "to.path"') } }],
+  });
+  await recoverSecrets(vault, backup, { mount: 'one', path: `/${path}`, to: { path: 'app/ab' } });
+  expect(await vault.kv1('one').read('app/ab')).toEqual({ a: 1 });
+});
+
+it('a secret that was stored with an empty segment comes back under the name that lists show', async () => {
+  const { vault, file, shares } = await fakeWithSecrets();
+  const editor = await editSnapshot(file, unsealKeyOf(shares));
+  const [base, salt] = [
+    editor.nameLike(/\/salt$/).slice(0, -4),
+    `${editor.read(editor.nameLike(/\/salt$/))}`,
+  ];
+  for (const name of [...editor.records.keys()].filter(one => one.startsWith(`${base}metadata/`)))
+    editor.write(
+      name,
+      Buffer.from(editor.read(name).toString('latin1').replace('\n\x06app/db', '\n\x07app//db'), 'latin1'),
+    );
+  editor.write(base + versionName(salt, 'app//db', 1), '\n\x07{"a":1}');
+  const backup = await openSnapshot(await editor.pack(), { shares });
+  await recoverSecrets(vault, backup, { ...db, to: { path: 'found/' } });
+  expect((await vault.kv('secret').get('found/db')).data).toEqual({ a: 1 });
+});
+
+it('"includeDeleted" is advised only to a caller who has not passed it', async () => {
+  const { vault, backup } = await backedUp(vault => vault.kv('secret').destroy('app/db', [1]));
+  const stepsWith = async (includeDeleted: boolean) =>
+    (await recoverSecrets(vault, backup, { ...db, path: 'app/', includeDeleted })).nextSteps;
+  expect(await stepsWith(false)).toEqual([expect.stringContaining('pass "includeDeleted"')]);
+  expect(await stepsWith(true)).toEqual(['1 skipped, without data in the snapshot: use an earlier backup']);
+});
+
 it('a signal stops it between two secrets', async () => {
   const { vault, backup } = await backedUp();
   const stop = new AbortController();
@@ -143,6 +187,8 @@ it('a wrong plan is refused before any request', async () => {
     [{ path: undefined }, /^path: /],
     [{ path: 'app' }, /end "path" with a slash/],
     [{ path: 'app/db/' }, /leave out the slash/],
+    [{ path: 'secret/app/' }, /leave out secret\/$/],
+    [{ path: 'secret/data/app/db' }, /leave out secret\/data\/$/],
     [{ path: 'app/', version: 1 }, /^version: /],
     [{ mount: 'one', version: 1 }, /^version: /],
     [{ planOnly: 'true' }, /^planOnly: /],
