@@ -72,7 +72,17 @@ export async function openSnapshot(
     onProgress: ({ archiveBytes }) => options.onProgress?.({ done: archiveBytes }),
   });
   const core = index.core.get('') ?? new Map();
-  const root = await unlock({ prefix: '', core, option: 'shares', shares, seal, signal, onEvent });
+  const isSealAFunction = typeof options.seal === 'function';
+  const root = await unlock({
+    prefix: '',
+    core,
+    option: 'shares',
+    shares,
+    seal,
+    isSealAFunction,
+    signal,
+    onEvent,
+  });
   await checkSealedSums(index, root, expectedSha256 !== undefined);
   const namespaces = await openNamespaces(index, root, { shares: namespaceShares, signal, onEvent });
   if (signal?.aborted) throw abortedError(signal, where);

@@ -27,6 +27,8 @@ export interface Lock {
   readonly option: string;
   readonly shares: ShareSource | undefined;
   readonly seal?: BlobOpener | undefined;
+  /** No tag proves what a function returns. */
+  readonly isSealAFunction?: boolean;
   readonly signal: AbortSignal | undefined;
   readonly onEvent: CeremonyListener;
 }
@@ -110,7 +112,7 @@ async function bySeal(lock: Lock, mark: KeyMark, blob: SealedBlob): Promise<Open
   const stored = await openBlob(blob);
   if (stored === undefined) throw new InvalidInputError('seal', `has another key; ${needs}`);
   // A cipher without a tag, or the data key of an envelope, returns other bytes than the `["` that a list of keys begins with.
-  if (stored[0] !== 0x5b || stored[1] !== 0x22) {
+  if (lock.isSealAFunction && (stored[0] !== 0x5b || stored[1] !== 0x22)) {
     stored.fill(0);
     throw new InvalidInputError(
       'seal',

@@ -3,6 +3,7 @@ import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { refuseMisspelt, refuseOptions } from '../../http/protective-options.ts';
 import { asFolder } from '../../secrets/kv/walk-folders.ts';
 import { notFound } from '../opening/errors.ts';
+import { segmentsOf } from '../opening/kv2-names.ts';
 import type { VersionChoice } from '../opening/snapshot-types.ts';
 import { byCodePoint } from '../opening/snapshot-view.ts';
 import type { StoredKv, StoredVersion } from '../opening/stored-kv.ts';
@@ -52,7 +53,11 @@ export function checkPlan(plan: RecoverSecretsOptions): Paths {
   const toMount = asFolder('to.mount', to.mount ?? mount);
   // With another target the path is never sent, so it may be a name that only the client refuses.
   const from =
-    to.path === undefined ? asFolder('path', plan.path) : `${plan.path}/`.replace(/^\/+|(?<=\/)\/$/g, '');
+    to.path === undefined
+      ? asFolder('path', plan.path)
+      : segmentsOf(plan.path)
+          .map(segment => `${segment}/`)
+          .join('');
   const target = asFolder('to.path', to.path ?? plan.path);
   if (isFolder(plan.path)) {
     if (plan.version !== undefined)

@@ -160,6 +160,8 @@ it('a secret that was stored with an empty segment comes back under the name tha
   const backup = await openSnapshot(await editor.pack(), { shares });
   await recoverSecrets(vault, backup, { ...db, to: { path: 'found/' } });
   expect((await vault.kv('secret').get('found/db')).data).toEqual({ a: 1 });
+  await recoverSecrets(vault, backup, { ...db, path: 'app//', to: { path: 'all/' } });
+  expect(await vault.kv('secret').list('all')).toEqual(['db', 'mail']);
 });
 
 it('"includeDeleted" is advised only to a caller who has not passed it', async () => {
