@@ -1,3 +1,4 @@
+import { isVaultError } from '@org/vault-lifecycle';
 import { openSnapshot, recoverSecrets } from '@org/vault-lifecycle/lifecycle';
 import { fileSource, fromEnv, promptShares } from '@org/vault-lifecycle/node';
 import { inspectSnapshot, SnapshotInvalidError } from '@org/vault-lifecycle/raft/archive';
@@ -8,7 +9,8 @@ import { plain, table } from './print.ts';
 export const recover: Command = {
   usage: `recover FILE PATH  compares a secret or a folder/ with the snapshot FILE
                   --write brings it back, --overwrite also replaces data
-                  --mount secret --to-mount MOUNT --to-path PATH`,
+                  --mount secret --to-mount MOUNT --to-path PATH
+                  --include-deleted also takes what FILE has as deleted`,
   paths: 2,
   flags: {
     mount: 'string',
@@ -16,6 +18,7 @@ export const recover: Command = {
     'to-path': 'string',
     write: 'boolean',
     overwrite: 'boolean',
+    'include-deleted': 'boolean',
   },
   run: context => run(context).catch(showLeft),
 };
@@ -48,6 +51,7 @@ async function run({
       path,
       to: { mount: value('to-mount'), path: value('to-path') },
       overwrite: has('overwrite'),
+      includeDeleted: has('include-deleted'),
       planOnly: !has('write'),
       timeoutMs,
     },
@@ -64,24 +68,32 @@ async function run({
     ...(mount.missing ? [`The engine ${plain(mount.path)} ${planOnly ? 'will be' : 'was'} enabled.`] : []),
     ...table(['SECRET', 'FOUND', planOnly ? 'PLAN' : 'DONE', 'OTHER METADATA'], rows),
     ...skipped.map(name => `Skipped: ${plain(name)}`),
-    ...nextSteps.map(step =>
-      plain(step)
-        .replace('without "planOnly"', 'with --write')
-        .replace('"overwrite"', '--overwrite')
-        .replace('"to"', '--to-path'),
-    ),
+    ...nextSteps.map(withFlags),
   ];
   const differs = secrets.some(({ action }) => action === 'keep' || (planOnly && action === 'write'));
   return { code: differs ? exit.warning : exit.fine, data: report, lines };
 }
 
+/** The library's advice names options. Here they are flags. */
+function withFlags(advice: string): string {
+  return plain(advice)
+    .replace('without "planOnly"', 'with --write')
+    .replace('"overwrite"', '--overwrite')
+    .replace('"includeDeleted"', '--include-deleted')
+    .replace(/"to\.(mount|path)"/, '--to-$1')
+    .replace('"to"', '--to-mount or --to-path')
+    .replace('"path"', 'PATH')
+    .replace('"namespaceShares"', '"namespaceShares" to openSnapshot in recover.ts');
+}
+
 function showLeft(error: unknown): Outcome {
+  if (isVaultError(error)) error.message = withFlags(error.message);
   if (!(error instanceof FolderIncompleteError) || error.code === 'ABORTED') throw error;
-  const { done, left } = error;
-  const rows = left.map(one => [one.path, one.error?.message ?? one.reason]);
+  const { done, left, nextSteps = [] } = error;
+  const rows = left.map(one => [one.path, withFlags(one.error?.message ?? one.reason)]);
   return {
     code: exit.unknown,
-    data: { done, left },
-    lines: [`${done.length} done.`, ...table(['LEFT', 'WHY'], rows)],
+    data: { done, left, nextSteps },
+    lines: [`${done.length} done.`, ...table(['LEFT', 'WHY'], rows), ...nextSteps.map(withFlags)],
   };
 }

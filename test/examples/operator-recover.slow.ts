@@ -3,10 +3,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { fakeWithSecrets } from '../lifecycle/opening/fake-with-secrets.ts';
+import { snapshotOf } from '../lifecycle/opening/random-tree.ts';
 import { operatorIn } from './run-operator.ts';
 
 it('recover shows a plan, writes only with --write, prints no secret and leaves no file', async () => {
-  const { fake, vault, file, shares } = await fakeWithSecrets();
+  const { fake, vault, shares } = await fakeWithSecrets();
+  await vault.kv('secret').delete('app/mail');
+  const file = await snapshotOf(vault);
   await using server = await fake.listen();
   const folder = mkdtempSync(join(tmpdir(), 'recover-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -28,6 +31,12 @@ it('recover shows a plan, writes only with --write, prints no secret and leaves 
   expect(await vault.kv('secret').list('app')).toEqual(['mail']);
   expect(await run('a.snap app/ --write --json')).toMatchObject({ code: 0 });
   expect((await vault.kv('secret').get('app/db')).data).toEqual({ word: 'hunter2' });
+  expect(await run('a.snap app/mail')).toMatchObject({
+    code: 3,
+    err: expect.stringContaining('--include-deleted'),
+  });
+  expect(await run('a.snap app/mail --include-deleted --write')).toMatchObject({ code: 0 });
+  expect((await vault.kv('secret').get('app/mail')).data).toEqual({ word: 'hunter2' });
   expect(operator.printed()).not.toContain('undefined');
   for (const secret of ['hunter', fake.keys.root, ...shares])
     expect(operator.printed()).not.toContain(secret);
