@@ -5,7 +5,7 @@ import { describe, paint, table } from './print.ts';
 
 export const doctor: Command = {
   usage: `doctor          what is wrong, and how to fix it
-                  --rules FILE    JSON with the options of auditCluster
+                  --rules FILE    JSON with options of auditCluster
                   --backups DIR   also checks the age of the backups there
                   --tokens        also looks up every token`,
   flags: { rules: 'string', backups: 'string', tokens: 'boolean' },
@@ -16,6 +16,11 @@ export const doctor: Command = {
 const flagsForOptions: readonly (readonly [RegExp, string])[] = [
   [/the result of listBackups as "backups"/g, 'their folder with --backups'],
   [/\blookUpTokens\b/g, '--tokens'],
+  [/\btimeoutMs\b/g, '--timeout'],
+  [/\bin "nodes"/g, 'given with --node'],
+  [/\bplanRecovery\(survey\)/g, 'the command "status"'],
+  [/\btakeBackup\b/g, 'the command "backup"'],
+  [/\brekeyCluster\b/g, 'the command "rekey"'],
   [/"?\b(lastDrillAt|adminPolicies|expectedMembers)\b"?/g, '"$1" in the file of --rules'],
 ];
 
@@ -23,10 +28,19 @@ function withFlags(line: string): string {
   return flagsForOptions.reduce((text, [option, flag]) => text.replace(option, flag), line);
 }
 
+/** A misspelt rule would be dropped, and its check could pass. */
+function readRules(path: string): object {
+  const rules = readJson(path);
+  const known = ['adminPolicies', 'expectedMembers', 'ignore', 'lastDrillAt', 'limits'];
+  if (Object(rules) !== rules || Object.keys(rules).some(key => !known.includes(key)))
+    throw new Error(`${path} must be an object with no other keys than ${known.join(', ')}`);
+  return rules;
+}
+
 async function run({ vault, timeoutMs, signal, has, value }: Context): Promise<Outcome> {
   const [rules, backups] = [value('rules'), value('backups')];
   const options = {
-    ...(rules && readJson(rules)),
+    ...(rules && readRules(rules)),
     ...(backups && { backups: await listBackups(backupFolder(backups)) }),
   };
   const survey = await surveyCluster(vault, { timeoutMs, signal, lookUpTokens: has('tokens') });

@@ -45,6 +45,11 @@ export async function operate({ folder, addresses, token, keys, sealAll }: Opera
     code: 3,
     out: expect.stringContaining('Set BAO_TOKEN'),
   });
+  writeFileSync(join(folder, 'rules.json'), '{ "expectedMember": [] }');
+  expect(await run('doctor --rules rules.json')).toMatchObject({
+    code: 3,
+    err: expect.stringContaining('no other keys than'),
+  });
 
   expect(await run('rekey keys.json --shares 4 --threshold 2', { input: keys.join('\n') })).toMatchObject({
     code: 0,
