@@ -69,6 +69,7 @@ const powers: readonly Power[] = [
     what: 'attach a login to any entity or group',
     parameters: ['canonical_id', 'entity_id'],
   },
+  { paths: ['identity/entity/merge'], by: ['update'], what: 'merge its entity into any other' },
   {
     paths: ofAuthMethods('role/+', 'role/+/policies', 'users/+', 'users/+/policies', 'groups/+', 'certs/+'),
     by: write,

@@ -52,6 +52,7 @@ it.each([
   'auth/token/roles/ci create',
   'identity/entity/id/{{identity.entity.id}} update',
   'sys/policies/acl/default patch',
+  'identity/entity/merge update',
 ])('calls %s an escalation', blocks => {
   expect(lintPolicy(policyOf(blocks))).toMatchObject([{ rule: 'escalation' }]);
 });

@@ -108,12 +108,14 @@ export class NamespaceInspection extends Inspection {
   /** Such as `shop/`. Empty for the root. */
   readonly namespace: string;
   readonly here: NamespaceSettings;
+  readonly #audit: Audit;
   readonly #all: readonly Namespace[];
 
   constructor(audit: Audit, [path, settings]: Namespace, all: readonly Namespace[]) {
     super(audit);
     this.namespace = path;
     this.here = settings;
+    this.#audit = audit;
     this.#all = all;
   }
 
@@ -127,6 +129,11 @@ export class NamespaceInspection extends Inspection {
     return this.#all
       .filter(([path]) => path.startsWith(this.namespace))
       .map(([path, settings]) => [path.slice(this.namespace.length), settings]);
+  }
+
+  /** The same check's view of an entry of `reach()`. */
+  below([path, settings]: Namespace): NamespaceInspection {
+    return new NamespaceInspection(this.#audit, [this.namespace + path, settings], this.#all);
   }
 }
 

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { emergencyPlan } from '../../../src/lifecycle/bootstrap/emergency-login.ts';
 import {
   type AuditOptions,
   auditCluster,
@@ -82,6 +83,84 @@ it.each([[['Admin']], [[]]])(
       expect(fix).toContain('\n# Only if every administrator has another way to log in: bao ');
   },
 );
+
+it('no fix limits the secret IDs of the emergency login', async () => {
+  const [name, policy] = Object.entries(emergencyPlan.policies ?? {})[0] ?? [];
+  const of = await auditAfter({
+    [`sys/policies/acl/${name}`]: { policy },
+    'auth/approle/role/emergency': { token_policies: name },
+  });
+  for (const found of [of('APR-1'), of('APR-2')]) {
+    expect(commands(found)).toEqual([]);
+    expect(found.fix).toContain('# Only if there is another login that may generate a root token: bao ');
+  }
+});
+
+it('the fix of MNT-1 does not move secrets out from under a deny', async () => {
+  const found = (await auditAfter({ 'sys/mounts/old': { type: 'kv' } }))('MNT-1');
+  expect(commands(found)).toEqual([]);
+  expect(found.fix).toMatch(/^# Only if .*"deny".*: bao kv enable-versioning -- old\/$/m);
+});
+
+it.each([
+  ['admin/secret-id', [], 'fail'],
+  ['+/secret-id*', [], 'fail'],
+  ['admin/custom-secret-id', [], 'fail'],
+  ['web/secret-id', [], 'pass'],
+  ['web/secret-id', ['app'], 'fail'],
+])('a secret ID gives the power of its role: %s, with the adminPolicies %j', async (path, more, result) => {
+  const of = await auditAfter(
+    {
+      'sys/policies/acl/admin': allow('*'),
+      'sys/policies/acl/ci': allow(`auth/approle/role/${path}`),
+      'auth/approle/role/admin': { token_policies: 'Admin', token_max_ttl: '1h' },
+      'auth/approle/role/web': { token_policies: 'app', token_max_ttl: '1h' },
+      'auth/approle/role/ci': { token_policies: 'ci', token_max_ttl: '1h' },
+      'auth/token/roles/ci': { allowed_policies: 'ci' },
+    },
+    { adminPolicies: ['admin', ...more] },
+  );
+  expect(['POL-1', 'APR-4', 'TOK-4'].map(id => of(id).result)).toEqual([result, result, result]);
+});
+
+it('a secret ID of a role in a namespace below gives its power too', async () => {
+  const of = await auditAfter(
+    {
+      'sys/namespaces/shop': {},
+      'shop/sys/auth/approle': { type: 'approle' },
+      'shop/auth/approle/role/admin': { token_policies: 'admin' },
+      'sys/policies/acl/ci': allow('+/auth/approle/role/+/secret-id'),
+    },
+    { adminPolicies: ['shop/admin'] },
+  );
+  expect(of('POL-1').evidence[0]).toContain('a new secret ID of shop/auth/approle/role/admin');
+});
+
+it.each([
+  [{ state: 'sealed' }, 'unknown'],
+  [{ state: 'unreachable', id: undefined }, 'unknown'],
+  [{}, 'pass'],
+] as const)('while autopilot calls all healthy, RFT-3 with a node %j is %s', (change, result) => {
+  const nodes = stored.nodes.map(node => (node === stored.nodes[2] ? { ...node, ...change } : node));
+  expect(finding(auditCluster({ ...stored, nodes }), 'RFT-3').result).toBe(result);
+});
+
+it('RFT-3 ignores a node of the client that is down and no member', () => {
+  const gone = stored.nodes.slice(2).map(node => ({ ...node, id: undefined, state: 'unreachable' as const }));
+  expect(finding(auditCluster({ ...stored, nodes: [...stored.nodes, ...gone] }), 'RFT-3').result).toBe(
+    'pass',
+  );
+});
+
+it.each([
+  [12, 'pass'],
+  [48, 'unknown'],
+])('a backup and a drill %i hours after the survey are %s', (hours, result) => {
+  const at = new Date(Date.parse(stored.at) + hours * 3_600_000).toISOString();
+  const backups = { backups: [{ clusterId: stored.clusterId, takenAt: at }] };
+  const findings = auditCluster(stored, { backups, lastDrillAt: at } as unknown as AuditOptions);
+  expect(['BKP-1', 'BKP-2'].map(id => finding(findings, id).result)).toEqual([result, result]);
+});
 
 it('the fix of AUD-3 does not remove the last audit device', () => {
   const raw = { path: 'raw/', type: 'file', target: 'a', logRaw: true, hmacAccessor: true, hasPrefix: false };

@@ -10,13 +10,14 @@ export const mountChecks: readonly Check[] = [
     needs: 'every namespace',
     severity: 'medium',
     title: 'Secrets engines have safe options',
-    advice:
-      'KV 2 has other API paths: change policies and clients with it. An exportable key must be replaced.',
+    advice: 'KV 2 has other API paths, and there is no way back. An exportable key must be replaced.',
     run(it) {
       for (const { path, version } of it.see(it.here.mounts)?.filter(isKv) ?? [])
         if (version !== '2')
           it.fail(`${path} is KV 1, which keeps no old versions`, {
             command: ['kv', 'enable-versioning', '--', path],
+            // A "deny" on secret/private/* no longer matches, and a "read" on secret/* still does.
+            onlyIf: 'its clients and policies, also every "deny", have the paths of KV 2',
           });
       for (const [path, options] of it.each(it.here.transitKeys))
         for (const option of options)

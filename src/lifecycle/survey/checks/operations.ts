@@ -1,4 +1,5 @@
 import type { Check } from '../check.ts';
+import type { Inspection } from '../inspection.ts';
 import { olderSurvey } from '../seen.ts';
 import { freeName } from '../verdict.ts';
 
@@ -64,6 +65,7 @@ export const operationChecks: readonly Check[] = [
       else if (newest === undefined) it.fail('there is no verified backup of this cluster');
       else if (it.daysSince(newest) * 24 > it.limits.backupAgeHours)
         it.fail(`the newest backup is of ${newest}`);
+      else doubtIfAhead(it, 'the newest backup', newest);
     },
   },
   {
@@ -78,6 +80,7 @@ export const operationChecks: readonly Check[] = [
       if (lastDrillAt === undefined) it.manual(`${drill}, and pass its date as "lastDrillAt"`);
       else if (it.daysSince(lastDrillAt) > it.limits.drillAgeDays)
         it.fail(`the last drill was ${Math.floor(it.daysSince(lastDrillAt))} days ago`);
+      else doubtIfAhead(it, 'the last drill', lastDrillAt);
     },
   },
   {
@@ -110,3 +113,9 @@ export const operationChecks: readonly Check[] = [
     run: it => it.manual('restart each node in turn, test with your peak load, and print the runbook'),
   },
 ];
+
+/** A wrong year or clock would pass until that day comes. One day is allowed for time zones. */
+function doubtIfAhead(it: Inspection, what: string, time: Date | string): void {
+  if (it.daysSince(time) < -1)
+    it.unknown(`${what} is dated ${new Date(time).toISOString()}, after the survey; check that date`);
+}

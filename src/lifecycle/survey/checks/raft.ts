@@ -2,6 +2,7 @@ import { durationMs } from '../../../core/duration.ts';
 import type { Check } from '../check.ts';
 import { type Inspection, type NodesInspection, nameOf } from '../inspection.ts';
 import type { SurveyedNode } from '../survey.ts';
+import { isOpen } from '../survey-node.ts';
 
 export const raftChecks: readonly Check[] = [
   {
@@ -44,8 +45,15 @@ export const raftChecks: readonly Check[] = [
       if (state === null)
         it.manual(`the storage "${it.survey.storage}" has no autopilot; check what happens if a node fails`);
       if (!state) return;
-      for (const { id, healthy, last_contact } of Object.values(state.servers))
+      for (const { id, healthy, last_contact } of Object.values(state.servers)) {
+        // Autopilot takes some seconds to notice. A node that is down may have no id, and then be any unmatched member.
+        const node = it.someNodes.find(one => one.id === id);
+        const down = (node ? [node] : it.someNodes.filter(one => one.id === undefined)).find(
+          one => !isOpen(one),
+        );
         if (!healthy) it.fail(`autopilot calls ${id} unhealthy; the last contact was ${last_contact} ago`);
+        else if (down) it.unknown(`it is ${down.state}, and autopilot may not have noticed yet`, down);
+      }
       if (state.failure_tolerance < 1) it.fail('the cluster stops if one more voter fails');
     },
   },

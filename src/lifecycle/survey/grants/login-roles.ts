@@ -2,7 +2,11 @@ import type { NamespaceInspection } from '../inspection.ts';
 import { olderSurvey, type SeenList } from '../seen.ts';
 import { loginTypes } from '../survey-namespace.ts';
 import type { SurveyedLoginRole } from '../surveyed-roles.ts';
-import { policyName } from './rights.ts';
+
+/** A role keeps a name as it was written. The server goes by this form. */
+export function policyName(name: string): string {
+  return name.trim().toLowerCase();
+}
 
 /** The roles of Kubernetes, JWT, OIDC and certificate logins. */
 export function loginRoles(it: NamespaceInspection): SeenList<SurveyedLoginRole> {

@@ -1,19 +1,16 @@
 import { isVaultError } from '../../../core/errors.ts';
 import { Grants } from '../../../policy/grants.ts';
-import { covers, exampleOf } from '../../../policy/patterns.ts';
+import { covers, exampleOf, mayReach } from '../../../policy/patterns.ts';
 import { powerOf } from '../../../policy/powers.ts';
 import { type PolicyBlock, readPolicy } from '../../../policy/read-policy.ts';
 import type { NamespaceInspection } from '../inspection.ts';
 import { notAsked, type Seen } from '../seen.ts';
+import { policiesOf, policyName } from './login-roles.ts';
 
 const folder = 'sys/policies/acl';
+const rootGeneration = ['sys/generate-root/update', 'sys/generate-root-token/update'];
 
 export const anotherWayIn = 'every administrator has another way to log in';
-
-/** A role keeps a name as it was written. The server goes by this form. */
-export function policyName(name: string): string {
-  return name.trim().toLowerCase();
-}
 
 /** What the policies of one namespace allow. Asking about one that was not seen makes the check `unknown`. */
 export class Rights {
@@ -51,16 +48,45 @@ export class Rights {
 
   /** What a token with all of these policies can do that only administrators should, here or in a namespace below. */
   powerOf(names: readonly string[]): string | undefined {
-    const key = JSON.stringify(names);
-    if (!this.#powers.has(key)) this.#powers.set(key, this.#findPower(names));
-    return this.#powers.get(key);
+    return this.#ownPower(names) ?? this.#powerByLogin(names);
   }
 
   /** What to make sure of before a token or a role with these policies is limited, if it may be an administrator's. */
   beforeLimiting(names: readonly string[]): string | undefined {
     const mayBeAdmin = names.some(name => this.isAdmin(name) || !this.blocksOf(name) || this.powerOf([name]));
     const isComplete = this.#it.here.policies.every(({ unseen }) => unseen === undefined);
-    return mayBeAdmin || !isComplete || this.powerOf(names) ? anotherWayIn : undefined;
+    if (mayBeAdmin || !isComplete || this.powerOf(names)) return anotherWayIn;
+    const grants = this.grantsOf(names);
+    const isEmergency = rootGeneration.some(path => grants.at(path)?.capabilities.has('update'));
+    return isEmergency ? 'there is another login that may generate a root token' : undefined;
+  }
+
+  #ownPower(names: readonly string[]): string | undefined {
+    const key = JSON.stringify(names);
+    if (!this.#powers.has(key)) this.#powers.set(key, this.#findPower(names));
+    return this.#powers.get(key);
+  }
+
+  /** Who can make a secret ID has the power of its role, because a role ID is no secret. */
+  #powerByLogin(names: readonly string[]): string | undefined {
+    const blocks = names.flatMap(name => this.blocksOf(name) ?? []);
+    const writable = blocks.filter(
+      ({ path, capabilities }) => capabilities.includes('update') && /(?:secret-id|[*+])$/.test(path),
+    );
+    for (const [namespace, settings] of this.#it.reach()) {
+      if (!writable.some(({ path }) => mayReach(path, `${namespace}auth/*`))) continue;
+      const grants = new Grants(blocks);
+      const there = namespace === '' ? this : new Rights(this.#it.below([namespace, settings]));
+      for (const [path, role] of this.#it.each(settings.appRoles)) {
+        const grant = ['secret-id', 'custom-secret-id']
+          .map(endpoint => grants.at(`${namespace}${path}/${endpoint}`))
+          .find(one => one?.capabilities.has('update'));
+        const policies = policiesOf(role);
+        if (grant && (policies.some(name => there.isAdmin(name)) || there.#ownPower(policies)))
+          return `log in as an administrator, with a new secret ID of ${namespace}${path} (${grant.path})`;
+      }
+    }
+    return undefined;
   }
 
   #findPower(names: readonly string[]): string | undefined {
