@@ -55,6 +55,13 @@ export class HiddenLines {
     });
   }
 
+  /** Drops what was typed and not yet asked for. */
+  discard(): void {
+    this.#line.fill(0);
+    this.#length = 0;
+    this.#lines = [];
+  }
+
   /** Gives the terminal back as it was. A question that is open gets no answer. */
   close(): void {
     this.#input.off('data', this.#onData);
@@ -63,9 +70,7 @@ export class HiddenLines {
     this.#input.off('error', this.#onEnd);
     if (this.#input.isTTY) this.#input.setRawMode?.(this.#wasRaw);
     this.#input.pause();
-    this.#line.fill(0);
-    this.#length = 0;
-    this.#lines = [];
+    this.discard();
     this.#onEnd();
   }
 

@@ -79,11 +79,17 @@ export function checkHolder(holder: Holder | PassphraseHolder, where: string): C
     .replaceAll(/[^\p{L}\p{M}\p{N}]+/gu, '-')
     .replaceAll(/^-|-$/g, '');
   if (fileName === '') throw new InvalidInputError(`${where}.name`, 'must have a letter or a digit');
+  const { passphrase, age, pgp } = holder as Partial<AgeHolder & PgpHolder & PassphraseHolder>;
+  if (passphrase === true || typeof passphrase === 'function') {
+    if (!age && !pgp) return { name, fileName, passphrase };
+    throw new InvalidInputError(
+      name,
+      'has a public key and "passphrase", but an envelope takes only one; remove the other',
+    );
+  }
   if ('age' in holder) return { name, fileName, age: readRecipient(holder.age, `${name}.age`) };
   if ('pgp' in holder)
     return { name, fileName, pgp: readPgpKey(holder.pgp, `${name}.pgp`).toString('base64') };
-  const { passphrase } = holder;
-  if (passphrase === true || typeof passphrase === 'function') return { name, fileName, passphrase };
   if (!passphrase)
     throw new InvalidInputError(name, 'needs a public key: "age" or "pgp"; or set "passphrase" to true');
   throw new InvalidInputError(

@@ -22,12 +22,16 @@ export async function askPassphrase(holder: string, { lines, output, signal }: T
     if (line !== undefined) return line;
     throw new VaultError('ABORTED', `holderFiles: the input ended before ${holder} chose a passphrase`);
   };
+  // It may be the passphrase of the holder before, typed again while scrypt ran.
+  lines.discard();
   for (;;) {
     const passphrase = await ask('choose a passphrase (hidden; nobody can reset it)');
     const problem = findProblem(passphrase);
     if (problem !== undefined) output.write(`The passphrase ${problem}.\n`);
-    else if (passphrase === (await ask('type it again'))) return passphrase;
-    else output.write('The two passphrases differ.\n');
+    else if (passphrase === (await ask('type it again'))) {
+      output.write(`Thank you, ${holder}. Please wait.\n`);
+      return passphrase;
+    } else output.write('The two passphrases differ.\n');
   }
 }
 

@@ -55,6 +55,27 @@ it.each([
   expect(shown).not.toContain('canary');
 });
 
+it('never takes what one holder typed too often as the passphrase of the next', async () => {
+  const other = 'canary words of Carol';
+  const { input, output } = keyboard(`${good}\r`, `${`${good}\r`.repeat(3)}can`, `${other}\r`, `${other}\r`);
+  const terminal = { lines: new HiddenLines(input, { where: 'test' }), output, signal: undefined };
+  expect(await askPassphrase('Bob', terminal)).toBe(good);
+  expect(output.shown).toMatch(/Thank you, Bob\. Please wait\.\n$/);
+  expect(await askPassphrase('Carol', terminal)).toBe(other);
+});
+
+it('refuses a holder with a key and a passphrase, and takes an empty key for none', () => {
+  const withBob = (age: string | undefined) =>
+    holderFiles(folder, [alice, { name: 'Bob', age: age as string, passphrase: true }], {
+      threshold: 2,
+      rootTokenTo: 'nobody',
+    });
+  expect(() => withBob('age1m07q6cvcdlvnxqwpf7rp30vh438plvw77079pndg4smap696r3lssq8req')).toThrow(
+    'Bob: has a public key and "passphrase"',
+  );
+  for (const age of ['', undefined]) expect(withBob(age).asksPeople).toBe(true);
+});
+
 it('erases a whole character with one backspace', async () => {
   const typed = `\u007f${good}ä🔑\u007f\r`;
   expect((await answer(typed, typed)).passphrase).toBe(`${good}ä`);
