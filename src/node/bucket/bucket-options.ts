@@ -3,6 +3,7 @@ import type { Clock, Random } from '../../core/clock.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { credentialText } from '../../core/secret.ts';
 import type { TlsOptions, Transport } from '../../http/transport.ts';
+import { checkOptionNames } from '../check-option-names.ts';
 import type { AwsMethodOptions } from '../logins/aws-method.ts';
 
 export interface BackupBucketOptions
@@ -68,7 +69,7 @@ const longestLockMs = 946_728_000_000;
 
 /** Checks all options but those of the address. */
 export function checkBucketOptions(options: BackupBucketOptions): void {
-  checkKeys('backupBucket', options, known);
+  checkOptionNames('backupBucket', options, known);
   const { encryption, lock, partBytes, timeoutMs } = options;
   if (partBytes !== undefined) checkInteger('partBytes', partBytes, { min: 5 << 20, max: 1 << 30 });
   if (timeoutMs !== undefined) checkTimeLimit('timeoutMs', timeoutMs);
@@ -80,27 +81,18 @@ export function checkBucketOptions(options: BackupBucketOptions): void {
     throw new InvalidInputError('tls', 'has no effect beside "transport"; pass it to nodeTransport');
   if (encryption !== undefined) checkEncryption(encryption);
   if (lock === undefined) return;
-  checkKeys('lock', lock, ['mode', 'forMs']);
+  checkOptionNames('lock', lock, ['mode', 'forMs']);
   checkInteger('lock.forMs', lock.forMs, { min: 1000, max: longestLockMs });
   if (lock.mode !== 'COMPLIANCE' && lock.mode !== 'GOVERNANCE')
     throw new InvalidInputError('lock.mode', 'must be "COMPLIANCE" or "GOVERNANCE"');
 }
 
 function checkEncryption(encryption: NonNullable<BackupBucketOptions['encryption']>): void {
-  checkKeys('encryption', encryption, ['type', 'keyId']);
+  checkOptionNames('encryption', encryption, ['type', 'keyId']);
   const { type, keyId } = encryption;
   if (type !== 'AES256' && type !== 'aws:kms')
     throw new InvalidInputError('encryption.type', 'must be "AES256" or "aws:kms"');
   if (keyId === undefined) return;
   credentialText('encryption.keyId', keyId);
   if (type !== 'aws:kms') throw new InvalidInputError('encryption.keyId', 'needs the type "aws:kms"');
-}
-
-/** A misspelt option would send backups to another place, or leave them unprotected. */
-function checkKeys(where: string, value: unknown, names: readonly string[]): void {
-  if (typeof value !== 'object' || value === null)
-    throw new InvalidInputError(where, `takes an object with "${names[0]}"`);
-  const unknown = Object.keys(value).find(name => !names.includes(name));
-  if (unknown !== undefined)
-    throw new InvalidInputError(where, `has no option "${unknown}"; there are ${names.join(', ')}`);
 }

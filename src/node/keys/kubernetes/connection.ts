@@ -31,6 +31,16 @@ export interface Connection {
   token(): Promise<string | undefined>;
 }
 
+export const optionNames: readonly string[] = [
+  'namespace',
+  'address',
+  'token',
+  'tls',
+  'serviceAccountFolder',
+  'timeoutMs',
+  'clock',
+] satisfies (keyof KubernetesKeyStoreOptions)[];
+
 const label = '[a-z0-9](?:[-a-z0-9]*[a-z0-9])?';
 const names = {
   namespace: new RegExp(`^(?=.{1,63}$)${label}$`),

@@ -4,8 +4,9 @@ import { parseMark } from '../../../seal/marks/key-mark.ts';
 import { compareKeys } from '../../../seal/stores/compare-keys.ts';
 import { type ClusterKeys, type KeyStore, keysExist } from '../../../seal/stores/key-store.ts';
 import { checkClusterKeys, parseClusterKeys } from '../../../seal/stores/parse-cluster-keys.ts';
+import { checkOptionNames } from '../../check-option-names.ts';
 import { decodeText } from '../../files/decode-text.ts';
-import type { KubernetesKeyStoreOptions } from './connection.ts';
+import { type KubernetesKeyStoreOptions, optionNames } from './connection.ts';
 import { parseObject, SecretApi, type SecretObject } from './secret-api.ts';
 
 /** Both names are part of the stored format. */
@@ -23,7 +24,7 @@ const markAnnotation = 'vault-lifecycle/mark';
  * Wire: `/api/v1/namespaces/{namespace}/secrets`. Token: `create` on secrets, `get` on this one, and `patch` for its
  * mark. Retried: five times, after no answer, 429 and 5xx.
  *
- * @throws {@link InvalidInputError} for a wrong name or option, and outside a pod without `address`.
+ * @throws {@link InvalidInputError} for a wrong name, a wrong or unknown option, and outside a pod without `address`.
  *
  * @example
  * ```ts
@@ -33,6 +34,7 @@ const markAnnotation = 'vault-lifecycle/mark';
  */
 export function kubernetesKeyStore(name: string, options: KubernetesKeyStoreOptions = {}): KeyStore {
   refuseOptions(options, 'planOnly');
+  checkOptionNames('kubernetesKeyStore', options, optionNames);
   const api = new SecretApi(name, options);
   const { place } = api;
   const load = async (signal?: AbortSignal): Promise<ClusterKeys | undefined> => {

@@ -127,4 +127,9 @@ it('refuses wrong names and options at once', async () => {
   const wrong = { address, namespace: undefined, token: 'two\nlines', timeoutMs: 0, planOnly: true };
   for (const [name, value] of Object.entries(wrong))
     expect(() => kubernetesKeyStore('keys', { ...options, [name]: value })).toThrow(`${name}: `);
+  // In a pod, either would put the keys into the pod's own namespace.
+  expect(() => kubernetesKeyStore('keys', { ...options, nameSpace: 'safe' } as never)).toThrow(
+    'has no option "nameSpace"',
+  );
+  expect(() => kubernetesKeyStore('keys', 'safe' as never)).toThrow('takes an object with "namespace"');
 });
