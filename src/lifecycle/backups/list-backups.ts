@@ -1,4 +1,5 @@
 import { concatBytes } from '../../core/bytes.ts';
+import { isVaultError } from '../../core/errors.ts';
 import {
   type BackupManifest,
   manifestName,
@@ -26,6 +27,35 @@ export async function listBackups(
   store: BackupStore,
   options: { readonly clusterId?: string | undefined } = {},
 ): Promise<BackupList> {
+  return await readList(store, options.clusterId, ({ error }) => {
+    throw error;
+  });
+}
+
+/** A backup whose manifest the store does not return, as when its KMS key is gone. Its cluster is unknown. */
+export interface UnreadableBackup {
+  readonly snapshot: string;
+  readonly error: unknown;
+}
+
+/** For work that one such backup must not stop. An error that may pass by itself is still thrown. */
+export async function listReadableBackups(
+  store: BackupStore,
+  clusterId: string | undefined,
+): Promise<{ backups: readonly BackupManifest[]; unreadable: readonly UnreadableBackup[] }> {
+  const unreadable: UnreadableBackup[] = [];
+  const { backups } = await readList(store, clusterId, ({ snapshot, error }) => {
+    if (isVaultError(error) && (error.retryable || error.code === 'ABORTED')) throw error;
+    unreadable.push({ snapshot, error });
+  });
+  return { backups, unreadable };
+}
+
+async function readList(
+  store: BackupStore,
+  clusterId: string | undefined,
+  onUnreadable: (backup: UnreadableBackup) => void,
+): Promise<BackupList> {
   const names = new Set(await store.list());
   const backups: BackupManifest[] = [];
   const broken: string[] = [];
@@ -36,8 +66,8 @@ export async function listBackups(
     try {
       manifest = names.has(snapshot) ? await readManifest(store, name) : undefined;
     } catch (error) {
-      if ((await store.list()).includes(name)) throw error;
-      // Another runner has pruned it since the names were read.
+      // If it is gone, another runner has pruned it since the names were read.
+      if ((await store.list()).includes(name)) onUnreadable({ snapshot, error });
       names.delete(name);
       names.delete(snapshot);
       continue;
@@ -45,7 +75,6 @@ export async function listBackups(
     if (manifest?.snapshot === snapshot) backups.push(manifest);
     else broken.push(name);
   }
-  const { clusterId } = options;
   const own =
     clusterId === undefined ? backups : backups.filter(manifest => manifest.clusterId === clusterId);
   const unverified = [...names]

@@ -10,9 +10,9 @@ import { sleep, waitFor } from '../../core/wait.ts';
 import { BackupLease, type HeldLease } from './backup-lease.ts';
 import { type BackupManifest, datedAhead } from './backup-manifest.ts';
 import type { BackupEvent, BackupPlan, BackupSchedule, BackupScheduleOptions } from './backup-plan.ts';
-import type { BackupRetention } from './backup-retention.ts';
+import { type BackupRetention, newestFirst } from './backup-retention.ts';
 import { nextDueMs } from './backup-times.ts';
-import { listBackups } from './list-backups.ts';
+import { listReadableBackups } from './list-backups.ts';
 import { pruneBackups } from './prune-backups.ts';
 import { takeBackup } from './take-backup.ts';
 
@@ -134,10 +134,14 @@ export class RunningSchedule implements BackupSchedule {
     expectRaftStorage(statuses, 'backup');
     this.#cluster =
       statuses.flatMap(({ status }) => status?.cluster_id ?? []).find(id => id !== '') ?? this.#cluster;
-    const listing = listBackups(this.#plan.store, { clusterId: this.#cluster });
-    const { backups } = await waitFor(listing, { signal: this.#ended.signal, where: 'backup' });
+    const listing = listReadableBackups(this.#plan.store, this.#cluster);
+    const { backups, unreadable } = await waitFor(listing, { signal: this.#ended.signal, where: 'backup' });
     const nowMs = this.#vault.clock.nowMs();
-    this.newest = backups.find(manifest => !datedAhead(manifest, nowMs));
+    // Or a store that returns no manifest at all would get one backup after another. Pruning reports the error.
+    const known = unreadable.flatMap(({ snapshot }) =>
+      snapshot === this.newest?.snapshot ? this.newest : [],
+    );
+    this.newest = newestFirst([...backups, ...known]).find(manifest => !datedAhead(manifest, nowMs));
     return nextDueMs(this.#plan, this.newest && Date.parse(this.newest.takenAt));
   }
 

@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
+import { VaultError } from '../../../src/core/errors.ts';
 import { formatManifest, parseManifest } from '../../../src/lifecycle/backups/backup-manifest.ts';
 import type { BackupEvent, BackupPlan, BackupSchedule } from '../../../src/lifecycle/backups/backup-plan.ts';
 import { backupSchedule } from '../../../src/lifecycle/backups/backup-schedule.ts';
@@ -530,6 +531,60 @@ describe('a backup', () => {
     ]);
     const signal = AbortSignal.abort();
     expect((await failure(findGoodBackup(store, { signal }))).code).toBe('ABORTED');
+  });
+});
+
+describe('a manifest that the store does not return', () => {
+  async function threeBackups() {
+    const [store, clock, cluster] = [new MemoryStore(), new VirtualClock(), new ScriptedCluster('leader')];
+    const take = async () => {
+      await clock.advance(hourMs);
+      return await takeBackup(cluster.client({ clock }), store);
+    };
+    const [oldest, middle, newest] = [await take(), await take(), await take()];
+    const { read } = store;
+    const refuse = (isRefused: (name: string) => boolean, error = new Error('its KMS key is gone')) => {
+      store.read = name => {
+        if (isRefused(name)) throw error;
+        return read.call(store, name);
+      };
+    };
+    return { store, clock, cluster, oldest, middle, newest, refuse };
+  }
+
+  it('does not hide a good backup, and is reported', async () => {
+    const { store, oldest, middle, newest, refuse } = await threeBackups();
+    refuse(name => !name.startsWith(middle.snapshot));
+    const found = {
+      manifest: middle,
+      passedOver: [
+        { snapshot: newest.snapshot, problem: 'its manifest cannot be read: its KMS key is gone' },
+      ],
+    };
+    expect(await findGoodBackup(store, { clusterId: middle.clusterId })).toEqual(found);
+    expect(await findGoodBackup(store)).toEqual({
+      ...found,
+      nextSteps: [expect.stringContaining(`${oldest.snapshot} cannot be read and may be of another`)],
+    });
+  });
+
+  it('is the error if no backup is left, or if it may pass', async () => {
+    const { store, newest, refuse } = await threeBackups();
+    refuse(() => true);
+    await expect(findGoodBackup(store)).rejects.toThrow(/^its KMS key is gone$/);
+    refuse(name => name.startsWith(newest.snapshot), new VaultError('NETWORK', 'down', { retryable: true }));
+    expect((await failure(findGoodBackup(store))).code).toBe('NETWORK');
+  });
+
+  it('neither stops nor hurries a schedule, which reports it and deletes nothing', async () => {
+    const { store, clock, cluster, refuse } = await threeBackups();
+    refuse(name => name.endsWith('.json'));
+    const one = run(cluster, clock, { store, everyMs: hourMs, keep: { last: 1 } });
+    await settled(clock, () => one.types().includes('planned'));
+    expect(one.types()).toEqual(['started', 'saved', 'failed', 'planned']);
+    expect(one.events[2]).toMatchObject({ message: 'old backups could not be removed: its KMS key is gone' });
+    expect(one.events[3]).toMatchObject({ atMs: clock.nowMs() + hourMs });
+    expect(snapshots(store)).toHaveLength(4);
   });
 });
 
