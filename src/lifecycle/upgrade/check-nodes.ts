@@ -15,6 +15,7 @@ import {
 import { type UpgradeRun, where } from './upgrade-run.ts';
 import { changesBetween, type Product, unknownBetween, type VersionChange } from './version-changes.ts';
 import { compareVersions, isNewer, matchesVersion } from './versions.ts';
+import { wayBack } from './way-back.ts';
 
 export interface CheckedNodes {
   readonly nodes: readonly NodeState[];
@@ -36,12 +37,13 @@ export async function checkNodes(run: UpgradeRun): Promise<CheckedNodes> {
   );
   const statuses = nodes.flatMap(({ status }) => status ?? []);
   const [oldest] = statuses.sort((one, other) => compareVersions(one.version, other.version));
-  if (oldest === undefined || !canContinue(run, nodes)) throw notAllUp(nodes);
+  if (oldest === undefined) throw notAllUp(run, nodes);
   await expectOneCluster(vault, where, call);
   checkVersions(
     statuses.map(({ version }) => version),
     plan.to,
   );
+  if (!canContinue(run, nodes)) throw notAllUp(run, nodes);
 
   const { address } = nodes.find(({ status }) => status === oldest) as NodeState;
   const health = await vault.withNode(address).sys.health({ signal: call.signal });
@@ -65,20 +67,23 @@ export function awaitsUnseal(run: UpgradeRun, node: NodeState): boolean {
   return needsShares(node) && (run.plan.to === undefined || isUpgraded(run, node));
 }
 
-/** An interrupted run leaves one node out of service at most. */
+/**
+ * An interrupted run leaves one node out of service at most. Without `takeOver`, a node of the new version has to show that
+ * there was such a run: someone may have sealed this one on purpose. `planOnly` is also asked whether the next node may stop.
+ */
 function canContinue(run: UpgradeRun, nodes: readonly NodeState[]): boolean {
   const [out, second] = nodes.filter(node => !isUnsealed(node));
   if (out === undefined) return true;
   if (second !== undefined || out.status?.initialized === false) return false;
-  return awaitsUnseal(run, out) || run.takeOver || nodes.some(node => isUpgraded(run, node));
+  return run.takeOver || (!run.planOnly && nodes.some(node => isUpgraded(run, node)));
 }
 
-export function notAllUp(nodes: readonly NodeState[]): VaultError {
+export function notAllUp(run: UpgradeRun, nodes: readonly NodeState[]): VaultError {
   const out = nodes.filter(node => !isUnsealed(node));
+  const canTakeOver =
+    out.length === 1 && (nodes.length > 2 || (!run.planOnly && out.every(node => awaitsUnseal(run, node))));
   const hint =
-    out.length === 1 && nodes.length > 2
-      ? '. If an earlier run stopped this one, set "takeOver" to restart it'
-      : '';
+    canTakeOver && !run.takeOver ? '. If an earlier run stopped this one, set "takeOver" to restart it' : '';
   return new VaultError(
     'NOT_CONVERGED',
     `${where}: ${out.map(describeNode).join(', ')}. No node was restarted. Start and unseal every member, or remove those that are lost${hint}`,
@@ -103,7 +108,7 @@ function checkVersions(versions: readonly string[], to: string | undefined): voi
   if (newer === undefined) return;
   throw new InvalidInputError(
     'to',
-    `${to} is a downgrade from ${newer}, and may never become active on the newer data. To go back, restore the backup from before the upgrade on empty servers`,
+    `${to} is a downgrade from ${newer}, and may never become active on the newer data. The way back: ${wayBack(newer, to)}`,
   );
 }
 

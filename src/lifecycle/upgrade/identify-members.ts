@@ -3,7 +3,7 @@ import { VaultError } from '../../core/errors.ts';
 import type { RaftServer } from '../../raft/routes.ts';
 import type { HaNode } from '../../sys/routes.ts';
 import { bare, hostOf } from '../survey/match-members.ts';
-import { graceMs, isUnsealed, type NodeState, readUntil } from './node-states.ts';
+import { graceMs, isUnsealed, type NodeState, readNodes, readUntil } from './node-states.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
 
 /** A raft member, as it was when the run began. */
@@ -18,6 +18,7 @@ export async function identifyMembers(
   nodes: readonly NodeState[],
 ): Promise<readonly MemberState[]> {
   const { signal } = run.call;
+  await expectLeaderAmong(run, nodes);
   const { servers, members } = await readUntil(
     run,
     () =>
@@ -30,10 +31,27 @@ export async function identifyMembers(
     graceMs,
   );
   if (servers.length === nodes.length && members.length === nodes.length) return members;
-  const ids = servers.map(server => server.node_id).join(', ');
-  throw new VaultError(
+  throw mismatch(run, `the members ${servers.map(server => server.node_id).join(', ')} do not match`);
+}
+
+/** A client of standbys alone would wait for a leader in vain. During an election they name none, or not for long. */
+async function expectLeaderAmong(run: UpgradeRun, nodes: readonly NodeState[]): Promise<void> {
+  const lacksLeader = (seen: readonly NodeState[]): boolean =>
+    seen.every(node => !node.active && node.leaderAddress !== undefined);
+  if (!lacksLeader(nodes)) return;
+  const later = await readUntil(
+    run,
+    () => readNodes(run),
+    seen => !lacksLeader(seen),
+    graceMs,
+  );
+  if (lacksLeader(later)) throw mismatch(run, `the leader ${later[0]?.leaderAddress} is not among`);
+}
+
+function mismatch(run: UpgradeRun, problem: string): VaultError {
+  return new VaultError(
     'CLUSTER_MISMATCH',
-    `${where}: the members ${ids} do not match the client's nodes ${run.vault.nodes.join(', ')}. Give it one address for each member, and no load balancer. If the cluster knows its nodes by other names, pass "addresses"`,
+    `${where}: ${problem} the client's nodes ${run.vault.nodes.join(', ')}. Give it one address for each member, and no load balancer. If the cluster knows its nodes by other names, pass "addresses"`,
   );
 }
 

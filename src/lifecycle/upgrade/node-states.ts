@@ -12,6 +12,8 @@ export interface NodeState {
   readonly status: SealStatus | undefined;
   readonly problem: string | undefined;
   readonly active: boolean;
+  /** The leader that it knows of. */
+  readonly leaderAddress: string | undefined;
   /** `undefined` unless it is unsealed. */
   readonly appliedIndex: bigint | undefined;
 }
@@ -32,6 +34,7 @@ export async function readNode(node: VaultClient, signal: AbortSignal | undefine
     status,
     problem: error?.message,
     active: leader !== undefined && isActive(leader),
+    leaderAddress: leader?.leader_address || undefined,
     appliedIndex: leader && BigInt(leader.raft_applied_index ?? 0),
   };
 }

@@ -50,7 +50,11 @@ export async function prepareUpgrade(run: UpgradeRun): Promise<PreparedUpgrade> 
   );
   const leader = await proveReplication(run, members.filter(isUnsealed));
   const wrongShares = pending.length > 0 ? await proveShares(run) : [];
-  const backup = await secureBackup(run, nodes.find(({ address }) => address === leader) as NodeState);
+  const backup = await secureBackup(
+    run,
+    nodes.find(({ address }) => address === leader) as NodeState,
+    pending,
+  );
   return { ...checked, members, pending, leader, mounts, downtime, wrongShares, backup };
 }
 
@@ -58,7 +62,7 @@ export async function prepareUpgrade(run: UpgradeRun): Promise<PreparedUpgrade> 
 async function regainQuorum(run: UpgradeRun, nodes: readonly NodeState[]): Promise<void> {
   const out = nodes.find(node => !isUnsealed(node));
   if (out === undefined || nodes.length > 2) return;
-  if (run.planOnly || !awaitsUnseal(run, out)) throw notAllUp(nodes);
+  if (run.planOnly || !awaitsUnseal(run, out)) throw notAllUp(run, nodes);
   // The new version changes the data for good once it leads.
   if (run.plan.to !== undefined && (await findKeptBackup(run, undefined)) === undefined)
     throw new InvalidInputError(
@@ -133,14 +137,22 @@ async function proveShares(run: UpgradeRun): Promise<readonly string[]> {
 }
 
 /** Once the new version leads, a new backup is no way back. */
-async function secureBackup(run: UpgradeRun, leader: NodeState): Promise<BackupManifest | undefined> {
+async function secureBackup(
+  run: UpgradeRun,
+  leader: NodeState,
+  pending: readonly MemberState[],
+): Promise<BackupManifest | undefined> {
   if (run.plan.backup === undefined) return undefined;
   run.progress('backup');
   if (!isUpgraded(run, leader)) return await takeKeptBackup(run);
   const earlier = await findKeptBackup(run, leader.status?.cluster_id);
-  if (earlier === undefined)
-    run.unchecked.add(
-      `whether there is a way back: ${run.plan.to} leads already, and the store has no good backup of an earlier run`,
-    );
-  return earlier;
+  if (earlier !== undefined) return earlier;
+  // Still, no node stops without a backup. Its name must not pass for a way back in the next run.
+  const present =
+    pending.length > 0 ? await takeKeptBackup({ ...run, plan: { ...run.plan, to: undefined } }) : undefined;
+  const instead = present === undefined ? '' : `. ${present.snapshot} has the data of ${present.version}`;
+  run.unchecked.add(
+    `whether there is a way back: ${run.plan.to} leads already, and the store has no good backup of an earlier run${instead}`,
+  );
+  return undefined;
 }

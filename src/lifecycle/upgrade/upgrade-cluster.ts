@@ -7,7 +7,7 @@ import { withReusableShares } from '../../seal/shares/reusable-shares.ts';
 import { checkAdmin } from './check-admin.ts';
 import { awaitsUnseal } from './check-nodes.ts';
 import type { MemberState } from './identify-members.ts';
-import { nextSteps, withWayBack } from './next-steps.ts';
+import { nextSteps } from './next-steps.ts';
 import { isUnsealed } from './node-states.ts';
 import { type PreparedUpgrade, prepareUpgrade } from './prepare-upgrade.ts';
 import { proveReplication } from './prove-replication.ts';
@@ -21,6 +21,7 @@ import {
   type UpgradeReport,
 } from './upgrade-plan.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
+import { withWayBack } from './way-back.ts';
 
 /**
  * Upgrades a running cluster one node at a time, the leader last. Without `to` it is a rolling restart, for a new

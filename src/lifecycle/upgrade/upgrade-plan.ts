@@ -43,7 +43,7 @@ export interface UpgradeOptions {
   readonly timeoutMs?: number | undefined;
   /** The pause between two nodes, in which load balancers notice that the first is back. Default 5000. */
   readonly pauseMs?: number | undefined;
-  /** Clears what a killed run can leave behind: cancels an open rekey, and restarts one node that is down. */
+  /** Clears what a killed run can leave behind: cancels an open rekey, and restarts one node that is down or sealed. */
   readonly takeOver?: boolean | undefined;
 }
 
@@ -77,12 +77,20 @@ export interface UpgradeReport {
   readonly nextSteps: readonly string[];
 }
 
+const planKeys = ['to', 'shares', 'backup', 'admin', 'allowDowntime', 'sealPlugin', 'addresses'] as const;
+
 /** Returns the options with their defaults. */
 export function checkUpgradeOptions(
   options: UpgradeOptions,
 ): UpgradeOptions & { readonly timeoutMs: number; readonly pauseMs: number } {
   refuseMisspelt(options, 'planOnly');
   refuseOptions(options, 'wrapTtl');
+  const misplaced = planKeys.find(key => (options as Partial<UpgradePlan>)[key] !== undefined);
+  if (misplaced !== undefined)
+    throw new InvalidInputError(
+      `options.${misplaced}`,
+      'has no effect here; pass it in the plan, beside "restart"',
+    );
   return {
     ...options,
     timeoutMs: checkTimeLimit('timeoutMs', options.timeoutMs ?? 300_000),
@@ -92,7 +100,17 @@ export function checkUpgradeOptions(
 
 /** Returns the plan, with `to` as servers write it. */
 export function checkUpgradePlan(plan: UpgradePlan): UpgradePlan {
-  refuseMisplaced('plan', plan, 'planOnly', 'dryRun', 'signal', 'onProgress', 'takeOver');
+  refuseMisplaced(
+    'plan',
+    plan,
+    'planOnly',
+    'dryRun',
+    'signal',
+    'onProgress',
+    'takeOver',
+    'timeoutMs',
+    'pauseMs',
+  );
   if (typeof plan?.restart !== 'function')
     throw new InvalidInputError('restart', 'must be a function that restarts one node');
   const { shares, backup, admin } = plan;

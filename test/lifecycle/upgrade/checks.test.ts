@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { appRole, openSession, tokenMethod } from '../../../src/index.ts';
-import { pruneBackups, takeBackup, verifyBackup } from '../../../src/lifecycle/index.ts';
+import { pruneBackups, takeBackup, unsealNode, verifyBackup } from '../../../src/lifecycle/index.ts';
 import { upgradeCluster } from '../../../src/lifecycle/upgrade/upgrade-cluster.ts';
 import { isNewer, matchesVersion } from '../../../src/lifecycle/upgrade/versions.ts';
 import { createFakeCluster } from '../../../src/testing/index.ts';
@@ -28,6 +28,14 @@ describe('upgradeCluster restarts no node', () => {
     return old.upgrade();
   });
   refuses(
+    'in a rolling restart while a voter is sealed',
+    /^NOT_CONVERGED .*8210 is sealed.*takeOver/,
+    old => {
+      old.fake.seal('node2');
+      return old.upgrade({ to: undefined });
+    },
+  );
+  refuses(
     'while two are down, also with takeOver',
     /^NOT_CONVERGED .*8210.*8220/,
     old => {
@@ -43,7 +51,14 @@ describe('upgradeCluster restarts no node', () => {
   refuses('if the client lacks a member', /^CLUSTER_MISMATCH .*node1, node2, node3/, old =>
     old.upgrade({}, {}, old.root.withNodes(old.root.nodes.slice(0, 2))),
   );
-  refuses('for a downgrade', /^INVALID_INPUT .*downgrade from 2.6.2/, old => old.upgrade({ to: '2.6.1' }));
+  refuses('if the client lacks the leader', /^CLUSTER_MISMATCH .*the leader \S+8200 is not among/, old =>
+    old.upgrade({}, {}, old.root.withNodes(old.root.nodes.slice(1))),
+  );
+  refuses(
+    'for a downgrade',
+    /^INVALID_INPUT .*downgrade from 2.6.2.*does not list 2.6.2, start 2.6.1 again/,
+    old => old.upgrade({ to: '2.6.1' }),
+  );
   refuses('without shares', /^INVALID_INPUT shares/, old => old.upgrade({ shares: undefined }));
   refuses('with the shares of another cluster', /^SHARES_REJECTED/, old =>
     old.upgrade({ shares: createFakeCluster({ seed: 2 }).initAndUnseal({ shares: 3, threshold: 2 }).keys }),
@@ -120,12 +135,18 @@ it('a bad plan is refused before any request', async () => {
     { shares: 'abc' },
     { admin: 'token' },
     { planOnly: true },
+    { pauseMs: 60_000 },
+    { timeoutMs: 60_000 },
   ];
   for (const plan of plans)
     await expect(old.upgrade(plan, {}, silent)).rejects.toMatchObject({
       code: 'INVALID_INPUT',
       where: expect.stringContaining(`${Object.keys(plan)}`),
     });
+  for (const options of [{ allowDowntime: true }, { to: '2.7.2' }, { backup: old.store }] as object[])
+    await expect(old.upgrade({}, options, silent)).rejects.toThrow(
+      `options.${Object.keys(options)}: has no effect`,
+    );
 });
 
 describe('planOnly', () => {
@@ -143,6 +164,16 @@ describe('planOnly', () => {
     }
     expect(await pruneBackups(store, { last: 1 }, { nowMs: fake.clock.now() })).toHaveLength(2);
     expect(backup && (await verifyBackup(store, backup)).ok).toBe(true);
+  });
+
+  it('tells of a node that is out of service on the way back', async () => {
+    const { fake, root, keys, upgrade } = await oldFake();
+    fake.restart('node2', { flavor: 'openbao-2.7' });
+    await unsealNode(root.withNode(root.nodes[1] as string), keys);
+    fake.restart('node3');
+    await expect(upgrade({}, { planOnly })).rejects.toThrow('8220 is sealed');
+    const { nextSteps } = await upgrade({}, { planOnly, takeOver: true });
+    expect(nextSteps[0]).toMatch(/^stop no other node: \S+8220 is sealed/);
   });
 
   it('tells of an outage, and of what it could not check', async () => {

@@ -89,6 +89,29 @@ it('takeOver continues with the node that was left stopped', async () => {
   expect(restarted).toEqual(['node3', 'node2', 'node1']);
 });
 
+it('the run after an interruption at the last node still says what the new version changes', async () => {
+  const { fake, upgrade, plan } = await oldFake({ product: 'vault' });
+  const restart: typeof plan.restart = (node, options) =>
+    node.id === 'node1' ? fake.kill(node.id) : plan.restart(node, options);
+  await expect(upgrade({ restart })).rejects.toThrow('node1 did not come back');
+  expect((await upgrade({}, { takeOver: true })).nextSteps.join()).toMatch(
+    /Vault 2 refuses.*no longer make a root token.*key shares of its time/,
+  );
+});
+
+it('no node stops without a backup, also if the new version leads and the way back is lost', async () => {
+  const { fake, store, upgrade, plan } = await oldFake();
+  const restart: typeof plan.restart = (node, options) =>
+    node.id === 'node1' ? Promise.reject(new Error('no route')) : plan.restart(node, options);
+  await expect(upgrade({ restart })).rejects.toThrow('no route');
+  fake.elect('node2');
+  store.files.clear();
+  const { backup, unchecked } = await upgrade();
+  const [snapshot] = store.files.keys();
+  expect([backup, snapshot]).toEqual([undefined, expect.stringMatching(/^before-restart\./)]);
+  expect(unchecked).toEqual([expect.stringContaining(`${snapshot} has the data of 2.7.2`)]);
+});
+
 it('the signal ends a "restart" that hangs, and reaches it', async () => {
   const { upgrade } = await oldFake();
   const stop = new AbortController();
@@ -133,6 +156,15 @@ describe('a rolling restart', () => {
     expect(nodes.map(({ id }) => id)).toEqual(['node2', 'node3', 'node1']);
     expect(nextSteps).toEqual([]);
     expect(await states()).toEqual(['2.6.2', '2.6.2', '2.6.2']);
+  });
+
+  it('continues with takeOver on a single node that was left sealed', async () => {
+    const { fake, upgrade, states } = await oldFake({ nodes: 1 });
+    const plan = { ...rolling, allowDowntime: true, restart: () => fake.restart('node1') };
+    plan.restart();
+    await expect(upgrade(plan)).rejects.toThrow('set "takeOver"');
+    await upgrade(plan, { takeOver: true });
+    expect(await states()).toEqual(['2.6.2']);
   });
 
   it('does not become an upgrade by accident', async () => {
