@@ -1,6 +1,7 @@
 /**
  * Reads and writes one secret at a fixed rate for a bounded time, and prints latency percentiles and errors. Run it on your
- * own cluster before going live, or after an upgrade. It exits with 1 if a request failed or could not be sent.
+ * own cluster before going live, or after an upgrade. It exits with 1 if a request failed or could not be sent, and
+ * with 2 if the test could not start.
  *
  *   VAULT_ADDR=https://vault.internal:8200 VAULT_TOKEN=... \
  *     npx tsx examples/08-load-test.ts --rate 50 --seconds 30 --write-percent 10 --mount secret
@@ -14,6 +15,13 @@ import { parseArgs } from 'node:util';
 import { isVaultError, VaultClient } from '@org/vault-lifecycle';
 import { fromEnv } from '@org/vault-lifecycle/node';
 
+function cannotStart({ message }: Error): never {
+  console.error(`${message}\nFlags: --rate 50 --seconds 30 --write-percent 10 --mount secret`);
+  process.exit(2);
+}
+
+// For an unknown flag, a missing address, and a first write that fails.
+process.on('uncaughtException', cannotStart);
 const { values } = parseArgs({
   options: {
     rate: { type: 'string', default: '50' },
@@ -26,8 +34,7 @@ const { values } = parseArgs({
 function numberOf(name: keyof typeof values, min: number, max: number): number {
   const value = Number(values[name]);
   if (value >= min && value <= max) return value;
-  console.error(`--${name} must be a number from ${min} to ${max}`);
-  process.exit(2);
+  throw new Error(`--${name} must be a number from ${min} to ${max}`);
 }
 
 const rate = numberOf('rate', 1, 5000);
@@ -53,6 +60,7 @@ function send(kind: 'read' | 'write', dueMs: number): void {
 }
 
 await requests.write();
+process.off('uncaughtException', cannotStart);
 const startMs = performance.now();
 let endMs = startMs + seconds * 1000;
 process.once('SIGINT', () => {

@@ -24,5 +24,10 @@ it('08-load-test keeps its rate, prints percentiles and errors, and deletes its 
       /read +36( +\d+\.\d){4}\n +write +0( +-){4}\nerrors: 4 write PERMISSION_DENIED\n$/,
     ),
   });
+  const mistyped = promisify(execFile)(process.execPath, [...args, '--mount', 'secrets'], { cwd, env });
+  expect(await failureOf(mistyped)).toMatchObject({
+    code: 2,
+    stderr: expect.stringMatching(/^.*permission denied.*\nFlags: .*\n$/),
+  });
   expect(await root.kv('secret').list()).toEqual([]);
 });
