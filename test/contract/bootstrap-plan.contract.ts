@@ -156,6 +156,41 @@ it('a plan tells of a policy that the server will refuse', async () => {
   await expect(run(plan)).rejects.toMatchObject({ code: 'INVALID_REQUEST' });
 });
 
+it('a plan warns if it takes the right to write policies from its own login', async () => {
+  const [all, little] = [policyOf('* create read update list sudo'), policyOf('secret/* read')];
+  const roleWith = (name: string) => ({ appRoles: { people: { admin: { token_policies: [name] } } } });
+  let credentials = { role_id: '', secret_id: '' };
+  await run({
+    ...roleWith('admin'),
+    policies: { admin: all, app: little },
+    deliver: ({ role_id, secret_id }) => {
+      credentials = { role_id, secret_id };
+    },
+  });
+  const { client_token } = await root.auth.approle('people').login(credentials);
+  const stepsOf = async (plan: Partial<BootstrapPlan>) => (await dryRun(plan, client_token)).nextSteps;
+  for (const plan of [{ policies: { admin: little } }, roleWith('app'), roleWith('typo')])
+    expect(await stepsOf(plan)).toEqual([expect.stringContaining('may no longer write policies')]);
+  for (const plan of [
+    { policies: { app: all } },
+    { ...roleWith('ops'), policies: { ops: all, admin: little } },
+  ])
+    expect(await stepsOf(plan)).toEqual([]);
+});
+
+it('a run sets only what the plan names in an engine that was tuned by hand', async () => {
+  const plan = { mounts: { kv: { type: 'kv', config: { max_lease_ttl: '2h' } } } };
+  await run(plan);
+  await root.sys.mounts.tune('kv', { description: 'shop', default_lease_ttl: '1h', max_lease_ttl: '9h' });
+  expect((await run(plan)).changes).toMatchObject([
+    { fields: { max_lease_ttl: { from: 32_400, to: 7200 } } },
+  ]);
+  expect((await root.sys.mounts.list())['kv/']).toMatchObject({
+    description: 'shop',
+    config: { default_lease_ttl: 3600, max_lease_ttl: 7200 },
+  });
+});
+
 it('a token that may write and not read can run a plan, and cannot compare it', async () => {
   const writer = policyOf(
     'sys/policies/acl/* create update; sys/storage/* read; sys/mounts read; sys/auth read; auth/approle/role/* create update',

@@ -12,6 +12,7 @@ import { type BootstrapPlan, checkPlan } from './bootstrap-plan.ts';
 import { type BootstrapReport, describeCluster } from './bootstrap-report.ts';
 import { type BootstrapOptions, BootstrapRun, checkOptions } from './bootstrap-run.ts';
 import { applyAutopilot } from './changes/autopilot.ts';
+import { findLockout } from './changes/lockout.ts';
 import { compareMembers } from './changes/members.ts';
 import { findUnplanned } from './changes/unplanned.ts';
 import { applyEmergencyLogin } from './emergency-login.ts';
@@ -113,6 +114,7 @@ export async function bootstrapCluster(
     const unplanned =
       planOnly && ((await run.ledger.read(() => findUnplanned(run, login.vault, configuration))) ?? []);
     const nextSteps = [
+      ...(await findLockout(run, login.vault)),
       ...ofStore,
       ...root.nextSteps,
       ...(fresh ? [] : reviewScheme(plan, await active.vault.sys.sealStatus(run.call))),
