@@ -105,6 +105,14 @@ it('notices copytruncate in a file that has grown again, and takes the rest from
   expect(events).toEqual(['truncated', 'rotated']);
 });
 
+it.each([[[1, 4]], [[1, 10, 11, 12]]])('reads %j again if the file has lost the end it had', async left => {
+  write(1, 2, 3);
+  await follow();
+  writeFileSync(path, linesOf(...left));
+  expect(await follow()).toEqual(left);
+  expect(events).toEqual(['truncated']);
+});
+
 it('loses nothing if its first run saw only an empty file', async () => {
   writeFileSync(`${path}.2`, linesOf(0));
   write();

@@ -63,6 +63,13 @@ export class LogFile implements AsyncDisposable {
     this.#isUnpacked = true;
   }
 
+  /** Whether the file has lost or changed bytes, so that this offset is no longer the start of a line. */
+  async hasLost(offset: number): Promise<boolean> {
+    if (offset === 0 || isGzip(this.#head)) return false;
+    const [before] = await this.#read(offset - 1, 1);
+    return before !== 0x0a && this.#head.equals(await this.#read(0, this.#head.length));
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#handle.close();
   }

@@ -10,8 +10,8 @@ import { type Position, startOf, writePosition } from './position-file.ts';
 import { fileAfter, type KnownFile, RotatedFiles } from './rotated-files.ts';
 
 /**
- * `rotated`: reading goes on in `file`. `truncated`: `file` was emptied, which can lose lines. `gap`: the file that was
- * read last is gone, so lines before `file` may be missing.
+ * `rotated`: reading goes on in `file`. `truncated`: `file` was emptied or shortened, which can lose lines. `gap`: the
+ * file that was read last is gone, so lines before `file` may be missing.
  */
 export type FileEvent = (SkippedLine | { readonly type: 'rotated' | 'truncated' | 'gap' }) & {
   readonly file: string;
@@ -83,6 +83,11 @@ export class LogFollower {
     await using file = await LogFile.open(known.path);
     if (!file || (await file.identify(maxLineBytes)).mark?.firstEntry !== known.firstEntry)
       return await this.#pause();
+    // A power failure can take the end of a log and leave the position. What was written since then lies before it.
+    if (known.isLive && (await file.hasLost(this.#position.offset))) {
+      report({ type: 'truncated', file: known.path });
+      this.#position = startOf(known);
+    }
     const parser = new LogParser(maxLineBytes, skipped => report({ ...skipped, file: known.path }));
     parser.line = this.#position.line;
     for (let { offset } = this.#position; ; await this.#pause()) {
