@@ -1,7 +1,7 @@
 import type { AlertType } from './alert.ts';
 import type { AuditLogEntry } from './entry.ts';
 import type { EntryTest } from './path-filter.ts';
-import { isRead, isWrite, pathInMount } from './request-facts.ts';
+import { isLogin, isRead, isWrite, pathInMount } from './request-facts.ts';
 
 /** What a write to these paths is. */
 const writes: readonly (readonly [AlertType, RegExp])[] = [
@@ -13,11 +13,12 @@ const writes: readonly (readonly [AlertType, RegExp])[] = [
   ['policy-change', /^sys\/(?:policy|policies|raw)\b|^identity\/(?:entity|group|alias|persona)\b/],
   // What a remount moves is hashed, so any may be an auth method.
   ['auth-change', /^sys\/(?:auth\/|mounts\/auth\/|remount$)|^identity\/mfa\/|^auth\/token\/roles\//],
+  ['auth-change', /^sys\/plugins\/(?:catalog|pins)\/auth\//],
 ];
 
-/** Writes that use an auth method. Any other changes it, so that the settings of unknown plugins count too. */
+/** Writes besides logins that use an auth method. Any other changes it, so that the settings of unknown plugins count too. */
 const usesOfAuth =
-  /^(?:login|tidy|oidc\/(?:auth_url|callback|poll))(?:\/|$)|^role\/[^/]+\/(?:custom-)?secret-id(?:-accessor)?(?:\/|$)/;
+  /^(?:tidy|oidc\/(?:auth_url|callback|poll))(?:\/|$)|^role\/[^/]+\/(?:custom-)?secret-id(?:-accessor)?(?:\/|$)/;
 
 /** What is notable about a request that the server let in, the gravest first. */
 export function actsOf(entry: AuditLogEntry, isSensitive: EntryTest): AlertType[] {
@@ -30,7 +31,8 @@ export function actsOf(entry: AuditLogEntry, isSensitive: EntryTest): AlertType[
   } else if (isWrite(entry) && !isDeviceProbe(entry)) {
     if (tunesHashing(entry)) acts.push('audit-change');
     for (const [act, paths] of writes) if (paths.test(path)) acts.push(act);
-    if (/^auth\/(?!token\/)/.test(path) && !usesOfAuth.test(pathInMount(entry))) acts.push('auth-change');
+    if (configuresAuth(entry)) acts.push('auth-change');
+    if (deletesNamespace(entry)) acts.push('policy-change', 'auth-change');
   }
   return acts;
 }
@@ -64,7 +66,19 @@ function isDeviceProbe({ request }: AuditLogEntry): boolean {
   return request.path === 'sys/audit/test' && !request.client_token && !request.remote_address;
 }
 
+function configuresAuth(entry: AuditLogEntry): boolean {
+  return (
+    /^auth\/(?!token\/)/.test(entry.request.path) && !isLogin(entry) && !usesOfAuth.test(pathInMount(entry))
+  );
+}
+
+/** Its policies and auth methods go with it. */
+function deletesNamespace({ request: { operation, path } }: AuditLogEntry): boolean {
+  return operation === 'delete' && path.startsWith('sys/namespaces/');
+}
+
+/** An empty string clears a list. Only a device with `log_raw` shows it as empty. */
 function tunesHashing({ request: { path, data } }: AuditLogEntry): boolean {
-  const keys = data?.['audit_non_hmac_request_keys'] ?? data?.['audit_non_hmac_response_keys'];
-  return Boolean(keys) && /^sys\/(?:mounts|auth)\/.+\/tune$/.test(path);
+  const keys = data?.['audit_non_hmac_request_keys'] ?? data?.['audit_non_hmac_response_keys'] ?? null;
+  return keys !== null && /^sys\/(?:mounts|auth)\/.+\/tune$/.test(path);
 }

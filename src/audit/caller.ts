@@ -29,6 +29,10 @@ export function callerOf(entry: AuditLogEntry): Caller {
 /** Old clients put tokens and accessors into these paths, and no device hashes a path. */
 const tokenInPath = /(?<=auth\/token\/(?:lookup|renew|revoke)[a-z-]*\/).+/s;
 
+export function hasTokenInPath({ request: { path } }: AuditLogEntry): boolean {
+  return path.startsWith('auth/token/') && tokenInPath.test(path);
+}
+
 export function shownPathOf(entry: AuditLogEntry): string {
   return printable(fullPath(entry).replace(tokenInPath, '[secret]'));
 }

@@ -68,6 +68,8 @@ export class LogParser {
     // A shipper may have parsed the line, and put it into a field of its own record.
     const inner = record && Object.values(record).find(isEntry);
     if (inner !== undefined) return inner;
+    // Without --all, journalctl leaves out a line above 4096 bytes.
+    if (record?.['MESSAGE'] === null) return this.#skip('too-long');
     const part = record === undefined ? partOfCriLine(text) : partOfRecord(record);
     return part === undefined ? this.#find(text) : this.#join(part);
   }

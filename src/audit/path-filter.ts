@@ -5,12 +5,15 @@ import { fullPath, pathInMount } from './request-facts.ts';
 
 export type EntryTest = (entry: AuditLogEntry) => boolean;
 
-/** Matches as a policy does. A secret of KV version 2 also matches without `data/`, as the CLI names it. */
+/** What KV version 2 puts between the mount and the name of a secret. */
+const kvPrefix = /^(?:data|subkeys|(?:detailed-)?metadata)\//;
+
+/** Matches as a policy does. KV version 2 also matches without `data/` or `metadata/`, as the CLI names it. */
 export function pathFilter(where: string, pattern: string): EntryTest {
-  if (typeof pattern !== 'string' || /^\/?$|^\/v1\/|^\s|\s$|\*.|\+\*/.test(pattern)) {
+  if (typeof pattern !== 'string' || /^\/?$|^\/?v1\/|:\/\/|^\s|\s$|\*.|\+\*/.test(pattern)) {
     throw new InvalidInputError(
       where,
-      'must be a path as in a policy, such as "secret/data/+/db" or "secret/data/pay/*"; "*" works only at the end',
+      'must be a path as in a policy, such as "secret/data/+/db" or "secret/data/pay/*", without the address and "v1/"; "*" works only at the end',
     );
   }
   const wildcards = wildcardsOf(pattern.replace(/^\//, ''));
@@ -20,7 +23,9 @@ export function pathFilter(where: string, pattern: string): EntryTest {
   return entry => {
     const path = fullPath(entry);
     if (covers(path)) return true;
-    const inKv = entry.request.mount_type === 'kv' ? pathInMount(entry) : '';
-    return inKv.startsWith('data/') && covers(path.slice(0, -inKv.length) + inKv.slice('data/'.length));
+    // An old mount keeps the type `generic` when it gets versions.
+    const { mount_type: type } = entry.request;
+    const inKv = type === 'kv' || type === 'generic' ? pathInMount(entry) : '';
+    return kvPrefix.test(inKv) && covers(path.slice(0, -inKv.length) + inKv.replace(kvPrefix, ''));
   };
 }

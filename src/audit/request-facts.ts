@@ -31,8 +31,13 @@ export function isDenied({ auth, error }: AuditLogEntry): boolean {
   return auth?.policy_results?.allowed === false || (error !== undefined && /permission denied/.test(error));
 }
 
+/** `cel/login` belongs to the JWT method of OpenBao. */
+export function isLogin(entry: AuditLogEntry): boolean {
+  return entry.request.path.startsWith('auth/') && /^(?:cel\/)?login(?:\/|$)/.test(pathInMount(entry));
+}
+
 export function isFailedLogin(entry: AuditLogEntry): boolean {
-  return hasFailed(entry) && entry.request.path.startsWith('auth/') && /^login\b/.test(pathInMount(entry));
+  return hasFailed(entry) && isLogin(entry);
 }
 
 /** The role that the caller logged in with. Each auth method has its own word for it. */

@@ -21,7 +21,8 @@ export interface PathReader {
  * Returns who read or listed a path, or tried to: a row for each path, token and address, the earliest first. The rows
  * hold no token and no value. Sends nothing.
  *
- * @param path - A pattern as in a policy, with the namespace in front. The `data/` of KV version 2 may be left out.
+ * @param path - A pattern as in a policy, with the namespace in front. Without the `data/` of KV version 2, it also
+ * covers lists and metadata.
  *
  * @example
  * ```ts

@@ -1,3 +1,4 @@
+import { hasTokenInPath } from '../audit/caller.ts';
 import { type AuditLogEntry, checkEntry } from '../audit/entry.ts';
 import {
   fullPath,
@@ -67,6 +68,8 @@ export class UsedAccess {
     const { role, policy } = this.#whose;
     if (role !== undefined && roleOf(entry)?.toLowerCase() !== role.toLowerCase()) return false;
     if (policy !== undefined && !entry.auth?.policies?.includes(policy.toLowerCase())) return false;
+    // No server has these paths any more, and the policy would show the token.
+    if (hasTokenInPath(entry)) return false;
     // This endpoint checks for sudo itself, after the request was logged as allowed.
     if (entry.request.path === 'auth/token/revoke-orphan')
       return entry.type === 'response' && !hasFailed(entry);

@@ -21,11 +21,47 @@ it.each([
   ['update auth/approle/role/a/secret-id-ttl', 'auth-change'],
   ['update auth/approle/role/a/secret-id-accessor/destroy', ''],
   ['update auth/oidc/oidc/auth_url', ''],
+  ['update auth/jwt/cel/login', ''],
+  ['update auth/jwt/cel/role/login', 'auth-change'],
+  ['update sys/plugins/catalog/auth/ldap', 'auth-change'],
+  ['delete sys/namespaces/team', 'policy-change,auth-change'],
+  ['update sys/namespaces/team', ''],
   ['update identity/lookup/entity', ''],
   ['update secret/sys/policy/a', ''],
   ['help auth/approle/survey', ''],
 ])('%s is "%s"', async (call, type) => {
   expect((await all(auditAlerts([entryOf(1, call)]))).flatMap(({ types }) => types).join()).toBe(type);
+});
+
+it.each(['kv', 'generic'])(
+  'a path as the CLI names it covers values, lists and metadata of %s',
+  async type => {
+    const entries = [
+      'read shop/data/pay/a',
+      'list shop/metadata/pay/',
+      'scan shop/detailed-metadata/pay/',
+      'read shop/subkeys/pay/a',
+      'list shop/metadata/',
+    ].map((call, n) => entryOf(n, call, { request: { mount_point: 'shop/', mount_type: type } }));
+    expect(await keysOf(entries, { sensitivePaths: ['shop/pay/*'] })).toEqual([0, 1, 2, 3]);
+    expect(await keysOf(entries, { sensitivePaths: ['shop/data/pay/*'] })).toEqual([0]);
+  },
+);
+
+it('reports a tune of hashing beside an empty list, as log_raw shows it', async () => {
+  const entries = [
+    { audit_non_hmac_request_keys: '', audit_non_hmac_response_keys: 'data' },
+    { audit_non_hmac_request_keys: '' },
+    { audit_non_hmac_request_keys: null, audit_non_hmac_response_keys: null },
+  ].map((data, n) => entryOf(n, 'update sys/mounts/shop/tune', { request: { data } }));
+  expect(await keysOf(entries)).toEqual([0, 1]);
+});
+
+it('counts a failed login with a CEL role towards a burst', async () => {
+  const entry = entryOf(1, 'update auth/jwt/cel/login', { type: 'response', error: 'invalid audience' });
+  expect(await all(auditAlerts([entry], { denials: { count: 1 } }))).toMatchObject([
+    { type: 'denial-burst' },
+  ]);
 });
 
 it('gives one alert for a request, whichever of its lines the log has', async () => {
@@ -109,6 +145,8 @@ it.each([
   { sensitivePaths: 'a/*' },
   { sensitivePaths: ['a/*/b'] },
   { sensitivePaths: ['/v1/a'] },
+  { sensitivePaths: ['v1/a'] },
+  { sensitivePaths: ['https://vault.example/v1/a'] },
   { denials: 5 },
   { denials: { count: 0 } },
   { signal: AbortSignal.abort() },
@@ -126,6 +164,7 @@ it('a policy from entries has nothing that the log does not show as granted', ()
     denied(2),
     entryOf(3, 'update sys/seal', { auth: {} }),
     entryOf(4, 'update auth/token/revoke-orphan'),
+    entryOf(5, 'read auth/token/lookup/canary'),
   ];
   expect(leastPolicy([entryOf(1), ...unclear])).toBe(leastPolicy({ 'secret/a': ['read'] }));
   expect(() => leastPolicy([entryOf(1)], { role: 'misspelt' })).toThrow('no allowed request');

@@ -78,6 +78,13 @@ it('reports other lines, the remains of a crash and a cut end by their numbers',
   });
 });
 
+it('takes a line that journalctl left out for a loss', async () => {
+  expect(await read(`${linesOf(1)}{"_PID":"7","MESSAGE":null}\n`)).toEqual({
+    ids: [1],
+    skipped: ['2 too-long'],
+  });
+});
+
 it('joins the parts of a line around a line of the other stream', async () => {
   const text = `${cri}`.split('\n').toSpliced(2, 0, `${time} stderr F [INFO] core: unsealed`).join('\n');
   expect(await read(text)).toEqual({ ids: [1, 2, 3], skipped: ['3 not-an-entry'] });

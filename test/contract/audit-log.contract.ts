@@ -58,6 +58,11 @@ it.each(['shop/data/pay/card', 'shop/pay/card', 'shop/+/pay/*'])(
   },
 );
 
+it('whoRead finds a list by the name that the CLI gives its folder', async () => {
+  const entries = await entriesOf(() => day.admin.kv('shop').list('pay'));
+  expect(await whoRead(entries, 'shop/pay/*')).toMatchObject([{ path: 'shop/metadata/pay/', reads: 1 }]);
+});
+
 it('tokenEntries finds what a token did, also after it was revoked', async () => {
   const { client_token, accessor } = await day.admin.auth.token.create({ policies: ['shop'] });
   const holder = subject.vault.withToken(client_token);
