@@ -1,6 +1,7 @@
 import { once } from 'node:events';
-import { createReadStream } from 'node:fs';
+import { createReadStream, statSync } from 'node:fs';
 import { buffer } from 'node:stream/consumers';
+import { isVaultError } from '@org/vault-lifecycle';
 import {
   type AuditLogEntry,
   auditAlerts,
@@ -50,7 +51,11 @@ async function run(context: Context): Promise<Outcome> {
   const modes = ['follow', 'who', 'token-from', 'policy-for'].filter(has);
   if (modes.length > 1) throw new Error(`--${modes.join(' and --')} cannot be combined`);
   if (has('position') && !has('follow')) throw new Error('--position needs --follow');
-  if (has('follow') && paths.length > 1) throw new Error('--follow takes one file');
+  if (has('device') && !has('token-from')) throw new Error('--device needs --token-from');
+  if (has('sensitive') && modes.some(mode => mode !== 'follow'))
+    throw new Error(`--sensitive is for alerts, and cannot be combined with --${modes[0]}`);
+  if (has('follow') && (paths.length > 1 || paths[0] === '-'))
+    throw new Error('--follow takes one file; standard input is followed without it');
   let isComplete = true;
   const onEvent = ({ type, file, line, reason }: Notice): void => {
     if (type === 'rotated' || reason === 'not-an-entry') return;
@@ -67,16 +72,26 @@ async function run(context: Context): Promise<Outcome> {
 }
 
 async function* readFiles({ paths, signal }: Context, onEvent: (notice: Notice) => void): Entries {
-  for (const file of paths) {
+  // Oldest first: a revoked token is recognized by what the log said while it was alive.
+  const changedMs = (file: string): number => (file === '-' ? Date.now() : statSync(file).mtimeMs);
+  let total = 0;
+  for (const file of paths.toSorted((one, other) => changedMs(one) - changedMs(other))) {
     const source = file === '-' ? process.stdin : createReadStream(file, { highWaterMark: 1 << 20 });
     const entries = readAuditLog(source, { signal, onEvent: event => onEvent({ ...event, file }) });
     try {
       yield* entries;
+    } catch (error) {
+      if (paths.length === 1 || !isVaultError(error, 'INVALID_INPUT')) throw error;
+      // One file must not hide the others. Rotation leaves empty ones.
+      const reason = error.message.replace(/^source: |;.*/g, '');
+      if (reason !== 'is empty') onEvent({ type: 'skipped', file, reason });
     } finally {
       source.destroy();
+      total += entries.counts.entries;
       console.error(`${plain(file)}: ${entries.counts.entries} entries, ${entries.counts.skipped} skipped`);
     }
   }
+  if (total === 0) throw new Error('none of these files has an audit entry');
 }
 
 async function alerts(entries: Entries, { has, values }: Context): Promise<Outcome> {
@@ -102,11 +117,11 @@ async function readers(entries: Entries, { value }: Context): Promise<Outcome> {
     denied,
     lastAt,
   ]);
-  return {
-    code: exit.fine,
-    data,
-    lines: table(['PATH', 'WHO', 'ROLE', 'FROM', 'READS', 'DENIED', 'LAST'], rows),
-  };
+  const lines =
+    rows.length > 0
+      ? table(['PATH', 'WHO', 'ROLE', 'FROM', 'READS', 'DENIED', 'LAST'], rows)
+      : ['No read of this path is in the log. For a folder, end the path with /*.'];
+  return { code: exit.fine, data, lines };
 }
 
 async function requests(entries: Entries, { vault, value, signal }: Context): Promise<Outcome> {
@@ -122,15 +137,18 @@ async function requests(entries: Entries, { vault, value, signal }: Context): Pr
       time: plain(time),
       from: plain(request.remote_address ?? '-'),
       operation: plain(request.operation),
-      path: plain((request.namespace?.path ?? '') + request.path).replaceAll(search.token, '[secret]'),
+      path: plain((request.namespace?.path ?? '') + request.path)
+        .replaceAll(search.token, '[secret]')
+        .replace(/(?<=auth\/token\/(?:lookup|renew|revoke)[a-z-]*\/).+/, '[secret]'), // as old clients send them
       refused: error !== undefined,
     });
   }
-  return {
-    code: exit.fine,
-    data,
-    lines: table(['TIME', 'FROM', 'OPERATION', 'PATH', 'REFUSED'], data.map(Object.values)),
-  };
+  data.sort((one, other) => Date.parse(one.time) - Date.parse(other.time));
+  const lines =
+    data.length > 0
+      ? table(['TIME', 'FROM', 'OPERATION', 'PATH', 'REFUSED'], data.map(Object.values))
+      : ['Nothing was found. Check that the device that wrote the log still exists, and is the one asked.'];
+  return { code: exit.fine, data, lines };
 }
 
 async function policy(entries: Entries, { value }: Context): Promise<Outcome> {

@@ -13,7 +13,7 @@ import { leastPolicy } from '../../src/policy/index.ts';
 import { createFakeVault } from '../../src/testing/index.ts';
 import { operatorIn } from '../examples/run-operator.ts';
 import { busyDay } from './busy-day.ts';
-import { linesOf, testFolder } from './logs.ts';
+import { entryOf, linesOf, testFolder } from './logs.ts';
 
 const token = 'canary-root';
 
@@ -98,4 +98,38 @@ it('the command log of the operator example gives alerts and answers', async () 
   );
   expect(await run(`log audit.log --token-from ${token}`, { env })).toMatchObject({ code: 3 });
   expect(printed()).not.toContain('canary');
+});
+
+it('the command log reads rotated files oldest first, also empty and damaged ones', async () => {
+  const folder = testFolder();
+  const { run } = operatorIn(folder);
+  const client_token = 'hmac-sha256:token';
+  const auth = { client_token, accessor: 'hmac-sha256:accessor' };
+  const files = {
+    'audit.log': '',
+    'audit.log.1': JSON.stringify(entryOf(2, 'read late', { request: { client_token } })),
+    'audit.log.2.gz': gzipSync(''),
+    'audit.log.3.gz': gzipSync(JSON.stringify(entryOf(1, 'read auth/token/lookup/canary', { auth }))),
+    broken: gzipSync(linesOf(1)).subarray(0, 12),
+    leaked: auth.accessor,
+  };
+  for (const [age, [name, bytes]] of Object.entries(files).entries()) {
+    fs.writeFileSync(join(folder, name), bytes);
+    fs.utimesSync(join(folder, name), 100 - age, 100 - age);
+  }
+  const log = 'log audit.log audit.log.1 audit.log.2.gz audit.log.3.gz';
+  const env = { VAULT_ADDR: 'http://127.0.0.1:1' }; // a hash needs no server
+  const found = await run(`${log} --json --token-from leaked`, { env });
+  expect(found.code).toBe(0);
+  expect(JSON.parse(found.out)).toMatchObject([{ path: 'auth/token/lookup/[secret]' }, { path: 'late' }]);
+  expect(await run(`${log} broken --who late`)).toMatchObject({
+    code: 3,
+    out: expect.stringMatching(/^late /m),
+    err: expect.stringContaining('broken: the gzip data is cut off or damaged; entries may be missing'),
+  });
+  for (const [words, error] of [
+    ['log audit.log audit.log.2.gz', 'none of these files'],
+    [`${log} --who late --sensitive late`, 'cannot be combined'],
+  ] as const)
+    expect(await run(words)).toMatchObject({ code: 3, err: expect.stringContaining(error) });
 });
