@@ -3,7 +3,7 @@ import { kmsKey } from '../../src/testing/cluster/kms.ts';
 import { createFakeCluster } from '../../src/testing/index.ts';
 import { machines, type Site } from './site.ts';
 
-const flavors = ['openbao-2.7', 'vault-1.21', 'openbao-2.6'] as const;
+const flavors = ['openbao-2.7', 'vault-1.21', 'openbao-2.6', 'vault-2.0', 'openbao-2.7'] as const;
 /** Short waits mean few polls. A node that is mute during a restore would cost real time. */
 const timing = {
   heartbeatMs: 100,
@@ -45,9 +45,10 @@ export async function fakeSite(seed: number): Promise<Site> {
       return () => clearImmediate(turn);
     },
   };
-  const newest =
-    flavor === 'vault-1.21' ? (['vault-2.0', '2.0.1'] as const) : (['openbao-2.7', '2.7.2'] as const);
-  let installed: typeof flavor | 'vault-2.0' = flavor;
+  const newest = flavor.startsWith('vault')
+    ? (['vault-2.0', '2.0.1'] as const)
+    : (['openbao-2.7', '2.7.2'] as const);
+  let installed = flavor;
   return {
     newer: {
       version: newest[1],
