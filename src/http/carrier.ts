@@ -7,14 +7,14 @@ import { Consistency, type Reads, type Way } from './consistency.ts';
 import { errorFromResponse, type ResponseError } from './error-from-response.ts';
 import { calledOffUnsent, failureFromTransport, RequestFailedError } from './failures.ts';
 import { asksToWrap, checkNamespace, mergeHeaders } from './headers.ts';
-import { failsNode, leaderOutOfReach, notPassedOn } from './node-failures.ts';
+import { failsNode, LeaderGoneError, leaderOutOfReach, notPassedOn } from './node-failures.ts';
 import type { AskNode } from './node-questions.ts';
 import { NodeSelector } from './node-selector.ts';
 import { bodyOf, headersOf, type Outgoing, prepare } from './outgoing.ts';
 import { type Answer, readAnswer } from './read-answer.ts';
 import { readCreates } from './read-creates.ts';
 import { followRedirect, isRedirect, maxRedirects, RedirectRefusedError } from './redirects.ts';
-import { isOutOfService, type RetryOptions } from './retry-policy.ts';
+import { mayHaveArrived, type RetryOptions } from './retry-policy.ts';
 import { changes, parseRoute } from './route.ts';
 import type { Transport, TransportRequest, TransportResponse } from './transport.ts';
 import { type FailedTry, Tries } from './tries.ts';
@@ -112,6 +112,7 @@ export class Carrier {
     let askedAuthority = false;
     let droppedHeader = false;
     let lost = false;
+    let mayBeForwarded = false;
 
     for (let attempt = 1, extra = 0; ; attempt++) {
       const current = authority?.current(call.signal);
@@ -139,16 +140,16 @@ export class Carrier {
       }
       tries ??= this.#tries(call, outgoing, ownNodes === undefined);
       const isRefusal = !error.retryable && error.code !== 'SEALED';
-      const mayHaveArrived = error.unsent !== true && !isOutOfService(error);
       // If a retry is refused, the earlier attempt may have been carried out: a standby does not always know.
-      lost ||= call.findLost !== undefined && (isRefusal ? attempt - extra > 1 : mayHaveArrived);
+      lost ||= call.findLost !== undefined && (isRefusal ? attempt - extra > 1 : mayHaveArrived(error));
+      mayBeForwarded ||= error instanceof LeaderGoneError;
       if (!isRefusal || !lost) {
         const delayMs = this.#delayAfter(tries, error, attempt - extra, lost);
         this.#tell({ type: 'retry', route: call.route, attempt, delayMs, code: error.code });
         if (delayMs > 0) await sleep(this.options.clock, delayMs, { signal: call.signal, where: call.route });
       }
-      if (!lost) continue;
-      const body = await findLost(call, error);
+      if (!lost && !mayBeForwarded) continue;
+      const body = await findLost(call, error, lost);
       if (body !== undefined)
         return { status: 200, body, stream: undefined, node: origins[0] as string, header: () => undefined };
       if (isRefusal) throw error;
@@ -239,7 +240,7 @@ export class Carrier {
           const durationMs = this.#now() - startedMs;
           this.#tell({ type: 'failure', route, node, attempt, durationMs, code: error.code });
         }
-        this.#selector.failed(outgoing, error, place.origin);
+        this.#selector.failed(outgoing, error, error instanceof LeaderGoneError ? start : place.origin);
         if (failsNode(error)) {
           this.#selector.nodeFailed(place.origin);
           if (way?.search === undefined) this.#moveOn(turn, origins.length);
@@ -328,11 +329,17 @@ function isStateOfNode(status: number): boolean {
   return status === 429 || status === 503 || (status >= 472 && status <= 474);
 }
 
-/** Returns the lost answer of a request that was carried out. Throws the failure if that cannot be found out. */
-async function findLost(call: Call, failure: VaultError): Promise<unknown> {
+/**
+ * Returns the lost answer of a request that was carried out.
+ *
+ * @param mustKnow - Throws the failure if that cannot be found out. After a mere redirect this would fail every write
+ * of a token that may not read, in each election.
+ */
+async function findLost(call: Call, failure: VaultError, mustKnow: boolean): Promise<unknown> {
   try {
     return await call.findLost?.(failure);
   } catch {
-    throw failure;
+    if (mustKnow) throw failure;
+    return undefined;
   }
 }

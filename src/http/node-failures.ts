@@ -15,6 +15,16 @@ export function failsNode(error: VaultError): boolean {
   );
 }
 
+/**
+ * A standby has redirected a request, and the redirect led nowhere. That nearly always means that nothing was carried
+ * out. But a standby also redirects a request that it had forwarded, if the leader died before it answered.
+ */
+export class LeaderGoneError extends RequestFailedError {
+  constructor(message: string, details: Exchange & { readonly cause: unknown }) {
+    super('NO_ACTIVE_NODE', message, { ...details, unsent: true, retryable: true });
+  }
+}
+
 /** A standby goes on naming a leader that has died until there is a new one. */
 export function leaderOutOfReach(
   error: VaultError,
@@ -25,8 +35,7 @@ export function leaderOutOfReach(
   if (!(error instanceof RequestFailedError) || !error.unsent || !error.retryable) return error;
   const message = `${route}: ${standby} redirects to ${leader}, which cannot be reached; an election is probably under way`;
   const { node, attempts, cause } = error;
-  const details = { route, node, attempts, unsent: true, retryable: true, cause };
-  return new RequestFailedError('NO_ACTIVE_NODE', message, details);
+  return new LeaderGoneError(message, { route, node, attempts, cause });
 }
 
 /**
@@ -37,10 +46,5 @@ export function notPassedOn(cause: VaultError, exchange: Exchange): VaultError {
   const message =
     `${exchange.route}: ${exchange.node} cannot pass this on to the active node; an election is probably under way. ` +
     'If this lasts, pass all nodes of the cluster to the client';
-  return new RequestFailedError('NO_ACTIVE_NODE', message, {
-    ...exchange,
-    unsent: true,
-    retryable: true,
-    cause,
-  });
+  return new LeaderGoneError(message, { ...exchange, cause });
 }

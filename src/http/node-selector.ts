@@ -3,6 +3,7 @@ import type { VaultError, VaultErrorCode } from '../core/errors.ts';
 import { waitFor } from '../core/wait.ts';
 import type { Consistency, Reads, Way } from './consistency.ts';
 import { NamespaceCheck } from './namespace-check.ts';
+import { LeaderGoneError } from './node-failures.ts';
 import { type AskNode, NodeQuestions } from './node-questions.ts';
 import type { Outgoing } from './outgoing.ts';
 import { changes } from './route.ts';
@@ -78,9 +79,8 @@ export class NodeSelector {
   ): void {
     // A gateway that refuses this too may have refused the questions only for a moment.
     if (error.code === 'PROTOCOL' || error.code === 'REDIRECT_REFUSED') this.#questions.forget(node);
-    if (changes(method) && !ofNode && error.unsent !== true && unclear.has(error.code)) {
-      this.#consistency.unsure(node);
-    }
+    const isUnclear = error instanceof LeaderGoneError || (error.unsent !== true && unclear.has(error.code));
+    if (changes(method) && !ofNode && isUnclear) this.#consistency.unsure(node);
   }
 
   /** Call this when a node is out of service. */

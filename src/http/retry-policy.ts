@@ -55,6 +55,11 @@ export function isOutOfService(
   return error.unsent === true && error.retryable && (error.code === 'NETWORK' || error.code === 'TIMEOUT');
 }
 
+/** Returns whether a server may have carried out the request that failed with this error. */
+export function mayHaveArrived(error: VaultError & { readonly unsent?: boolean }): boolean {
+  return error.unsent !== true && !isOutOfService(error);
+}
+
 /** Returns a random wait up to the doubled limit, and at least what the server asked for. */
 export function retryDelayMs(
   attempt: number,

@@ -1,7 +1,13 @@
 import type { Clock, Random } from '../core/clock.ts';
 import type { VaultError } from '../core/errors.ts';
 import { isGatewayFailure, isUnmocked } from './intermediary.ts';
-import { isOutOfService, mayRepeat, type RetryOptions, retryDelayMs } from './retry-policy.ts';
+import {
+  isOutOfService,
+  mayHaveArrived,
+  mayRepeat,
+  type RetryOptions,
+  retryDelayMs,
+} from './retry-policy.ts';
 import type { Repeat } from './route.ts';
 
 /** The error of an attempt, with the fields that decide about the next one. */
@@ -62,7 +68,7 @@ export class Tries {
     const { retry, repeat, nodes, mayBeBalancer, random } = this.#options;
     // A test that mocks "sealed" once does not expect the attempts that are meant for a balancer.
     if (this.#sealed !== undefined && isUnmocked(error)) throw this.#sealed;
-    if (this.#options.writes && error.unsent !== true && !isOutOfService(error)) this.#unclear = error;
+    if (this.#options.writes && mayHaveArrived(error)) this.#unclear = error;
     // Callers take `unsent` for a promise about all attempts.
     const outcome = error.unsent === true ? (this.#unclear ?? error) : error;
     if (attempt >= retry.attempts) throw outcome;

@@ -71,12 +71,18 @@ describeOnServers('a client that asks a standby first', flavor => {
       const running = ofSecrets.map(([, pair], index) =>
         runPairs(pair, patient, { times, prefix: `during-${index}` }),
       );
-      await setTimeout(50);
+      let alive = true;
+      const forwarded = Array.from({ length: 48 }, (_, index) =>
+        countWhile(() => alive, patient, `count-${index}`),
+      );
+      await setTimeout(1000);
       await cluster.nodes.find(({ address }) => address === nodes.at(-1))?.kill();
+      alive = false;
       const [failed, failedByCount, ...wrong] = await Promise.all([
         keepWriting(patient, 'patient'),
         keepWriting(counting, 'counting'),
         ...running,
+        ...forwarded,
         // These have requests that must not be repeated, and would fail if the kill took an answer.
         ...Object.entries(pairs)
           .filter(([name]) => !name.includes(' secret,'))
@@ -91,6 +97,14 @@ describeOnServers('a client that asks a standby first', flavor => {
     },
   );
 });
+
+/** Writes without a pause, so that the leader dies with a write that a standby has forwarded. Resolves to what went wrong. */
+async function countWhile(goOn: () => boolean, vault: VaultClient, path: string): Promise<readonly string[]> {
+  let count = 0;
+  while (goOn()) await vault.kv('secret').write(path, { count: ++count });
+  const { version } = (await vault.kv('secret').get(path)).metadata;
+  return version === count ? [] : [`${count} writes made ${version} versions`];
+}
 
 /** Begins a write every 100 ms for five seconds. Resolves to what went wrong. */
 async function keepWriting(vault: VaultClient, prefix: string): Promise<readonly string[]> {

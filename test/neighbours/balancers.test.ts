@@ -105,7 +105,8 @@ it.concurrent.for(['openbao-2.7.2', 'vault-2.0.1'] as const)(
         await stop();
         await service.poll();
         const { data, metadata } = await root.kv('secret').get(path);
-        expect.soft([...seen.problems, ...service.watchErrors.map(String)], path).toEqual([]);
+        const problems = [...seen.problems, ...service.watchErrors.map(String)];
+        expect.soft(problems, `${path}: ${problems[0]}`).toEqual([]);
         expect.soft([data['count'], metadata.version], path).toEqual([seen.written, seen.written]);
         expect
           .soft(service.changes, path)

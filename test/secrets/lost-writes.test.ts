@@ -2,7 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { VaultClient } from '../../src/client.ts';
 import { TransportTimeout } from '../../src/http/transport.ts';
 import { createFakeVault } from '../../src/testing/index.ts';
-import { scriptedTransport } from '../http/scripted-transport.ts';
+import { manualClock } from '../http/manual-clock.ts';
+import { networkError, scriptedTransport } from '../http/scripted-transport.ts';
 
 const setUp = (retry?: { attempts: number }) => {
   const fake = createFakeVault({ seed: 7 });
@@ -136,5 +137,50 @@ describe.each([
     await kv.write('app', {}, { cas: 0 });
     await arrive();
     expect(await versions()).toBe(1);
+  });
+});
+
+describe.each([
+  ['that the client knows', ['http://leader:8200']],
+  ['behind a balancer', []],
+])('a KV write that a standby redirects to a dead leader %s', (_, nodes) => {
+  /** Returns an engine whose next write is redirected, after the standby has forwarded it or not. */
+  async function redirectedOnce({
+    forwarded = false,
+    policy = 'path "*" { capabilities = ["read", "update"] }',
+  }) {
+    const { fake, vault: root, kv } = setUp();
+    await root.sys.policies.write('app', policy);
+    const { client_token: token } = await root.auth.token.create({ policies: ['app'] });
+    await kv.write('app', { colour: 'blue' });
+    fake.clock.advance('5s');
+    let redirected = false;
+    const transport: typeof fake.transport = async request => {
+      if (request.origin !== fake.url) throw networkError('ECONNREFUSED', 'connect');
+      if (request.method !== 'POST' || redirected) return await fake.transport(request);
+      redirected = true;
+      if (forwarded) await (await fake.transport(request)).text();
+      const headers = { location: `http://leader:8200${request.path}` };
+      return await scriptedTransport({ status: 307, headers })(request);
+    };
+    const clock = manualClock(fake.clock.now());
+    const vault = new VaultClient({ address: fake.url, nodes, transport, token, clock });
+    return vault.kv('secret');
+  }
+
+  it('is not doubled if the leader had stored it', async () => {
+    const kv = await redirectedOnce({ forwarded: true });
+    expect(await kv.write('app', { colour: 'red' })).toMatchObject({ version: 2 });
+    expect((await kv.readMetadata('app')).current_version).toBe(2);
+  });
+
+  it.each(['red', 'blue'])('is sent again if it was not stored, also with the old data: %s', async colour => {
+    const kv = await redirectedOnce({});
+    expect(await kv.write('app', { colour })).toMatchObject({ version: 2 });
+  });
+
+  it('is sent again by a token that may not read', async () => {
+    const kv = await redirectedOnce({ policy: 'path "*" { capabilities = ["update"] }' });
+    expect(await kv.write('app', { colour: 'red' })).toMatchObject({ version: 2 });
   });
 });

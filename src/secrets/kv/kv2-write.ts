@@ -1,6 +1,8 @@
 import { checkInteger } from '../../core/check-number.ts';
 import { checkStorable } from '../../core/check-storable.ts';
+import type { Clock } from '../../core/clock.ts';
 import { InvalidInputError, isVaultError, type VaultError } from '../../core/errors.ts';
+import { mayHaveArrived } from '../../http/retry-policy.ts';
 import type { Kv2Secret, Kv2VersionInfo, SecretInput } from '../routes.ts';
 import { findLostWrite, type LostWrite } from './find-lost-write.ts';
 
@@ -17,20 +19,26 @@ interface WriteCall {
  * Checks what is to be written, and returns the body of the request. If its answer is lost, `findLost` reads the secret
  * to find out whether it was written.
  */
-export function writeCall(write: LostWrite, read: () => Promise<Kv2Secret<object>>): WriteCall {
+export function writeCall(write: LostWrite, read: () => Promise<Kv2Secret<object>>, clock: Clock): WriteCall {
   const { data, cas } = write;
   if (typeof data !== 'object' || data === null || Array.isArray(data)) {
     throw new InvalidInputError('data', 'must be an object of names and values');
   }
   checkStorable('data', data, true);
+  const startedMs = clock.nowMs();
+  let onlyRedirected = true;
   return {
     body: cas === undefined ? { data } : { data, options: { cas: checkInteger('cas', cas, { min: 0 }) } },
     findLost: async failure => {
       // A write that has timed out may still be running, and a read can overtake it. Only `cas` would stop a second one.
       const mayDouble = cas === undefined && failure !== undefined && isTimeout(failure);
+      onlyRedirected &&= failure !== undefined && !mayHaveArrived(failure);
       for (let reads = mayDouble ? readsAfterTimeout : 1; reads > 0; reads--) {
         const found = findLostWrite(write, await newest(read));
-        if (found !== undefined) return { data: found };
+        if (found === undefined) continue;
+        // Every write is redirected in an election. One that repeats older data must still make its version.
+        const isOlder = onlyRedirected && Date.parse(found.created_time) < startedMs - clockSkewMs;
+        return isOlder ? undefined : { data: found };
       }
       if (mayDouble) throw failure;
       return undefined;
@@ -39,6 +47,7 @@ export function writeCall(write: LostWrite, read: () => Promise<Kv2Secret<object
 }
 
 const readsAfterTimeout = 3;
+const clockSkewMs = 1000;
 
 /** Returns whether the client or a proxy has stopped waiting for a request that it had sent. */
 function isTimeout({

@@ -278,16 +278,17 @@ export class Kv2 {
     checkKvOptions(options, 'wrapTtl');
     const { cas, ...rest } = options ?? {};
     const kind = route.startsWith('PATCH') ? 'patch' : 'write';
+    const known = knownMount(this.#requester, this.#mount);
     const call = {
       ...this.#at(path, rest),
-      ...writeCall({ data, cas, kind }, () => this.read<object>(path, rest)),
+      ...writeCall({ data, cas, kind }, () => this.read<object>(path, rest), known.clock),
     };
     await this.#check({ ...call, route });
     const answer = await this.#requester.request(route, call);
     // Only if the server did not tell the version.
     if (answer?.data?.version === undefined)
       throw wrongVersion(2, '; the data was stored there below "data/"');
-    knownMount(this.#requester, this.#mount).version = 2;
+    known.version = 2;
     return answer.data;
   }
 
