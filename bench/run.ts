@@ -1,5 +1,5 @@
-// npm run bench: everything that takes seconds. `npm run bench -- http fake` picks; `snapshot` takes minutes and
-// has to be named.
+// npm run bench: everything that takes seconds. `npm run bench -- http fake` picks; those in `slow` take minutes
+// and have to be named.
 import { spawnSync } from 'node:child_process';
 import { loadavg } from 'node:os';
 import { fileURLToPath } from 'node:url';
@@ -17,7 +17,7 @@ const quick = [
   'session',
   'survey',
 ];
-const slow = ['snapshot'];
+const slow = ['snapshot', 'bucket', 'open-snapshot', 'audit-log'];
 
 const asked = process.argv.slice(2);
 const unknown = asked.filter(name => ![...quick, ...slow].includes(name));

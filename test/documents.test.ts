@@ -30,8 +30,8 @@ const given: Readonly<Record<string, string>> = {
       part(piece: Uint8Array): Promise<void>; complete(): Promise<{ url: string }>; abort(): Promise<void> }>;`,
   'docs/bootstrap.md': `
     import type { VaultClient as Client } from '@org/vault-lifecycle';
-    import type { BootstrapPlan, KeyStore } from '@org/vault-lifecycle/lifecycle';
-    declare const vault: Client, keyStore: KeyStore, plan: BootstrapPlan;`,
+    import type { BootstrapPlan as Plan, KeyStore } from '@org/vault-lifecycle/lifecycle';
+    declare const vault: Client, keyStore: KeyStore, plan: Plan;`,
   'docs/key-stores.md': `
     declare const plan: import('@org/vault-lifecycle/lifecycle').BootstrapPlan;`,
   'docs/errors.md': `
