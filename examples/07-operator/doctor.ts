@@ -18,9 +18,9 @@ const flagsForOptions: readonly (readonly [RegExp, string])[] = [
   [/\blookUpTokens\b/g, '--tokens'],
   [/\btimeoutMs\b/g, '--timeout'],
   [/\bin "nodes"/g, 'given with --node'],
-  [/\bplanRecovery\(survey\)/g, 'the command "status"'],
-  [/\btakeBackup\b/g, 'the command "backup"'],
-  [/\brekeyCluster\b/g, 'the command "rekey"'],
+  [/\bplanRecovery\(survey\)/g, '"07-operator.ts status"'],
+  [/\btakeBackup\b/g, '"07-operator.ts backup"'],
+  [/\brekeyCluster\b/g, '"07-operator.ts rekey"'],
   [/"?\b(lastDrillAt|adminPolicies|expectedMembers)\b"?/g, '"$1" in the file of --rules'],
 ];
 
