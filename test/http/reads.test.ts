@@ -154,7 +154,11 @@ describe('a server that tells the index of a write', () => {
     await vault.kv1('kv').write('a', {});
     redirects = 6;
     await vault.kv1('kv').write('a', {});
-    expect(sent().slice(1)).toEqual(Array.from({ length: 7 }, () => [one, 'POST /kv/a', 'a 7']));
+    // A redirected write may have been carried out, so the last index no longer covers all writes.
+    expect(sent().slice(1)).toEqual([
+      [one, 'POST /kv/a', 'a 7'],
+      ...Array.from({ length: 6 }, () => [one, 'POST /kv/a', `a ${furthest}`]),
+    ]);
   });
 
   test('answers for itself where one node is named, and about itself', async () => {
