@@ -1,14 +1,17 @@
 import { describe, expect, it, vi } from 'vitest';
 import { VaultClient } from '../../src/client.ts';
 import { VaultError } from '../../src/core/errors.ts';
+import { Consistency } from '../../src/http/consistency.ts';
 import { EnterpriseIndex } from '../../src/http/enterprise-index.ts';
 import { fetchTransport } from '../../src/http/fetch-transport.ts';
 import { type ListAnswer, listAll } from '../../src/http/list-all.ts';
 import { type AskNode, NodeQuestions } from '../../src/http/node-questions.ts';
+import { RequestTimer } from '../../src/http/request-timer.ts';
+import type { Transport } from '../../src/http/transport.ts';
 import { failure } from '../failure.ts';
 import { VirtualClock } from '../virtual-clock.ts';
 import { manualClock } from './manual-clock.ts';
-import { scriptedTransport } from './scripted-transport.ts';
+import { networkError, scriptedTransport } from './scripted-transport.ts';
 
 const address = 'http://127.0.0.1:8200';
 
@@ -78,4 +81,104 @@ it('remembers the highest readable index of Vault Enterprise for a minute', asyn
   expect(index.headers([address])).toEqual({ 'X-Vault-Index': highest });
   await clock.advance(60_001);
   expect(index.headers([address])).toBeUndefined();
+});
+
+it('does not return a list whose pages do not join', async () => {
+  const list = listAll(async query => {
+    if (query.limit === -1 || query.limit === 3) throw new VaultError('PERMISSION_DENIED', 'denied');
+    return { data: { keys: 'after' in query ? ['c', 'd'] : ['a', 'b'] } } as unknown as ListAnswer;
+  });
+  await expect(list).rejects.toThrow('a pagination_limit may hide names');
+});
+
+it('does not return a wrapped list that a pagination limit may have cut', async () => {
+  const list = listAll(async query => {
+    if (query.limit === -1) throw new VaultError('PERMISSION_DENIED', 'denied');
+    return { data: null, wrap_info: { token: 'wrapping' } } as unknown as ListAnswer;
+  });
+  await expect(list).rejects.toThrow('a pagination_limit may hide names');
+});
+
+it('returns an answer that has data beside a wrap, and waits for no approval', async () => {
+  const wrap_info = { token: 'wrapping', accessor: 'accessor', ttl: 600, creation_path: 'sys/mounts' };
+  const transport = scriptedTransport({ body: { data: { a: 1 }, wrap_info } });
+  const { body } = await new VaultClient({ address, transport }).send({ route: 'GET /sys/mounts' });
+  expect(body).toMatchObject({ data: { a: 1 } });
+});
+
+it('does not send back an index that names no cluster', async () => {
+  const headers = { 'x-vault-index': btoa('{"value":"7"}') };
+  const transport = scriptedTransport({ body: { data: {}, version: '2.7.2' }, headers });
+  const kv = new VaultClient({ address, transport, clock: manualClock() }).kv1('kv');
+  await kv.write('a', {});
+  await kv.read('a');
+  expect(transport.sent.at(-1)?.path).toBe('/v1/kv/a');
+  expect(transport.sent.at(-1)?.headers).not.toHaveProperty('X-Vault-Index');
+});
+
+it.each([
+  ['ERR_SSL_TLSV1_ALERT_UNKNOWN_CA', { message: expect.stringContaining('rejected the client certificate') }],
+  ['ERR_SSL_WRONG_VERSION_NUMBER', { unsent: false }],
+])('explains %s after the handshake', async (code, expected) => {
+  const transport = scriptedTransport(Object.assign(networkError(code), { unsent: false }));
+  const vault = new VaultClient({ address, transport, clock: manualClock() });
+  expect(await failure(vault.send({ route: 'POST /sys/seal' }))).toMatchObject(expected);
+});
+
+it('refuses two different lifetimes for one wrap, and sends nothing', async () => {
+  const transport = scriptedTransport();
+  const { wrapping } = new VaultClient({ address, transport }).sys;
+  const options = { ttl: '5m', wrapTtl: '1h' };
+  await expect(wrapping.wrap({ a: 1 }, options as never)).rejects.toThrow('wrapTtl: differs from "ttl"');
+  expect(transport.sent).toEqual([]);
+});
+
+it('goes on without an answer when a question to a node throws', async () => {
+  const questions = new NodeQuestions(vi.fn<AskNode>().mockRejectedValue(new RangeError('a bug')));
+  expect(await questions.leader(address)).toBe('unanswered');
+});
+
+it('passes on a bug in the answer of a custom transport, and does not repeat the request', async () => {
+  const transport = scriptedTransport({ status: 307 });
+  const bug = new RangeError('a bug');
+  const odd: Transport = async request => ({
+    ...(await transport(request)),
+    header() {
+      throw bug;
+    },
+  });
+  const vault = new VaultClient({ address, transport: odd, clock: manualClock() });
+  await expect(vault.send({ route: 'POST /sys/seal' })).rejects.toBe(bug);
+  expect(transport.sent).toHaveLength(1);
+});
+
+it('keeps the first reason for which a request was broken off', () => {
+  const breakOff = vi.fn();
+  const timer = new RequestTimer({ breakOff, timeoutMs: undefined, signal: undefined });
+  timer.end('first');
+  timer.end('second');
+  expect([timer.reason, breakOff.mock.calls]).toEqual(['first', [['first']]]);
+});
+
+it('does not return a list whose names were deleted between two pages', async () => {
+  const list = listAll(async query => {
+    if (query.limit === -1 || query.limit === 3) throw new VaultError('PERMISSION_DENIED', 'denied');
+    if (!('after' in query)) return { data: { keys: ['a', 'b'] } } as unknown as ListAnswer;
+    const transport = scriptedTransport({ status: 404, body: { errors: [] } });
+    throw await failure(new VaultClient({ address, transport }).send({ route: 'GET /sys/mounts' }));
+  });
+  await expect(list).rejects.toThrow('a pagination_limit may hide names');
+});
+
+it('does not remember the indexes of clusters without end', async () => {
+  const consistency = new Consistency(manualClock());
+  const questions = new NodeQuestions(async () => ({}));
+  const originOf = (n: number): string => `http://node${n}:8200`;
+  const indexOf = async (n: number) => {
+    const request = { origins: [originOf(n)], route: 'GET /a', attempts: 1, questions };
+    return (await consistency.way(originOf(n), { ...request, reads: 'own-writes' })).index?.value;
+  };
+  for (let n = 0; n <= 1000; n++)
+    consistency.wrote(originOf(n), btoa(JSON.stringify({ cluster: `c${n}`, value: '7' })), undefined);
+  expect([await indexOf(0), await indexOf(1000)]).toEqual([undefined, 7n]);
 });

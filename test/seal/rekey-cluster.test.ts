@@ -6,6 +6,7 @@ import type { KeyStore } from '../../src/seal/stores/key-store.ts';
 import { keyStores } from '../../src/seal/stores/key-stores.ts';
 import { checkStoreScheme } from '../../src/seal/stores/store-scheme.ts';
 import { sysKeys } from '../../src/sys/sys-keys.ts';
+import { createFakeCluster } from '../../src/testing/index.ts';
 import { failure } from '../failure.ts';
 import { wrongShare } from '../wrong-share.ts';
 import { memoryStore } from './memory-store.ts';
@@ -33,6 +34,31 @@ it('says to keep a place that it cannot read, which may hold the current shares'
     valid: 'old',
     detail: expect.stringContaining('may hold these shares: keep it'),
   });
+});
+
+it('says that stored shares are of another cluster, also when the source of the old ones is used up', async () => {
+  const { vault } = openCluster();
+  const other = createFakeCluster({ flavor: 'openbao-2.7', seed: 2 }).initAndUnseal();
+  const keyStore = Object.assign(memoryStore(), { keys: { keys: other.keys } });
+  const shares = (async function* (): AsyncGenerator<string> {})();
+  expect(await rekeyCluster(vault, { ...scheme, shares, keyStore })).toMatchObject({
+    valid: 'old',
+    detail: expect.stringContaining('do not open the cluster'),
+  });
+});
+
+it('ends an aborted rekey when no node is left to cancel it at', async () => {
+  const stop = new AbortController();
+  const { fake, vault, keys }: ReturnType<typeof openCluster> = openCluster(send => async request => {
+    const answer = await send(request);
+    if (request.path.endsWith('/update')) {
+      for (const { id } of fake.nodes) fake.restart(id);
+      stop.abort();
+    }
+    return answer;
+  });
+  const plan = { ...scheme, shares: keys, keyStore: memoryStore() };
+  expect((await failure(rekeyCluster(vault, plan, { signal: stop.signal }))).code).toBe('ABORTED');
 });
 
 describe.each(['first', 'resumed'])('an abort of a %s run', run => {

@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
 import { type SecretCacheOptions, secretCache } from '../../src/secrets/index.ts';
+import { knownMount } from '../../src/secrets/kv/known-versions.ts';
 import { failure } from '../failure.ts';
+import { openCluster } from '../seal/open-cluster.ts';
 import { kvOnFake } from './kv-on-fake.ts';
 
 async function cached(version: '1' | '2', options?: SecretCacheOptions) {
@@ -68,4 +70,48 @@ it('does not ask for a second approval while the first is pending', async () => 
   const pending = await failure(cache.kv('kv').get('app'));
   expect(pending.code).toBe('APPROVAL_PENDING');
   expect(await failure(cache.kv('kv').get('app'))).toBe(pending);
+});
+
+it('keeps a secret that is being read while another is written', async () => {
+  let arrive = (): void => {};
+  const arrived = new Promise<void>(resolve => {
+    arrive = resolve;
+  });
+  const { vault } = openCluster(send => async request => {
+    if (request.method === 'GET' && request.path === '/v1/kv/data/app') await arrived;
+    return await send(request);
+  });
+  await vault.sys.mounts.enable('kv', { type: 'kv', options: { version: '2' } });
+  await vault.kv('kv').write('app', { a: 1 });
+  const kv = secretCache(vault).kv('kv');
+  const reading = kv.get('app');
+  await kv.write('other', { b: 2 });
+  arrive();
+  await reading;
+  expect((await kv.get('app')).from).toBe('cache');
+});
+
+it.each([
+  ['a secret', { data: { data: { a: 1 }, metadata: { version: 1 } } }],
+  [
+    'a pending approval',
+    { wrap_info: { token: 't', accessor: 'a', ttl: 600, creation_path: 'kv/data/app' } },
+  ],
+])('does not keep %s that arrives after the session became someone else', async (_, body) => {
+  const { vault, answers } = await kvOnFake('2');
+  answers.set('GET kv/data/app', [200, body]);
+  const session = { vault, identity: 'alice', signal: new AbortController().signal, onEvent: () => () => {} };
+  const cache = secretCache(session);
+  const reading = cache.kv('kv').get('app');
+  session.identity = 'bob';
+  await Promise.allSettled([reading]);
+  expect(cache.size).toBe(0);
+});
+
+it('does not remember the versions of engines without end', async () => {
+  const { vault } = await kvOnFake('2');
+  expect(knownMount(vault, 'kv')).toBe(knownMount(vault, 'kv'));
+  const first = knownMount(vault, 'kv');
+  for (let n = 0; n < 10_000; n++) knownMount(vault, `tenant-${n}`);
+  expect(knownMount(vault, 'kv')).not.toBe(first);
 });

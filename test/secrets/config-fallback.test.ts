@@ -1,5 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { z } from 'zod';
+import { VaultError } from '../../src/core/errors.ts';
 import { appRole, openSession } from '../../src/index.ts';
 import { loadConfig } from '../../src/secrets/index.ts';
 import { hookedFake } from '../engines/hooked-fake.ts';
@@ -87,4 +88,16 @@ it.each([
   expect((await failure(loadConfig(vault, { ...options, fallback }))).code).toBe('SEALED');
   expect(String(options.onError.mock.calls)).toContain(words);
   expect(String(options.onError.mock.calls)).not.toContain('hunter2');
+});
+
+it('reports the error of a fallback that reads from another server', async () => {
+  const { clock, vault, options, seal } = setUp();
+  seal();
+  const denied = new VaultError('PERMISSION_DENIED', 'the other server refuses');
+  const loading = failure(
+    loadConfig(vault, { ...options, watch: true, fallback: () => Promise.reject(denied) }),
+  );
+  await clock.advance(1500);
+  expect((await loading).code).toBe('SEALED');
+  expect(options.onError.mock.calls[0]?.[0].message).toContain('the other server refuses');
 });

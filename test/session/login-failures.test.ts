@@ -1,15 +1,17 @@
 import { describe, expect, it, vi } from 'vitest';
 import { CredentialsError } from '../../src/auth/credentials-error.ts';
 import { VaultClient } from '../../src/client.ts';
+import { reveal } from '../../src/core/secret.ts';
+import { github } from '../../src/session/methods/bearer-methods.ts';
 import { firstOf } from '../../src/session/methods/first-of.ts';
 import { okta } from '../../src/session/methods/okta-method.ts';
-import { userpass } from '../../src/session/methods/password-methods.ts';
+import { radius, userpass } from '../../src/session/methods/password-methods.ts';
 import { ProviderUnavailable } from '../../src/session/methods/provider-unavailable.ts';
 import { wrappedSecretId } from '../../src/session/methods/wrapped-secret-id.ts';
 import { openSession } from '../../src/session/open-session.ts';
 import { loginClient } from '../../src/session/token-requests.ts';
 import { failure } from '../failure.ts';
-import { type Step, scriptedTransport } from '../http/scripted-transport.ts';
+import { networkError, type Step, scriptedTransport } from '../http/scripted-transport.ts';
 import { VirtualClock } from '../virtual-clock.ts';
 
 const granted = { body: { auth: { client_token: 'token', lease_duration: 0, renewable: false } } };
@@ -113,6 +115,44 @@ describe('wrappedSecretId', () => {
     expect(context.sent).toHaveLength(steps.length);
   });
 
+  it('sends a wrap again that never reached the server', async () => {
+    let isDown = true;
+    const context = scripted(({ path }) => {
+      if (path.endsWith('lookup')) return lookup;
+      return isDown ? networkError('ECONNREFUSED', 'connect') : { body: { data: { secret_id: 'canary' } } };
+    });
+    const source = wrappedSecretId(options);
+    const first = failure(Promise.resolve(source.read(context)));
+    await context.clock.advance(60_000);
+    expect((await first).code).toBe('NETWORK');
+    isDown = false;
+    const opened = await source.read(context);
+    expect(await source.read(context)).toBe(opened);
+    expect(reveal(opened)).toBe('canary');
+  });
+
+  it('tells the source of the wrap that a login worked, and hears of a new wrap', () => {
+    const stop = vi.fn();
+    const wrappingToken = {
+      read: () => 'wrapping',
+      accepted: vi.fn(),
+      watch: vi.fn((_: () => void) => stop),
+    };
+    const source = wrappedSecretId({ ...options, wrappingToken });
+    const changed = vi.fn();
+    const unwatch = source.watch?.(changed);
+    wrappingToken.watch.mock.calls[0]?.[0]();
+    source.accepted?.();
+    unwatch?.();
+    for (const called of [changed, wrappingToken.accepted, stop]) expect(called).toHaveBeenCalledOnce();
+  });
+
+  it('warns of theft when the wrap was used already', async () => {
+    const errors = ['wrapping token is not valid or does not exist'];
+    const context = scripted({ status: 400, body: { errors } });
+    await expect(wrappedSecretId(options).read(context)).rejects.toThrow('somebody else has the secret_id');
+  });
+
   it('keeps a refused secret_id until there is a new wrap', async () => {
     const context = scripted(lookup, { body: { data: { secret_id: 'canary' } } });
     const source = wrappedSecretId(options);
@@ -130,4 +170,18 @@ it('names a wrong argument of a login', async () => {
   expect(() => wrappedSecretId({ wrappingToken: 'wrapping', role: '' })).toThrow('role: must be');
   const vault = new VaultClient({ address: 'http://127.0.0.1:8200', transport: scriptedTransport() });
   await expect(openSession(vault, {} as never)).rejects.toThrow('must be a login method');
+});
+
+it.each([
+  ['github', github({ token: 'canary' }), '/v1/auth/github/login', { token: 'canary' }],
+  [
+    'radius',
+    radius({ username: 'alice', password: 'canary' }),
+    '/v1/auth/radius/login/alice',
+    { password: 'canary' },
+  ],
+])('%s logs in at its usual mount', async (_, method, path, body) => {
+  const context = scripted(granted);
+  expect((await method.login(context)).client_token).toBe('token');
+  expect(context.sent.map(sent => [sent.path, JSON.parse(String(sent.body))])).toEqual([[path, body]]);
 });

@@ -1146,3 +1146,80 @@ describe('events', () => {
     await session.close();
   });
 });
+
+describe('a session that is closed', () => {
+  it('refuses a time limit that is no number, and stays open', async () => {
+    const session = await open();
+    await expect(session.close({ timeoutMs: Number.NaN })).rejects.toThrow('timeoutMs: must be a number');
+    expect(server.alive()).toHaveLength(1);
+    await session.close();
+  });
+
+  it('does not log in when its credentials change afterwards', async () => {
+    let change = (): void => {};
+    const watch = (changed: () => void) => {
+      change = changed;
+      return () => {};
+    };
+    await (await open({}, { ...role(), watch })).close();
+    change();
+    await clock.settle();
+    expect(events.at(-1)?.type).toBe('closed');
+    expect(server.count('POST auth/approle/login')).toBe(1);
+  });
+
+  it('passes on the refusal of a running request, and does not look its token up', async () => {
+    const session = await open();
+    let closing: Promise<void> | undefined;
+    server.fault = () => {
+      closing ??= Promise.resolve().then(() => session.close());
+      return undefined;
+    };
+    await expect(session.vault.send({ route: 'GET /secret/data/denied' })).rejects.toMatchObject({
+      code: 'PERMISSION_DENIED',
+    });
+    await closing;
+    expect(server.count('GET auth/token/lookup-self')).toBe(0);
+  });
+
+  it('reports no renewal whose answer comes afterwards', async () => {
+    const session = await open();
+    server.fault = what => {
+      if (what === 'POST auth/token/renew-self') void session.close();
+      return undefined;
+    };
+    await clock.advance(hour);
+    expect(server.count('POST auth/token/renew-self')).toBe(1);
+    expect(events.map(({ type }) => type)).not.toContain('renewed');
+  });
+
+  it('does not send a renewal that was due in the same moment', async () => {
+    const session = await open();
+    clock.onMove = () => {
+      clock.onMove = () => {};
+      queueMicrotask(() => void session.close());
+    };
+    await clock.advance(hour);
+    expect(server.count('POST auth/token/renew-self')).toBe(0);
+    expect(server.alive()).toEqual([]);
+  });
+
+  it('revokes the token of a login that was asked for just before', async () => {
+    const session = await open();
+    const login = session.login();
+    await Promise.allSettled([login, session.close()]);
+    expect(server.alive()).toEqual([]);
+    expect(server.revoked).toHaveLength(2);
+  });
+});
+
+it('tries the first login again when a login method throws an error of its own', async () => {
+  const method = role();
+  let tries = 0;
+  const login: AuthMethod['login'] = context =>
+    tries++ === 0 ? Promise.reject(new RangeError('not yet')) : method.login(context);
+  const opening = open({}, { ...method, login });
+  await clock.advance(10_000);
+  await (await opening).close();
+  expect(tries).toBe(2);
+});
