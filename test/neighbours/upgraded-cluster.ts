@@ -1,7 +1,7 @@
 /** Real clusters that are upgraded while a service uses them. */
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
-import { appRole, openSession, VaultClient } from '../../src/index.ts';
+import { appRole, isVaultError, openSession, VaultClient } from '../../src/index.ts';
 import { renderSealConfig } from '../../src/lifecycle/index.ts';
 import type { UpgradePlan } from '../../src/lifecycle/upgrade/upgrade-plan.ts';
 import { backupFolder } from '../../src/node/index.ts';
@@ -94,7 +94,10 @@ export async function underLoad(
   const writeAndRead = async (count: number): Promise<void> => {
     const begunMs = performance.now();
     await kv.write(`load/${count}`, { count });
-    if ((await kv.read(`load/${count}`)) === undefined) seen.staleReads++;
+    await kv.get(`load/${count}`).catch((error: unknown) => {
+      if (!isVaultError(error, 'NOT_FOUND')) throw error;
+      seen.staleReads++;
+    });
     seen.slowestMs = Math.max(seen.slowestMs, Math.round(performance.now() - begunMs));
   };
   const pairs: Promise<unknown>[] = [];
