@@ -61,6 +61,12 @@ export class ResponseError extends VaultError implements ResponseErrorFields {
   }
 }
 
+/** Returns whether a node says that its keyring is older than its data. */
+export function lacksEncryptionKey(error: object): boolean {
+  const { status, errors = [] } = error as { readonly status?: number; readonly errors?: readonly string[] };
+  return status === 500 && errors.some(text => text.includes('no decryption key available for term'));
+}
+
 /** The messages of servers about a body or value that is too large. Most come with status 500. */
 const tooLarge =
   /value being too large|request body too large|JSON \w+(?: value)? exceeds allowed|due to high complexity/;
@@ -158,6 +164,10 @@ export function errorFromResponse(
     const advice = 'an election is under way, or too few nodes are unsealed';
     const unsent = says('active cluster node not found') || says('no active Vault instance found');
     return new NoActiveNodeError('NO_ACTIVE_NODE', fields, advice, { retryable: true, unsent });
+  }
+  if (lacksEncryptionKey({ status, errors: spoken })) {
+    const advice = 'this node may have missed a rotation of the keyring; restart it';
+    return new ServerError('SERVER_ERROR', fields, advice, { retryable: true });
   }
   if (says('Vault is not initialized'))
     return new InvalidRequestError('NOT_INITIALIZED', fields, 'initialize or join it first');

@@ -1,4 +1,5 @@
 import type { VaultError } from '../core/errors.ts';
+import { lacksEncryptionKey } from './error-from-response.ts';
 import { RequestFailedError } from './failures.ts';
 import { isGatewayFailure } from './intermediary.ts';
 import type { Exchange } from './read-answer.ts';
@@ -11,7 +12,8 @@ export function failsNode(error: VaultError): boolean {
     code === 'TIMEOUT' ||
     code === 'NO_ACTIVE_NODE' ||
     code === 'SEALED' ||
-    isGatewayFailure(error)
+    isGatewayFailure(error) ||
+    lacksEncryptionKey(error)
   );
 }
 

@@ -5,6 +5,7 @@ import { pollUntil } from '../core/poll.ts';
 import type { KeyStatus } from '../sys/routes.ts';
 import { sysKeys } from '../sys/sys-keys.ts';
 import { checkOptions } from './check-options.ts';
+import { type Replication, untilReplicated } from './until-replicated.ts';
 
 export interface RotateKeyringOptions {
   readonly signal?: AbortSignal | undefined;
@@ -14,18 +15,42 @@ export interface RotateKeyringOptions {
 
 /**
  * Makes a new encryption key for everything written from now on, and returns when it is in use. What was written before
- * stays readable, and the key shares stay valid: nobody has to do anything.
+ * stays readable, and the key shares stay valid. A raft member that is down or sealed misses the key: `nextSteps` names
+ * it, and says what it needs.
  *
- * Wire: `POST /sys/rotate`, `GET /sys/key-status`. Token: update and sudo on `sys/rotate`, read on `sys/key-status`.
- * Retried: the rotation only if nothing was sent.
+ * Wire: `POST /sys/rotate`, `GET /sys/key-status`; then `GET /sys/leader` to each node. Token: update and sudo on
+ * `sys/rotate`, read on `sys/key-status`. Retried: the rotation only if nothing was sent.
  */
 export async function rotateKeyring(
   source: ClientOrSession<VaultClient>,
   options: RotateKeyringOptions = {},
-): Promise<KeyStatus> {
+): Promise<KeyStatus & { readonly nextSteps?: readonly string[] }> {
   const vault = clientOf(source);
   checkOptions(options);
-  const { signal, timeoutMs = 60_000 } = options;
+  const status = await addEncryptionKey(vault, options);
+  // The key is in use by now, so no failure may hide that.
+  const storage = await vault.sys.sealStatus({ signal: options.signal }).then(
+    ({ storage_type }) => storage_type,
+    () => 'raft',
+  );
+  return { ...status, nextSteps: storage === 'raft' ? stepsAfterRotation(await untilReplicated(vault)) : [] };
+}
+
+/** Servers hand the new key to their standbys for two minutes. One that comes later reads it only when it is unsealed. */
+export function stepsAfterRotation({ missed, isComplete }: Replication): string[] {
+  const cure =
+    'Start such a node, let it catch up, and then restart it. Until then it looks healthy, but cannot read new data or lead.';
+  if (missed.length > 0) return [`${missed.join(', ')} may have missed the new encryption key. ${cure}`];
+  return isComplete
+    ? []
+    : [`Check that every member was running and unsealed, or it has missed the new encryption key. ${cure}`];
+}
+
+/** Rotates the keyring, and returns when the active node uses the new key. */
+export async function addEncryptionKey(
+  vault: VaultClient,
+  { signal, timeoutMs = 60_000 }: RotateKeyringOptions,
+): Promise<KeyStatus> {
   const where = 'rotateKeyring';
   const node = await activeNode(vault, { where, signal, timeoutMs });
   const { term } = await node.sys.keyStatus({ signal });

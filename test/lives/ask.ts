@@ -76,15 +76,23 @@ export function askLeader(life: Beginning, path: string, body?: object): Promise
   });
 }
 
-/** Waits until these nodes have what the leader has, or have sealed themselves over it. */
+/** Waits until these nodes have what the leader has, or have sealed themselves over it, or cannot read it. */
 export async function caughtUp(life: Beginning, ids: readonly string[]): Promise<void> {
   const { raft_applied_index: goal = 0 } = await askLeader(life, 'sys/leader');
   for (const id of ids) {
     await until(life, `${id} to catch up`, async () => {
-      const { raft_applied_index: index = 0 } = await ask(life, id, 'sys/leader');
-      return index >= goal || (await ask(life, id, 'sys/seal-status')).sealed;
+      const answer = await ask(life, id, 'sys/leader');
+      return (
+        (answer.raft_applied_index ?? 0) >= goal ||
+        lacksKey(answer) ||
+        (await ask(life, id, 'sys/seal-status')).sealed
+      );
     });
   }
+}
+
+export function lacksKey({ errors }: Answer): boolean {
+  return /no decryption key/.test(String(errors));
 }
 
 /** Types shares into a sealed node, as holders do. Returns whether they unsealed it. */

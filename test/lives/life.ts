@@ -71,6 +71,8 @@ export interface Life extends Beginning {
   readonly sets: ShareSet[];
   /** Sets that the stopped member was said to need once more. */
   neededByStopped: readonly ShareSet[];
+  /** Whether the stopped member was said to need a second restart. */
+  stoppedLacksKey: boolean;
   readonly store: Parameters<Product['takeBackup']>[1];
   backups: readonly Backup[];
   /** The value of the one secret in the cluster. */

@@ -12,6 +12,7 @@ const situations = [
   'killed restore',
   'killed script',
   'newer version',
+  'node missed a rotation',
   'node opened with earlier shares',
   'old shares destroyed',
   'recovery across a migration',
@@ -32,6 +33,7 @@ it(`${numRuns} lives of 30 steps keep the four laws, and meet every situation`, 
 it.each([
   ['restoreSnapshot', ['rekey', 'restore'], /law 1: void shares open/],
   ['rekeyCluster', ['rekey'], /law 2: the shares of a kept backup were destroyed/],
+  ['rotateKeyring', ['stop a node', 'rotate', 'months pass'], /law 4: a node cannot read the data/],
   ['bootstrapCluster', ['months pass'], /law 3: the administrator cannot log in/],
   ['bootstrapCluster', ['rekey', 'bootstrap again'], /law 4: a bootstrap passes/],
 ] as const)('a %s that gives no advice breaks a law in lives of %j', async (name, only, broken) => {

@@ -1,6 +1,6 @@
 /** What the operator does between procedures. */
 import type { VaultClient } from '../../src/client.ts';
-import { ask, askLeader, caughtUp, until } from './ask.ts';
+import { ask, askLeader, caughtUp, lacksKey, until } from './ask.ts';
 import { type Life, law, running, type ShareSet } from './life.ts';
 import { reportOf, runScript } from './script.ts';
 
@@ -35,7 +35,8 @@ export async function bringBack(life: Life, id: string): Promise<void> {
     if (set.destroyed || !(await unseal(life, id, set))) continue;
     await caughtUp(life, [id]);
     if (set !== life.valid) life.met('node opened with earlier shares');
-    if (life.neededByStopped.length > 0) await restartAndUnseal(life, [id]);
+    if (life.neededByStopped.length > 0 || life.stoppedLacksKey) await restartAndUnseal(life, [id]);
+    law(4, !lacksKey(await ask(life, id, 'sys/leader')), 'a node cannot read the data, and nobody said so');
     return;
   }
   law(1, false, 'no shares that the operator was told of open the node that was away');
@@ -46,6 +47,7 @@ export async function startStopped(life: Life): Promise<void> {
   await bringBack(life, life.stopped);
   life.stopped = undefined;
   life.neededByStopped = [];
+  life.stoppedLacksKey = false;
   await caughtUp(life, running(life));
 }
 

@@ -101,6 +101,7 @@ async function begin(beginning: Beginning, kill: Kill | undefined, stepsLeft: nu
     valid,
     sets: [valid],
     neededByStopped: [],
+    stoppedLacksKey: false,
     store,
     backups: [],
     secret: '',

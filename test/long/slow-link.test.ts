@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { findLeader, restoreSnapshot, saveSnapshot, streamSink } from '../../src/lifecycle/index.ts';
 import { fileSink } from '../../src/node/index.ts';
-import { untilReplicated } from '../../src/seal/rekey/until-replicated.ts';
+import { untilReplicated } from '../../src/seal/until-replicated.ts';
 import { plainRequest, type ServerNode, waitUntil } from '../servers/index.ts';
 import { describeOnServers, showLogsOfFailedTests } from '../servers/vitest/index.ts';
 import { type FaultyCluster, startFaultyCluster } from './faulty-cluster.ts';

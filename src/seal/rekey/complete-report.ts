@@ -3,12 +3,13 @@ import { messageOf } from '../../core/is-error.ts';
 import { notify } from '../../core/notify.ts';
 import type { KeyMark } from '../marks/key-mark.ts';
 import { readClusterMark } from '../marks/read-cluster-mark.ts';
+import { stepsAfterRotation } from '../rotate-keyring.ts';
 import { writeShareDate } from '../shares/share-date.ts';
 import type { KeyStore } from '../stores/key-store.ts';
+import { untilReplicated } from '../until-replicated.ts';
 import { stepsAfterRekey } from './next-steps.ts';
 import type { RekeyOutcome, RekeyReport } from './rekey-report.ts';
 import type { RekeyRun } from './rekey-run.ts';
-import { untilReplicated } from './until-replicated.ts';
 
 /** Records what a rekey has changed, and says what is left. Failures become next steps: they must not hide `valid`. */
 export async function completeReport(
@@ -17,12 +18,17 @@ export async function completeReport(
 ): Promise<RekeyReport> {
   const { vault, plan, before, call } = run;
   if (valid === 'old') {
-    const nextSteps = ['Keep all shares, and run the rekey again with an empty key store.'];
+    const isRotated = plan.compromised && run.isRaft;
+    const nextSteps = [
+      'Keep all shares, and run the rekey again with an empty key store.',
+      ...(isRotated ? stepsAfterRotation(await untilReplicated(vault)) : []),
+    ];
     return { valid, detail, mark: before, missedNodes: [], nextSteps };
   }
   const replication = run.isRaft ? await untilReplicated(vault) : undefined;
-  // Nodes that share their storage, or unseal themselves, need nothing.
-  const { missed = [], isComplete = true } = (before.seal === 'shamir' && replication) || {};
+  // Nodes that share their storage need nothing. Those that unseal themselves only need a new keyring.
+  const isNeeded = before.seal === 'shamir' || plan.compromised;
+  const { missed = [], isComplete = true } = (isNeeded && replication) || {};
   const areNew = earlier !== 'finished';
   const mark = areNew
     ? await activeNode(vault, { where: call.where })

@@ -1,6 +1,7 @@
 import { describeMark, type KeyMark } from '../marks/key-mark.ts';
+import { stepsAfterRotation } from '../rotate-keyring.ts';
+import type { Replication } from '../until-replicated.ts';
 import type { RekeyOutcome } from './rekey-report.ts';
-import type { Replication } from './until-replicated.ts';
 
 interface RekeyFacts extends Replication, Pick<RekeyOutcome, 'earlier'> {
   /** The mark that the cluster had when this run began. */
@@ -12,7 +13,7 @@ interface RekeyFacts extends Replication, Pick<RekeyOutcome, 'earlier'> {
 
 /** Says what is left to do once the new shares are valid. */
 export function stepsAfterRekey(facts: RekeyFacts): string[] {
-  const { before, earlier, missed, isComplete, compromised, areUnopened } = facts;
+  const { before, earlier, compromised, areUnopened } = facts;
   const byKms = before.seal !== 'shamir';
   const old = earlier === 'finished' ? 'the old shares' : `the old shares (${describeMark(before)})`;
   const why = byKms ? 'restoring one makes them valid again' : 'only they open those';
@@ -21,15 +22,21 @@ export function stepsAfterRekey(facts: RekeyFacts): string[] {
       'This run made no new shares. To replace the current ones, run it with an empty key store.',
     areUnopened &&
       'No holder has shown a new share in this run. Have them open their files, and run rehearseShares before any restart.',
-    missed.length > 0 &&
-      `${missed.join(', ')} may have missed the rekey. Unseal such a node with the old shares once, and let it catch up. Then restart it, and unseal it with the new shares.`,
-    !isComplete &&
-      'Check that every member was running and unsealed: only the nodes of this client could be asked. One that missed the rekey needs the old shares once.',
+    ...(byKms ? stepsAfterRotation(facts) : stepsForMissedNodes(facts)),
     `Take a backup now. Keep ${old} as long as you keep backups from before the rekey: ${why}.`,
     !byKms && 'Give the new shares to whatever unseals nodes, such as keepUnsealed.',
     worthOfOldShares(facts),
     compromised &&
       'The old shares could make root tokens, and a backup has live tokens: run findRootTokens, and replace the tokens and secrets that may have been read.',
+  ].filter(step => step !== false);
+}
+
+function stepsForMissedNodes({ missed, isComplete }: Replication): string[] {
+  return [
+    missed.length > 0 &&
+      `${missed.join(', ')} may have missed the rekey. Unseal such a node with the old shares once, and let it catch up. Then restart it, and unseal it with the new shares.`,
+    !isComplete &&
+      'Check that every member was running and unsealed: only the nodes of this client could be asked. One that missed the rekey needs the old shares once.',
   ].filter(step => step !== false);
 }
 

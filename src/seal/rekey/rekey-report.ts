@@ -11,7 +11,10 @@ export interface RekeyReport {
   readonly mark?: KeyMark | undefined;
   /** The mark of the shares that this run replaced. Backups with its generation need those shares. */
   readonly previousMark?: KeyMark | undefined;
-  /** Nodes that may need the old shares once: their addresses, and also ids if the client does not know all members. */
+  /**
+   * Nodes that may need the old shares once, or with auto-unseal a second restart: their addresses, and also ids if the
+   * client does not know all members.
+   */
   readonly missedNodes?: readonly string[];
   /** What is left to do, in order. */
   readonly nextSteps?: readonly string[];

@@ -2,7 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import { onActiveNode } from '../../cluster/active-node.ts';
 import { pollUntil } from '../../core/poll.ts';
 import { readCoreRecords } from '../marks/read-cluster-mark.ts';
-import { rotateKeyring } from '../rotate-keyring.ts';
+import { addEncryptionKey } from '../rotate-keyring.ts';
 import type { RekeyCall } from './rekey-attempt.ts';
 
 /** Servers keep the record for two minutes, and each new leader counts from the start. */
@@ -20,7 +20,7 @@ export async function retireKeyring(
 ): Promise<void> {
   const { where, signal, timeoutMs } = call;
   const { clock } = vault;
-  await rotateKeyring(vault, { signal, timeoutMs });
+  await addEncryptionKey(vault, { signal, timeoutMs });
   let leading = { id: '', sinceMs: 0 };
   const isGone = async (leader: VaultClient): Promise<boolean> => {
     const { leader_address, active_time } = await leader.sys.leader({ signal });

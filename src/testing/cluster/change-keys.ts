@@ -14,7 +14,7 @@ import {
 import type { Storage } from '../storage/storage.ts';
 import type { FakeNode } from './fake-node.ts';
 import { namespaceKeys } from './namespace-seals.ts';
-import { leaveBehind } from './own-disk.ts';
+import { absentMembers, leaveBehind } from './own-disk.ts';
 
 /** The keys of an unsealed node's cluster, or of an open namespace with its own seal. */
 export interface KeysInUse {
@@ -79,6 +79,9 @@ export function changeKeyringKey(node: FakeNode, core: ServerCore): void {
     sinceWrites: writes + (facts.openbao ? 2 : 1),
   };
   putKeyring(store, rootKey, random, { ...keyring, terms: [...keyring.terms, term] });
+  if (node.group === undefined || core.namespace.id !== rootNamespace.id) return;
+  for (const { state } of absentMembers(node.world, node.group))
+    state.missedRotation ??= { term: term.term, atMs: term.installMs };
 }
 
 function putNewRootKey(

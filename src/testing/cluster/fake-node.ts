@@ -159,6 +159,7 @@ export class FakeNode {
     state.sealed = true;
     state.unsealKey = undefined;
     state.rootKey = undefined;
+    state.unknownRotation = undefined;
     state.rekey = undefined;
     state.namespaceSeals = {};
     state.knows = undefined;
@@ -215,8 +216,18 @@ export class FakeNode {
     const configured = seals ?? this.state.configured;
     const configuredFor = seals ? flavor : this.state.configuredFor;
     if (this.state.alive) this.kill();
-    const { partition, cloggedUntilMs, group, raftBegun, removed, appliedAt, oldRecords } = this.state;
-    const disk = { group, raftBegun, removed, appliedAt, oldRecords, configured, configuredFor };
+    const { partition, cloggedUntilMs, group, raftBegun, removed, appliedAt, oldRecords, missedRotation } =
+      this.state;
+    const disk = {
+      group,
+      raftBegun,
+      removed,
+      appliedAt,
+      oldRecords,
+      missedRotation,
+      configured,
+      configuredFor,
+    };
     this.#copy = undefined;
     this.state = { ...freshState(flavor), partition, cloggedUntilMs, ...disk };
     this.state.seal = sealConfig(ownDisk(this));

@@ -30,6 +30,10 @@ export interface NodeState {
   restoredOtherSeal: boolean;
   /** The records of the seal on its disk, if it has missed a rekey, a restore or a migration. */
   oldRecords: Readonly<Record<string, Json | undefined>> | undefined;
+  /** The first rotation of the keyring that its disk lacks. */
+  missedRotation: Rotation | undefined;
+  /** The first rotation that its disk has and its memory lacks, until it is unsealed again. */
+  unknownRotation: Rotation | undefined;
   parts: Uint8Array[];
   nonce: string;
   unsealKey: Uint8Array | undefined;
@@ -78,6 +82,11 @@ export interface NodeState {
   appliedAt: number | undefined;
 }
 
+interface Rotation {
+  readonly term: number;
+  readonly atMs: number;
+}
+
 export interface PendingJoin {
   readonly group: number;
   readonly leader: string;
@@ -103,6 +112,8 @@ export function freshState(flavor: FakeFlavor): NodeState {
     migration: undefined,
     restoredOtherSeal: false,
     oldRecords: undefined,
+    missedRotation: undefined,
+    unknownRotation: undefined,
     parts: [],
     nonce: '',
     unsealKey: undefined,

@@ -6,15 +6,20 @@ import type { World } from './world.ts';
 
 /** Call it before a cluster's keys change: members that get no writes keep the present ones on their disks. */
 export function leaveBehind(world: World, group: RaftGroup): void {
-  const active = world.nodes.find(node => node.group === group && node.isActive);
-  for (const node of world.nodes) {
-    const { state } = node;
-    const takesWrites = (!state.sealed || state.unsealAtMs !== undefined) && active?.reaches(node);
-    if (node.group !== group || takesWrites) continue;
+  for (const { state } of absentMembers(world, group)) {
     state.oldRecords ??= Object.fromEntries(
       Object.values(records).map(name => [name, group.store.get(name)]),
     );
   }
+}
+
+/** The members that get no writes now. */
+export function absentMembers(world: World, group: RaftGroup): readonly FakeNode[] {
+  const active = world.nodes.find(node => node.group === group && node.isActive);
+  return world.nodes.filter(node => {
+    const { sealed, unsealAtMs } = node.state;
+    return node.group === group && !((!sealed || unsealAtMs !== undefined) && active?.reaches(node));
+  });
 }
 
 /** The records of the seal as this node's disk has them. */

@@ -30,5 +30,9 @@ export function voting(world: World, group: RaftGroup): readonly FakeNode[] {
  * that is too old for the data, only votes.
  */
 export function electable(world: World, group: RaftGroup): readonly FakeNode[] {
-  return voting(world, group).filter(node => node.state.oldRecords === undefined && canLead(node));
+  return voting(world, group).filter(node => !lacksKeys(node.state) && canLead(node));
+}
+
+function lacksKeys({ oldRecords, missedRotation, unknownRotation }: FakeNode['state']): boolean {
+  return (oldRecords ?? missedRotation ?? unknownRotation) !== undefined;
 }

@@ -24,6 +24,7 @@ export function reloadKeys(node: FakeNode, keyring: Keyring | undefined): boolea
   const rootKey = copies?.rootKey ?? (state.unsealKey && openRootKey(group.store, state.unsealKey));
   if (rootKey === undefined) return false;
   state.rootKey = rootKey;
+  state.unknownRotation = undefined;
   if (!node.unsealsItself) state.unsealKey = copies?.unsealKey ?? state.unsealKey;
   return true;
 }
@@ -35,6 +36,16 @@ export function catchUp(node: FakeNode, active: FakeNode): void {
   state.rootKey = active.state.rootKey;
   if (!node.unsealsItself) state.unsealKey = active.state.unsealKey;
   endMigration(node);
+}
+
+/** For so long, the storage has each new encryption key under the one before it. */
+const keyUpgradeMs = 120_000;
+
+/** A node that comes back later than that gets the new keyring on its disk, and goes on with the old one in memory. */
+export function catchUpWithRotation({ state }: FakeNode, nowMs: number): void {
+  const { missedRotation } = state;
+  state.missedRotation = undefined;
+  if (missedRotation && nowMs - missedRotation.atMs > keyUpgradeMs) state.unknownRotation ??= missedRotation;
 }
 
 export function keyringOf(node: FakeNode): Keyring | undefined {

@@ -2,7 +2,7 @@ import { appliedWrite } from './applied-write.ts';
 import type { FakeNode } from './fake-node.ts';
 import { electable, hasQuorum } from './quorum.ts';
 import type { RaftGroup } from './raft-group.ts';
-import { catchUp } from './reload-keys.ts';
+import { catchUp, catchUpWithRotation } from './reload-keys.ts';
 import type { World } from './world.ts';
 
 /** Works out who is active after a node came, went, or was cut off. */
@@ -48,6 +48,7 @@ function reconsider(world: World, group: RaftGroup, atMs: number): void {
     own.fed =
       takesWrites && touch === true && node.running && !own.sealed && group.peer(node.id) !== undefined;
     if (own.fed && own.oldRecords && active) catchUp(node, active);
+    if (own.fed) catchUpWithRotation(node, atMs);
     const isLate = node !== active && (own.lag > 0 || own.lagMs > 0);
     own.appliedAt = own.fed && !isLate ? undefined : applied;
   }

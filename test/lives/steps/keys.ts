@@ -47,6 +47,13 @@ function runRekey(life: Life, { shares }: ShareSet, path: string, { scheme, comp
   );
 }
 
+function noteMissedKey(life: Life): void {
+  const address = life.stopped && life.site.address(life.stopped);
+  if (!address || !wasTold(life, new RegExp(`${address}.* missed the new encryption key`))) return;
+  life.stoppedLacksKey = true;
+  life.met('node missed a rotation');
+}
+
 async function rekey(life: Life, how: Rekey): Promise<void> {
   const path = emptyPlace(life);
   const term = await keyringTerm(life);
@@ -57,6 +64,7 @@ async function rekey(life: Life, how: Rekey): Promise<void> {
   noteGeneration(life.valid, previousMark);
   noteGeneration(made, mark);
   replaceValid(life, made);
+  noteMissedKey(life);
   if (how.compromised)
     law(4, (await keyringTerm(life)) > term, 'exposed shares still give the encryption key');
   if (wasTold(life, /Take a backup now/)) await backUp(life);
@@ -95,6 +103,7 @@ export const keySteps: readonly Step[] = [
     async run(life, { kill }) {
       const term = await keyringTerm(life);
       reportOf(await runToEnd(life, ({ vault }) => life.product.rotateKeyring(vault), kill));
+      noteMissedKey(life);
       law(4, (await keyringTerm(life)) > term, 'the keyring was not rotated');
     },
   }),

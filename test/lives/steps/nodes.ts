@@ -38,7 +38,8 @@ async function changeMembers(
   if (leaves === undefined) return;
   await life.site.wipe(leaves);
   life.members = life.members.filter(id => id !== leaves);
-  if (life.stopped === leaves) Object.assign(life, { stopped: undefined, neededByStopped: [] });
+  if (life.stopped === leaves)
+    Object.assign(life, { stopped: undefined, neededByStopped: [], stoppedLacksKey: false });
 }
 
 export const nodeSteps: readonly Step[] = [

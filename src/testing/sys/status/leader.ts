@@ -25,6 +25,10 @@ export function leader(node: FakeNode): WireResponse {
     );
   }
   if (state.sealed || group === undefined) throw refuse('Vault is sealed', 503);
+  const { unknownRotation } = state;
+  // Each leader writes its address anew, under the key of its time.
+  if (unknownRotation && group.state.activeSinceMs >= unknownRotation.atMs)
+    throw refuse(`no decryption key available for term ${unknownRotation.term}`, 500);
   const known = world.nodes.find(one => one.id === state.knows);
   const isSelf = node.isActive;
   const address = known?.url ?? '';

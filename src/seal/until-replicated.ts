@@ -1,6 +1,6 @@
-import type { VaultClient } from '../../client.ts';
-import { askNodes, eachNode, patientNodeTimeoutMs } from '../../cluster/ask-nodes.ts';
-import { pollUntil } from '../../core/poll.ts';
+import type { VaultClient } from '../client.ts';
+import { askNodes, eachNode, patientNodeTimeoutMs } from '../cluster/ask-nodes.ts';
+import { pollUntil } from '../core/poll.ts';
 
 export interface Replication {
   /** The addresses of nodes that have not confirmed the new keys. Also ids, if the client does not know all members. */
@@ -59,7 +59,7 @@ async function unknownMembersBehind(vault: VaultClient, written: bigint): Promis
   );
 }
 
-/** Polls for 10 s at most, and returns the last answer. The rekey is done by now, so no failure may hide that. */
+/** Polls for 10 s at most, and returns the last answer. The keys have changed by now, so no failure may hide that. */
 async function pollBriefly<Seen>(
   vault: VaultClient,
   look: (signal: AbortSignal) => Promise<Seen>,
@@ -69,7 +69,7 @@ async function pollBriefly<Seen>(
   const onLook = (seen: Seen): void => {
     last = seen;
   };
-  const limits = { clock: vault.clock, where: 'rekeyCluster', timeoutMs: 10_000, intervalMs: 200 };
+  const limits = { clock: vault.clock, where: 'replication', timeoutMs: 10_000, intervalMs: 200 };
   try {
     return await pollUntil(look, done, { ...limits, onLook, missing: () => 'a node is behind' });
   } catch {
