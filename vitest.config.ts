@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
 import type { TestProjectInlineConfiguration, ViteUserConfigFnObject } from 'vitest/config';
 import { type Entry, fakeTargets, type TargetId, targets } from './test/contract/target-ids.ts';
+import LongFirstSequencer from './test/long-first-sequencer.ts';
 import { type FlavorId, selectedFlavors } from './test/servers/flavors.ts';
 
 /** One more than there are processors, since some tests wait for timers. Vitest would take one less. */
@@ -40,6 +41,7 @@ const config: ViteUserConfigFnObject = ({ mode }) => {
     test: {
       // Without the cache, each project compiles all sources again.
       projects: projects().map(({ test }) => ({ test: { ...test, experimental: { fsModuleCache: true } } })),
+      sequence: { sequencer: LongFirstSequencer },
       reporters: ['default', './test/servers/vitest/not-run-reporter.ts', './test/summary-reporter.ts'],
     },
   };

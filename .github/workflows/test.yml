@@ -28,3 +28,5 @@ jobs:
       - run: sudo env "PATH=$PATH" CI=true bash .ci/run
       - if: inputs.long
         run: sudo env "PATH=$PATH" CI=true npm run test:long
+      - if: inputs.long
+        run: sudo env "PATH=$PATH" CI=true npm run test:live -- --project live:openbao-2.6.2 --project live:vault-1.21.4
