@@ -41,7 +41,9 @@ export interface OpenSnapshotOptions {
  * Opens a raft snapshot with its key shares or its seal, without a server, to read KV secrets, mounts and policies. It
  * checks the whole file before it asks for a share, and writes nothing to disk. No audit log sees what you read.
  *
- * Wire: none; with a transit seal, `POST /{mount_path}/decrypt/{key_name}`. Later calls read `source` again.
+ * Wire: with a transit seal, `POST /{mount_path}/decrypt/{key_name}`. Token: update on that path. Retried: yes.
+ *
+ * Later calls read `source` again.
  *
  * @throws {@link VaultError} `SNAPSHOT_INVALID` for a damaged file or record, `INVALID_INPUT` for too few shares,
  * `SHARES_REJECTED` for those of another generation, and `UNSUPPORTED_BY_SERVER` for an unknown layout.
