@@ -1,11 +1,12 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { expect, it } from 'vitest';
-import { freePort } from './free-port.ts';
+import { freePort, returnPort } from './free-port.ts';
 
 it('gives ports that differ and that can be listened on', async () => {
-  const ports = await Promise.all(Array.from({ length: 20 }, freePort));
-  expect(new Set(ports).size).toBe(20);
+  const ports = await Promise.all(Array.from({ length: 200 }, freePort));
+  for (const port of ports) returnPort(port);
+  expect(new Set(ports).size).toBe(200);
   const server = createServer().listen(ports[0], '127.0.0.1');
   await once(server, 'listening');
   server.close();

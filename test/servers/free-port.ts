@@ -13,9 +13,11 @@ export async function freePort(): Promise<number> {
   const start = firstPort + (process.pid % slices) * sliceSize;
   for (let attempt = 0; attempt < 4 * sliceSize; attempt++) {
     const port = start + Math.floor(Math.random() * sliceSize);
-    if (taken.has(port) || !(await canListen(port))) continue;
+    if (taken.has(port)) continue;
+    // Before the probe, so that a caller at the same time does not draw it too.
     taken.add(port);
-    return port;
+    if (await canListen(port)) return port;
+    taken.delete(port);
   }
   throw new Error(`no free TCP port from ${start} to ${start + sliceSize - 1} on 127.0.0.1`);
 }
