@@ -167,8 +167,8 @@ function opens(cluster: FakeCluster, shares: readonly string[], threshold: numbe
 const writesOf = (cluster: FakeCluster): number => storeOf(cluster).writes;
 
 function storeOf(cluster: FakeCluster): Storage & { readonly writes: number } {
-  const { harness } = cluster as unknown as {
-    harness: { groups: readonly [{ store: Storage & { readonly writes: number } }] };
+  const { world } = cluster as unknown as {
+    world: { groups: readonly [{ store: Storage & { readonly writes: number } }] };
   };
-  return harness.groups[0].store;
+  return world.groups[0].store;
 }

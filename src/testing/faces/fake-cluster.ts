@@ -54,12 +54,12 @@ export class FakeCluster<F extends FakeFlavor = Flavor> extends Fake<F> {
     super(options, 'raft', places);
     this.#basePort = basePort;
     this.#seal = { ...(options.seal ?? shamir) };
-    for (const { state } of this.harness.nodes) state.configured = { seal: this.#seal };
+    for (const { state } of this.world.nodes) state.configured = { seal: this.#seal };
     this.made();
   }
 
   get nodes(): readonly FakeClusterNode[] {
-    return this.harness.nodes.map(node => this.#handle(node));
+    return this.world.nodes.map(node => this.#handle(node));
   }
 
   /** The node with this id: `node1`, `node2`, … */
@@ -69,27 +69,27 @@ export class FakeCluster<F extends FakeFlavor = Flavor> extends Fake<F> {
 
   /** The active node, or `undefined` while there is none. */
   leader(): FakeClusterNode | undefined {
-    settle(this.harness);
-    const active = this.harness.nodes.find(node => node.isActive);
+    settle(this.world);
+    const active = this.world.nodes.find(node => node.isActive);
     return active && this.#handle(active);
   }
 
   /** Adds an uninitialized node. It does not join by itself. */
   add(): FakeClusterNode {
-    this.harness.life.check('add');
-    const { id, url } = placeOf(this.harness.nodes.length, this.#basePort);
-    const node = this.harness.addNode(id, url);
+    this.world.life.check('add');
+    const { id, url } = placeOf(this.world.nodes.length, this.#basePort);
+    const node = this.world.addNode(id, url);
     node.state.configured = { seal: this.#seal };
     return this.#handle(node);
   }
 
   /** Initializes the first node, joins and unseals the others, and makes them voters. Default: 5 shares, threshold 3. */
   initAndUnseal(config: { readonly shares?: number; readonly threshold?: number } = {}): FakeInitResult {
-    this.harness.life.check('initAndUnseal');
+    this.world.life.check('initAndUnseal');
     const { shares = 5, threshold = 3 } = config;
     checkMembers('initAndUnseal', config, { shares: wholeNumber(1, 255), threshold: wholeNumber(1, 255) });
     checkShares('initAndUnseal', { shares, threshold });
-    const [first, ...others] = this.harness.nodes;
+    const [first, ...others] = this.world.nodes;
     if (first === undefined || first.initialized)
       throw new InvalidInputError('initAndUnseal', 'the cluster is already initialized');
     const made = bringUp(first, others, { shares, threshold });
@@ -125,7 +125,7 @@ export class FakeCluster<F extends FakeFlavor = Flavor> extends Fake<F> {
       this.#changeNode('restart', id, node => node.restart());
       return;
     }
-    const versions = flavors.filter(one => factsOf(one).product === this.harness.facts.product);
+    const versions = flavors.filter(one => factsOf(one).product === this.world.facts.product);
     checkMembers('restart', changes, { flavor: oneOf(...versions), seal: aSeal, previousSeal: aSeal });
     const { flavor, seal = shamir, previousSeal = shamir } = structuredClone(changes);
     const configured = previousSeal.type === 'shamir' ? { seal } : { seal, previousSeal };
@@ -156,8 +156,8 @@ export class FakeCluster<F extends FakeFlavor = Flavor> extends Fake<F> {
   /** Makes the active node step down. Another one is elected. */
   stepDown(): void {
     this.#change('stepDown', () => {
-      const active = this.harness.nodes.find(node => node.isActive);
-      if (active) stepDown(this.harness, active);
+      const active = this.world.nodes.find(node => node.isActive);
+      if (active) stepDown(this.world, active);
     });
   }
 
@@ -165,13 +165,13 @@ export class FakeCluster<F extends FakeFlavor = Flavor> extends Fake<F> {
   elect(id: string): void {
     this.#changeNode('elect', id, node => {
       const { group } = node;
-      if (group === undefined || !electable(this.harness, group).includes(node)) {
+      if (group === undefined || !electable(this.world, group).includes(node)) {
         throw new InvalidInputError(
           'elect',
           `${id} cannot win an election; it must be running, unsealed, a voter, new enough for the data, and reach a quorum`,
         );
       }
-      elect(this.harness, group, this.clock.now(), id);
+      elect(this.world, group, this.clock.now(), id);
     });
   }
 
@@ -187,7 +187,7 @@ export class FakeCluster<F extends FakeFlavor = Flavor> extends Fake<F> {
     if (twice !== undefined)
       throw new InvalidInputError('partition', `${twice} is in two groups; name it once`);
     this.#change('partition', () => {
-      for (const node of this.harness.nodes) {
+      for (const node of this.world.nodes) {
         node.state.partition = groups.findIndex(ids => ids.includes(node.id)) + 1;
       }
     });
@@ -220,14 +220,14 @@ export class FakeCluster<F extends FakeFlavor = Flavor> extends Fake<F> {
   /** Ends partitions, clogs, pauses and lags. */
   heal(): void {
     this.#change('heal', () => {
-      for (const node of this.harness.nodes) {
+      for (const node of this.world.nodes) {
         node.state.partition = 0;
         node.state.paused = false;
         node.state.cloggedUntilMs = undefined;
         node.state.lag = 0;
         node.state.lagMs = 0;
       }
-      for (const group of this.harness.groups) group.changes.spread();
+      for (const group of this.world.groups) group.changes.spread();
     });
   }
 
@@ -236,27 +236,27 @@ export class FakeCluster<F extends FakeFlavor = Flavor> extends Fake<F> {
    * not a node's own, such as `https://vault.internal/v1/sys/health`.
    */
   lb(strategy: LoadBalancing = 'health'): typeof globalThis.fetch {
-    this.harness.life.check('lb');
+    this.world.life.check('lb');
     checkArgument('lb', strategy, oneOf('round-robin', 'health', 'sticky'));
-    return loadBalancer(this.harness, strategy);
+    return loadBalancer(this.world, strategy);
   }
 
   #changeNode(where: string, id: string, change: (node: FakeNode) => void): void {
-    this.harness.life.check(where);
+    this.world.life.check(where);
     const node = this.#find(where, id);
     this.#change(where, () => change(node));
   }
 
   #change(where: string, change: () => void): void {
-    this.harness.life.check(where);
-    settle(this.harness);
+    this.world.life.check(where);
+    settle(this.world);
     change();
-    statusChanged(this.harness);
+    statusChanged(this.world);
     this.clock.wake();
   }
 
   #find(where: string, id: string): FakeNode {
-    const { nodes } = this.harness;
+    const { nodes } = this.world;
     const node = nodes.find(one => one.id === id);
     if (node !== undefined) return node;
     const known = nodes.map(one => one.id).join(', ');
@@ -264,7 +264,7 @@ export class FakeCluster<F extends FakeFlavor = Flavor> extends Fake<F> {
   }
 
   #handle(node: FakeNode): FakeClusterNode {
-    const handle = this.#handles.get(node) ?? clusterNode(this.harness, node);
+    const handle = this.#handles.get(node) ?? clusterNode(this.world, node);
     this.#handles.set(node, handle);
     return handle;
   }

@@ -49,9 +49,9 @@ export class FakeVault<F extends FakeFlavor = Flavor> extends Fake<F> {
     super({ ui: dev, ...options, diagnostics }, options.storage ?? 'inmem', [
       { id: options.nodeId ?? 'node1', url },
     ]);
-    const [node] = this.harness.nodes;
+    const [node] = this.world.nodes;
     this.#node = node as FakeNode;
-    this.fetch = fakeFetch(this.harness, this.#node);
+    this.fetch = fakeFetch(this.world, this.#node);
     const state = options.state ?? 'dev';
     if (state !== 'dev' && options.rootToken !== undefined) {
       throw new InvalidInputError(
@@ -65,13 +65,13 @@ export class FakeVault<F extends FakeFlavor = Flavor> extends Fake<F> {
 
   /** Whether the server is sealed now. */
   get sealed(): boolean {
-    settle(this.harness);
+    settle(this.world);
     return this.#node.state.sealed;
   }
 
   /** Ends the process and starts it again on the same data. It is sealed then. */
   restart(): void {
-    this.harness.life.check('restart');
+    this.world.life.check('restart');
     this.#node.restart();
     this.clock.wake();
   }

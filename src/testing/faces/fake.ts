@@ -67,7 +67,8 @@ export interface FakeOptions<F extends FakeFlavor = Flavor> {
 
 /** What a fake server and a fake cluster have in common. */
 export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
-  protected readonly harness: Harness;
+  /** @internal */
+  protected readonly world: Harness;
   readonly clock: FakeClock;
   readonly faults: Faults;
   readonly requests: RequestLog;
@@ -89,7 +90,7 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
   ) {
     this.flavor = options.flavor ?? 'openbao-2.7';
     this.seedUsed = options.seed ?? randomBytes(8).toString('hex');
-    this.harness = new Harness({
+    this.world = new Harness({
       flavor: this.flavor,
       storage,
       seed: this.seedUsed,
@@ -105,20 +106,26 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
       buggify: options.buggify ?? false,
       urls,
     });
-    this.clock = this.harness.clock;
-    this.faults = this.harness.faults;
-    this.requests = this.harness.requests;
-    this.audit = auditTap(this.harness);
-    this.inspect = inspector(this.harness);
-    this.transport = fakeTransport(this.harness);
+    this.clock = this.world.clock;
+    this.faults = this.world.faults;
+    this.requests = this.world.requests;
+    this.audit = auditTap(this.world);
+    this.inspect = inspector(this.world);
+    this.transport = fakeTransport(this.world);
     // shown by console.log and test reporters
     Object.defineProperty(this, Symbol.for('nodejs.util.inspect.custom'), { value: () => this.toString() });
   }
 
+  /** @deprecated The inside of the fake, which changes with each flavor. Use `inspect`, `faults` and `stubEngine`. */
+  // biome-ignore lint/suspicious/noExplicitAny: released subclasses must compile, whatever types they expect in there
+  protected get harness(): any {
+    return this.world;
+  }
+
   /** One line for the output of a failed test, with the seed that repeats it. */
   toString(): string {
-    const { flavor, seedUsed, harness } = this;
-    const chance = harness.faults.isLeftToChance ? 'buggify is on, ' : '';
+    const { flavor, seedUsed, faults } = this;
+    const chance = faults.isLeftToChance ? 'buggify is on, ' : '';
     return `fake of ${flavor} (${chance}seed ${JSON.stringify(seedUsed)})`;
   }
 
@@ -128,7 +135,7 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
    */
   onEvent(listener: (event: WorldEvent) => void): () => void {
     checkArgument('onEvent', listener, aFunction);
-    return this.harness.events.listen(listener);
+    return this.world.events.listen(listener);
   }
 
   /**
@@ -137,8 +144,8 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
    */
   onDatabaseUser(listener: (change: DatabaseUserChange) => void): () => void {
     checkArgument('onDatabaseUser', listener, aFunction);
-    this.harness.databaseListeners.add(listener);
-    return () => void this.harness.databaseListeners.delete(listener);
+    this.world.databaseListeners.add(listener);
+    return () => void this.world.databaseListeners.delete(listener);
   }
 
   /**
@@ -146,13 +153,13 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
    * a real server would ask. Enable the method at `path` first. Each call replaces the users of the last.
    */
   setDirectory(path: string, users: DirectoryUsers): void {
-    setDirectory(this.harness, path, users);
+    setDirectory(this.world, path, users);
   }
 
   /** Remembers the whole state for `reset`. It is cheap, however much is stored. */
   mark(): StateMark {
-    this.harness.life.check('mark');
-    return markState(this.harness);
+    this.world.life.check('mark');
+    return markState(this.world);
   }
 
   /**
@@ -161,13 +168,13 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
    * @throws {@link InvalidInputError} for a mark of another fake.
    */
   reset(to: StateMark | undefined = this.#first): void {
-    this.harness.life.check('reset');
-    if (to !== undefined) resetState(this.harness, to);
+    this.world.life.check('reset');
+    if (to !== undefined) resetState(this.world, to);
   }
 
   /** Creates mounts, policies, secrets, roles and tokens. This is neither logged nor audited. */
   seed(state: SeedState): void {
-    this.harness.life.check('seed');
+    this.world.life.check('seed');
     checkMembers<SeedState>('seed', state, {
       mounts: anObject,
       auth: anObject,
@@ -176,7 +183,7 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
       approle: anObject,
       tokens: anObject,
     });
-    seedState(this.harness, state);
+    seedState(this.world, state);
   }
 
   /**
@@ -187,19 +194,19 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
    * @throws {@link InvalidInputError} if the path is taken, or if no node is active.
    */
   stubEngine(path: string, engine: StubEngine | StubHandler): void {
-    this.harness.life.check('stubEngine');
+    this.world.life.check('stubEngine');
     checkArgument('stubEngine path', path, aString);
     checkArgument(
       'stubEngine engine',
       engine,
       either(aFunction, { must: 'an object with a function "handle"', accepts: handles }),
     );
-    mountStub(this.harness, path, engine);
+    mountStub(this.world, path, engine);
   }
 
   /** What happened to the cluster so far: elections, joins, promotions, ended processes. */
   trace(): readonly WorldEvent[] {
-    return this.harness.events.entries;
+    return this.world.events.entries;
   }
 
   /**
@@ -207,8 +214,8 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
    * node-vault. Its connections reach this fake without a port. `options` are those of `http.Agent`.
    */
   agent(options: AgentOptions = {}): Agent {
-    this.harness.life.check('agent');
-    return fakeAgent(this.harness, options);
+    this.world.life.check('agent');
+    return fakeAgent(this.world, options);
   }
 
   /**
@@ -218,12 +225,12 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
    * @throws {@link InvalidInputError} if a port is in use, or if certificate and key do not match.
    */
   async listen(options: ListenOptions = {}): Promise<Listening> {
-    this.harness.life.check('listen');
+    this.world.life.check('listen');
     // loaded here, because sockets and TLS take as long to load as the rest of the fake
     const { listen } = await import('../doors/listen.ts');
-    const listening = await listen(this.harness, options, () => this.#listening.delete(listening));
+    const listening = await listen(this.world, options, () => this.#listening.delete(listening));
     this.#listening.add(listening);
-    const gone = this.harness.life.refusal('listen');
+    const gone = this.world.life.refusal('listen');
     if (gone !== undefined) {
       await listening.close();
       throw gone;
@@ -237,13 +244,13 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
    * read.
    */
   async [Symbol.asyncDispose](): Promise<void> {
-    this.harness.life.end();
+    this.world.life.end();
     await Promise.all([...this.#listening].map(listening => listening.close()));
   }
 
   /** Called at the end of each constructor. */
   protected made(): void {
-    this.#first = markState(this.harness);
+    this.#first = markState(this.world);
   }
 }
 

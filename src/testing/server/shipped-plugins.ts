@@ -132,15 +132,15 @@ const ownVersions: Readonly<Partial<Record<FakeFlavor, Readonly<Record<string, s
     'secret gcp': '0.24.0',
     'secret gcpkms': '0.24.0',
     'secret kubernetes': '0.13.1',
-    'secret kv': '0.26.2',
     'secret mongodbatlas': '0.17.1',
     'secret openldap': '0.18.0',
     'secret terraform': '0.14.1',
   },
-  'vault-1.21': { 'auth jwt': '0.25.0', 'secret kv': '0.25.0' },
+  'vault-1.21': { 'auth jwt': '0.25.0' },
 };
 
 export function pluginVersion(facts: Facts, type: PluginType, name: string): string {
+  if (type === 'secret' && name === 'kv') return facts.kvPluginVersion;
   const own = ownVersions[facts.flavor]?.[`${type} ${name}`];
   return own === undefined ? facts.builtinPluginVersion : `v${own}+builtin`;
 }

@@ -42,6 +42,7 @@ export interface Facts {
   readonly defaultAuditedHeaders: Readonly<Record<string, { readonly hmac: boolean }>>;
   /** The display name of wrapping tokens. */
   readonly wrapDisplayName: string;
+  readonly kvPluginVersion: string;
   readonly builtinPluginVersion: string;
   /** Types of mounts and seals that another version of the product has built in, and this one has not. */
   readonly lacksPlugins: readonly string[];
@@ -102,6 +103,7 @@ const table: Readonly<Record<FakeFlavor, Facts>> = {
     checksServerId: true,
     defaultAuditedHeaders: {},
     wrapDisplayName: 'token',
+    kvPluginVersion: 'v2.7.2+builtin.bao',
     builtinPluginVersion: 'v2.7.2+builtin.bao',
     lacksPlugins: [
       ...['kerberos', 'ldap', 'openldap', 'radius'],
@@ -119,6 +121,7 @@ const table: Readonly<Record<FakeFlavor, Facts>> = {
     checksServerId: false,
     defaultAuditedHeaders: {},
     wrapDisplayName: '',
+    kvPluginVersion: 'v2.6.2+builtin.bao',
     builtinPluginVersion: 'v2.6.2+builtin.bao',
     lacksPlugins: [],
     failsAfter: '2.7.2',
@@ -130,6 +133,7 @@ const table: Readonly<Record<FakeFlavor, Facts>> = {
     version: '2.0.1',
     // the recorded build has no date of its own
     date: '2026-05-01T00:00:00Z',
+    kvPluginVersion: 'v0.26.2+builtin',
     builtinPluginVersion: 'v2.0.1+builtin.vault',
     lacksPlugins: [],
   },
@@ -139,6 +143,7 @@ const table: Readonly<Record<FakeFlavor, Facts>> = {
     vault2: false,
     version: '1.21.0',
     date: '2025-10-21T19:12:14Z',
+    kvPluginVersion: 'v0.25.0+builtin',
     builtinPluginVersion: 'v1.21.0+builtin.vault',
     lacksPlugins: ['agent_registry'],
   },
