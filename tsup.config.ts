@@ -54,8 +54,8 @@ const importedLater = new Set(
  * esbuild has no setting for this, and Node pays for each file. Processor time of an import on Node 20, best of 7:
  *
  *                with the plugin     without
- *   .            7 files, 23 ms      26 files, 48 ms
- *   ./testing    5 files, 54 ms      22 files, 70 ms
+ *   .            5 files, 19 ms      32 files, 49 ms
+ *   ./testing    6 files, 63 ms      32 files, 89 ms
  */
 const wholeRooms: Plugin = {
   name: 'whole-rooms',

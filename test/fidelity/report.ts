@@ -81,7 +81,8 @@ ${register.length === 0 ? 'None.' : register.map(divergence).join('\n')}
 
 ## Other evidence
 
-Each has the last result of its command. Run the command with \`VAULT_LIFECYCLE_FIGURES=write\` to put a new one here.
+Each has the last result of its command, and speaks of the fake of that date. The fake of November 2026 had no flavor
+\`vault-2.0\`, no auto-unseal and fewer engines. Run the command with \`VAULT_LIFECYCLE_FIGURES=write\` to put a new one here.
 [bench/fake.md](bench/fake.md) has the speed of the fake.
 
 ${figureNames
