@@ -61,7 +61,7 @@ export interface Call {
   /**
    * Is called when an answer was lost. Return the body of that answer if the request was carried out, or `undefined`
    * to send it again. If it throws, the request ends with `failure`. It is also called after a redirect to a leader
-   * that is gone; then the request is sent again if it throws.
+   * that is gone; then the request is sent again if it throws `PERMISSION_DENIED`.
    */
   readonly findLost?: ((failure?: VaultError) => Promise<unknown>) | undefined;
   /** If false, the request is retried only on another node, without waiting. */

@@ -7,6 +7,7 @@ import { Consistency, type Reads, type Way } from './consistency.ts';
 import { errorFromResponse, type ResponseError } from './error-from-response.ts';
 import { calledOffUnsent, failureFromTransport, RequestFailedError } from './failures.ts';
 import { asksToWrap, checkNamespace, mergeHeaders } from './headers.ts';
+import { isBlocked } from './intermediary.ts';
 import { failsNode, LeaderGoneError, leaderOutOfReach, notPassedOn } from './node-failures.ts';
 import type { AskNode } from './node-questions.ts';
 import { NodeSelector } from './node-selector.ts';
@@ -332,14 +333,16 @@ function isStateOfNode(status: number): boolean {
 /**
  * Returns the lost answer of a request that was carried out.
  *
- * @param mustKnow - Throws the failure if that cannot be found out. After a mere redirect this would fail every write
- * of a token that may not read, in each election.
+ * @param mustKnow - If false, a request is sent again where the caller may not look. After a mere redirect, each election
+ * would otherwise fail every write of a token that may not read.
+ * @throws the failure if that cannot be found out.
  */
 async function findLost(call: Call, failure: VaultError, mustKnow: boolean): Promise<unknown> {
   try {
     return await call.findLost?.(failure);
-  } catch {
-    if (mustKnow) throw failure;
-    return undefined;
+  } catch (error) {
+    // After an abort, the next attempt reports it.
+    if (!mustKnow && isVaultError(error) && (isBlocked(error) || error.code === 'ABORTED')) return undefined;
+    throw failure;
   }
 }

@@ -166,7 +166,8 @@ export function errorFromResponse(
     return new NoActiveNodeError('NO_ACTIVE_NODE', fields, advice, { retryable: true, unsent });
   }
   if (lacksEncryptionKey({ status, errors: spoken })) {
-    const advice = 'this node may have missed a rotation of the keyring; restart it';
+    const advice =
+      'this node may have missed a rotation of the keyring; restart it and unseal it, while the others have a quorum';
     return new ServerError('SERVER_ERROR', fields, advice, { retryable: true });
   }
   if (says('Vault is not initialized'))

@@ -19,7 +19,8 @@ export interface RotateKeyringOptions {
  * it, and says what it needs.
  *
  * Wire: `POST /sys/rotate`, `GET /sys/key-status`; then `GET /sys/leader` to each node. Token: update and sudo on
- * `sys/rotate`, read on `sys/key-status`. Retried: the rotation only if nothing was sent.
+ * `sys/rotate`, read on `sys/key-status`; to name members that the client does not know, read on the raft configuration
+ * and autopilot's state. Retried: the rotation only if nothing was sent.
  */
 export async function rotateKeyring(
   source: ClientOrSession<VaultClient>,
@@ -28,22 +29,26 @@ export async function rotateKeyring(
   const vault = clientOf(source);
   checkOptions(options);
   const status = await addEncryptionKey(vault, options);
-  // The key is in use by now, so no failure may hide that.
-  const storage = await vault.sys.sealStatus({ signal: options.signal }).then(
-    ({ storage_type }) => storage_type,
-    () => 'raft',
-  );
-  return { ...status, nextSteps: storage === 'raft' ? stepsAfterRotation(await untilReplicated(vault)) : [] };
+  const { signal, timeoutMs = 60_000 } = options;
+  try {
+    const { storage_type } = await vault.sys.sealStatus({ signal, timeoutMs });
+    const nextSteps = storage_type === 'raft' ? stepsAfterRotation(await untilReplicated(vault, signal)) : [];
+    return { ...status, nextSteps };
+  } catch {
+    // The key is in use by now, so no failure or abort may hide that.
+    return { ...status, nextSteps: stepsAfterRotation({ missed: [], isComplete: false }) };
+  }
 }
 
 /** Servers hand the new key to their standbys for two minutes. One that comes later reads it only when it is unsealed. */
 export function stepsAfterRotation({ missed, isComplete }: Replication): string[] {
   const cure =
-    'Start such a node, let it catch up, and then restart it. Until then it looks healthy, but cannot read new data or lead.';
-  if (missed.length > 0) return [`${missed.join(', ')} may have missed the new encryption key. ${cure}`];
-  return isComplete
-    ? []
-    : [`Check that every member was running and unsealed, or it has missed the new encryption key. ${cure}`];
+    'Let such a node catch up. Then restart and unseal it, while the others have a quorum. Until then it looks healthy, but cannot read new data or lead.';
+  return [
+    missed.length > 0 && `${missed.join(', ')} may have missed the new encryption key. ${cure}`,
+    !isComplete &&
+      `Check that every raft member was running and unsealed, or it has missed the new encryption key. ${cure}`,
+  ].filter(step => step !== false);
 }
 
 /** Rotates the keyring, and returns when the active node uses the new key. */

@@ -14,13 +14,16 @@ export interface Replication {
  * that is killed between the new keys and the new threshold has a mix of both.
  *
  * Wire: `GET /sys/leader`; with a token that may, the raft configuration and autopilot's state.
+ *
+ * @throws only when `signal` fires.
  */
-export async function untilReplicated(vault: VaultClient): Promise<Replication> {
+export async function untilReplicated(vault: VaultClient, signal?: AbortSignal): Promise<Replication> {
   let nodes = eachNode(vault);
   const indexes = async (field: 'raft_committed_index' | 'raft_applied_index') => {
     // A node that is unreachable or sealed is not waited for, and one that hangs only once.
     const answers = await askNodes(nodes, (node, call) => node.sys.leader(call), {
       nodeTimeoutMs: patientNodeTimeoutMs,
+      signal,
     });
     nodes = nodes.filter((_, index) => answers[index]?.error?.code !== 'TIMEOUT');
     return answers.flatMap(({ address, answer }) =>
@@ -33,16 +36,21 @@ export async function untilReplicated(vault: VaultClient): Promise<Replication> 
     vault,
     () => indexes('raft_applied_index'),
     all => all.every(({ index }) => index >= written),
+    signal,
   );
   const missed = vault.nodes.filter(
     node => !applied?.some(({ address, index }) => address === node && index >= written),
   );
-  const others = await unknownMembersBehind(vault, written);
+  const others = await unknownMembersBehind(vault, written, signal);
   return { missed: [...missed, ...(others ?? [])], isComplete: others !== undefined };
 }
 
 /** Asks the leader if the cluster has more members than the client knows. Returns `undefined` if it does not say. */
-async function unknownMembersBehind(vault: VaultClient, written: bigint): Promise<string[] | undefined> {
+async function unknownMembersBehind(
+  vault: VaultClient,
+  written: bigint,
+  until?: AbortSignal,
+): Promise<string[] | undefined> {
   return await pollBriefly(
     vault,
     async signal => {
@@ -56,6 +64,7 @@ async function unknownMembersBehind(vault: VaultClient, written: bigint): Promis
         .map(({ node_id }) => node_id);
     },
     behind => behind.length === 0,
+    until,
   );
 }
 
@@ -64,15 +73,17 @@ async function pollBriefly<Seen>(
   vault: VaultClient,
   look: (signal: AbortSignal) => Promise<Seen>,
   done: (seen: Seen) => boolean,
+  signal: AbortSignal | undefined,
 ): Promise<Seen | undefined> {
   let last: Seen | undefined;
   const onLook = (seen: Seen): void => {
     last = seen;
   };
-  const limits = { clock: vault.clock, where: 'replication', timeoutMs: 10_000, intervalMs: 200 };
+  const limits = { clock: vault.clock, where: 'replication', timeoutMs: 10_000, intervalMs: 200, signal };
   try {
     return await pollUntil(look, done, { ...limits, onLook, missing: () => 'a node is behind' });
-  } catch {
+  } catch (error) {
+    if (signal?.aborted) throw error;
     return last;
   }
 }

@@ -147,6 +147,8 @@ describe.each([
   /** Returns an engine whose next write is redirected, after the standby has forwarded it or not. */
   async function redirectedOnce({
     forwarded = false,
+    passes = 0,
+    failedReads = 0,
     policy = 'path "*" { capabilities = ["read", "update"] }',
   }) {
     const { fake, vault: root, kv } = setUp();
@@ -157,7 +159,9 @@ describe.each([
     let redirected = false;
     const transport: typeof fake.transport = async request => {
       if (request.origin !== fake.url) throw networkError('ECONNREFUSED', 'connect');
-      if (request.method !== 'POST' || redirected) return await fake.transport(request);
+      if (redirected && request.path.includes('/data/') && request.method === 'GET' && failedReads-- > 0)
+        return await scriptedTransport({ status: 500, body: { errors: ['internal error'] } })(request);
+      if (request.method !== 'POST' || redirected || passes-- > 0) return await fake.transport(request);
       redirected = true;
       if (forwarded) await (await fake.transport(request)).text();
       const headers = { location: `http://leader:8200${request.path}` };
@@ -177,6 +181,18 @@ describe.each([
   it.each(['red', 'blue'])('is sent again if it was not stored, also with the old data: %s', async colour => {
     const kv = await redirectedOnce({});
     expect(await kv.write('app', { colour })).toMatchObject({ version: 2 });
+  });
+
+  it('is sent again if the client has just written the same data', async () => {
+    const kv = await redirectedOnce({ passes: 1 });
+    await kv.write('app', { colour: 'red' });
+    expect(await kv.write('app', { colour: 'red' })).toMatchObject({ version: 3 });
+  });
+
+  it('fails, and is not sent again, if the server fails the read', async () => {
+    const kv = await redirectedOnce({ forwarded: true, failedReads: 4 });
+    await expect(kv.write('app', { colour: 'red' })).rejects.toMatchObject({ code: 'NO_ACTIVE_NODE' });
+    expect((await kv.readMetadata('app')).current_version).toBe(2);
   });
 
   it('is sent again by a token that may not read', async () => {

@@ -45,6 +45,10 @@ export async function completeReport(
       isComplete,
       compromised: Boolean(plan.compromised),
     }),
+    ...stepsAfterRotation({
+      missed: (run.missedRotation ?? []).filter(node => !missed.includes(node)),
+      isComplete: true,
+    }),
     ...(isStoreUnproven ? [] : await recordMark(plan.keyStore, mark)),
     ...(await recordDate(run, mark, areNew)),
   ];

@@ -37,6 +37,8 @@ export interface RekeyRun {
   readonly report: (progress: Omit<RekeyProgress, 'total'>) => void;
   /** Set as soon as the new shares may be valid. */
   mayBeValid: boolean;
+  /** The members that were away when this run rotated the keyring. They may be back before it ends. */
+  missedRotation?: readonly string[];
 }
 
 /** Makes new shares valid, or resumes the run whose shares are in the key store. */
@@ -92,7 +94,9 @@ async function makeShares(run: RekeyRun): Promise<RekeyOutcome> {
       await submitOld();
       await attempt.cancel();
       await old.closeSource();
-      await retireKeyring(vault, call, remainingMs => run.report({ step: 'waiting', done: 0, remainingMs }));
+      run.missedRotation = await retireKeyring(run, remainingMs =>
+        run.report({ step: 'waiting', done: 0, remainingMs }),
+      );
     }
     const made = await submitOld();
     await old.close();

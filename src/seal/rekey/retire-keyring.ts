@@ -3,6 +3,7 @@ import { onActiveNode } from '../../cluster/active-node.ts';
 import { pollUntil } from '../../core/poll.ts';
 import { readCoreRecords } from '../marks/read-cluster-mark.ts';
 import { addEncryptionKey } from '../rotate-keyring.ts';
+import { untilReplicated } from '../until-replicated.ts';
 import type { RekeyCall } from './rekey-attempt.ts';
 
 /** Servers keep the record for two minutes, and each new leader counts from the start. */
@@ -11,16 +12,20 @@ const upgradeRecordMs = 130_000;
 /**
  * Rotates the keyring, and waits until the old encryption key no longer leads to the new one. For their standbys, servers
  * keep the new key in `core/upgrade/<term>`, encrypted with the old one. A snapshot confirms that it is gone, where one
- * can be read.
+ * can be read. Returns the raft members that did not get the new key at once.
  */
 export async function retireKeyring(
-  vault: VaultClient,
-  call: RekeyCall,
+  {
+    vault,
+    call,
+    isRaft,
+  }: { readonly vault: VaultClient; readonly call: RekeyCall; readonly isRaft: boolean },
   onWait: (remainingMs: number) => void,
-): Promise<void> {
+): Promise<readonly string[]> {
   const { where, signal, timeoutMs } = call;
   const { clock } = vault;
   await addEncryptionKey(vault, { signal, timeoutMs });
+  const missed = isRaft ? (await untilReplicated(vault, signal)).missed : [];
   let leading = { id: '', sinceMs: 0 };
   const isGone = async (leader: VaultClient): Promise<boolean> => {
     const { leader_address, active_time } = await leader.sys.leader({ signal });
@@ -41,4 +46,5 @@ export async function retireKeyring(
     missing: () =>
       'the old encryption key still opens the new one. The old shares are still valid; run this again when the leader is stable',
   });
+  return missed;
 }

@@ -10,6 +10,8 @@ export interface KnownMount {
   timedOutMs?: number;
   /** Whether it last failed as on a slow or busy cluster, and not as with a mock that does not know its path. */
   busy?: boolean;
+  /** The versions that the latest writes made, by path. */
+  written?: Map<string, number>;
   readonly clock: Clock;
   /** Questions that are running. Clients do not share them: one token may be denied what another may know. */
   readonly asking: WeakMap<Requester, Promise<KvVersion | 'denied' | 'unanswered'>>;
@@ -41,4 +43,13 @@ export function knownMount(client: Requester, mount: string): KnownMount {
   if (mounts.size >= mostMounts) mounts.clear();
   mounts.set(key, record);
   return record;
+}
+
+const mostWrites = 100;
+
+/** Notes a successful write to an engine of version 2. */
+export function noteWrite(known: KnownMount, path: string, version: number): void {
+  known.version = 2;
+  if (known.written === undefined || known.written.size >= mostWrites) known.written = new Map();
+  known.written.set(path, version);
 }

@@ -1,6 +1,5 @@
 import { checkInteger } from '../../core/check-number.ts';
 import { checkStorable } from '../../core/check-storable.ts';
-import type { Clock } from '../../core/clock.ts';
 import { InvalidInputError, isVaultError, type VaultError } from '../../core/errors.ts';
 import { mayHaveArrived } from '../../http/retry-policy.ts';
 import type { Kv2Secret, Kv2VersionInfo, SecretInput } from '../routes.ts';
@@ -15,17 +14,26 @@ interface WriteCall {
   readonly findLost: (failure?: VaultError) => Promise<{ readonly data: Kv2VersionInfo } | undefined>;
 }
 
+/** When a write began, and the last version that this client had made of its secret. */
+interface WriteStart {
+  readonly atMs: number;
+  readonly version: number;
+}
+
 /**
  * Checks what is to be written, and returns the body of the request. If its answer is lost, `findLost` reads the secret
  * to find out whether it was written.
  */
-export function writeCall(write: LostWrite, read: () => Promise<Kv2Secret<object>>, clock: Clock): WriteCall {
+export function writeCall(
+  write: LostWrite,
+  read: () => Promise<Kv2Secret<object>>,
+  start: WriteStart,
+): WriteCall {
   const { data, cas } = write;
   if (typeof data !== 'object' || data === null || Array.isArray(data)) {
     throw new InvalidInputError('data', 'must be an object of names and values');
   }
   checkStorable('data', data, true);
-  const startedMs = clock.nowMs();
   let onlyRedirected = true;
   return {
     body: cas === undefined ? { data } : { data, options: { cas: checkInteger('cas', cas, { min: 0 }) } },
@@ -37,8 +45,9 @@ export function writeCall(write: LostWrite, read: () => Promise<Kv2Secret<object
         const found = findLostWrite(write, await newest(read));
         if (found === undefined) continue;
         // Every write is redirected in an election. One that repeats older data must still make its version.
-        const isOlder = onlyRedirected && Date.parse(found.created_time) < startedMs - clockSkewMs;
-        return isOlder ? undefined : { data: found };
+        const isOlder =
+          found.version <= start.version || Date.parse(found.created_time) < start.atMs - clockSkewMs;
+        return onlyRedirected && isOlder ? undefined : { data: found };
       }
       if (mayDouble) throw failure;
       return undefined;

@@ -24,7 +24,7 @@ import type {
 } from '../routes.ts';
 import { unlessMissing } from '../unless-missing.ts';
 import { checkKvOptions } from './check-kv-options.ts';
-import { knownMount } from './known-versions.ts';
+import { knownMount, noteWrite } from './known-versions.ts';
 import { requireVersion, wrongVersion } from './kv-version.ts';
 import { writeCall } from './kv2-write.ts';
 
@@ -281,14 +281,17 @@ export class Kv2 {
     const known = knownMount(this.#requester, this.#mount);
     const call = {
       ...this.#at(path, rest),
-      ...writeCall({ data, cas, kind }, () => this.read<object>(path, rest), known.clock),
+      ...writeCall({ data, cas, kind }, () => this.read<object>(path, rest), {
+        atMs: known.clock.nowMs(),
+        version: known.written?.get(path) ?? 0,
+      }),
     };
     await this.#check({ ...call, route });
     const answer = await this.#requester.request(route, call);
     // Only if the server did not tell the version.
     if (answer?.data?.version === undefined)
       throw wrongVersion(2, '; the data was stored there below "data/"');
-    known.version = 2;
+    noteWrite(known, path, answer.data.version);
     return answer.data;
   }
 
