@@ -3,13 +3,13 @@ import { checkInteger, checkTimeLimit } from './core/check-number.ts';
 import { type Clock, type Random, systemClock } from './core/clock.ts';
 import { InvalidInputError } from './core/errors.ts';
 import { Secret } from './core/secret.ts';
-import { parseAddress } from './http/build-url.ts';
 import { Carrier, type CarrierOptions, type HttpEvent, type TokenAuthority } from './http/carrier.ts';
-import type { Reads } from './http/consistency.ts';
 import { fetchTransport } from './http/fetch-transport.ts';
-import { checkNamespace, checkToken, clientHeaders } from './http/headers.ts';
-import { refuseMisplaced } from './http/protective-options.ts';
-import type { RetryOptions } from './http/retry-policy.ts';
+import { parseAddress } from './http/request/build-url.ts';
+import { refuseMisplaced } from './http/request/check-options.ts';
+import { checkNamespace, checkToken, clientHeaders } from './http/request/headers.ts';
+import type { RetryOptions } from './http/retry/backoff.ts';
+import type { Reads } from './http/routing/consistency.ts';
 import type { TlsOptions, Transport } from './http/transport.ts';
 
 export interface VaultClientOptions {

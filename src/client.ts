@@ -8,13 +8,13 @@ import type { Envelope } from './core/envelope.ts';
 import { InvalidInputError } from './core/errors.ts';
 import type { Secret } from './core/secret.ts';
 import { linkedSession, linkSession } from './core/session-link.ts';
-import { parseAddress } from './http/build-url.ts';
 import type { Call, Reply, TokenAuthority } from './http/carrier.ts';
-import type { Reads } from './http/consistency.ts';
-import { checkNamespace } from './http/headers.ts';
-import { hasPages, type ListAnswer, listAll } from './http/list-all.ts';
-import { refuseSurplus } from './http/protective-options.ts';
-import type { CallOptions, RequestOptions } from './http/route.ts';
+import { parseAddress } from './http/request/build-url.ts';
+import { refuseSurplus } from './http/request/check-options.ts';
+import { checkNamespace } from './http/request/headers.ts';
+import type { CallOptions, RequestOptions } from './http/request/route.ts';
+import { hasPages, type ListAnswer, listAll } from './http/response/list-all.ts';
+import type { Reads } from './http/routing/consistency.ts';
 import { Raft } from './raft/raft.ts';
 import type {
   ArgumentsOutsideContract,

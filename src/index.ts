@@ -37,9 +37,8 @@ export {
   type VaultErrorOptions,
 } from './core/errors.ts';
 export { Secret } from './core/secret.ts';
-export { ApprovalPendingError, type PendingApproval } from './http/approval-pending.ts';
 export type { Call, HttpEvent, RawBody, Reply, TokenAuthority } from './http/carrier.ts';
-export type { Reads } from './http/consistency.ts';
+export { ApprovalPendingError, type PendingApproval } from './http/errors/approval-pending.ts';
 export {
   InvalidRequestError,
   NoActiveNodeError,
@@ -51,12 +50,13 @@ export {
   SealedError,
   ServerError,
   UnsupportedByServerError,
-} from './http/error-from-response.ts';
-export { RequestFailedError } from './http/failures.ts';
+} from './http/errors/error-from-response.ts';
+export { RequestFailedError } from './http/errors/failures.ts';
 export { fetchTransport } from './http/fetch-transport.ts';
-export { RedirectRefusedError } from './http/redirects.ts';
-export type { RetryOptions } from './http/retry-policy.ts';
-export type { Repeat, RequestOptions } from './http/route.ts';
+export type { Repeat, RequestOptions } from './http/request/route.ts';
+export type { RetryOptions } from './http/retry/backoff.ts';
+export type { Reads } from './http/routing/consistency.ts';
+export { RedirectRefusedError } from './http/routing/redirects.ts';
 export type { TlsOptions, Transport, TransportRequest, TransportResponse } from './http/transport.ts';
 export { isVaultError, type VaultErrorOf } from './is-vault-error.ts';
 export {

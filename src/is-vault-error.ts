@@ -5,7 +5,7 @@ import {
   type VaultError,
   type VaultErrorCode,
 } from './core/errors.ts';
-import type { ApprovalPendingError } from './http/approval-pending.ts';
+import type { ApprovalPendingError } from './http/errors/approval-pending.ts';
 import type {
   InvalidRequestError,
   NoActiveNodeError,
@@ -15,9 +15,9 @@ import type {
   SealedError,
   ServerError,
   UnsupportedByServerError,
-} from './http/error-from-response.ts';
-import type { RequestFailedError } from './http/failures.ts';
-import type { RedirectRefusedError } from './http/redirects.ts';
+} from './http/errors/error-from-response.ts';
+import type { RequestFailedError } from './http/errors/failures.ts';
+import type { RedirectRefusedError } from './http/routing/redirects.ts';
 import type { InitResultLostError, KeysNotHandedOverError } from './lifecycle/bootstrap/errors.ts';
 import type { QuorumAtRiskError } from './lifecycle/members/quorum-at-risk-error.ts';
 import type { SnapshotInvalidError } from './raft/archive/verdict.ts';

@@ -1,6 +1,6 @@
 import type { AuthRoutes } from './auth/routes.ts';
 import type { Call, Reply } from './http/carrier.ts';
-import type { CallOptions, RouteCall, RouteReply } from './http/route.ts';
+import type { CallOptions, RouteCall, RouteReply } from './http/request/route.ts';
 import type { RaftRoutes } from './raft/routes.ts';
 import type { SecretRoutes } from './secrets/routes.ts';
 import type { KeyRoutes } from './sys/key-routes.ts';

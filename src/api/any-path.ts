@@ -1,5 +1,5 @@
 import type { Envelope } from '../core/envelope.ts';
-import type { CallOptions } from '../http/route.ts';
+import type { CallOptions } from '../http/request/route.ts';
 import type { Requester } from '../routes.ts';
 import { callOperation, type Verb } from './call-operation.ts';
 

@@ -1,6 +1,6 @@
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
-import { refuseMisplaced, refuseOptions } from '../http/protective-options.ts';
-import { recordName } from '../http/record-name.ts';
+import { refuseMisplaced, refuseOptions } from '../http/request/check-options.ts';
+import { recordName } from '../http/request/record-name.ts';
 import type { Requester } from '../routes.ts';
 import { callOperation, type OperationOptions, type Verb } from './call-operation.ts';
 import type { Engines } from './engines.ts';

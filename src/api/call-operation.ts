@@ -1,8 +1,8 @@
 import type { Envelope } from '../core/envelope.ts';
 import { InvalidInputError } from '../core/errors.ts';
-import { type ListAnswer, listAll } from '../http/list-all.ts';
-import { isEmptyList } from '../http/list-keys.ts';
-import type { CallOptions, RequestOptions } from '../http/route.ts';
+import type { CallOptions, RequestOptions } from '../http/request/route.ts';
+import { type ListAnswer, listAll } from '../http/response/list-all.ts';
+import { isEmptyList } from '../http/response/list-keys.ts';
 import type { Requester } from '../routes.ts';
 
 /** The words of the servers' command line, and the method behind each. */

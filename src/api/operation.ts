@@ -1,5 +1,5 @@
 import type { AuthEnvelope, Envelope, WrapInfo } from '../core/envelope.ts';
-import type { CallOptions, RequestOptions } from '../http/route.ts';
+import type { CallOptions, RequestOptions } from '../http/request/route.ts';
 
 export type { Duration } from '../core/duration.ts';
 

@@ -3,7 +3,7 @@ import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import { InvalidInputError } from '../core/errors.ts';
 import { abortedError } from '../core/on-abort.ts';
 import { credentialText, type Secret } from '../core/secret.ts';
-import { refuseOptions } from '../http/protective-options.ts';
+import { refuseOptions } from '../http/request/check-options.ts';
 import { type AuditLogEntry, checkEntries, checkEntry, type Entries } from './entry.ts';
 
 interface TokenSearch {

@@ -1,4 +1,4 @@
-import { PermissionDeniedError, type ResponseErrorFields } from '../http/error-from-response.ts';
+import { PermissionDeniedError, type ResponseErrorFields } from '../http/errors/error-from-response.ts';
 
 /** A login was denied because no auth method is mounted at this path. The role is not locked. */
 export class AuthMountMissingError extends PermissionDeniedError {

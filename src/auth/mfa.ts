@@ -1,7 +1,7 @@
 import type { AuthInfo } from '../core/envelope.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../core/errors.ts';
 import { waitFor } from '../core/wait.ts';
-import { PermissionDeniedError } from '../http/error-from-response.ts';
+import { PermissionDeniedError } from '../http/errors/error-from-response.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import { CredentialsError, type CredentialsRemedy } from './credentials-error.ts';
 

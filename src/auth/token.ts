@@ -2,12 +2,12 @@ import type { Duration } from '../core/duration.ts';
 import type { AuthEnvelope, AuthInfo, WrapInfo } from '../core/envelope.ts';
 import { InvalidInputError } from '../core/errors.ts';
 import { reveal, type Secret } from '../core/secret.ts';
-import { listKeys } from '../http/list-keys.ts';
-import { refuseMisplaced, refuseOptions } from '../http/protective-options.ts';
-import type { RequestOptions } from '../http/route.ts';
-import { uncached } from '../http/uncached.ts';
-import { wrapInfo } from '../http/wrap-info.ts';
-import { wrapping } from '../http/wrapping-options.ts';
+import { refuseMisplaced, refuseOptions } from '../http/request/check-options.ts';
+import type { RequestOptions } from '../http/request/route.ts';
+import { uncached } from '../http/request/uncached.ts';
+import { wrapping } from '../http/request/wrapping-options.ts';
+import { listKeys } from '../http/response/list-keys.ts';
+import { wrapInfo } from '../http/response/wrap-info.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import type { TokenCreateRequest, TokenInfo, TokenRole, TokenRoleRequest } from './routes.ts';
 

@@ -1,8 +1,8 @@
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import type { Envelope, KeyList } from '../core/envelope.ts';
-import type { Call } from '../http/call.ts';
-import { type ListOptions, listKeys, listPages } from '../http/list-keys.ts';
-import { refuseOptions } from '../http/protective-options.ts';
+import type { Call } from '../http/request/call.ts';
+import { refuseOptions } from '../http/request/check-options.ts';
+import { type ListOptions, listKeys, listPages } from '../http/response/list-keys.ts';
 import type { Requester } from '../routes.ts';
 
 type Parts = Omit<Call, 'route'>;

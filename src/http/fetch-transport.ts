@@ -1,7 +1,7 @@
 import { InvalidInputError } from '../core/errors.ts';
 import { pulledStream, watchedStream } from './pulled-stream.ts';
-import { RedirectRefusedError } from './redirects.ts';
 import { RequestTimer } from './request-timer.ts';
+import { RedirectRefusedError } from './routing/redirects.ts';
 import { type Transport, type TransportResponse, TransportTooLarge } from './transport.ts';
 
 /**

@@ -1,6 +1,5 @@
 /** Carries one request: builds, sends, retries, redirects, and names what went wrong. Knows no endpoint. */
-export { ApprovalPendingError, approvalOf, heldBack, type PendingApproval } from './approval-pending.ts';
-export { buildPath, parseAddress } from './build-url.ts';
+
 export {
   type Call,
   Carrier,
@@ -10,6 +9,12 @@ export {
   type Reply,
   type TokenAuthority,
 } from './carrier.ts';
+export {
+  ApprovalPendingError,
+  approvalOf,
+  heldBack,
+  type PendingApproval,
+} from './errors/approval-pending.ts';
 export {
   errorFromResponse,
   InvalidRequestError,
@@ -22,27 +27,16 @@ export {
   SealedError,
   ServerError,
   UnsupportedByServerError,
-} from './error-from-response.ts';
-export { calledOffUnsent, failureFromTransport, protocolError, RequestFailedError } from './failures.ts';
+} from './errors/error-from-response.ts';
+export {
+  calledOffUnsent,
+  failureFromTransport,
+  protocolError,
+  RequestFailedError,
+} from './errors/failures.ts';
 export { fetchTransport } from './fetch-transport.ts';
-export { asksToWrap, checkHeaders, checkNamespace, checkToken } from './headers.ts';
-export {
-  isEmptyList,
-  type ListOptions,
-  listKeys,
-  listPages,
-  listWhole,
-  type PageQuery,
-} from './list-keys.ts';
-export { followRedirect, isRedirect, maxRedirects, RedirectRefusedError } from './redirects.ts';
-export { RequestTimer, type RequestTimerOptions } from './request-timer.ts';
-export {
-  isOutOfService,
-  mayRepeat,
-  parseRetryAfter,
-  type RetryOptions,
-  retryDelayMs,
-} from './retry-policy.ts';
+export { buildPath, parseAddress } from './request/build-url.ts';
+export { asksToWrap, checkHeaders, checkNamespace, checkToken } from './request/headers.ts';
 export {
   type CallOptions,
   type ParsedRoute,
@@ -53,7 +47,25 @@ export {
   type RouteParams,
   type RouteReply,
   type RouteShape,
-} from './route.ts';
+} from './request/route.ts';
+export { RequestTimer, type RequestTimerOptions } from './request-timer.ts';
+export {
+  isEmptyList,
+  type ListOptions,
+  listKeys,
+  listPages,
+  listWhole,
+  type PageQuery,
+} from './response/list-keys.ts';
+export { wrapInfo } from './response/wrap-info.ts';
+export {
+  isOutOfService,
+  mayRepeat,
+  parseRetryAfter,
+  type RetryOptions,
+  retryDelayMs,
+} from './retry/backoff.ts';
+export { followRedirect, isRedirect, maxRedirects, RedirectRefusedError } from './routing/redirects.ts';
 export {
   adviceOfTransport,
   isTrustFailure,
@@ -66,4 +78,3 @@ export {
   TransportTooLarge,
   transportErrorCode,
 } from './transport.ts';
-export { wrapInfo } from './wrap-info.ts';

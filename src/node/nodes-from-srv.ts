@@ -1,6 +1,6 @@
 import { resolveSrv } from 'node:dns/promises';
 import { VaultError } from '../core/errors.ts';
-import { parseAddress } from '../http/build-url.ts';
+import { parseAddress } from '../http/request/build-url.ts';
 
 /** One SRV record, as `node:dns` returns it. */
 export interface SrvRecord {

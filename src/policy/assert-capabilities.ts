@@ -1,6 +1,6 @@
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import type { Envelope } from '../core/envelope.ts';
-import { PermissionDeniedError } from '../http/error-from-response.ts';
+import { PermissionDeniedError } from '../http/errors/error-from-response.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import type { Capabilities } from '../sys/routes.ts';
 import { type Need, type Needs, readNeeds } from './needs.ts';

@@ -1,7 +1,7 @@
 import { InvalidInputError } from '../core/errors.ts';
 import type { RawBody } from '../http/carrier.ts';
-import { protocolError } from '../http/failures.ts';
-import { refuseOptions } from '../http/protective-options.ts';
+import { protocolError } from '../http/errors/failures.ts';
+import { refuseOptions } from '../http/request/check-options.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import { AutopilotApi } from './autopilot.ts';
 import type { RaftConfiguration, RaftJoinRequest } from './routes.ts';

@@ -1,5 +1,5 @@
 import { isVaultError, type VaultErrorCode } from '../core/errors.ts';
-import type { PermissionDeniedError } from '../http/error-from-response.ts';
+import type { PermissionDeniedError } from '../http/errors/error-from-response.ts';
 import type { Failure } from './state.ts';
 
 /** The server answered, and refuses. */

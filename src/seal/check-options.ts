@@ -1,5 +1,5 @@
 import { checkWaits } from '../cluster/check-waits.ts';
-import { refuseOptions } from '../http/protective-options.ts';
+import { refuseOptions } from '../http/request/check-options.ts';
 
 /** Checks what all procedures with keys have in common. None has a dry run, and none wraps its result. */
 export function checkOptions(options: {

@@ -8,7 +8,7 @@ import { InvalidInputError, isVaultError } from '../core/errors.ts';
 import { isError } from '../core/is-error.ts';
 import { notify } from '../core/notify.ts';
 import { sleep } from '../core/wait.ts';
-import { withOptions } from '../http/with-options.ts';
+import { withOptions } from '../http/request/with-options.ts';
 import { checkOptions } from './check-options.ts';
 import { RefusedSets } from './shares/refused-sets.ts';
 import type { ShareSource } from './shares/share-source.ts';

@@ -1,8 +1,8 @@
 import type { Duration } from '../core/duration.ts';
 import type { Envelope, KeyList } from '../core/envelope.ts';
-import type { PageQuery } from '../http/list-keys.ts';
+import type { PageQuery } from '../http/response/list-keys.ts';
 
-export type { ListOptions } from '../http/list-keys.ts';
+export type { ListOptions } from '../http/response/list-keys.ts';
 
 /** The data of a secret: a value for each name. */
 export type SecretData = Readonly<Record<string, unknown>>;

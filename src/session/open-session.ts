@@ -1,7 +1,7 @@
 import { checkTimeLimit } from '../core/check-number.ts';
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import { InvalidInputError } from '../core/errors.ts';
-import { refuseOptions } from '../http/protective-options.ts';
+import { refuseOptions } from '../http/request/check-options.ts';
 import type { Requester } from '../routes.ts';
 import { LiveSession } from './live-session.ts';
 import type { AuthMethod } from './methods/auth-method.ts';

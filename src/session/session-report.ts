@@ -2,7 +2,7 @@ import { publish } from '#platform';
 import { type Clock, dateOf } from '../core/clock.ts';
 import { VaultError } from '../core/errors.ts';
 import { EventFeed } from '../core/event-feed.ts';
-import { approvalOf } from '../http/approval-pending.ts';
+import { approvalOf } from '../http/errors/approval-pending.ts';
 import type { RenewalConfig } from '../renewal/config.ts';
 import { limitMsOf } from '../renewal/plan.ts';
 import { type Failure, type LoginReason, never, type RenewalState, stuck } from '../renewal/state.ts';

@@ -1,5 +1,5 @@
 import { isVaultError } from '../core/errors.ts';
-import { checkToken } from '../http/headers.ts';
+import { checkToken } from '../http/request/headers.ts';
 import { isDeadTokenError } from '../renewal/classify-failure.ts';
 import type { Requester } from '../routes.ts';
 import type { GrantedToken } from './methods/auth-method.ts';

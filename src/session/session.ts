@@ -1,6 +1,6 @@
 import type { VaultClient } from '../client.ts';
 import type { Clock, Random } from '../core/clock.ts';
-import type { TokenAuthority } from '../http/call.ts';
+import type { TokenAuthority } from '../http/request/call.ts';
 import type { Requester } from '../routes.ts';
 import type { SessionEvent } from './session-event.ts';
 import type { SessionHealth } from './session-health.ts';

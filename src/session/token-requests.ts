@@ -1,6 +1,6 @@
 import type { TokenInfo } from '../auth/routes.ts';
 import { isVaultError, VaultError } from '../core/errors.ts';
-import { uncached } from '../http/uncached.ts';
+import { uncached } from '../http/request/uncached.ts';
 import { isDeadTokenError } from '../renewal/classify-failure.ts';
 import type { RenewalConfig } from '../renewal/config.ts';
 import { type Grant, lifetimeOf } from '../renewal/state.ts';

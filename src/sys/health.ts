@@ -1,6 +1,6 @@
 import { InvalidInputError } from '../core/errors.ts';
-import { protocolError } from '../http/failures.ts';
-import type { Repeat } from '../http/route.ts';
+import { protocolError } from '../http/errors/failures.ts';
+import type { Repeat } from '../http/request/route.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import type { HealthBody, HealthQuery } from './routes.ts';
 

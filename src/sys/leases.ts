@@ -1,6 +1,6 @@
 import type { Duration } from '../core/duration.ts';
-import { refuseOptions } from '../http/protective-options.ts';
-import { uncached } from '../http/uncached.ts';
+import { refuseOptions } from '../http/request/check-options.ts';
+import { uncached } from '../http/request/uncached.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import type { LeaseInfo } from './routes.ts';
 

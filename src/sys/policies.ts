@@ -1,6 +1,6 @@
 import { VaultError } from '../core/errors.ts';
 import { productOf } from '../core/product.ts';
-import { recordName } from '../http/record-name.ts';
+import { recordName } from '../http/request/record-name.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import { readHealth } from './health.ts';
 import type { Policy, PolicyRequest } from './routes.ts';

@@ -1,5 +1,5 @@
 import { InvalidInputError, VaultError } from '../core/errors.ts';
-import { refuseOptions } from '../http/protective-options.ts';
+import { refuseOptions } from '../http/request/check-options.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import { AuditDevicesApi } from './audit.ts';
 import { AuthMethodsApi } from './auth-methods.ts';

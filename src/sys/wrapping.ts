@@ -1,8 +1,8 @@
 import { checkStorable } from '../core/check-storable.ts';
 import type { Envelope, WrapInfo } from '../core/envelope.ts';
 import { reveal, type Secret } from '../core/secret.ts';
-import { wrapInfo } from '../http/wrap-info.ts';
-import { wrapping } from '../http/wrapping-options.ts';
+import { wrapping } from '../http/request/wrapping-options.ts';
+import { wrapInfo } from '../http/response/wrap-info.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import type { WrapLookup } from './routes.ts';
 

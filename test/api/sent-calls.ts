@@ -1,5 +1,5 @@
 import { VaultClient } from '../../src/client.ts';
-import type { Call, Reply } from '../../src/http/call.ts';
+import type { Call, Reply } from '../../src/http/request/call.ts';
 
 /** A client that keeps what it is told to send, and answers with `body`, or fails with it. */
 export function recordingClient(body?: unknown): { readonly vault: VaultClient; readonly sent: Call[] } {

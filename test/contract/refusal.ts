@@ -1,5 +1,5 @@
 import { isVaultError, type VaultError, type VaultErrorCode } from '../../src/core/errors.ts';
-import { ResponseError } from '../../src/http/error-from-response.ts';
+import { ResponseError } from '../../src/http/errors/error-from-response.ts';
 import { watchError } from './leak-watch.ts';
 
 /** The error that a call ends with. Fails when it ends well, or with something that is not of this package. */

@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import type { HttpEvent } from '../../src/http/carrier.ts';
-import { RedirectRefusedError } from '../../src/http/redirects.ts';
+import { RedirectRefusedError } from '../../src/http/routing/redirects.ts';
 import { rotateSecretId } from '../../src/lifecycle/credentials/rotate-secret-id.ts';
 import { fact } from './facts.ts';
 import { failure, refusal } from './refusal.ts';

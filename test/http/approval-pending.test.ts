@@ -2,7 +2,7 @@ import { inspect } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { VaultClient } from '../../src/client.ts';
 import { reveal } from '../../src/core/secret.ts';
-import { ApprovalPendingError } from '../../src/http/approval-pending.ts';
+import { ApprovalPendingError } from '../../src/http/errors/approval-pending.ts';
 import { manualClock } from './manual-clock.ts';
 import { type ScriptedTransport, scriptedTransport } from './scripted-transport.ts';
 

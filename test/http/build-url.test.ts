@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { InvalidInputError } from '../../src/core/errors.ts';
-import { buildPath, parseAddress } from '../../src/http/build-url.ts';
-import { parseRoute } from '../../src/http/route.ts';
+import { buildPath, parseAddress } from '../../src/http/request/build-url.ts';
+import { parseRoute } from '../../src/http/request/route.ts';
 
 const oneSegment = parseRoute('GET /auth/token/roles/{role}');
 const segments = parseRoute('GET /{+kv2}/data/{+path}');

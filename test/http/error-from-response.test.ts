@@ -1,7 +1,7 @@
 import { inspect } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { VaultError } from '../../src/core/errors.ts';
-import { errorFromResponse } from '../../src/http/error-from-response.ts';
+import { errorFromResponse } from '../../src/http/errors/error-from-response.ts';
 
 function errorOf(status: number, ...errors: string[]) {
   return errorFromResponse({

@@ -1,7 +1,7 @@
 import { inspect } from 'node:util';
 import { expect, test } from 'vitest';
 import { VaultError } from '../../src/core/errors.ts';
-import { failureFromTransport } from '../../src/http/failures.ts';
+import { failureFromTransport } from '../../src/http/errors/failures.ts';
 import { provablyUnsent, TransportTimeout } from '../../src/http/transport.ts';
 import { networkError } from './scripted-transport.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { InvalidInputError } from '../../src/core/errors.ts';
-import { checkCallHeaders, checkNamespace, checkToken } from '../../src/http/headers.ts';
+import { checkCallHeaders, checkNamespace, checkToken } from '../../src/http/request/headers.ts';
 
 test('a token of printable characters is taken as it is', () => {
   expect(checkToken('hvs.CAESIJ-_=')).toBe('hvs.CAESIJ-_=');

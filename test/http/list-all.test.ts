@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { VaultError } from '../../src/core/errors.ts';
-import { type ListAnswer, listAll } from '../../src/http/list-all.ts';
-import type { PageQuery } from '../../src/http/list-keys.ts';
+import { type ListAnswer, listAll } from '../../src/http/response/list-all.ts';
+import type { PageQuery } from '../../src/http/response/list-keys.ts';
 
 /** A list under a `pagination_limit`. It compares `after` with the stored names, and returns them as `show` spells them. */
 function limited(stored: readonly string[], most: number, show = (name: string) => name) {

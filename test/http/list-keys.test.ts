@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { Envelope, KeyList } from '../../src/core/envelope.ts';
-import { errorFromResponse } from '../../src/http/error-from-response.ts';
-import { listKeys, listPages, listWhole, type PageQuery } from '../../src/http/list-keys.ts';
-import { wrapInfo } from '../../src/http/wrap-info.ts';
+import { errorFromResponse } from '../../src/http/errors/error-from-response.ts';
+import { listKeys, listPages, listWhole, type PageQuery } from '../../src/http/response/list-keys.ts';
+import { wrapInfo } from '../../src/http/response/wrap-info.ts';
 
 const list = (body: unknown) => listKeys(Promise.resolve(body as Envelope<KeyList>));
 

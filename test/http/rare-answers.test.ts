@@ -1,12 +1,12 @@
 import { describe, expect, it, vi } from 'vitest';
 import { VaultClient } from '../../src/client.ts';
 import { VaultError } from '../../src/core/errors.ts';
-import { Consistency } from '../../src/http/consistency.ts';
-import { EnterpriseIndex } from '../../src/http/enterprise-index.ts';
 import { fetchTransport } from '../../src/http/fetch-transport.ts';
-import { type ListAnswer, listAll } from '../../src/http/list-all.ts';
-import { type AskNode, NodeQuestions } from '../../src/http/node-questions.ts';
 import { RequestTimer } from '../../src/http/request-timer.ts';
+import { type ListAnswer, listAll } from '../../src/http/response/list-all.ts';
+import { Consistency } from '../../src/http/routing/consistency.ts';
+import { EnterpriseIndex } from '../../src/http/routing/enterprise-index.ts';
+import { type AskNode, NodeQuestions } from '../../src/http/routing/node-questions.ts';
 import type { Transport } from '../../src/http/transport.ts';
 import { failure } from '../failure.ts';
 import { VirtualClock } from '../virtual-clock.ts';

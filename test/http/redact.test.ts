@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Secret } from '../../src/core/secret.ts';
-import { redact } from '../../src/http/redact.ts';
+import { redact } from '../../src/http/errors/redact.ts';
 
 test('words without anything secret stay as they are', () => {
   expect(redact(['permission denied'], { 'X-Vault-Token': 'hvs.token' }, { a: 1 })).toEqual([

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { parseRetryAfter, retryDelayMs } from '../../src/http/retry-policy.ts';
+import { parseRetryAfter, retryDelayMs } from '../../src/http/retry/backoff.ts';
 
 const defaultRetry = { attempts: 4, baseDelayMs: 250, maxDelayMs: 5000 };
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { InvalidInputError } from '../../src/core/errors.ts';
-import { parseRoute } from '../../src/http/route.ts';
+import { parseRoute } from '../../src/http/request/route.ts';
 
 test('a route is taken apart once', () => {
   const parsed = parseRoute('POST /auth/{+approle}/role/{role}/secret-id');

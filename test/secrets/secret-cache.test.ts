@@ -3,7 +3,7 @@ import { inspect } from 'node:util';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { VaultClient } from '../../src/client.ts';
 import { reveal } from '../../src/core/secret.ts';
-import { ApprovalPendingError } from '../../src/http/approval-pending.ts';
+import { ApprovalPendingError } from '../../src/http/errors/approval-pending.ts';
 import type { Transport } from '../../src/http/transport.ts';
 import {
   type CacheEvent,

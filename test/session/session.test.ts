@@ -4,7 +4,7 @@ import type { VaultClient } from '../../src/client.ts';
 import { isVaultError } from '../../src/core/errors.ts';
 import { reveal } from '../../src/core/secret.ts';
 import { sleep } from '../../src/core/wait.ts';
-import { ApprovalPendingError } from '../../src/http/approval-pending.ts';
+import { ApprovalPendingError } from '../../src/http/errors/approval-pending.ts';
 import type { Transport } from '../../src/http/transport.ts';
 import { appRole } from '../../src/session/methods/approle-method.ts';
 import type { AuthMethod, GrantedToken } from '../../src/session/methods/auth-method.ts';

@@ -2,7 +2,7 @@ import { checkTimeLimit } from '../../core/check-number.ts';
 import type { Clock } from '../../core/clock.ts';
 import { notify } from '../../core/notify.ts';
 import type { PollOptions } from '../../core/poll.ts';
-import { refuseOptions } from '../../http/protective-options.ts';
+import { refuseOptions } from '../../http/request/check-options.ts';
 
 /** How to wait for work that the server does in the background. It continues if you stop waiting. */
 export interface BackgroundWorkOptions {

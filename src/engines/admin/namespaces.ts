@@ -1,7 +1,7 @@
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { pollUntil } from '../../core/poll.ts';
 import { credentialText, Secret } from '../../core/secret.ts';
-import { ResponseError, UnsupportedByServerError } from '../../http/error-from-response.ts';
+import { ResponseError, UnsupportedByServerError } from '../../http/errors/error-from-response.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { LeaderReader } from '../../secrets/leader-reader.ts';
 import { unlessMissing } from '../../secrets/unless-missing.ts';

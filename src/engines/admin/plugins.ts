@@ -1,7 +1,7 @@
 import type { ClientOrSession } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import type { Secret } from '../../core/secret.ts';
-import { recordName } from '../../http/record-name.ts';
+import { recordName } from '../../http/request/record-name.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { Endpoints } from '../endpoints.ts';
 

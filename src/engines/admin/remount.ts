@@ -1,7 +1,7 @@
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
-import { withOptions } from '../../http/with-options.ts';
+import { withOptions } from '../../http/request/with-options.ts';
 import type { LeaderReader } from '../../secrets/leader-reader.ts';
 import { Endpoints } from '../endpoints.ts';
 import { type BackgroundWorkOptions, pollOptions } from './background-work.ts';

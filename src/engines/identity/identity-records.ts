@@ -1,5 +1,5 @@
-import { refuseOptions } from '../../http/protective-options.ts';
-import { recordName } from '../../http/record-name.ts';
+import { refuseOptions } from '../../http/request/check-options.ts';
+import { recordName } from '../../http/request/record-name.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { Endpoints } from '../endpoints.ts';
 import type { AliasName, IdentityRef } from './identity-types.ts';

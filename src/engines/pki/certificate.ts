@@ -5,7 +5,7 @@ import { InvalidInputError, VaultError, type VaultErrorCode } from '../../core/e
 import { abortedError } from '../../core/on-abort.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import { waitAtMost } from '../../core/wait.ts';
-import { refuseOptions } from '../../http/protective-options.ts';
+import { refuseOptions } from '../../http/request/check-options.ts';
 import type { Session } from '../../session/session.ts';
 import type { CertificateHandle, CertificateOptions } from './certificate-types.ts';
 import { LiveCertificate } from './live-certificate.ts';

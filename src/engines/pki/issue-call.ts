@@ -1,6 +1,6 @@
 import { type Duration, durationMs } from '../../core/duration.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import type { Call } from '../../http/call.ts';
+import type { Call } from '../../http/request/call.ts';
 import type { CertificateRequest, NameList, PkiIssueRequest } from './pki-types.ts';
 
 export const signedFields: readonly string[] = [

@@ -2,7 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import type { Envelope } from '../../core/envelope.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { Secret } from '../../core/secret.ts';
-import { uncached } from '../../http/uncached.ts';
+import { uncached } from '../../http/request/uncached.ts';
 import type { ElapsedTime } from '../../renewal/elapsed-time.ts';
 import type { CertificateVersion } from './certificate-types.ts';
 import { certificateWarnings } from './certificate-warnings.ts';

@@ -1,9 +1,9 @@
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import type { Envelope, KeyList } from '../../core/envelope.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import type { Call } from '../../http/call.ts';
-import { listPages, type PageQuery } from '../../http/list-keys.ts';
-import { uncached } from '../../http/uncached.ts';
+import type { Call } from '../../http/request/call.ts';
+import { uncached } from '../../http/request/uncached.ts';
+import { listPages, type PageQuery } from '../../http/response/list-keys.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { Endpoints } from '../endpoints.ts';
 import { type AskedNames, certificateWarnings } from './certificate-warnings.ts';

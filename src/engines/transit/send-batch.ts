@@ -1,5 +1,5 @@
 import { isVaultError, VaultError } from '../../core/errors.ts';
-import type { Call } from '../../http/call.ts';
+import type { Call } from '../../http/request/call.ts';
 import type { Endpoints } from '../endpoints.ts';
 import type { Fields } from './encode-fields.ts';
 

@@ -2,7 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import { checkWaits } from '../../cluster/check-waits.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import { refuseOptions } from '../../http/protective-options.ts';
+import { refuseOptions } from '../../http/request/check-options.ts';
 import type { BackupPlan, BackupSchedule, BackupScheduleOptions } from './backup-plan.ts';
 import { checkRetention } from './backup-retention.ts';
 import { checkTimes } from './backup-times.ts';

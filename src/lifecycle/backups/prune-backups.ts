@@ -1,5 +1,5 @@
 import { checkWaits } from '../../cluster/check-waits.ts';
-import { refuseOptions } from '../../http/protective-options.ts';
+import { refuseOptions } from '../../http/request/check-options.ts';
 import { datedAhead, manifestName, timeInName } from './backup-manifest.ts';
 import { type BackupRetention, chooseBackups } from './backup-retention.ts';
 import type { BackupStore } from './backup-store.ts';

@@ -4,7 +4,7 @@ import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { type PollOptions, pollUntil } from '../../core/poll.ts';
 import type { Secret } from '../../core/secret.ts';
-import { refuseMisplaced, refuseMisspelt, refuseOptions } from '../../http/protective-options.ts';
+import { refuseMisplaced, refuseMisspelt, refuseOptions } from '../../http/request/check-options.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
 import type { UnsealNodeOptions, UnsealProgress } from '../../seal/unseal-node.ts';

@@ -3,7 +3,7 @@ import { InitHalfDoneError } from '../../cluster/init-half-done-error.ts';
 import { isVaultError, type VaultError } from '../../core/errors.ts';
 import { abortedError } from '../../core/on-abort.ts';
 import { sleep } from '../../core/wait.ts';
-import { refuseOptions } from '../../http/protective-options.ts';
+import { refuseOptions } from '../../http/request/check-options.ts';
 import { checkPgpKey } from '../../seal/check-pgp-key.ts';
 import { checkInit } from '../../sys/check-init.ts';
 import type { InitRequest, InitResult } from '../../sys/routes.ts';

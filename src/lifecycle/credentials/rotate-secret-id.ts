@@ -7,8 +7,8 @@ import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { Secret } from '../../core/secret.ts';
-import { refuseOptions } from '../../http/protective-options.ts';
-import { withOptions } from '../../http/with-options.ts';
+import { refuseOptions } from '../../http/request/check-options.ts';
+import { withOptions } from '../../http/request/with-options.ts';
 import type { CallOptions } from '../../routes.ts';
 import { proveSecretId, untilKnown } from './prove-secret-id.ts';
 

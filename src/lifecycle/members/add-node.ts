@@ -3,7 +3,7 @@ import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
-import { refuseMisplaced } from '../../http/protective-options.ts';
+import { refuseMisplaced } from '../../http/request/check-options.ts';
 import { checkNonVoter, type JoinPlan, joinNode } from './join-node.ts';
 import type { MembershipOptions, MembershipResult } from './membership-options.ts';
 import { addSteps, stepReporter } from './membership-progress.ts';

@@ -2,7 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import { refuseMisplaced } from '../../http/protective-options.ts';
+import { refuseMisplaced } from '../../http/request/check-options.ts';
 import { addNode, checkPlaces, expectMember, withNewNode } from './add-node.ts';
 import { removeNode } from './change-member.ts';
 import type { JoinPlan } from './join-node.ts';

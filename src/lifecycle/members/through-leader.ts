@@ -4,7 +4,7 @@ import { expectRaft } from '../../cluster/expect-raft.ts';
 import { findLeader, leaderAmong, leaderWentAway } from '../../cluster/find-leader.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
-import { refuseMisspelt } from '../../http/protective-options.ts';
+import { refuseMisspelt } from '../../http/request/check-options.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { MembershipOptions } from './membership-options.ts';
 

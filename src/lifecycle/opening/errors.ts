@@ -1,5 +1,9 @@
 import { isVaultError, VaultError } from '../../core/errors.ts';
-import { NotFoundError, type ResponseErrorFields, SealedError } from '../../http/error-from-response.ts';
+import {
+  NotFoundError,
+  type ResponseErrorFields,
+  SealedError,
+} from '../../http/errors/error-from-response.ts';
 
 export const where = 'openSnapshot';
 

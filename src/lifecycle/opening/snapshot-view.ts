@@ -1,6 +1,6 @@
 import { checkInteger } from '../../core/check-number.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import { refuseSurplus } from '../../http/protective-options.ts';
+import { refuseSurplus } from '../../http/request/check-options.ts';
 import { checkKvOptions } from '../../secrets/kv/check-kv-options.ts';
 import { asFolder } from '../../secrets/kv/walk-folders.ts';
 import { notFound, withoutProblems } from './errors.ts';

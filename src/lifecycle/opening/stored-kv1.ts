@@ -1,4 +1,4 @@
-import { refuseOptions } from '../../http/protective-options.ts';
+import { refuseOptions } from '../../http/request/check-options.ts';
 import { damagedRecord } from './errors.ts';
 import { openRecord } from './keyring.ts';
 import type { StoredMount } from './mounts.ts';

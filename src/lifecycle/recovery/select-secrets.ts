@@ -1,6 +1,6 @@
 import { checkInteger } from '../../core/check-number.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
-import { refuseMisspelt, refuseOptions } from '../../http/protective-options.ts';
+import { refuseMisspelt, refuseOptions } from '../../http/request/check-options.ts';
 import { asFolder } from '../../secrets/kv/walk-folders.ts';
 import { notFound } from '../opening/errors.ts';
 import { segmentsOf } from '../opening/kv2-names.ts';

@@ -11,7 +11,7 @@ import type { Clock } from '../../core/clock.ts';
 import { VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { sleep, waitAtMost } from '../../core/wait.ts';
-import { refuseOptions } from '../../http/protective-options.ts';
+import { refuseOptions } from '../../http/request/check-options.ts';
 import { archiveReader } from '../../raft/archive/snapshot-verifier.ts';
 import { SnapshotInvalidError } from '../../raft/archive/verdict.ts';
 import { SnapshotContents } from './snapshot-contents.ts';

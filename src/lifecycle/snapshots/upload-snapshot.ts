@@ -2,7 +2,7 @@ import { nativeSums } from '#platform';
 import type { VaultClient } from '../../client.ts';
 import { toHex } from '../../core/bytes.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
-import type { ResponseErrorFields } from '../../http/error-from-response.ts';
+import type { ResponseErrorFields } from '../../http/errors/error-from-response.ts';
 import { sha256 } from '../../raft/archive/sha256.ts';
 import type { GoodSnapshot } from '../../raft/archive/verdict.ts';
 import { type RestoreSnapshotOptions, reportProgress } from './restore-options.ts';

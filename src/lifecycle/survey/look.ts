@@ -2,8 +2,8 @@ import type { VaultClient } from '../../client.ts';
 import type { NodeCall } from '../../cluster/ask-nodes.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { runAtMost, sleep, waitFor } from '../../core/wait.ts';
-import { RateLimitedError } from '../../http/error-from-response.ts';
-import { type ListAnswer, listAll } from '../../http/list-all.ts';
+import { RateLimitedError } from '../../http/errors/error-from-response.ts';
+import { type ListAnswer, listAll } from '../../http/response/list-all.ts';
 import type { Seen, SeenList, Unseen } from './seen.ts';
 import type { ClusterSurvey } from './survey.ts';
 

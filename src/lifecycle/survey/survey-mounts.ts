@@ -1,5 +1,5 @@
 import type { VaultClient } from '../../client.ts';
-import { ResponseError } from '../../http/error-from-response.ts';
+import { ResponseError } from '../../http/errors/error-from-response.ts';
 import type { MountInfo, MountTable } from '../../sys/routes.ts';
 import type { Look } from './look.ts';
 import type { Seen } from './seen.ts';

@@ -1,7 +1,7 @@
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { checkNumber, checkTimeLimit } from '../../core/check-number.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import { refuseMisplaced, refuseMisspelt, refuseOptions } from '../../http/protective-options.ts';
+import { refuseMisplaced, refuseMisspelt, refuseOptions } from '../../http/request/check-options.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
 import type { AuthMethod } from '../../session/methods/auth-method.ts';
 import type { BackupManifest } from '../backups/backup-manifest.ts';

@@ -3,8 +3,8 @@ import { type Clock, systemClock } from '../../core/clock.ts';
 import { eitherSignal } from '../../core/either-signal.ts';
 import { VaultError } from '../../core/errors.ts';
 import { sleep, waitFor } from '../../core/wait.ts';
-import { failureFromTransport } from '../../http/failures.ts';
-import { retryDelayMs } from '../../http/retry-policy.ts';
+import { failureFromTransport } from '../../http/errors/failures.ts';
+import { retryDelayMs } from '../../http/retry/backoff.ts';
 import type { Transport, TransportRequest, TransportResponse } from '../../http/transport.ts';
 import { proxyFromEnv } from '../environment/proxy-from-env.ts';
 import {

@@ -5,7 +5,7 @@ import {
   ResponseError,
   ServerError,
   UnsupportedByServerError,
-} from '../../http/error-from-response.ts';
+} from '../../http/errors/error-from-response.ts';
 import type { BucketAddress } from './bucket-address.ts';
 import { textOf } from './xml.ts';
 

@@ -4,7 +4,7 @@ import { checkInteger, checkNumber } from '../../core/check-number.ts';
 import type { AuthInfo } from '../../core/envelope.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { waitAtMost } from '../../core/wait.ts';
-import type { ResponseErrorFields } from '../../http/error-from-response.ts';
+import type { ResponseErrorFields } from '../../http/errors/error-from-response.ts';
 import type { AuthMethod, LoginContext } from '../../session/methods/auth-method.ts';
 import { type MountOption, mountOf, optionalText } from '../../session/methods/login-options.ts';
 import { anonymous } from '../../session/methods/send-login.ts';

@@ -1,7 +1,7 @@
 import { type ClusterNode, checkNodes } from '../../cluster/cluster-node.ts';
 import { asInterrupted } from '../../cluster/interrupted.ts';
 import { checkTimeLimit } from '../../core/check-number.ts';
-import { refuseOptions } from '../../http/protective-options.ts';
+import { refuseOptions } from '../../http/request/check-options.ts';
 import { withReusableShares } from '../shares/reusable-shares.ts';
 import {
   checkMigrationPlan,

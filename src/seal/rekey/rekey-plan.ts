@@ -1,5 +1,5 @@
 import { InvalidInputError } from '../../core/errors.ts';
-import { refuseOptions } from '../../http/protective-options.ts';
+import { refuseOptions } from '../../http/request/check-options.ts';
 import { checkInit } from '../../sys/check-init.ts';
 import { checkPgpKey } from '../check-pgp-key.ts';
 import type { ShareSource } from '../shares/share-source.ts';

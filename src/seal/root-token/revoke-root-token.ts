@@ -1,7 +1,7 @@
 import type { VaultClient } from '../../client.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
-import { withOptions } from '../../http/with-options.ts';
+import { withOptions } from '../../http/request/with-options.ts';
 import { checkOptions } from '../check-options.ts';
 import { revokeSurely } from './with-root-token.ts';
 

@@ -1,6 +1,6 @@
 import type { Clock } from '../../core/clock.ts';
 import { parseJson, stringifyJson } from '../../core/json.ts';
-import type { ApprovalPendingError } from '../../http/approval-pending.ts';
+import type { ApprovalPendingError } from '../../http/errors/approval-pending.ts';
 import type { Kv2VersionInfo, SecretData } from '../routes.ts';
 import type { CachedSecret } from './cached-secret.ts';
 

@@ -1,6 +1,6 @@
 import type { Clock } from '../../core/clock.ts';
 import type { VaultErrorCode } from '../../core/errors.ts';
-import type { PendingApproval } from '../../http/approval-pending.ts';
+import type { PendingApproval } from '../../http/errors/approval-pending.ts';
 import type { Requester } from '../../routes.ts';
 import type { CacheKeeping } from './cache-entry.ts';
 

@@ -7,8 +7,12 @@ import { EventFeed } from '../../core/event-feed.ts';
 import { onAbort } from '../../core/on-abort.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import { waitAtMost, waitFor } from '../../core/wait.ts';
-import { type ApprovalPendingError, approvalOf, type PendingApproval } from '../../http/approval-pending.ts';
-import { refuseOptions } from '../../http/protective-options.ts';
+import {
+  type ApprovalPendingError,
+  approvalOf,
+  type PendingApproval,
+} from '../../http/errors/approval-pending.ts';
+import { refuseOptions } from '../../http/request/check-options.ts';
 import type { Requester } from '../../routes.ts';
 import type { SecretData } from '../routes.ts';
 import { CacheEntry, type CacheKeeping } from './cache-entry.ts';

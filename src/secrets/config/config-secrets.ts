@@ -1,8 +1,8 @@
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
-import { buildPath } from '../../http/build-url.ts';
-import { NotFoundError, PermissionDeniedError } from '../../http/error-from-response.ts';
-import { refuseOptions } from '../../http/protective-options.ts';
-import { parseRoute } from '../../http/route.ts';
+import { NotFoundError, PermissionDeniedError } from '../../http/errors/error-from-response.ts';
+import { buildPath } from '../../http/request/build-url.ts';
+import { refuseOptions } from '../../http/request/check-options.ts';
+import { parseRoute } from '../../http/request/route.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { isOutage } from '../cache/outage.ts';
 import { SecretChanges } from '../watch/secret-changes.ts';

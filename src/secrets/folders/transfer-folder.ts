@@ -1,8 +1,8 @@
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError, type VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
-import { refuseOptions } from '../../http/protective-options.ts';
-import { withOptions } from '../../http/with-options.ts';
+import { refuseOptions } from '../../http/request/check-options.ts';
+import { withOptions } from '../../http/request/with-options.ts';
 import { asFolder, concurrencyOf, isAboutPath } from '../kv/walk-folders.ts';
 import type { LeaderReader } from '../leader-reader.ts';
 import { mapInOrder } from '../map-in-order.ts';

@@ -1,5 +1,5 @@
 import { isVaultError } from '../../core/errors.ts';
-import { refuseSurplus } from '../../http/protective-options.ts';
+import { refuseSurplus } from '../../http/request/check-options.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import type { KvSecret, SecretData, SecretInput } from '../routes.ts';
 import { checkKvOptions } from './check-kv-options.ts';

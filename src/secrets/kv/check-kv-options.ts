@@ -1,5 +1,5 @@
 import { InvalidInputError } from '../../core/errors.ts';
-import { type ProtectiveOption, refuseOptions } from '../../http/protective-options.ts';
+import { type ProtectiveOption, refuseOptions } from '../../http/request/check-options.ts';
 
 /** Throws for options that a method cannot obey, and for a version or a list of them in place of the options. */
 export function checkKvOptions(options: unknown, ...refused: readonly ProtectiveOption[]): void {

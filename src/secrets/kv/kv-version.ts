@@ -1,9 +1,9 @@
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { waitFor } from '../../core/wait.ts';
-import { buildPath } from '../../http/build-url.ts';
-import type { Call } from '../../http/call.ts';
-import { isBlocked, isGatewayFailure } from '../../http/intermediary.ts';
-import { parseRoute } from '../../http/route.ts';
+import { isBlocked, isGatewayFailure } from '../../http/errors/intermediary.ts';
+import { buildPath } from '../../http/request/build-url.ts';
+import type { Call } from '../../http/request/call.ts';
+import { parseRoute } from '../../http/request/route.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { type KnownMount, type KvVersion, knownMount } from './known-versions.ts';
 

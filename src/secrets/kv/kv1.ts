@@ -1,9 +1,9 @@
 import { checkStorable } from '../../core/check-storable.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
-import type { Call } from '../../http/call.ts';
-import { type ResponseError, UnsupportedByServerError } from '../../http/error-from-response.ts';
-import { listKeys } from '../../http/list-keys.ts';
-import { refuseSurplus } from '../../http/protective-options.ts';
+import { type ResponseError, UnsupportedByServerError } from '../../http/errors/error-from-response.ts';
+import type { Call } from '../../http/request/call.ts';
+import { refuseSurplus } from '../../http/request/check-options.ts';
+import { listKeys } from '../../http/response/list-keys.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import type { SecretData, SecretInput } from '../routes.ts';
 import { checkKvOptions } from './check-kv-options.ts';

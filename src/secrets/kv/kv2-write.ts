@@ -1,7 +1,7 @@
 import { checkInteger } from '../../core/check-number.ts';
 import { checkStorable } from '../../core/check-storable.ts';
 import { InvalidInputError, isVaultError, type VaultError } from '../../core/errors.ts';
-import { mayHaveArrived } from '../../http/retry-policy.ts';
+import { mayHaveArrived } from '../../http/retry/backoff.ts';
 import type { Kv2Secret, Kv2VersionInfo, SecretInput } from '../routes.ts';
 import { findLostWrite, type LostWrite } from './find-lost-write.ts';
 

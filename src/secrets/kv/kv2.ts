@@ -1,15 +1,15 @@
 import { checkInteger } from '../../core/check-number.ts';
 import type { Envelope } from '../../core/envelope.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
-import type { Call } from '../../http/call.ts';
 import {
   errorFromResponse,
   NotFoundError,
   type ResponseErrorFields,
-} from '../../http/error-from-response.ts';
-import { checkRefusal } from '../../http/intermediary.ts';
-import { type ListOptions, listPages, type PageQuery } from '../../http/list-keys.ts';
-import { refuseSurplus } from '../../http/protective-options.ts';
+} from '../../http/errors/error-from-response.ts';
+import { checkRefusal } from '../../http/errors/intermediary.ts';
+import type { Call } from '../../http/request/call.ts';
+import { refuseSurplus } from '../../http/request/check-options.ts';
+import { type ListOptions, listPages, type PageQuery } from '../../http/response/list-keys.ts';
 import type { CallArguments, CallOf, CallOptions, KnownRoute, ReplyOf, Requester } from '../../routes.ts';
 import type {
   Kv2Config,

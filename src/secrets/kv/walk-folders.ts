@@ -1,8 +1,8 @@
 import { checkInteger } from '../../core/check-number.ts';
 import { InvalidInputError, isVaultError, type VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
-import { buildPath } from '../../http/build-url.ts';
-import { parseRoute } from '../../http/route.ts';
+import { buildPath } from '../../http/request/build-url.ts';
+import { parseRoute } from '../../http/request/route.ts';
 import type { CallOptions } from '../../routes.ts';
 import { mapInOrder } from '../map-in-order.ts';
 

@@ -1,5 +1,5 @@
 import type { VaultErrorCode } from '../../core/errors.ts';
-import type { PendingApproval } from '../../http/approval-pending.ts';
+import type { PendingApproval } from '../../http/errors/approval-pending.ts';
 import type { RenewalConfig } from '../../renewal/config.ts';
 import type { TokenTie } from '../../renewal/token-follower.ts';
 import type { LeaseClient, LeaseEvent, LeaseIssue } from './lease.ts';

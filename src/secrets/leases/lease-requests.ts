@@ -1,6 +1,6 @@
 import type { Envelope } from '../../core/envelope.ts';
 import { isVaultError } from '../../core/errors.ts';
-import { uncached } from '../../http/uncached.ts';
+import { uncached } from '../../http/request/uncached.ts';
 import { type Grant, lifetimeOf } from '../../renewal/state.ts';
 import type { Requester } from '../../routes.ts';
 

@@ -2,7 +2,7 @@ import { checkInteger, checkNumber } from '../../core/check-number.ts';
 import { type Duration, durationMs } from '../../core/duration.ts';
 import type { Envelope } from '../../core/envelope.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
-import { refuseOptions } from '../../http/protective-options.ts';
+import { refuseOptions } from '../../http/request/check-options.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { SecretData } from '../routes.ts';
 import type { LeaseClient, LeaseEvent, LeaseHolder, LeaseIssue, RenewingLease } from './lease.ts';

@@ -1,7 +1,7 @@
 import type { Clock, Random } from '../../core/clock.ts';
 import type { Envelope } from '../../core/envelope.ts';
 import type { VaultErrorCode } from '../../core/errors.ts';
-import type { PendingApproval } from '../../http/approval-pending.ts';
+import type { PendingApproval } from '../../http/errors/approval-pending.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import type { SecretData } from '../routes.ts';
 

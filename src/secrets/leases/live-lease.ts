@@ -1,8 +1,8 @@
 import { checkTimeLimit } from '../../core/check-number.ts';
 import { InvalidInputError, isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { waitAtMost } from '../../core/wait.ts';
-import { approvalOf } from '../../http/approval-pending.ts';
-import { uncached } from '../../http/uncached.ts';
+import { approvalOf } from '../../http/errors/approval-pending.ts';
+import { uncached } from '../../http/request/uncached.ts';
 import { classifyLogin, classifyRenewal } from '../../renewal/classify-failure.ts';
 import type { PlainRenewalEvent, RenewalEffect, RenewalEvent } from '../../renewal/event.ts';
 import { type Grant, initialRenewal, never, type RenewalState, stuck } from '../../renewal/state.ts';

@@ -4,7 +4,7 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { abortedError, onAbort } from '../../core/on-abort.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import { abortable, sleep } from '../../core/wait.ts';
-import { refuseOptions } from '../../http/protective-options.ts';
+import { refuseOptions } from '../../http/request/check-options.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { WatchReport } from './watch-report.ts';
 import type { PollOptions, WatchHandle, WatchSecretClient, WatchSource } from './watch-types.ts';

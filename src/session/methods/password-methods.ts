@@ -1,7 +1,7 @@
 import type { AuthInfo } from '../../core/envelope.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { Secret } from '../../core/secret.ts';
-import { InvalidRequestError, type ResponseErrorFields } from '../../http/error-from-response.ts';
+import { InvalidRequestError, type ResponseErrorFields } from '../../http/errors/error-from-response.ts';
 import { type AuthMethod, type LoginContext, refusedAlready } from './auth-method.ts';
 import { type Credential, readyCredential } from './credential-source.ts';
 import { type MountOption, mountOf, requiredText } from './login-options.ts';

@@ -2,12 +2,12 @@ import { AuthMountMissingError } from '../../auth/auth-mount-missing-error.ts';
 import { completeLogin } from '../../auth/mfa.ts';
 import type { AuthInfo } from '../../core/envelope.ts';
 import { isVaultError } from '../../core/errors.ts';
-import type { Call, TokenAuthority } from '../../http/call.ts';
 import {
   InvalidRequestError,
   PermissionDeniedError,
   type ResponseError,
-} from '../../http/error-from-response.ts';
+} from '../../http/errors/error-from-response.ts';
+import type { Call, TokenAuthority } from '../../http/request/call.ts';
 import type { LoginContext } from './auth-method.ts';
 
 export interface LoginRequest {

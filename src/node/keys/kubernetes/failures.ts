@@ -5,7 +5,7 @@ import {
   PermissionDeniedError,
   RateLimitedError,
   ServerError,
-} from '../../../http/error-from-response.ts';
+} from '../../../http/errors/error-from-response.ts';
 import { isTrustFailure, transportErrorCode } from '../../../http/transport.ts';
 
 /** An answer of the API server. The body of a refusal has the kind `Status`. */

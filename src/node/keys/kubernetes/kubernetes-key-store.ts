@@ -1,5 +1,5 @@
 import { InvalidInputError, VaultError } from '../../../core/errors.ts';
-import { refuseOptions } from '../../../http/protective-options.ts';
+import { refuseOptions } from '../../../http/request/check-options.ts';
 import { parseMark } from '../../../seal/marks/key-mark.ts';
 import { compareKeys } from '../../../seal/stores/compare-keys.ts';
 import { type ClusterKeys, type KeyStore, keysExist } from '../../../seal/stores/key-store.ts';

@@ -1,0 +1,73 @@
+import type { WrapInfo } from '../../core/envelope.ts';
+import { isVaultError } from '../../core/errors.ts';
+import { Secret } from '../../core/secret.ts';
+import { asksToWrap } from '../request/headers.ts';
+import type { Exchange } from '../response/read-response.ts';
+import { ResponseError } from './error-from-response.ts';
+
+/**
+ * The request was not carried out yet: a control group of Vault Enterprise must approve it first.
+ *
+ * Give `accessor` to the people who approve. After that, `vault.sys.wrapping.unwrap(token)` carries the request out
+ * and returns its answer. Do not send the request again, because that would need another approval.
+ */
+export class ApprovalPendingError extends ResponseError {
+  override readonly name: string = 'ApprovalPendingError';
+  readonly accessor: string;
+  /** Pass it to `vault.sys.wrapping.unwrap` after the approval. */
+  readonly token: Secret;
+  /** The request must be approved and unwrapped within this time. */
+  readonly ttlSeconds: number;
+
+  constructor(exchange: Exchange, held: WrapInfo, warnings: readonly string[]) {
+    super(
+      'APPROVAL_PENDING',
+      {
+        ...exchange,
+        status: 200,
+        errors: ['held back by a control group until it is approved'],
+        warnings,
+        requestId: undefined,
+      },
+      'have it approved by its accessor, then unwrap its token',
+    );
+    this.accessor = held.accessor;
+    this.token = new Secret(held.token);
+    this.ttlSeconds = held.ttl;
+  }
+
+  override toJSON(): Record<string, unknown> {
+    const { accessor, ttlSeconds } = this;
+    return { ...super.toJSON(), accessor, ttlSeconds };
+  }
+}
+
+/** The part of an {@link ApprovalPendingError} that is no secret. */
+export type PendingApproval = Pick<ApprovalPendingError, 'accessor' | 'ttlSeconds'>;
+
+/** Returns what an event may say about a failure that waits for approval, and `undefined` for any other failure. */
+export function approvalOf(error: unknown): PendingApproval | undefined {
+  if (!isVaultError(error, 'APPROVAL_PENDING')) return undefined;
+  const { accessor, ttlSeconds } = error as unknown as ApprovalPendingError;
+  return { accessor, ttlSeconds };
+}
+
+/**
+ * Returns the wrapping token that came instead of the answer, because the request waits for approval. Returns
+ * `undefined` when the caller asked for a wrapped answer or for a new wrap.
+ */
+export function heldBack(
+  body: unknown,
+  { path, namespace }: { readonly path: string; readonly namespace: string },
+  headers: Readonly<Record<string, string>> | undefined,
+): WrapInfo | undefined {
+  const { wrap_info, data } = (body ?? {}) as { wrap_info?: Partial<WrapInfo> | null; data?: unknown };
+  if (typeof wrap_info !== 'object' || wrap_info === null || (data ?? null) !== null) return undefined;
+  if (asksToWrap(headers)) return undefined;
+  const { token, creation_path, ttl } = wrap_info;
+  if (typeof token !== 'string' || typeof creation_path !== 'string' || typeof ttl !== 'number')
+    return undefined;
+  // The server names the path from the namespace or from the root, and for a list with a slash at its end.
+  const asked = `/${namespace}${decodeURIComponent(path.replace(/^\/v1|\?.*$/g, ''))}`;
+  return asked.endsWith(`/${creation_path.replace(/\/$/, '')}`) ? (wrap_info as WrapInfo) : undefined;
+}

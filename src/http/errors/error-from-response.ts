@@ -1,0 +1,266 @@
+import { VaultError, type VaultErrorCode } from '../../core/errors.ts';
+import { isGatewayFailure } from './intermediary.ts';
+
+/** The fields of a {@link ResponseError}. None of them is secret. */
+export interface ResponseErrorFields {
+  readonly status: number;
+  /** The error messages of the server. */
+  readonly errors: readonly string[];
+  readonly warnings: readonly string[];
+  /** The route without its parameters, because a path can be confidential. */
+  readonly route: string;
+  /** The node that answered. */
+  readonly node: string;
+  readonly requestId: string | undefined;
+  readonly attempts: number;
+  readonly retryAfterMs?: number | undefined;
+}
+
+/**
+ * The server refused the request. Each subclass stands for something else that a caller can do; `code` says the same.
+ */
+export class ResponseError extends VaultError implements ResponseErrorFields {
+  override readonly name: string = 'ResponseError';
+  readonly status: number;
+  readonly errors: readonly string[];
+  readonly warnings: readonly string[];
+  readonly route: string;
+  readonly node: string;
+  readonly requestId: string | undefined;
+  readonly attempts: number;
+  readonly retryAfterMs: number | undefined;
+  /** True if the server refused the request before doing any work. */
+  readonly unsent: boolean;
+
+  constructor(
+    code: VaultErrorCode,
+    fields: ResponseErrorFields,
+    advice: string | undefined,
+    traits: Traits = {},
+  ) {
+    const said = fields.errors.length > 0 ? fields.errors : fields.warnings;
+    const words = said.map(tidy).join('; ');
+    const reason = advice === undefined || words === '' ? words || advice : `${words} (${advice})`;
+    super(code, `${fields.route}: ${fields.status} ${reason ?? 'no reason given'}`, {
+      retryable: traits.retryable ?? false,
+    });
+    this.status = fields.status;
+    this.errors = fields.errors;
+    this.warnings = fields.warnings;
+    this.route = fields.route;
+    this.node = fields.node;
+    this.requestId = fields.requestId;
+    this.attempts = fields.attempts;
+    this.retryAfterMs = fields.retryAfterMs;
+    this.unsent = traits.unsent ?? false;
+  }
+
+  override toJSON(): Record<string, unknown> {
+    const { status, errors, warnings, route, node, requestId, attempts } = this;
+    return { ...super.toJSON(), status, errors, warnings, route, node, requestId, attempts };
+  }
+}
+
+/** Returns whether a node says that its keyring is older than its data. */
+export function lacksEncryptionKey(error: object): boolean {
+  const { status, errors = [] } = error as { readonly status?: number; readonly errors?: readonly string[] };
+  return status === 500 && errors.some(text => text.includes('no decryption key available for term'));
+}
+
+/** The messages of servers about a body or value that is too large. Most come with status 500. */
+const tooLarge =
+  /value being too large|request body too large|JSON \w+(?: value)? exceeds allowed|due to high complexity/;
+
+interface Traits {
+  readonly retryable?: boolean;
+  readonly unsent?: boolean;
+}
+
+/** 503: the node is sealed. It must be unsealed; a retry does not help. */
+export class SealedError extends ResponseError {
+  override readonly name: string = 'SealedError';
+}
+
+/** The cluster has no active node, because of an election or because too few nodes are unsealed. A retry may help. */
+export class NoActiveNodeError extends ResponseError {
+  override readonly name: string = 'NoActiveNodeError';
+}
+
+/**
+ * 403: the token is missing, invalid or expired, or its policies do not allow this. OpenBao does not say which;
+ * `vault.auth.token.lookupSelf()` finds out.
+ */
+export class PermissionDeniedError extends ResponseError {
+  override readonly name: string = 'PermissionDeniedError';
+}
+
+/** 404: there is nothing at this path. */
+export class NotFoundError extends ResponseError {
+  override readonly name: string = 'NotFoundError';
+}
+
+/** 400: the server rejected the content of the request. */
+export class InvalidRequestError extends ResponseError {
+  override readonly name: string = 'InvalidRequestError';
+}
+
+/** The server does not support this operation, or its configuration disables it. */
+export class UnsupportedByServerError extends ResponseError {
+  override readonly name: string = 'UnsupportedByServerError';
+}
+
+/**
+ * 429: too many requests. 412: a standby is behind the active node. `retryAfterMs` is the time that the server asked
+ * for.
+ */
+export class RateLimitedError extends ResponseError {
+  override readonly name: string = 'RateLimitedError';
+}
+
+/** 5xx: the server failed. It may have carried the request out. */
+export class ServerError extends ResponseError {
+  override readonly name: string = 'ServerError';
+}
+
+/**
+ * Returns the error for an answer that is a refusal.
+ *
+ * The status alone is not enough: a 503 can mean a sealed node, a sealed namespace or no active node, and a 500 can
+ * mean the latter too.
+ *
+ * @param spoken - The server's messages as they came, to recognize the error. `fields.errors` has them without
+ * secrets.
+ */
+export function errorFromResponse(
+  fields: ResponseErrorFields,
+  spoken: readonly string[] = fields.errors,
+): ResponseError {
+  const { status } = fields;
+  const words = spoken.join('\n');
+  const says = (part: string): boolean => words.includes(part);
+
+  if (status === 413 || tooLarge.test(words)) {
+    return new InvalidRequestError('PAYLOAD_TOO_LARGE', fields, adviceOnSize(fields));
+  }
+  if (isGatewayFailure(fields) && status !== 503) {
+    const advice = 'a proxy got no answer from the server, which may have carried the request out';
+    return new ServerError('SERVER_ERROR', fields, advice, { retryable: true });
+  }
+  if (says('operation unavailable in namespaces') || says('operation only available in root namespace'))
+    return new InvalidRequestError('INVALID_REQUEST', fields, "send it with vault.withNamespace('')");
+  if (says('Vault is sealed') || says('core is sealed')) {
+    return new SealedError('SEALED', fields, 'unseal this node, or ask another');
+  }
+  if (says('namespace is sealed'))
+    return new SealedError('NAMESPACE_SEALED', fields, 'unseal this namespace');
+  if (
+    says('active cluster node not found') ||
+    says('no active Vault instance found') ||
+    says('node is not active') ||
+    says('node is not the leader') ||
+    says('leadership lost') ||
+    (status === 503 && fields.errors.length === 0)
+  ) {
+    const advice = 'an election is under way, or too few nodes are unsealed';
+    const unsent = says('active cluster node not found') || says('no active Vault instance found');
+    return new NoActiveNodeError('NO_ACTIVE_NODE', fields, advice, { retryable: true, unsent });
+  }
+  if (lacksEncryptionKey({ status, errors: spoken })) {
+    const advice =
+      'this node may have missed a rotation of the keyring; restart it and unseal it, while the others have a quorum';
+    return new ServerError('SERVER_ERROR', fields, advice, { retryable: true });
+  }
+  if (says('Vault is not initialized'))
+    return new InvalidRequestError('NOT_INITIALIZED', fields, 'initialize or join it first');
+  if (says('Vault is already initialized') || says('Vault is being initialized on another node')) {
+    return new InvalidRequestError('ALREADY_INITIALIZED', fields, 'that init returned its keys');
+  }
+  if (
+    says('unsupported path') ||
+    says('unsupported operation') ||
+    says('no handler for route') ||
+    status === 405
+  ) {
+    return new UnsupportedByServerError('UNSUPPORTED_BY_SERVER', fields, 'this server does not support it');
+  }
+
+  if (says('cannot enable audit device via API')) {
+    const advice = 'declare it in the server configuration';
+    return new UnsupportedByServerError('UNSUPPORTED_BY_SERVER', fields, advice);
+  }
+
+  switch (status) {
+    case 400:
+    case 415:
+      if (says('invalid role or secret ID') || says('invalid secret id') || says('invalid role ID')) {
+        return new InvalidRequestError('CREDENTIALS_REJECTED', fields, 'five failed logins lock the role');
+      }
+      if (says('invalid username or password'))
+        return new InvalidRequestError('CREDENTIALS_REJECTED', fields, undefined);
+      if (says('wrapping token is not valid or does not exist')) {
+        return new InvalidRequestError(
+          'WRAPPING_TOKEN_INVALID',
+          fields,
+          'it has expired, was already used, or never existed',
+        );
+      }
+      if (says('check-and-set parameter') && !says('error parsing')) {
+        const advice = adviceOnCas(spoken) ?? 'it has changed since you read it; read it again';
+        return new InvalidRequestError('CHECK_AND_SET_FAILED', fields, advice);
+      }
+      if (says('from non-versioned to versioned data')) {
+        const advice = 'a new KV engine needs a moment';
+        const traits = { retryable: true, unsent: true };
+        return new InvalidRequestError('INVALID_REQUEST', fields, advice, traits);
+      }
+      return new InvalidRequestError('INVALID_REQUEST', fields, undefined);
+    case 403:
+      return new PermissionDeniedError('PERMISSION_DENIED', fields, undefined);
+    case 404:
+      return new NotFoundError('NOT_FOUND', fields, undefined);
+    case 412:
+      return new RateLimitedError('STALE_INDEX', fields, 'this node has not caught up', {
+        retryable: true,
+        unsent: true,
+      });
+    case 429:
+      return new RateLimitedError('RATE_LIMITED', fields, undefined, { retryable: true, unsent: true });
+    case 472:
+    case 473:
+      return new NoActiveNodeError('NO_ACTIVE_NODE', fields, 'this node does not serve requests', {
+        retryable: true,
+      });
+    default:
+      return status >= 500
+        ? new ServerError('SERVER_ERROR', fields, undefined, { retryable: status !== 501 })
+        : new InvalidRequestError('INVALID_REQUEST', fields, undefined);
+  }
+}
+
+function adviceOnSize({ route, errors }: ResponseErrorFields): string {
+  const ofProxy = errors.length === 0;
+  const limit = ofProxy
+    ? "the proxy's limit for request bodies (client_max_body_size in nginx)"
+    : "max_request_size of the server's listener";
+  if (route.includes('/sys/storage/raft/snapshot'))
+    return `nothing was restored; raise ${limit}${ofProxy ? ', or use the address of the active node' : ''}`;
+  return `nothing was stored; split it into smaller values${ofProxy ? `, or raise ${limit}` : ''}`;
+}
+
+/** The advice for a write without `cas` where the server requires it. */
+function adviceOnCas(spoken: readonly string[]): string | undefined {
+  const words = spoken.find(text => text.includes('check-and-set parameter required'));
+  if (words === undefined) return undefined;
+  const option = words.startsWith('metadata') ? 'metadata_cas' : 'cas';
+  return `pass "${option}": the version that you read, or 0 for a new secret`;
+}
+
+/** Puts an error that the server formatted as a list on one line. */
+function tidy(text: string): string {
+  return text
+    .replace(/^\d+ errors? occurred:/, '')
+    .split(/\s*\n\s*\*?\s*/)
+    .filter(line => line !== '')
+    .join('; ')
+    .trim();
+}

@@ -1,0 +1,136 @@
+import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
+import { adviceOfTransport, isTrustFailure, provablyUnsent, transportErrorCode } from '../transport.ts';
+
+/** The request got no answer, or none that can be used. `unsent` tells whether the server may have carried it out. */
+export class RequestFailedError extends VaultError {
+  override readonly name: string = 'RequestFailedError';
+  readonly route: string;
+  readonly node: string;
+  readonly attempts: number;
+  /** True if nothing reached a server. If false, the server may have carried the request out. */
+  readonly unsent: boolean;
+
+  constructor(
+    code: VaultErrorCode,
+    message: string,
+    details: {
+      route: string;
+      node: string;
+      attempts: number;
+      unsent: boolean;
+      retryable: boolean;
+      cause?: unknown;
+    },
+  ) {
+    super(code, message, { retryable: details.retryable, cause: details.cause });
+    this.route = details.route;
+    this.node = details.node;
+    this.attempts = details.attempts;
+    this.unsent = details.unsent;
+  }
+
+  override toJSON(): Record<string, unknown> {
+    const { route, node, attempts, unsent } = this;
+    return { ...super.toJSON(), route, node, attempts, unsent };
+  }
+}
+
+interface Where {
+  readonly route: string;
+  readonly node: string;
+  readonly attempts: number;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** Returns the error for a request that the transport could not complete. */
+export function failureFromTransport(error: unknown, where: Where): VaultError {
+  const { route, node, attempts, signal } = where;
+  // The reason of an abort can be an error of another request.
+  const unsent = !signal?.aborted && provablyUnsent(error);
+  const cause = safeCause(error);
+  const details = { route, node, attempts, unsent, cause };
+  if (signal?.aborted) {
+    const message = `${route}: aborted by the caller; the server may still carry it out`;
+    return new RequestFailedError('ABORTED', message, { ...details, retryable: false, cause: signal.reason });
+  }
+  if (isVaultError(error)) return error;
+  const code = transportErrorCode(error);
+  if (code === 'TRANSPORT_TIMEOUT') {
+    const outcome = unsent ? 'nothing was sent' : 'the server may have carried it out';
+    const message = `${route}: ${node}: ${cause.message}; ${outcome}`;
+    return new RequestFailedError('TIMEOUT', message, { ...details, retryable: true });
+  }
+  if (code === 'TRANSPORT_TOO_LARGE') {
+    const message = `${route}: ${node}: ${cause.message}; request less at once, or check that Vault is at this address`;
+    return new RequestFailedError('PROTOCOL', message, { ...details, retryable: false });
+  }
+  const why = code ?? cause.message;
+  const trust = isTrustFailure(error);
+  const advice = adviceOfTransport(error) ?? adviceOn(why, trust, unsent);
+  return new RequestFailedError('NETWORK', `${route}: ${node}: ${why} (${advice})`, {
+    ...details,
+    retryable: !trust,
+  });
+}
+
+function adviceOn(why: string, trust: boolean, unsent: boolean): string {
+  if (why === 'ERR_NOCK_NO_MATCH') return 'no mock matches this request';
+  if (!trust) {
+    return unsent
+      ? 'nothing was sent; check that the server is running and the address is right'
+      : 'the connection broke; the server may have carried it out';
+  }
+  if (/WRONG_VERSION|PACKET_LENGTH/.test(why)) return 'the server does not speak TLS; is the address http?';
+  if (why.endsWith('CERTIFICATE_REQUIRED')) {
+    return 'the server asks for a client certificate; set "tls.cert" and "tls.key"';
+  }
+  if (why.includes('_ALERT_')) return 'the server rejected the client certificate; check "tls.cert"';
+  if (/^CERT_(?:HAS_EXPIRED|NOT_YET_VALID)$/.test(why)) {
+    const state = why === 'CERT_HAS_EXPIRED' ? 'has expired' : 'is not valid yet';
+    return `the server's certificate or its CA's ${state}; renew it, or check this machine's clock`;
+  }
+  if (/ALTNAME|HOSTNAME/.test(why)) {
+    return 'the server\'s certificate is for another name; use that name in the address, or pass it as "tls.servername"';
+  }
+  return 'the server\'s certificate is not trusted; pass its CA as "tls.ca" (VAULT_CACERT)';
+}
+
+/** Returns the error for a request that was aborted before this attempt. */
+export function calledOffUnsent(signal: AbortSignal, where: Omit<Where, 'signal'>): RequestFailedError {
+  const message = `${where.route}: aborted by the caller before it was sent`;
+  const unsent = where.attempts === 1;
+  return new RequestFailedError('ABORTED', message, {
+    ...where,
+    unsent,
+    retryable: false,
+    cause: signal.reason,
+  });
+}
+
+/**
+ * Returns an error with only the message, name and code. Errors of Node can contain the received bytes, a certificate
+ * or the full path.
+ */
+function safeCause(error: unknown, depth = 0): Error {
+  const { message, name, code, cause } = (typeof error === 'object' && error !== null ? error : {}) as {
+    [K in 'message' | 'name' | 'code' | 'cause']?: unknown;
+  };
+  const words = typeof message === 'string' && message !== '' ? message : 'unknown failure';
+  const safe = new Error(words.replace(/\/v1\/[^\s"'()]*/g, '/v1/...'));
+  if (typeof name === 'string') safe.name = name;
+  if (typeof code === 'string') Object.assign(safe, { code });
+  if (cause !== undefined && depth < 4) safe.cause = safeCause(cause, depth + 1);
+  return safe;
+}
+
+/** Returns the error for an answer that does not come from Vault, such as the HTML page of a proxy. */
+export function protocolError(problem: string, where: Omit<Where, 'signal'>): RequestFailedError {
+  const { route, node, attempts } = where;
+  return new RequestFailedError('PROTOCOL', `${route}: ${node} ${problem}`, {
+    route,
+    node,
+    attempts,
+    unsent: false,
+    retryable: false,
+  });
+}

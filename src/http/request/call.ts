@@ -1,0 +1,95 @@
+import type { VaultError } from '../../core/errors.ts';
+import type { ResponseError } from '../errors/error-from-response.ts';
+import type { Repeat } from './route.ts';
+
+/** A request body that is sent unchanged: bytes, or a function that opens a new stream for each attempt. */
+export type RawBody = Uint8Array | (() => AsyncIterable<Uint8Array>);
+
+/** Supplies the token of each request. */
+export interface TokenAuthority {
+  /** Returns the token to send. */
+  current(signal: AbortSignal | undefined): string | undefined | Promise<string | undefined>;
+  /** Is called after a 403. Return true to send the request once more, with the token that `current` then returns. */
+  refused?(token: string, error: ResponseError, signal: AbortSignal | undefined): Promise<boolean>;
+  /** Is called once for each token that `current` returned, when its request has ended. */
+  settled?(token: string): void;
+}
+
+/** An event of a request. It contains no secrets: no headers, no body, and no path with its parameters. */
+export type HttpEvent = {
+  /** When it happened. A client always sets it. */
+  readonly at?: Date;
+} & (
+  | {
+      readonly type: 'response';
+      readonly route: string;
+      readonly node: string;
+      readonly status: number;
+      readonly attempt: number;
+      readonly durationMs: number;
+      readonly warnings: readonly string[];
+    }
+  | {
+      readonly type: 'failure';
+      readonly route: string;
+      readonly node: string;
+      readonly attempt: number;
+      readonly durationMs: number;
+      readonly code: string;
+    }
+  | {
+      readonly type: 'retry';
+      readonly route: string;
+      readonly attempt: number;
+      readonly delayMs: number;
+      readonly code: string;
+    }
+  | { readonly type: 'redirect'; readonly route: string; readonly from: string; readonly to: string }
+);
+
+/** A request for {@link VaultClient.send}. */
+export interface Call {
+  readonly route: string;
+  readonly params?: Readonly<Record<string, unknown>> | undefined;
+  readonly query?: object | undefined;
+  readonly body?: unknown;
+  readonly rawBody?: RawBody | undefined;
+  readonly headers?: Readonly<Record<string, string>> | undefined;
+  /** See {@link RequestOptions.wrapTtl}. */
+  readonly wrapTtl?: string | undefined;
+  readonly repeat?: Repeat | undefined;
+  /**
+   * Is called when an answer was lost. Return the body of that answer if the request was carried out, or `undefined`
+   * to send it again. If it throws, the request ends with `failure`. It is also called after a redirect to a leader
+   * that is gone; then the request is sent again if it throws `PERMISSION_DENIED`.
+   */
+  readonly findLost?: ((failure?: VaultError) => Promise<unknown>) | undefined;
+  /** If false, the request is retried only on another node, without waiting. */
+  readonly retryWaits?: boolean | undefined;
+  /** Fields that a successful answer must have, for example `data.keys`. */
+  readonly needs?: readonly string[] | undefined;
+  /** Returns true for other statuses than 2xx that are not errors. */
+  readonly accept?: ((status: number) => boolean) | undefined;
+  readonly expect?: 'json' | 'stream' | undefined;
+  readonly signal?: AbortSignal | undefined;
+  readonly timeoutMs?: number | undefined;
+  /** See {@link RequestOptions.maxAnswerBytes}. */
+  readonly maxAnswerBytes?: number | undefined;
+  /** See {@link RequestOptions.answerTimeoutMs}. */
+  readonly answerTimeoutMs?: number | undefined;
+  /** Gets the server's certificate, if the transport can show it. Costs a new connection. */
+  readonly onCertificate?: ((certificate: unknown) => void) | undefined;
+  readonly authority?: TokenAuthority | undefined;
+  readonly namespace?: string | undefined;
+  readonly origins?: readonly string[] | undefined;
+}
+
+/** An answer. `body` is the parsed JSON, or `undefined` when there was none. */
+export interface Reply {
+  readonly status: number;
+  readonly body: unknown;
+  readonly stream: ReadableStream<Uint8Array> | undefined;
+  readonly node: string;
+  /** Returns a header of the response by its name in lower case. */
+  header(name: string): string | undefined;
+}

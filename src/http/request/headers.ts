@@ -1,0 +1,98 @@
+import { InvalidInputError } from '../../core/errors.ts';
+import { Secret } from '../../core/secret.ts';
+
+type HeaderValues = Readonly<Record<string, string>>;
+
+const printable = /^[\x21-\x7e]+$/;
+const headerName = /^[A-Za-z0-9!#$%&'*+.^_`|~-]+$/;
+const headerValue = /^[\x20-\x7e\t]*$/;
+
+/**
+ * Returns the token, or throws if it is empty or contains characters that a header cannot contain. The error does not
+ * show it.
+ */
+export function checkToken(token: unknown, where = 'token'): string {
+  if (typeof token === 'string' && printable.test(token)) return token;
+  throw new InvalidInputError(
+    where,
+    'must be a non-empty string of printable characters, without spaces or line breaks',
+  );
+}
+
+/** Returns the namespace without slashes at its ends. `''` is the root namespace. */
+export function checkNamespace(namespace: unknown, where = 'namespace'): string {
+  if (namespace === '') return namespace;
+  if (typeof namespace === 'string') {
+    const text = namespace.replace(/^\/+|\/+$/g, '');
+    if (text === '' || (headerValue.test(text) && !/(^|\/)\.{0,2}(\/|$)/.test(text))) return text;
+  }
+  throw new InvalidInputError(where, 'must be a path such as "team" or "org/team", without dot segments');
+}
+
+/** Headers that only the client may set, with what to do instead. */
+const reserved: Readonly<Record<string, string>> = {
+  'x-vault-token': 'pass the token to withToken',
+  'x-vault-namespace': 'pass the namespace to withNamespace',
+  host: 'the client sets it from the address',
+  'content-length': 'the client sets it from the body',
+  'transfer-encoding': 'the client sets it from the body',
+  connection: 'the transport sets it',
+};
+
+/** Returns whether the caller asked for a wrapped answer. */
+export function asksToWrap(headers: Readonly<Record<string, string>> | undefined): boolean {
+  return (
+    headers !== undefined && Object.keys(headers).some(name => name.toLowerCase() === 'x-vault-wrap-ttl')
+  );
+}
+
+/** Throws for headers that are malformed or that only the client may set. */
+export function checkHeaders(headers: Readonly<Record<string, string>>): void {
+  for (const [name, value] of Object.entries(headers)) {
+    if (!headerName.test(name))
+      throw new InvalidInputError('headers', 'has a name with characters that a header cannot contain');
+    const instead = reserved[name.toLowerCase()];
+    if (instead !== undefined)
+      throw new InvalidInputError(`headers.${name}`, `cannot be set here; ${instead}`);
+    if (typeof value !== 'string' || !headerValue.test(value)) {
+      throw new InvalidInputError(
+        `headers.${name}`,
+        'has a value with characters that a header cannot contain',
+      );
+    }
+  }
+}
+
+/** Checks the `headers` of a client, and returns a copy. */
+export function clientHeaders(given: Readonly<Record<string, string | Secret>>): HeaderValues {
+  // A `Headers` or a `Map` has no fields, so nothing of it would be sent.
+  if (typeof given !== 'object' || given === null || Symbol.iterator in given)
+    throw new InvalidInputError('headers', 'must be a plain object with a string for each header');
+  const headers = Object.fromEntries(
+    Object.entries(given).map(([name, value]) => [name, value instanceof Secret ? value.reveal() : value]),
+  );
+  checkHeaders(headers);
+  if (asksToWrap(headers))
+    throw new InvalidInputError(
+      'headers',
+      'would wrap every answer; pass "wrapTtl" with the call that needs it',
+    );
+  return headers;
+}
+
+/** Returns both sets of headers. One of `later` replaces one of `earlier` with the same name in any letter case. */
+export function mergeHeaders(earlier: HeaderValues | undefined, later: HeaderValues): HeaderValues {
+  if (earlier === undefined) return later;
+  const replaced = new Set(Object.keys(later).map(name => name.toLowerCase()));
+  const kept = Object.entries(earlier).filter(([name]) => !replaced.has(name.toLowerCase()));
+  return { ...Object.fromEntries(kept), ...later };
+}
+
+/** Checks the `headers` of one call. Servers take `Authorization` for a token, which only a client may choose. */
+export function checkCallHeaders(headers: HeaderValues): void {
+  checkHeaders(headers);
+  const name = Object.keys(headers).find(one => one.toLowerCase() === 'authorization');
+  if (name === undefined) return;
+  const instead = 'pass the token to withToken, or the credentials of a gateway as "headers" of the client';
+  throw new InvalidInputError(`headers.${name}`, `cannot be set here; ${instead}`);
+}

@@ -1,0 +1,17 @@
+import { InvalidInputError } from '../../core/errors.ts';
+
+/**
+ * Returns the name of a record for a `{+name}` parameter. Refuses a slash at its start or end: a path cannot carry it, and
+ * the request would reach the record without that slash.
+ */
+export function recordName<Name>(
+  name: Name,
+  where = 'name',
+  advice = 'remove it if you mean that one',
+): Name {
+  if (typeof name !== 'string' || !/^\/|\/$/.test(name)) return name;
+  throw new InvalidInputError(
+    where,
+    `starts or ends with a slash, and would reach the record without it; ${advice}`,
+  );
+}

@@ -1,0 +1,144 @@
+import type { Clock } from '../../core/clock.ts';
+import type { Envelope } from '../../core/envelope.ts';
+import type { VaultError } from '../../core/errors.ts';
+import { parseJson } from '../../core/json.ts';
+import { ApprovalPendingError, heldBack } from '../errors/approval-pending.ts';
+import { errorFromResponse } from '../errors/error-from-response.ts';
+import { protocolError } from '../errors/failures.ts';
+import { checkRefusal, isGatewayFailure } from '../errors/intermediary.ts';
+import { redact } from '../errors/redact.ts';
+import type { Call, Reply } from '../request/call.ts';
+import type { Outgoing } from '../request/prepare.ts';
+import { parseRetryAfter } from '../retry/backoff.ts';
+import type { TransportResponse } from '../transport.ts';
+import { typedStream } from './typed-stream.ts';
+
+/** The request that an error is about. */
+export interface Exchange {
+  readonly route: string;
+  readonly node: string;
+  readonly attempts: number;
+}
+
+/** An answer that was received. `text` is missing when the caller asked for a stream. */
+export interface Answer {
+  readonly response: TransportResponse;
+  readonly text: string | undefined;
+  readonly exchange: Exchange;
+  readonly outgoing: Outgoing;
+  /** The headers that the request was sent with. */
+  readonly headers: Readonly<Record<string, string>>;
+}
+
+/** What an answer means to the caller: a reply or an error. */
+export interface Outcome {
+  readonly body: unknown;
+  readonly warnings: readonly string[];
+  readonly result: Reply | VaultError;
+}
+
+/** Returns the reply in an answer, or the error that it stands for. Throws when the answer is not Vault's. */
+export function readAnswer(call: Call, answer: Answer, clock: Clock): Outcome {
+  const { response, text, exchange, outgoing, headers } = answer;
+  const { status } = response;
+  const good = status >= 200 && status < 300;
+  // 429 and 503 are states to a health check, but not if they come with the page of a proxy.
+  const isProxyPage =
+    !good &&
+    (status === 429 || isGatewayFailure({ status })) &&
+    Boolean(text) &&
+    parseObject(text ?? '') === undefined;
+  const accepted = good || (!isProxyPage && call.accept?.(status) === true);
+  const body = text === undefined ? undefined : readBody(text, response, accepted, exchange);
+  const said = stringsOf(body, 'warnings');
+  const warnings = said.length === 0 ? said : redact(said, headers, call.body);
+  const held = good && isWrapped(body) ? heldBack(body, outgoing, outgoing.headers) : undefined;
+  if (held !== undefined) {
+    return { body, warnings, result: new ApprovalPendingError(exchange, held, warnings) };
+  }
+  if (good && text !== undefined && call.needs !== undefined) checkNeeds(body, call.needs, exchange);
+  if (accepted) {
+    const stream =
+      text === undefined ? typedStream(response.stream(), { ...exchange, signal: call.signal }) : undefined;
+    const header = (name: string): string | undefined => response.header(name);
+    return { body, warnings, result: { status, body, stream, node: exchange.node, header } };
+  }
+  if (outgoing.method !== 'HEAD') checkRefusal(response, body, exchange);
+  const spoken = stringsOf(body, 'errors');
+  const fields = {
+    ...exchange,
+    status,
+    errors: redact(spoken, headers, call.body),
+    warnings,
+    requestId: stringOf(body, 'request_id'),
+    retryAfterMs: parseRetryAfter(response.header('retry-after'), clock.nowMs()),
+  };
+  return { body, warnings, result: errorFromResponse(fields, spoken) };
+}
+
+function isWrapped(body: unknown): boolean {
+  return Boolean((body as Partial<Envelope> | undefined)?.wrap_info);
+}
+
+/**
+ * Returns the parsed JSON of an answer, or `undefined` if it has no body. Throws if the body is not from Vault. Only
+ * an error page of a proxy is accepted, because its status says enough.
+ */
+function readBody(text: string, response: TransportResponse, accepted: boolean, exchange: Exchange): unknown {
+  const { status } = response;
+  if (status < 200 || (status >= 300 && status < 400) || status > 599) {
+    throw protocolError(`answered with status ${status}, which Vault never sends`, exchange);
+  }
+  if (text === '') return undefined;
+  const body = parseObject(text);
+  if (body !== undefined) return body;
+  if (!accepted && (status >= 500 || status === 429 || status === 413 || status === 408)) return undefined;
+  if (text.startsWith('Client sent an HTTP request to an HTTPS server')) {
+    throw protocolError('speaks TLS; its address must begin with https://', exchange);
+  }
+  const type = (response.header('content-type') ?? 'an untyped body').split(';')[0];
+  throw protocolError(
+    type === 'application/json'
+      ? `answered ${status} with incomplete JSON, or JSON that is not an object`
+      : `answered ${status} with ${type}, which is not Vault's JSON; is there a proxy or another service at this address?`,
+    exchange,
+  );
+}
+
+/** A `SyntaxError` is not passed on, because it quotes the text. */
+function parseObject(text: string): object | undefined {
+  try {
+    const body = parseJson(text);
+    return typeof body === 'object' && body !== null ? body : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Throws if the answer lacks one of these fields, for example `data.keys`. */
+function checkNeeds(body: unknown, needs: readonly string[], exchange: Exchange): void {
+  for (const need of needs) {
+    let at = body;
+    for (const key of need.split('.')) at = fieldOf(at, key);
+    if (at === undefined || at === null) {
+      const problem = `answered without "${need}"; is there another service at this address?`;
+      throw protocolError(problem, exchange);
+    }
+  }
+}
+
+/** Returns the strings of a list in the answer, or `[]` if there is no such list. */
+function stringsOf(body: unknown, key: string): string[] {
+  const list = fieldOf(body, key);
+  return Array.isArray(list) ? list.filter(item => typeof item === 'string') : [];
+}
+
+/** Returns a string in the answer, if there is one. */
+function stringOf(body: unknown, key: string): string | undefined {
+  const value = fieldOf(body, key);
+  return typeof value === 'string' && value !== '' ? value : undefined;
+}
+
+function fieldOf(body: unknown, key: string): unknown {
+  return typeof body === 'object' && body !== null ? (body as Record<string, unknown>)[key] : undefined;
+}

@@ -1,0 +1,14 @@
+import type { Envelope, WrapInfo } from '../../core/envelope.ts';
+import { VaultError } from '../../core/errors.ts';
+
+/** Returns the wrapping token from an answer that was requested wrapped. */
+export function wrapInfo(envelope: Envelope | undefined): WrapInfo {
+  const info = envelope?.wrap_info;
+  if (info === null || info === undefined) {
+    throw new VaultError(
+      'PROTOCOL',
+      'the answer was requested wrapped but arrived unwrapped, and was discarded',
+    );
+  }
+  return info;
+}

@@ -1,0 +1,80 @@
+import type { Random } from '../../core/clock.ts';
+import type { VaultError } from '../../core/errors.ts';
+import type { Repeat } from '../request/route.ts';
+
+/** When and how often failed requests are retried. */
+export interface RetryOptions {
+  /**
+   * How many times a request is sent at most, including the first. 1 disables retries. Default: no limit within
+   * `forMs`.
+   */
+  readonly attempts: number;
+  /**
+   * How many milliseconds after the first failure a request is retried that was certainly not carried out, or a read
+   * that a proxy answered with 408, 502, 503 or 504. Default 30 000,
+   * longer than an election takes; no limit if `attempts` is set.
+   *
+   * The limit is three retries for a request that may have been carried out, for all requests of `withNode`, and,
+   * unless you set `forMs`, until a node has answered for the first time: the address may be wrong.
+   */
+  readonly forMs?: number | undefined;
+  /**
+   * Longest wait before the first retry, in milliseconds. It doubles with each retry. The actual wait is random
+   * between 0 and this value. Default 250.
+   */
+  readonly baseDelayMs: number;
+  /**
+   * Longest wait between retries, also if the server asks for more with `Retry-After`. Default 5000. With `forMs`,
+   * the wait stays at or below four times `baseDelayMs` during an election.
+   */
+  readonly maxDelayMs: number;
+}
+
+/**
+ * Returns whether a failed request may be sent again. That depends on what the operation does, not on its HTTP
+ * method:
+ *
+ * - `safe`: a repetition changes nothing (reads, and writes that end in the same state).
+ * - `unsent`: only if the server did not carry it out: there was no connection, or a rate limit refused it.
+ * - `never`: the answer exists only once (init, rekey, generate-root), or a repetition does harm (login).
+ */
+export function mayRepeat(repeat: Repeat, error: VaultError & { readonly unsent?: boolean }): boolean {
+  if (!error.retryable || repeat === 'never') return false;
+  return repeat === 'safe' || error.unsent === true;
+}
+
+/**
+ * Returns whether the node did nothing and another may be able to: it cannot be reached or is sealed. Then the next
+ * node is tried immediately.
+ */
+export function isOutOfService(
+  error: VaultError & { readonly unsent?: boolean; readonly status?: number },
+): boolean {
+  // A node that is sealed during a request answers with another status, and may have carried it out.
+  if (error.code === 'SEALED') return error.status === 503;
+  return error.unsent === true && error.retryable && (error.code === 'NETWORK' || error.code === 'TIMEOUT');
+}
+
+/** Returns whether a server may have carried out the request that failed with this error. */
+export function mayHaveArrived(error: VaultError & { readonly unsent?: boolean }): boolean {
+  return error.unsent !== true && !isOutOfService(error);
+}
+
+/** Returns a random wait up to the doubled limit, and at least what the server asked for. */
+export function retryDelayMs(
+  attempt: number,
+  options: RetryOptions,
+  random: Random,
+  retryAfterMs: number | undefined,
+): number {
+  const bound = Math.min(options.maxDelayMs, options.baseDelayMs * 2 ** (attempt - 1));
+  return Math.max(Math.min(retryAfterMs ?? 0, options.maxDelayMs), random() * bound);
+}
+
+/** Returns the milliseconds of a `Retry-After` header, which has seconds or a date. */
+export function parseRetryAfter(value: string | undefined, nowMs: number): number | undefined {
+  if (value === undefined) return undefined;
+  if (/^\d+$/.test(value)) return Number(value) * 1000;
+  const at = Date.parse(value);
+  return Number.isNaN(at) ? undefined : Math.max(0, at - nowMs);
+}

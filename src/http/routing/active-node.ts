@@ -1,0 +1,48 @@
+import { RequestFailedError } from '../errors/failures.ts';
+import type { NodeQuestions } from './node-questions.ts';
+
+export type ActiveNode =
+  /** The active node. */
+  | { readonly origin: string; readonly isVault: boolean }
+  /** The active node is none of these, or none is known. The request then takes its usual way. */
+  | undefined;
+
+/**
+ * Asks all nodes which of them is active, and returns the first that says so of itself. What a standby says is not
+ * enough: it keeps naming a leader that is dead.
+ *
+ * @throws {@link RequestFailedError} `NO_ACTIVE_NODE` during an election; nothing was sent.
+ */
+export async function findActiveNode(
+  origins: readonly string[],
+  questions: NodeQuestions,
+  where: { readonly route: string; readonly attempts: number },
+): Promise<ActiveNode> {
+  const asked = origins.map(async origin => ({ origin, view: await questions.leader(origin) }));
+  const leading = asked.map(async answer => {
+    const { origin, view } = await answer;
+    // A server without high availability is always active.
+    if (typeof view === 'object' && (view.is_self === true || view.ha_enabled === false))
+      return { origin, isVault: 'performance_standby' in view };
+    throw new Error('not active');
+  });
+  const active = await Promise.any(leading).catch(() => undefined);
+  if (active !== undefined) return active;
+  const answers = await Promise.all(asked);
+  const named = answers.flatMap(({ view }) => (typeof view === 'object' ? [view.leader_address ?? ''] : []));
+  const blocked = answers.filter(({ view }) => view === 'blocked');
+  // A node that cannot be asked will never say that it is active, so the word of a standby has to do.
+  const hidden = blocked.find(({ origin }) => named.includes(origin));
+  if (hidden !== undefined) return { origin: hidden.origin, isVault: false };
+  const elsewhere = named.some(address => address !== '' && !origins.includes(address));
+  const origin = answers.find(({ view }) => typeof view === 'object')?.origin;
+  if (origin === undefined || (elsewhere && named.length + blocked.length === origins.length))
+    return undefined;
+  const message = `${where.route}: none of ${origins.join(', ')} is active; an election is probably under way`;
+  throw new RequestFailedError('NO_ACTIVE_NODE', message, {
+    ...where,
+    node: origin,
+    unsent: true,
+    retryable: true,
+  });
+}

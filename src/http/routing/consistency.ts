@@ -1,0 +1,221 @@
+import type { Clock } from '../../core/clock.ts';
+import { type ActiveNode, findActiveNode } from './active-node.ts';
+import { EnterpriseIndex } from './enterprise-index.ts';
+import type { NodeFacts, NodeQuestions } from './node-questions.ts';
+import { beyondAll, headersForIndex, parseRaftIndex, type RaftIndex } from './raft-index.ts';
+
+/**
+ * How recent an answer must be. Standbys of OpenBao 2.5 and later answer from their own copy of the data, which can
+ * be a second old.
+ *
+ * - `own-writes`: it includes everything that this client, and the clients derived from it, wrote before.
+ * - `leader`: it also includes everything that others wrote before.
+ * - `any`: the node answers from the data it has.
+ */
+export type Reads = 'own-writes' | 'leader' | 'any';
+
+/** The node for an attempt, and the headers that make its answer recent enough. */
+export interface Way {
+  readonly origin: string;
+  readonly headers: Readonly<Record<string, string>> | undefined;
+  /** The index that the headers ask for. */
+  readonly index: RaftIndex | undefined;
+  /** Set if `origin` is the active node. */
+  readonly search: Search | undefined;
+}
+
+/** A search for the active node, and its result. */
+interface Search {
+  readonly origins: readonly string[];
+  readonly found: Promise<ActiveNode>;
+}
+
+interface Request {
+  readonly origins: readonly string[];
+  readonly reads: Reads;
+  readonly route: string;
+  readonly attempts: number;
+  readonly questions: NodeQuestions;
+}
+
+interface Known extends RaftIndex {
+  readonly headers: Readonly<Record<string, string>>;
+}
+
+/** More nodes than a cluster has, even if their addresses change. */
+const mostNodes = 1000;
+
+/** Keeps a node that has just lost the leadership from forwarding the request. It answers with a redirect instead. */
+const stay: Readonly<Record<string, string>> = { 'X-Vault-No-Request-Forwarding': 'true' };
+
+/** Makes a performance standby of Vault Enterprise forward the request, if the server's configuration allows it. */
+const forward: Readonly<Record<string, string>> = { 'X-Vault-Forward': 'active-node' };
+
+/**
+ * Makes sure that requests see earlier writes of the same client and of those derived from it.
+ *
+ * OpenBao 2.7 and later returns the position in the log with each write. The next requests send it, and a standby
+ * that is behind forwards them to the active node. For older OpenBao the active node is found once: it has every
+ * write that went through it, even after it steps down. Standbys of Vault's community edition forward every
+ * request. Vault Enterprise is treated like older OpenBao, and also gets its own kind of index.
+ */
+export class Consistency {
+  /** The highest index of a write in each cluster. 0 if the cluster sends indexes, but nothing was written yet. */
+  readonly #written = new Map<string, Known>();
+  /** The cluster that each node belongs to. */
+  readonly #clusters = new Map<string, string>();
+  /** True after the first write. Before that, any node can answer, unless `reads` is `leader`. */
+  remembers = false;
+  /** True after a write whose answer had no index. */
+  #untold = false;
+  /** True if a server is Vault Enterprise, whose standbys answer reads themselves. */
+  #enterprise = false;
+  readonly #enterpriseIndex: EnterpriseIndex;
+  /** False once a server has refused the header that asks for forwarding. */
+  mayAskToForward = true;
+  /** Clusters whose standbys forward every request. */
+  readonly #forwarding = new WeakSet<readonly string[]>();
+  #search: Search | undefined;
+
+  constructor(clock: Clock) {
+    this.#enterpriseIndex = new EnterpriseIndex(clock);
+  }
+
+  /**
+   * Returns where an attempt must go; `origin` is the node whose turn it is. Throws if it needs the active node and
+   * there is none.
+   */
+  way(origin: string, request: Request): Way | Promise<Way> {
+    const known = this.#written.get(this.#clusters.get(origin) ?? '');
+    if (known === undefined || request.reads === 'leader' || !takesIndex(origin, request))
+      return this.#ask(origin, request);
+    return { origin, headers: known.value > 0n ? known.headers : undefined, index: known, search: undefined };
+  }
+
+  /** Call this after a successful request that may have written something. */
+  wrote(origin: string, header: string | undefined, way: Way | undefined): void {
+    // Only the node that was active during the write has it for certain.
+    if (way?.search === undefined || way.search !== this.#search || way.origin !== origin)
+      this.forgetActive();
+    const index = parseRaftIndex(header);
+    if (index !== undefined) {
+      this.#learn(origin, index.cluster);
+      const known = this.#written.get(index.cluster);
+      if (known === undefined || index.value > known.value) this.#keep(index);
+      else this.#restarted(index, way);
+      return;
+    }
+    if (header !== undefined) {
+      this.#enterprise = true;
+      this.#enterpriseIndex.wrote(origin, header);
+    }
+    this.#wroteWithoutIndex(origin);
+  }
+
+  /** Call this after a successful read that sent an index or went to the active node. */
+  answered(origin: string, header: string | undefined, way: Way): void {
+    const index = parseRaftIndex(header);
+    if (index === undefined) return;
+    this.#learn(origin, index.cluster);
+    if (!this.#written.has(index.cluster)) this.#keep({ cluster: index.cluster, value: 0n });
+    else this.#restarted(index, way);
+  }
+
+  /** Call this if a write may or may not have been carried out. Only the active node knows. */
+  unsure(origin: string): void {
+    this.#wroteWithoutIndex(origin);
+    this.forgetActive();
+  }
+
+  /** Call this when the active node failed or has stepped down. */
+  forgetActive(): void {
+    this.#search = undefined;
+  }
+
+  /** An earlier index does not cover this write. The leader may be of an older version than the node that sent it. */
+  #wroteWithoutIndex(origin: string): void {
+    const cluster = this.#clusters.get(origin);
+    if (cluster !== undefined && this.#written.has(cluster)) this.#keep({ cluster, value: beyondAll });
+    else this.#untold = true;
+    this.remembers = true;
+  }
+
+  async #ask(origin: string, request: Request): Promise<Way> {
+    const { origins, reads, questions } = request;
+    const needsLeader = reads === 'leader';
+    const isKnown = this.#clusters.has(origin) && takesIndex(origin, request);
+    const answer =
+      !isKnown && (needsLeader || this.#written.size > 0) ? await questions.facts(origin) : undefined;
+    const facts = typeof answer === 'object' ? answer : undefined;
+    if (facts?.edition === 'enterprise') this.#enterprise = true;
+    const cluster = this.#clusterOf(origin, origins, facts);
+    const known = cluster === undefined ? undefined : this.#written.get(cluster);
+    const index = needsLeader && cluster !== undefined ? { cluster, value: beyondAll } : known;
+    const headers = index?.value ? headersForIndex(index) : this.#enterpriseIndex.headers(origins);
+    const needsActive = known === undefined ? needsLeader || this.#untold : !takesIndex(origin, request);
+    // Without the edition, only a missing index of an own write shows that this Vault is not Enterprise.
+    const mayForward = !this.#enterprise && (!needsLeader || facts !== undefined);
+    if (needsActive && origins.length > 1 && !(mayForward && this.#forwarding.has(origins))) {
+      const search = needsLeader ? this.#begin(request) : this.#shared(request);
+      const active = await search.found;
+      if (active?.isVault && mayForward) this.#forwarding.add(origins);
+      else if (active !== undefined) {
+        if (cluster !== undefined) this.#learn(active.origin, cluster);
+        return { origin: active.origin, headers: { ...headers, ...stay }, index, search };
+      }
+    }
+    const forwards = needsLeader && this.#enterprise && this.mayAskToForward;
+    return { origin, headers: forwards ? { ...headers, ...forward } : headers, index, search: undefined };
+  }
+
+  #shared(request: Request): Search {
+    if (this.#search?.origins !== request.origins) {
+      const search = this.#begin(request);
+      this.#search = search;
+      search.found.catch(() => {
+        if (this.#search === search) this.forgetActive();
+      });
+    }
+    return this.#search as Search;
+  }
+
+  #begin(request: Request): Search {
+    const { origins, questions, route, attempts } = request;
+    return { origins, found: findActiveNode(origins, questions, { route, attempts }) };
+  }
+
+  /** All nodes of a client belong to one cluster, so one answer is enough. */
+  #clusterOf(origin: string, origins: readonly string[], facts: NodeFacts | undefined): string | undefined {
+    const other = [origin, ...origins].find(one => this.#clusters.has(one));
+    const cluster =
+      this.#clusters.get(other ?? '') ?? (facts?.edition === 'openbao' ? facts.cluster : undefined);
+    if (cluster !== undefined) this.#learn(origin, cluster);
+    return cluster;
+  }
+
+  #learn(origin: string, cluster: string): void {
+    if (this.#clusters.get(origin) === cluster) return;
+    if (this.#clusters.size >= mostNodes) this.#clusters.clear();
+    this.#clusters.set(origin, cluster);
+  }
+
+  #keep(index: RaftIndex): void {
+    this.remembers = true;
+    if (this.#written.size >= mostNodes) this.#written.clear();
+    this.#written.set(index.cluster, { ...index, headers: headersForIndex(index) });
+  }
+
+  /**
+   * An answer with a lower index than the request asked for means that a snapshot was restored: the log began again.
+   */
+  #restarted(index: RaftIndex, way: Way | undefined): void {
+    const sent = way?.index;
+    if (sent === undefined || sent !== this.#written.get(index.cluster)) return;
+    if (index.value < sent.value) this.#keep(index);
+  }
+}
+
+/** Returns whether an index is the way to recent data at this node. With one address, there is no other way. */
+function takesIndex(origin: string, { origins, questions }: Request): boolean {
+  return origins.length === 1 || questions.obeysIndex(origin);
+}

@@ -1,0 +1,62 @@
+import type { Clock } from '../../core/clock.ts';
+
+/** The `X-Vault-Index` of Vault Enterprise: base64 of `v1:cluster:local:replicated:hmac`. It is sent back as it came. */
+interface State {
+  readonly header: string;
+  readonly cluster: string;
+  readonly local: bigint;
+  readonly replicated: bigint;
+  readonly atMs: number;
+}
+
+/** Far longer than a standby lags. After a restore, no node may ever reach the index, and each would answer 412. */
+const rememberMs = 60_000;
+
+/** The newest write to Vault Enterprise. A performance standby that gets its index answers 412 until it has the write. */
+export class EnterpriseIndex {
+  readonly #clock: Clock;
+  /** By the node that answered the write. */
+  readonly #states = new Map<string, State>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Remembers the index of a write, unless a later one is known. */
+  wrote(origin: string, header: string): void {
+    const state = parseState(header, this.#clock.monotonicMs());
+    if (state !== undefined) this.#states.set(origin, later(this.#newest([origin]), state));
+  }
+
+  /** Returns the header that asks for all writes that went through these nodes. */
+  headers(origins: readonly string[]): Readonly<Record<string, string>> | undefined {
+    const state = this.#newest(origins);
+    return state && { 'X-Vault-Index': state.header };
+  }
+
+  #newest(origins: readonly string[]): State | undefined {
+    let newest: State | undefined;
+    for (const [origin, state] of this.#states) {
+      if (this.#clock.monotonicMs() - state.atMs > rememberMs) this.#states.delete(origin);
+      else if (origins.includes(origin)) newest = later(newest, state);
+    }
+    return newest;
+  }
+}
+
+function later(one: State | undefined, other: State): State {
+  const includesOther =
+    one?.cluster === other.cluster && one.local >= other.local && one.replicated >= other.replicated;
+  return includesOther ? one : other;
+}
+
+function parseState(header: string, atMs: number): State | undefined {
+  try {
+    const [format, cluster = '', local = '', replicated = ''] = atob(header).split(':');
+    return format === 'v1'
+      ? { header, cluster, local: BigInt(local), replicated: BigInt(replicated), atMs }
+      : undefined;
+  } catch {
+    return undefined;
+  }
+}

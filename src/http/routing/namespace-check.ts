@@ -1,0 +1,44 @@
+import { RequestFailedError } from '../errors/failures.ts';
+import type { Outgoing } from '../request/prepare.ts';
+import { changes } from '../request/route.ts';
+import type { Exchange } from '../response/read-response.ts';
+import type { NodeQuestions } from './node-questions.ts';
+
+/**
+ * Refuses requests to a namespace if the server has none. The community edition of Vault ignores the namespace header
+ * and would use the root namespace instead.
+ */
+export class NamespaceCheck {
+  /** True once it is known that the cluster has namespaces. */
+  passed = false;
+
+  /**
+   * While no node answers, a read goes ahead. A change does not: it could overwrite a secret of the root namespace.
+   *
+   * @throws {@link RequestFailedError} `UNSUPPORTED_BY_SERVER` when the cluster has no namespaces, or why a change
+   *   must wait. Nothing was sent.
+   */
+  async check(questions: NodeQuestions, { origins, method }: Outgoing, exchange: Exchange): Promise<void> {
+    const first = await questions.facts(exchange.node);
+    // The first node too: behind a load balancer, the next connection leads to another.
+    const answers =
+      first === 'unanswered' ? await Promise.all(origins.map(one => questions.facts(one))) : [first];
+    if (answers.some(facts => typeof facts === 'object' && facts.edition === 'community')) {
+      const message =
+        `${exchange.route}: ${exchange.node} is the community edition of Vault, which has no namespaces and would ` +
+        'use the root instead; nothing was sent. Use a client without a namespace';
+      throw new RequestFailedError('UNSUPPORTED_BY_SERVER', message, {
+        ...exchange,
+        unsent: true,
+        retryable: false,
+      });
+    }
+    this.passed ||= answers.some(facts => typeof facts === 'object');
+    const cause = questions.whyNoFacts;
+    if (cause !== undefined && changes(method) && answers.every(facts => facts === 'unanswered')) {
+      const message = `${exchange.route}: nothing was sent, since no node said whether it has namespaces: ${cause.message}`;
+      const { code, retryable } = cause;
+      throw new RequestFailedError(code, message, { ...exchange, unsent: true, retryable, cause });
+    }
+  }
+}

@@ -1,0 +1,148 @@
+import { isVaultError, type VaultError } from '../../core/errors.ts';
+import { isBlocked } from '../errors/intermediary.ts';
+
+type Route = 'GET /sys/leader' | 'GET /sys/health';
+
+/** Sends one request to one node, without a token, and returns the body of the answer. */
+export type AskNode = (route: Route, origin: string) => Promise<unknown>;
+
+/** `blocked`: something in front of the node does not pass this path. `unanswered`: the node may be out of service. */
+type NoAnswer = 'blocked' | 'unanswered';
+
+/** What the health of a node says about its software. */
+export interface NodeFacts {
+  readonly edition: 'openbao' | 'community' | 'enterprise';
+  readonly cluster: string | undefined;
+  /** OpenBao 2.7 and later. An older standby passes the leader's index on in answers, but ignores it in requests. */
+  readonly obeysIndex: boolean;
+}
+
+interface HealthBody {
+  readonly sealed?: boolean;
+  readonly version?: string;
+  readonly cluster_id?: string;
+  /** Only Vault sends it. */
+  readonly performance_standby?: boolean;
+  /** Vault 1.16 and later. */
+  readonly enterprise?: boolean;
+}
+
+/** The fields of `GET /sys/leader` that are used here. */
+export interface LeaderView {
+  readonly ha_enabled?: boolean;
+  readonly is_self?: boolean;
+  readonly leader_address?: string;
+  /** Only Vault sends it. */
+  readonly performance_standby?: boolean;
+}
+
+/** What the client asks nodes by itself. A question never throws, so that it cannot fail the caller's request. */
+export class NodeQuestions {
+  readonly #health: Question<HealthBody>;
+  readonly #leader: Question<LeaderView>;
+  readonly #facts = new Map<string, Promise<NodeFacts | NoAnswer>>();
+  readonly #obeying = new Set<string>();
+
+  constructor(ask: AskNode) {
+    this.#health = new Question(origin => ask('GET /sys/health', origin));
+    this.#leader = new Question(origin => ask('GET /sys/leader', origin));
+  }
+
+  /** Returns what a node says about the leader now. */
+  async leader(origin: string): Promise<LeaderView | NoAnswer> {
+    const view = await this.#leader.ask(origin);
+    return typeof view === 'string' || (view.ha_enabled ?? view.is_self) !== undefined ? view : 'blocked';
+  }
+
+  /** Asks each node until it has answered once. */
+  facts(origin: string): Promise<NodeFacts | NoAnswer> {
+    const facts = this.#facts.get(origin) ?? this.#askFacts(origin);
+    this.#facts.set(origin, facts);
+    return facts;
+  }
+
+  /** Why {@link facts} was last `unanswered`. */
+  get whyNoFacts(): VaultError | undefined {
+    return this.#health.lastFailure;
+  }
+
+  /** Returns true if the node is known to obey an index. Sends nothing. */
+  obeysIndex(origin: string): boolean {
+    return this.#obeying.has(origin);
+  }
+
+  /** Call this when a node has failed. It may come back with another version. */
+  forget(origin: string): void {
+    this.#facts.delete(origin);
+    this.#obeying.delete(origin);
+  }
+
+  /** Call this when a request of the caller has succeeded. */
+  served(): void {
+    this.#health.served();
+    this.#leader.served();
+  }
+
+  async #askFacts(origin: string): Promise<NodeFacts | NoAnswer> {
+    const health = await this.#health.ask(origin);
+    // A sealed node does not name its cluster.
+    if (health === 'unanswered' || (health !== 'blocked' && health.sealed)) this.#facts.delete(origin);
+    if (typeof health === 'string') return health;
+    const facts = factsOf(health);
+    if (facts.obeysIndex) this.#obeying.add(origin);
+    return facts;
+  }
+}
+
+function factsOf({ version, cluster_id: cluster, performance_standby, enterprise }: HealthBody): NodeFacts {
+  if (performance_standby !== undefined) {
+    const edition = (enterprise ?? String(version).includes('+ent')) ? 'enterprise' : 'community';
+    return { edition, cluster, obeysIndex: false };
+  }
+  const [major = 0, minor = 0] = String(version).split('.').map(Number);
+  return { edition: 'openbao', cluster, obeysIndex: major > 2 || (major === 2 && minor >= 7) };
+}
+
+/** One question. If it times out while other requests succeed, nobody waits for it until it is answered again. */
+class Question<Body extends object> {
+  readonly #send: (origin: string) => Promise<unknown>;
+  readonly #inBackground = new Set<string>();
+  #state: 'usual' | 'timed-out' | 'dropped' = 'usual';
+  #answers = 0;
+  lastFailure: VaultError | undefined;
+
+  constructor(send: (origin: string) => Promise<unknown>) {
+    this.#send = send;
+  }
+
+  async ask(origin: string): Promise<Body | NoAnswer> {
+    if (this.#state !== 'dropped') return await this.#askOnce(origin);
+    if (!this.#inBackground.has(origin)) {
+      this.#inBackground.add(origin);
+      void this.#askOnce(origin).then(() => this.#inBackground.delete(origin));
+    }
+    return 'unanswered';
+  }
+
+  served(): void {
+    if (this.#state === 'timed-out') this.#state = 'dropped';
+  }
+
+  async #askOnce(origin: string): Promise<Body | NoAnswer> {
+    const answersBefore = this.#answers;
+    try {
+      const body = (await this.#send(origin)) as Body | undefined;
+      this.#answers++;
+      this.#state = 'usual';
+      return body ?? 'blocked';
+    } catch (error) {
+      if (!isVaultError(error)) return 'unanswered';
+      // If another node answered meanwhile, this node hangs, and not the path.
+      if (error.code === 'TIMEOUT' && this.#state === 'usual' && this.#answers === answersBefore)
+        this.#state = 'timed-out';
+      if (isBlocked(error) || error.code === 'INVALID_REQUEST') return 'blocked';
+      this.lastFailure = error;
+      return 'unanswered';
+    }
+  }
+}
