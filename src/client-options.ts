@@ -3,13 +3,14 @@ import { checkInteger, checkTimeLimit } from './core/check-number.ts';
 import { type Clock, type Random, systemClock } from './core/clock.ts';
 import { InvalidInputError } from './core/errors.ts';
 import { Secret } from './core/secret.ts';
-import { Carrier, type CarrierOptions, type HttpEvent, type TokenAuthority } from './http/carrier.ts';
+import type { PipelineOptions } from './http/context.ts';
 import { fetchTransport } from './http/fetch-transport.ts';
+import { Pipeline } from './http/pipeline.ts';
 import { parseAddress } from './http/request/build-url.ts';
-import { refuseMisplaced } from './http/request/check-options.ts';
+import type { HttpEvent, Reads, TokenAuthority } from './http/request/call.ts';
+import { checkOptions } from './http/request/check-options.ts';
 import { checkNamespace, checkToken, clientHeaders } from './http/request/headers.ts';
 import type { RetryOptions } from './http/retry/backoff.ts';
-import type { Reads } from './http/routing/consistency.ts';
 import type { TlsOptions, Transport } from './http/transport.ts';
 
 export interface VaultClientOptions {
@@ -53,9 +54,9 @@ export interface VaultClientOptions {
   readonly random?: Random | undefined;
 }
 
-/** What a client adds to each of its requests, and the carrier that sends them. */
+/** What a client adds to each of its requests, and the pipeline that sends them. */
 export interface Scope {
-  readonly carrier: Carrier;
+  readonly pipeline: Pipeline;
   readonly authority: TokenAuthority | undefined;
   readonly namespace: string | undefined;
   readonly origins: readonly string[] | undefined;
@@ -66,7 +67,7 @@ export interface Scope {
 export function openScope(options: VaultClientOptions): Scope {
   if (typeof options !== 'object' || options === null)
     throw new InvalidInputError('options', 'must be an object with an address');
-  refuseMisplaced('options', options, 'wrapTtl');
+  checkOptions(options, { argument: 'options', misplaced: ['wrapTtl'] });
   const { address, nodes = [], token, namespace, timeoutMs = 60_000, retry, onEvent } = options;
   const origins = [
     parseAddress(address),
@@ -77,7 +78,7 @@ export function openScope(options: VaultClientOptions): Scope {
     return onEvent?.(event);
   };
   return {
-    carrier: new Carrier({
+    pipeline: new Pipeline({
       transport: transportOf(options),
       origins: [...new Set(origins)],
       headers: options.headers === undefined ? undefined : clientHeaders(options.headers),
@@ -123,7 +124,7 @@ export function fixedToken(token: string | Secret): TokenAuthority {
 }
 
 /** Retries end after a time by default, or after a number of attempts if the caller sets one. */
-function retryOptions(given: VaultClientOptions['retry'] = {}): CarrierOptions['retry'] {
+function retryOptions(given: VaultClientOptions['retry'] = {}): PipelineOptions['retry'] {
   const { attempts, forMs, baseDelayMs = 250, maxDelayMs = 5000 } = given;
   if (attempts !== undefined) checkInteger('retry.attempts', attempts, { min: 1 });
   if (forMs !== undefined) checkTimeLimit('retry.forMs', forMs);

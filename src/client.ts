@@ -8,13 +8,12 @@ import type { Envelope } from './core/envelope.ts';
 import { InvalidInputError } from './core/errors.ts';
 import type { Secret } from './core/secret.ts';
 import { linkedSession, linkSession } from './core/session-link.ts';
-import type { Call, Reply, TokenAuthority } from './http/carrier.ts';
 import { parseAddress } from './http/request/build-url.ts';
-import { refuseSurplus } from './http/request/check-options.ts';
+import type { Call, Reads, Reply, TokenAuthority } from './http/request/call.ts';
+import { afterLastArgument, checkOptions } from './http/request/check-options.ts';
 import { checkNamespace } from './http/request/headers.ts';
 import type { CallOptions, RequestOptions } from './http/request/route.ts';
-import { hasPages, type ListAnswer, listAll } from './http/response/list-all.ts';
-import type { Reads } from './http/routing/consistency.ts';
+import { hasPages, type ListResponse, paginate } from './http/response/paginate.ts';
 import { Raft } from './raft/raft.ts';
 import type {
   ArgumentsOutsideContract,
@@ -69,17 +68,17 @@ export class VaultClient implements Requester {
 
   /** The addresses that requests go to, in this order. */
   get nodes(): readonly string[] {
-    return this.#scope.origins ?? this.#scope.carrier.options.origins;
+    return this.#scope.origins ?? this.#scope.pipeline.options.origins;
   }
 
   /** The clock that procedures wait by. */
   get clock(): Clock {
-    return this.#scope.carrier.options.clock;
+    return this.#scope.pipeline.options.clock;
   }
 
   /** The source of randomness, for example for the time between retries. */
   get random(): Random {
-    return this.#scope.carrier.options.random;
+    return this.#scope.pipeline.options.random;
   }
 
   /** The server: init, seal, health, mounts, policies, audit devices. */
@@ -111,7 +110,7 @@ export class VaultClient implements Requester {
    */
   kv(mount: string): Kv2;
   kv(mount: string, surplus?: unknown): Kv2 {
-    refuseSurplus(surplus);
+    checkOptions(surplus, afterLastArgument);
     return new Kv2(this, mount);
   }
 
@@ -126,7 +125,7 @@ export class VaultClient implements Requester {
    */
   kv1(mount: string): Kv1;
   kv1(mount: string, surplus?: unknown): Kv1 {
-    refuseSurplus(surplus);
+    checkOptions(surplus, afterLastArgument);
     return new Kv1(this, mount);
   }
 
@@ -140,7 +139,7 @@ export class VaultClient implements Requester {
    */
   secrets(mount: string): AnyKv;
   secrets(mount: string, surplus?: unknown): AnyKv {
-    refuseSurplus(surplus);
+    checkOptions(surplus, afterLastArgument);
     return new AnyKv(this, mount);
   }
 
@@ -224,7 +223,7 @@ export class VaultClient implements Requester {
    * @throws {@link InvalidInputError} when the address is not among {@link nodes}, because the node would get the token.
    */
   withNode(address: string): VaultClient {
-    const known = this.#scope.carrier.options.origins;
+    const known = this.#scope.pipeline.options.origins;
     const origin = known.includes(address) ? address : parseAddress(address);
     if (!known.includes(origin)) {
       const problem = `${origin} is not among the nodes of this client (${known.join(', ')})`;
@@ -241,7 +240,7 @@ export class VaultClient implements Requester {
     if (addresses.length === 0) throw new InvalidInputError('addresses', 'must contain at least one address');
     const origins = addresses.map((address, index) => parseAddress(address, `addresses[${index}]`));
     return this.#derive({
-      carrier: this.#scope.carrier.withOrigins([...new Set(origins)]),
+      pipeline: this.#scope.pipeline.withOrigins([...new Set(origins)]),
       origins: undefined,
     });
   }
@@ -266,8 +265,8 @@ export class VaultClient implements Requester {
   ): Promise<ReplyOf<Route>> {
     const options = call[0] as Omit<Call, 'route'> | undefined;
     if (hasPages(route) && options?.query === undefined && options?.wrapTtl === undefined) {
-      const all = await listAll(
-        async query => (await this.send({ ...options, route, query })).body as ListAnswer,
+      const all = await paginate(
+        async query => (await this.send({ ...options, route, query })).body as ListResponse,
       );
       return all as ReplyOf<Route>;
     }
@@ -286,8 +285,8 @@ export class VaultClient implements Requester {
    */
   send(call: Call): Promise<Reply>;
   send(call: Call, surplus?: unknown): Promise<Reply> {
-    refuseSurplus(surplus);
-    return this.#scope.carrier.carry(call, this.#scope);
+    checkOptions(surplus, afterLastArgument);
+    return this.#scope.pipeline.send(call, this.#scope);
   }
 
   #derive(change: Partial<Scope>): VaultClient {

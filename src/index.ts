@@ -37,7 +37,6 @@ export {
   type VaultErrorOptions,
 } from './core/errors.ts';
 export { Secret } from './core/secret.ts';
-export type { Call, HttpEvent, RawBody, Reply, TokenAuthority } from './http/carrier.ts';
 export { ApprovalPendingError, type PendingApproval } from './http/errors/approval-pending.ts';
 export {
   InvalidRequestError,
@@ -53,9 +52,9 @@ export {
 } from './http/errors/error-from-response.ts';
 export { RequestFailedError } from './http/errors/failures.ts';
 export { fetchTransport } from './http/fetch-transport.ts';
+export type { Call, HttpEvent, RawBody, Reads, Reply, TokenAuthority } from './http/request/call.ts';
 export type { Repeat, RequestOptions } from './http/request/route.ts';
 export type { RetryOptions } from './http/retry/backoff.ts';
-export type { Reads } from './http/routing/consistency.ts';
 export { RedirectRefusedError } from './http/routing/redirects.ts';
 export type { TlsOptions, Transport, TransportRequest, TransportResponse } from './http/transport.ts';
 export { isVaultError, type VaultErrorOf } from './is-vault-error.ts';

@@ -1,5 +1,5 @@
 import type { AuthRoutes } from './auth/routes.ts';
-import type { Call, Reply } from './http/carrier.ts';
+import type { Call, Reply } from './http/request/call.ts';
 import type { CallOptions, RouteCall, RouteReply } from './http/request/route.ts';
 import type { RaftRoutes } from './raft/routes.ts';
 import type { SecretRoutes } from './secrets/routes.ts';

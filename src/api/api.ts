@@ -1,5 +1,5 @@
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
-import { refuseMisplaced, refuseOptions } from '../http/request/check-options.ts';
+import { checkOptions } from '../http/request/check-options.ts';
 import { recordName } from '../http/request/record-name.ts';
 import type { Requester } from '../routes.ts';
 import { callOperation, type OperationOptions, type Verb } from './call-operation.ts';
@@ -51,10 +51,10 @@ export function api<Name extends EngineName>(
   ...[options]: Place<Name>
 ): EngineApi<Name> {
   const client = clientOf(vault);
-  refuseMisplaced('options', options, 'wrapTtl');
-  refuseOptions(options, 'planOnly', 'cas');
+  checkOptions(options, { argument: 'options', misplaced: ['wrapTtl'] });
+  checkOptions(options, { rejects: ['planOnly', 'cas'] });
   const mount = typeof options === 'string' ? options : options?.mount;
-  // An error names the route: with its parameters, and without their values.
+  // The route of errors and events keeps a placeholder for the mount.
   const [type = ''] = /\w+$/.exec(engine) ?? [];
   const place = mount === undefined ? `/${engine}` : `/${engine.slice(0, -type.length)}{+${type}}`;
   const on =

@@ -1,8 +1,7 @@
 import type { Envelope } from '../core/envelope.ts';
 import { InvalidInputError } from '../core/errors.ts';
 import type { CallOptions, RequestOptions } from '../http/request/route.ts';
-import { type ListAnswer, listAll } from '../http/response/list-all.ts';
-import { isEmptyList } from '../http/response/list-keys.ts';
+import { isEmptyList, type ListResponse, paginate } from '../http/response/paginate.ts';
 import type { Requester } from '../routes.ts';
 
 /** The words of the servers' command line, and the method behind each. */
@@ -48,7 +47,7 @@ export async function callOperation(vault: Requester, call: OperationCall): Prom
   if (place === 'body') refuseLooseCas(call);
   try {
     if (!wantsAllNames(call)) return await send(fields);
-    return await listAll(page => send({ ...fields, limit: undefined, ...page }) as Promise<ListAnswer>);
+    return await paginate(page => send({ ...fields, limit: undefined, ...page }) as Promise<ListResponse>);
   } catch (error) {
     if (verb === 'list' && isEmptyList(error)) return inEnvelope({ keys: [] });
     throw error;

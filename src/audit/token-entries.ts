@@ -3,7 +3,7 @@ import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import { InvalidInputError } from '../core/errors.ts';
 import { abortedError } from '../core/on-abort.ts';
 import { credentialText, type Secret } from '../core/secret.ts';
-import { refuseOptions } from '../http/request/check-options.ts';
+import { checkOptions } from '../http/request/check-options.ts';
 import { type AuditLogEntry, checkEntries, checkEntry, type Entries } from './entry.ts';
 
 interface TokenSearch {
@@ -38,7 +38,7 @@ export async function* tokenEntries(
 ): AsyncGenerator<AuditLogEntry, void, undefined> {
   const client = clientOf(vault);
   checkEntries(entries);
-  refuseOptions(options, 'wrapTtl', 'planOnly');
+  checkOptions(options, { rejects: ['wrapTtl', 'planOnly'] });
   const token = credentialText('token', options?.token);
   let known: Set<string> | undefined;
   for await (const entry of entries) {

@@ -1,12 +1,13 @@
 import type { AuthInfo, WrapInfo } from '../core/envelope.ts';
 import { InvalidInputError, isVaultError } from '../core/errors.ts';
 import { credentialText, Secret } from '../core/secret.ts';
+import { describeRequest } from '../http/errors/describe-request.ts';
 import type { ResponseErrorFields } from '../http/errors/error-from-response.ts';
 import type { Call } from '../http/request/call.ts';
-import { refuseOptions } from '../http/request/check-options.ts';
+import { checkOptions } from '../http/request/check-options.ts';
 import { uncached } from '../http/request/uncached.ts';
 import { wrapping } from '../http/request/wrapping-options.ts';
-import { type ListOptions, listPages, listWhole } from '../http/response/list-keys.ts';
+import { type ListOptions, listPages } from '../http/response/list-keys.ts';
 import { wrapInfo } from '../http/response/wrap-info.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import { AuthMountMissingError } from './auth-mount-missing-error.ts';
@@ -78,7 +79,9 @@ export class AppRoleApi {
       if (!isVaultError(error, 'PERMISSION_DENIED') || !(await this.#isMissing(call))) throw error;
       throw new AuthMountMissingError(error as unknown as ResponseErrorFields);
     }
-    return auth.client_token === '' ? await completeLogin(this.#requester, route, auth, options) : auth;
+    return auth.client_token === ''
+      ? await completeLogin(this.#requester, describeRequest({ ...call, route }), auth, options)
+      : auth;
   }
 
   /**
@@ -95,7 +98,7 @@ export class AppRoleApi {
 
   /** Returns the names of all roles. Wire: `LIST /auth/{approle}/role`. Token: list. Retried: yes. */
   async listRoles(options: ListOptions = {}): Promise<readonly string[]> {
-    refuseOptions(options, 'wrapTtl');
+    checkOptions(options, { rejects: ['wrapTtl'] });
     const { after, limit, ...rest } = options;
     const call = { ...rest, params: { approle: this.#mount } };
     return await listPages(
@@ -201,10 +204,13 @@ export class AppRoleApi {
    * @throws {@link PermissionDeniedError} also if a policy's `pagination_limit` may hide some of them (OpenBao).
    */
   async listSecretIdAccessors(role: string, options?: CallOptions): Promise<readonly string[]> {
-    refuseOptions(options, 'wrapTtl');
+    checkOptions(options, { rejects: ['wrapTtl'] });
     const call = this.#at(role, options);
-    return await listWhole(this.#requester, query =>
-      this.#requester.request('LIST /auth/{+approle}/role/{role}/secret-id', { ...call, query }),
+    return await listPages(
+      this.#requester,
+      query => this.#requester.request('LIST /auth/{+approle}/role/{role}/secret-id', { ...call, query }),
+      {},
+      'unordered',
     );
   }
 
@@ -218,7 +224,7 @@ export class AppRoleApi {
     secretId: string | Secret,
     options?: CallOptions,
   ): Promise<SecretIdInfo | undefined> {
-    refuseOptions(options, 'wrapTtl');
+    checkOptions(options, { rejects: ['wrapTtl'] });
     const body = { secret_id: credentialText('secret_id', secretId) };
     const call = { ...this.#at(role, options), body, repeat: 'safe' } as const;
     return (await this.#requester.request('POST /auth/{+approle}/role/{role}/secret-id/lookup', call))?.data;
@@ -245,7 +251,7 @@ export class AppRoleApi {
     accessor: string,
     options?: CallOptions,
   ): Promise<SecretIdInfo | undefined> {
-    refuseOptions(options, 'wrapTtl');
+    checkOptions(options, { rejects: ['wrapTtl'] });
     const route = 'POST /auth/{+approle}/role/{role}/secret-id-accessor/lookup';
     const call = {
       ...this.#at(role, options),

@@ -1,6 +1,6 @@
 import type { Duration } from '../core/duration.ts';
 import type { AuthEnvelope, Envelope, KeyList } from '../core/envelope.ts';
-import type { PageQuery } from '../http/response/list-keys.ts';
+import type { PageQuery } from '../http/response/paginate.ts';
 
 export interface TokenCreateRequest {
   /** Needs sudo. */

@@ -2,7 +2,7 @@ import type { Duration } from '../core/duration.ts';
 import type { AuthEnvelope, AuthInfo, WrapInfo } from '../core/envelope.ts';
 import { InvalidInputError } from '../core/errors.ts';
 import { reveal, type Secret } from '../core/secret.ts';
-import { refuseMisplaced, refuseOptions } from '../http/request/check-options.ts';
+import { checkOptions } from '../http/request/check-options.ts';
 import type { RequestOptions } from '../http/request/route.ts';
 import { uncached } from '../http/request/uncached.ts';
 import { wrapping } from '../http/request/wrapping-options.ts';
@@ -167,7 +167,7 @@ export class TokenApi {
    * Wire: `LIST /auth/token/accessors`. Token: list and sudo. Retried: yes.
    */
   async accessors(options?: CallOptions): Promise<readonly string[]> {
-    refuseOptions(options, 'wrapTtl');
+    checkOptions(options, { rejects: ['wrapTtl'] });
     return await listKeys(this.#requester.request('LIST /auth/token/accessors', options));
   }
 
@@ -204,7 +204,7 @@ export class TokenRolesApi {
 
   /** Returns the names of all token roles. Wire: `LIST /auth/token/roles`. Token: list. Retried: yes. */
   async list(options?: CallOptions): Promise<readonly string[]> {
-    refuseOptions(options, 'wrapTtl');
+    checkOptions(options, { rejects: ['wrapTtl'] });
     return await listKeys(this.#requester.request('LIST /auth/token/roles', options));
   }
 
@@ -237,7 +237,7 @@ export class TokenRolesApi {
 
 /** In the wrong argument these would be ignored, and the new token would get more rights or time than was asked for. */
 function checkLimits(request: TokenCreateRequest, options: CreateOptions): void {
-  if (options.role === undefined) refuseMisplaced('request', request, 'role');
+  if (options.role === undefined) checkOptions(request, { argument: 'request', misplaced: ['role'] });
   for (const name of ['policies', 'ttl', 'explicit_max_ttl', 'num_uses'] as const) {
     if (Reflect.get(options, name) !== undefined && request?.[name] === undefined)
       throw new InvalidInputError(`options.${name}`, 'has no effect here; pass it in the first argument');

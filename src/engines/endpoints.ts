@@ -1,7 +1,8 @@
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import type { Envelope, KeyList } from '../core/envelope.ts';
+import { describeRequest } from '../http/errors/describe-request.ts';
 import type { Call } from '../http/request/call.ts';
-import { refuseOptions } from '../http/request/check-options.ts';
+import { checkOptions } from '../http/request/check-options.ts';
 import { type ListOptions, listKeys, listPages } from '../http/response/list-keys.ts';
 import type { Requester } from '../routes.ts';
 
@@ -18,12 +19,17 @@ export class Endpoints {
     this.#params = params;
   }
 
+  /** Returns the method and the real path, for a message. */
+  describe(route: string, params: Call['params']): string {
+    return describeRequest({ route, params: { ...this.#params, ...params } });
+  }
+
   /** Returns the status, and the envelope if the answer has one. */
   async send<Data>(
     route: string,
     parts: Parts = {},
   ): Promise<Partial<Envelope<Data | null>> & { readonly status: number; readonly errors?: unknown }> {
-    refuseOptions(parts, 'wrapTtl');
+    checkOptions(parts, { rejects: ['wrapTtl'] });
     const { status, body } = await this.#vault.send({
       ...parts,
       route,

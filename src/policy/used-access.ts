@@ -10,9 +10,10 @@ import {
   roleOf,
 } from '../audit/request-facts.ts';
 import { InvalidInputError } from '../core/errors.ts';
+import { sudoPaths } from '../core/sudo-paths.ts';
 import type { Capability, Need } from './needs.ts';
 import { covers } from './patterns.ts';
-import { ofPki, sudoPaths } from './rules/missing-sudo.ts';
+import { ofPki } from './rules/missing-sudo.ts';
 
 /** Whose requests count. With neither, all do. */
 export interface WhoseRequests {

@@ -1,7 +1,7 @@
 import { InvalidInputError } from '../core/errors.ts';
-import type { RawBody } from '../http/carrier.ts';
 import { protocolError } from '../http/errors/failures.ts';
-import { refuseOptions } from '../http/request/check-options.ts';
+import type { RawBody } from '../http/request/call.ts';
+import { checkOptions } from '../http/request/check-options.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import { AutopilotApi } from './autopilot.ts';
 import type { RaftConfiguration, RaftJoinRequest } from './routes.ts';
@@ -115,7 +115,7 @@ export class Raft {
    * limits the wait for each part, not the total.
    */
   async snapshot(options?: CallOptions): Promise<ReadableStream<Uint8Array>> {
-    refuseOptions(options, 'wrapTtl');
+    checkOptions(options, { rejects: ['wrapTtl'] });
     const reply = await this.#requester.send({
       ...options,
       route: 'GET /sys/storage/raft/snapshot',

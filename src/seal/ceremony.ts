@@ -2,7 +2,7 @@ import type { VaultClient } from '../client.ts';
 import { activeNode, type CeremonyCall } from '../cluster/active-node.ts';
 import { isVaultError, VaultError } from '../core/errors.ts';
 import type { CeremonyListener } from './ceremony-event.ts';
-import { checkOptions } from './check-options.ts';
+import { checkSealOptions } from './check-options.ts';
 
 interface CeremonyOptions extends Omit<CeremonyCall, 'where'> {
   readonly onEvent?: CeremonyListener | undefined;
@@ -14,7 +14,7 @@ export function ceremonyCall<Options extends CeremonyOptions>(
   where: string,
   options: Options,
 ): Options & CeremonyCall {
-  checkOptions(options);
+  checkSealOptions(options);
   const onEvent: CeremonyListener = event =>
     options.onEvent?.({ ...event, at: new Date(vault.clock.nowMs()) });
   return { ...options, where, onEvent };

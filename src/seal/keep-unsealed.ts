@@ -9,7 +9,7 @@ import { isError } from '../core/is-error.ts';
 import { notify } from '../core/notify.ts';
 import { sleep } from '../core/wait.ts';
 import { withOptions } from '../http/request/with-options.ts';
-import { checkOptions } from './check-options.ts';
+import { checkSealOptions } from './check-options.ts';
 import { RefusedSets } from './shares/refused-sets.ts';
 import type { ShareSource } from './shares/share-source.ts';
 import { unsealOnce } from './unseal-node.ts';
@@ -117,7 +117,7 @@ async function keepAllUnsealed(
       'can be read only once, and every restart needs them; pass a function, such as () => storedShares(keyStore)',
     );
   }
-  checkOptions(options);
+  checkSealOptions(options);
   checkWaits(options, 'intervalMs');
   const { signal, forget } = eitherSignal(closed, options.signal);
   await Promise.all(clients.map(node => keepOneUnsealed(node, options, signal))).finally(forget);

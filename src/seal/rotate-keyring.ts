@@ -4,7 +4,7 @@ import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import { pollUntil } from '../core/poll.ts';
 import type { KeyStatus } from '../sys/routes.ts';
 import { sysKeys } from '../sys/sys-keys.ts';
-import { checkOptions } from './check-options.ts';
+import { checkSealOptions } from './check-options.ts';
 import { type Replication, untilReplicated } from './until-replicated.ts';
 
 export interface RotateKeyringOptions {
@@ -27,7 +27,7 @@ export async function rotateKeyring(
   options: RotateKeyringOptions = {},
 ): Promise<KeyStatus & { readonly nextSteps?: readonly string[] }> {
   const vault = clientOf(source);
-  checkOptions(options);
+  checkSealOptions(options);
   const status = await addEncryptionKey(vault, options);
   const { signal, timeoutMs = 60_000 } = options;
   try {

@@ -7,7 +7,7 @@ import { notify } from '../core/notify.ts';
 import { pollUntil } from '../core/poll.ts';
 import { formatShare } from '../shamir/share-text.ts';
 import type { SealStatus } from '../sys/routes.ts';
-import { checkOptions } from './check-options.ts';
+import { checkSealOptions } from './check-options.ts';
 import { SharesRejectedError } from './errors.ts';
 import { explainRejection, missedRekeyAdvice } from './rejection.ts';
 import { findWorkingShares, type Tried } from './shares/find-working-shares.ts';
@@ -81,7 +81,7 @@ export async function unsealNode(
   options: UnsealNodeOptions = {},
 ): Promise<UnsealedNode> {
   const vault = clientOf(source);
-  checkOptions(options);
+  checkSealOptions(options);
   return await unsealOnce(vault, shares, options);
 }
 

@@ -1,6 +1,6 @@
 import type { Duration } from '../core/duration.ts';
 import type { Envelope, KeyList } from '../core/envelope.ts';
-import type { PageQuery } from '../http/response/list-keys.ts';
+import type { PageQuery } from '../http/response/paginate.ts';
 
 export type { ListOptions } from '../http/response/list-keys.ts';
 

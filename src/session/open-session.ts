@@ -1,7 +1,7 @@
 import { checkTimeLimit } from '../core/check-number.ts';
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import { InvalidInputError } from '../core/errors.ts';
-import { refuseOptions } from '../http/request/check-options.ts';
+import { checkOptions } from '../http/request/check-options.ts';
 import type { Requester } from '../routes.ts';
 import { LiveSession } from './live-session.ts';
 import type { AuthMethod } from './methods/auth-method.ts';
@@ -41,7 +41,7 @@ export async function openSession<Client extends Requester>(
   options: SessionOptions = {},
 ): Promise<Session<Client>> {
   const vault = clientOf(source);
-  refuseOptions(options, 'wrapTtl');
+  checkOptions(options, { rejects: ['wrapTtl'] });
   if (typeof method?.login !== 'function') {
     throw new InvalidInputError('method', 'must be a login method, such as appRole(…)');
   }

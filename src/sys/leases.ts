@@ -1,5 +1,5 @@
 import type { Duration } from '../core/duration.ts';
-import { refuseOptions } from '../http/request/check-options.ts';
+import { checkOptions } from '../http/request/check-options.ts';
 import { uncached } from '../http/request/uncached.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import type { LeaseInfo } from './routes.ts';
@@ -40,7 +40,7 @@ export class LeasesApi {
     leaseId: string,
     options?: CallOptions & { readonly increment?: Duration | undefined },
   ): Promise<RenewedLease> {
-    refuseOptions(options, 'wrapTtl');
+    checkOptions(options, { rejects: ['wrapTtl'] });
     const { increment, ...rest } = options ?? {};
     const body = increment === undefined ? { lease_id: leaseId } : { lease_id: leaseId, increment };
     const reply = await this.#requester.request('POST /sys/leases/renew', {

@@ -1,5 +1,5 @@
 import { InvalidInputError, VaultError } from '../core/errors.ts';
-import { refuseOptions } from '../http/request/check-options.ts';
+import { checkOptions } from '../http/request/check-options.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import { AuditDevicesApi } from './audit.ts';
 import { AuthMethodsApi } from './auth-methods.ts';
@@ -100,7 +100,7 @@ export class Sys {
    * @see https://openbao.org/api-docs/system/init/
    */
   async init(request: InitRequest, options?: CallOptions): Promise<InitResult> {
-    refuseOptions(options, 'wrapTtl');
+    checkOptions(options, { rejects: ['wrapTtl'] });
     checkInit(request);
     const result = await this.#requester.request('PUT /sys/init', {
       ...options,

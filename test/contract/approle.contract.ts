@@ -4,7 +4,7 @@ import type { VaultClient } from '../../src/client.ts';
 import { Secret } from '../../src/core/secret.ts';
 import { rotateSecretId } from '../../src/lifecycle/credentials/rotate-secret-id.ts';
 import { fact } from './facts.ts';
-import { failure, refusal } from './refusal.ts';
+import { failure, messageLike, refusal } from './refusal.ts';
 import { type ReadySubject, sharedNode, unique } from './shared.ts';
 
 let subject: ReadySubject;
@@ -63,8 +63,10 @@ describe('roles', () => {
   it('are refused when nothing would be checked', async () => {
     const error = await refusal('SERVER_ERROR', approle.writeRole(unique('role'), { bind_secret_id: false }));
     expect(error.name).toBe('ServerError');
-    expect(error.message).toBe(
-      'POST /auth/{+approle}/role/{role}: 500 at least one constraint should be enabled on the role',
+    expect(error.message).toMatch(
+      messageLike(
+        'POST /auth/{+approle}/role/{role}: 500 at least one constraint should be enabled on the role',
+      ),
     );
     expect(error.attempts).toBe(4);
   });
@@ -72,8 +74,10 @@ describe('roles', () => {
   it('are refused when a token could outlive its end', async () => {
     const call = approle.writeRole(unique('role'), { token_ttl: '2h', token_max_ttl: '1h' });
     const error = await refusal('INVALID_REQUEST', call);
-    expect(error.message).toBe(
-      "POST /auth/{+approle}/role/{role}: 400 'token_ttl' cannot be greater than 'token_max_ttl'",
+    expect(error.message).toMatch(
+      messageLike(
+        "POST /auth/{+approle}/role/{role}: 400 'token_ttl' cannot be greater than 'token_max_ttl'",
+      ),
     );
   });
 });
@@ -128,8 +132,8 @@ describe('secret ids', () => {
 
   it('of an unknown role are an error', async () => {
     const making = await refusal('NOT_FOUND', approle.createSecretId('no-such-role'));
-    expect(making.message).toBe(
-      'POST /auth/{+approle}/role/{role}/secret-id: 404 role "no-such-role" does not exist',
+    expect(making.message).toMatch(
+      messageLike('POST /auth/{+approle}/role/{role}/secret-id: 404 role "no-such-role" does not exist'),
     );
     const listing = await refusal('INVALID_REQUEST', approle.listSecretIdAccessors('no-such-role'));
     expect(listing.errors).toEqual(['role "no-such-role" does not exist']);
@@ -190,17 +194,18 @@ describe('a login', () => {
 
   it('is refused, with advice, for values that do not fit', async () => {
     const { secret_id } = await approle.createSecretId(role);
-    const message =
-      'POST /auth/{+approle}/login: 400 invalid role or secret ID (five failed logins lock the role)';
+    const message = messageLike(
+      'POST /auth/{+approle}/login: 400 invalid role or secret ID (five failed logins lock the role)',
+    );
     const wrong = { role_id, secret_id: 'canary-wrong-secret-id' };
     const first = await refusal('CREDENTIALS_REJECTED', door.login(wrong));
     expect(first.name).toBe('InvalidRequestError');
     expect(first).toMatchObject({ attempts: 1, retryable: false });
-    expect(first.message).toBe(message);
+    expect(first.message).toMatch(message);
     const stranger = { role_id: unique('no-such-role-id'), secret_id };
-    expect((await refusal('CREDENTIALS_REJECTED', door.login(stranger))).message).toBe(message);
+    expect((await refusal('CREDENTIALS_REJECTED', door.login(stranger))).message).toMatch(message);
     const missing = await refusal('INVALID_REQUEST', door.login({ role_id }));
-    expect(missing.message).toBe('POST /auth/{+approle}/login: 400 missing secret_id');
+    expect(missing.message).toMatch(messageLike('POST /auth/{+approle}/login: 400 missing secret_id'));
   });
 
   it('is not tried with values that a file has spoilt', async () => {

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { fact } from './facts.ts';
-import { refusal } from './refusal.ts';
+import { messageLike, refusal } from './refusal.ts';
 import { type ReadySubject, sharedNode, startReady, unique } from './shared.ts';
 
 describe('an audit device', () => {
@@ -86,7 +86,9 @@ describe('an audit device', () => {
   it('that is not there hashes nothing', async () => {
     const path = unique('nothing');
     const error = await refusal('INVALID_REQUEST', subject.root.sys.audit.hash(path, 'canary-input'));
-    expect(error.message).toBe(`POST /sys/audit-hash/{+path}: 400 unknown audit backend "${path}/"`);
+    expect(error.message).toMatch(
+      messageLike(`POST /sys/audit-hash/{+path}: 400 unknown audit backend "${path}/"`),
+    );
   });
 
   it('needs sudo to be seen', async () => {
@@ -118,8 +120,10 @@ describe('a server as its maker ships it', () => {
     const error = await refusal('UNSUPPORTED_BY_SERVER', call);
     expect(error.name).toBe('UnsupportedByServerError');
     expect(error.status).toBe(400);
-    expect(error.message).toBe(
-      'POST /sys/audit/{+path}: 400 cannot enable audit device via API; use declarative, config-based audit device management instead (declare it in the server configuration)',
+    expect(error.message).toMatch(
+      messageLike(
+        'POST /sys/audit/{+path}: 400 cannot enable audit device via API; use declarative, config-based audit device management instead (declare it in the server configuration)',
+      ),
     );
   });
 

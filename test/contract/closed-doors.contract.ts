@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
-import { refusal } from './refusal.ts';
+import { messageLike, refusal } from './refusal.ts';
 import { type ReadySubject, sharedNode, unique } from './shared.ts';
 import { start } from './target.ts';
 
@@ -128,7 +128,8 @@ describe('a token that may nothing', () => {
       retryable: false,
       attempts: 1,
     });
-    expect(error.message).toBe(`${error.route}: 403 permission denied`);
+    const [advice] = / \(the token needs "[^)]+\)$/.exec(error.message) ?? ['no capability'];
+    expect(error.message).toMatch(messageLike(`${error.route}: 403 permission denied${advice}`));
     expect(error.route).toMatch(/^[A-Z]+ \//);
   });
 });
@@ -147,7 +148,9 @@ describe('a sealed server', () => {
           throw new Error(`${name} got through`, { cause });
         });
         expect(error).toMatchObject({ name: 'SealedError', status: 503, retryable: false });
-        expect(error.message).toBe(`${error.route}: 503 Vault is sealed (unseal this node, or ask another)`);
+        expect(error.message).toMatch(
+          messageLike(`${error.route}: 503 Vault is sealed (unseal this node, or ask another)`),
+        );
       }
       const login = subject.vault.auth.approle().login({ role_id: 'x', secret_id: secretId });
       await refusal('SEALED', login);

@@ -81,7 +81,7 @@ describe('a node that dies', () => {
     expect(missed.code).toBe('NO_ACTIVE_NODE');
     expect(missed.retryable).toBe(true);
     expect(missed.message).toMatch(
-      /which cannot be reached; an election is probably under way$|an election is under way, or too few nodes/,
+      /which cannot be reached; an election is probably under way(?:; the request may have been applied before that)?$|an election is under way, or too few nodes/,
     );
 
     const kv = subject.root.kv1(mount);

@@ -250,7 +250,9 @@ describe('sealing', () => {
     for (const vault of [subject.vault, subject.vault.withToken(client_token)]) {
       const error = await refusal('PERMISSION_DENIED', vault.sys.seal());
       expect(error.name).toBe('PermissionDeniedError');
-      expect(error.message).toBe('PUT /sys/seal: 403 permission denied');
+      expect(error.message).toBe(
+        'PUT /sys/seal: 403 permission denied (the token needs "sudo" and "update" on this path, or "create" for something new, or it has expired)',
+      );
     }
     expect((await subject.vault.sys.sealStatus()).sealed).toBe(false);
   });

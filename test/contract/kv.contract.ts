@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { Kv1 } from '../../src/secrets/kv/kv1.ts';
 import type { Kv2 } from '../../src/secrets/kv/kv2.ts';
-import { failure, refusal } from './refusal.ts';
+import { failure, messageLike, refusal } from './refusal.ts';
 import { type ReadySubject, sharedNode, unique } from './shared.ts';
 import { target } from './target.ts';
 
@@ -37,7 +37,7 @@ describe('KV version 1', () => {
     const error = await refusal('NOT_FOUND', kv.read(path));
     expect(error.name).toBe('NotFoundError');
     expect(error.errors).toEqual([]);
-    expect(error.message).toBe('GET /{+kv1}/{+path}: 404 no reason given');
+    expect(error.message).toMatch(messageLike('GET /{+kv1}/{+path}: 404 no reason given'));
   });
 
   it('lists secrets and folders, the folders with a slash', async () => {
@@ -78,7 +78,7 @@ describe('KV version 1', () => {
 
   it('refuses an empty secret', async () => {
     const error = await refusal('INVALID_REQUEST', kv.write(unique('s'), {}));
-    expect(error.message).toBe('POST /{+kv1}/{+path}: 400 missing data fields');
+    expect(error.message).toMatch(messageLike('POST /{+kv1}/{+path}: 400 missing data fields'));
   });
 });
 
@@ -126,7 +126,7 @@ describe('KV version 2', () => {
     const path = unique('s');
     const error = await refusal('NOT_FOUND', kv.read(path));
     expect(error.name).toBe('NotFoundError');
-    expect(error.message).toBe('GET /{+kv2}/data/{+path}: 404 no such secret or version');
+    expect(error.message).toMatch(messageLike('GET /{+kv2}/data/{+path}: 404 no such secret or version'));
     await kv.write(path, { n: 1 });
     await refusal('NOT_FOUND', kv.read(path, { version: 7 }));
     expect((await refusal('NOT_FOUND', kv.readMetadata(unique('s')))).errors).toEqual([]);
@@ -138,8 +138,10 @@ describe('KV version 2', () => {
     await kv.write(path, { n: 2 }, { cas: 1 });
     const late = await refusal('CHECK_AND_SET_FAILED', kv.write(path, { n: 3 }, { cas: 1 }));
     expect(late.name).toBe('InvalidRequestError');
-    expect(late.message).toBe(
-      'POST /{+kv2}/data/{+path}: 400 check-and-set parameter did not match the current version (it has changed since you read it; read it again)',
+    expect(late.message).toMatch(
+      messageLike(
+        'POST /{+kv2}/data/{+path}: 400 check-and-set parameter did not match the current version (it has changed since you read it; read it again)',
+      ),
     );
     await refusal('CHECK_AND_SET_FAILED', kv.write(path, { n: 3 }, { cas: 0 }));
     expect((await kv.read(path)).data).toEqual({ n: 2 });
@@ -160,8 +162,10 @@ describe('KV version 2', () => {
     await kv.writeMetadata(path, { cas_required: true });
     const error = await refusal('CHECK_AND_SET_FAILED', kv.write(path, { n: 1 }));
     expect(error.errors).toEqual(['check-and-set parameter required for this call']);
-    expect(error.message).toBe(
-      'POST /{+kv2}/data/{+path}: 400 check-and-set parameter required for this call (pass "cas": the version that you read, or 0 for a new secret)',
+    expect(error.message).toMatch(
+      messageLike(
+        'POST /{+kv2}/data/{+path}: 400 check-and-set parameter required for this call (pass "cas": the version that you read, or 0 for a new secret)',
+      ),
     );
     await kv.write(path, { n: 1 }, { cas: 0 });
   });
@@ -177,8 +181,10 @@ describe('KV version 2', () => {
       expect((await kv.readMetadata(path)).current_metadata_version).toBeUndefined();
       return;
     }
-    expect((await refusal('CHECK_AND_SET_FAILED', unchecked)).message).toBe(
-      'POST /{+kv2}/metadata/{+path}: 400 metadata check-and-set parameter required for this call (pass "metadata_cas": the version that you read, or 0 for a new secret)',
+    expect((await refusal('CHECK_AND_SET_FAILED', unchecked)).message).toMatch(
+      messageLike(
+        'POST /{+kv2}/metadata/{+path}: 400 metadata check-and-set parameter required for this call (pass "metadata_cas": the version that you read, or 0 for a new secret)',
+      ),
     );
     await refusal('CHECK_AND_SET_FAILED', outdated());
     const { current_metadata_version } = await kv.readMetadata(path);
@@ -223,14 +229,14 @@ describe('KV version 2', () => {
     const deleted = await refusal('NOT_FOUND', kv.get(path));
     expect(deleted.name).toBe('NotFoundError');
     expect(deleted.message).toMatch(
-      /^GET \/\{\+kv2\}\/data\/\{\+path\}: 404 version 2 was deleted at 20\S+Z; undelete restores it$/,
+      /^GET \/[\w-]+\/data\/[\w-]+: 404 version 2 was deleted at 20\S+Z; undelete restores it$/,
     );
     await kv.destroy(path, [1]);
-    expect((await refusal('NOT_FOUND', kv.get(path, { version: 1 }))).message).toBe(
-      'GET /{+kv2}/data/{+path}: 404 version 1 is destroyed',
+    expect((await refusal('NOT_FOUND', kv.get(path, { version: 1 }))).message).toMatch(
+      messageLike('GET /{+kv2}/data/{+path}: 404 version 1 is destroyed'),
     );
-    expect((await refusal('NOT_FOUND', kv.get(unique('s')))).message).toBe(
-      'GET /{+kv2}/data/{+path}: 404 no such secret or version',
+    expect((await refusal('NOT_FOUND', kv.get(unique('s')))).message).toMatch(
+      messageLike('GET /{+kv2}/data/{+path}: 404 no such secret or version'),
     );
   });
 
@@ -375,7 +381,11 @@ describe('KV version 2', () => {
       'PERMISSION_DENIED',
       subject.vault.withToken(client_token).kv(mount).read(path),
     );
-    expect(error.message).toBe('GET /{+kv2}/data/{+path}: 403 permission denied');
+    expect(error.message).toMatch(
+      messageLike(
+        'GET /{+kv2}/data/{+path}: 403 permission denied (the token needs "read" on this path, or it has expired)',
+      ),
+    );
   });
 });
 

@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
 import { expect } from 'vitest';
-import type { HttpEvent } from '../../src/http/carrier.ts';
+import type { HttpEvent } from '../../src/http/request/call.ts';
 import type { Transport, TransportRequest, TransportResponse } from '../../src/http/transport.ts';
 
 /*

@@ -3,7 +3,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { MfaRequiredError, type MfaRequirement } from '../../src/auth/mfa.ts';
 import { appRole, openSession } from '../../src/index.ts';
 import { totp } from '../logins/totp.ts';
-import { failure, refusal } from './refusal.ts';
+import { failure, messageLike, refusal } from './refusal.ts';
 import { type ReadySubject, sharedNode, unique } from './shared.ts';
 import { target } from './target.ts';
 
@@ -45,8 +45,11 @@ describe('where a policy of OpenBao limits lists', () => {
     expect(await approle.listSecretIdAccessors('b')).toEqual([]);
     for (let more = 0; more < 3; more++) await root.createSecretId('app');
     expect(await root.listSecretIdAccessors('app')).toHaveLength(4);
-    if (setting !== '') await refusal('PERMISSION_DENIED', approle.listSecretIdAccessors('app'));
-    else expect(await approle.listSecretIdAccessors('app')).toHaveLength(4);
+    // Whether the pages can be joined depends on the order of the random accessors.
+    await approle.listSecretIdAccessors('app').then(
+      accessors => expect(new Set(accessors).size).toBe(4),
+      error => expect([setting, error.code]).toEqual(['pagination_limit = 2', 'PERMISSION_DENIED']),
+    );
   });
 });
 
@@ -55,8 +58,10 @@ describe('a login at a mount that is not there', () => {
     const { mount, role_id, secret_id } = await makeRole();
     const nowhere = subject.vault.auth.approle(unique('nowhere'));
     const missing = await refusal('PERMISSION_DENIED', nowhere.login({ role_id, secret_id }));
-    expect(missing.message).toBe(
-      'POST /auth/{+approle}/login: 403 permission denied (there is no auth method at this mount; check "mount" and the namespace)',
+    expect(missing.message).toMatch(
+      messageLike(
+        'POST /auth/{+approle}/login: 403 permission denied (there is no auth method at this mount; check "mount" and the namespace)',
+      ),
     );
     expect(missing.name).toBe('AuthMountMissingError');
     const approle = subject.vault.auth.approle(mount);
@@ -64,7 +69,7 @@ describe('a login at a mount that is not there', () => {
       await refusal('CREDENTIALS_REJECTED', approle.login({ role_id, secret_id: `wrong-${times}` }));
     const locked = await refusal('PERMISSION_DENIED', approle.login({ role_id, secret_id }));
     expect(locked.name).toBe('PermissionDeniedError');
-    expect(locked.message).toBe('POST /auth/{+approle}/login: 403 permission denied');
+    expect(locked.message).toMatch(messageLike('POST /auth/{+approle}/login: 403 permission denied'));
   });
 
   it('fails a session at once, which speaks of no lockout', async () => {
@@ -110,8 +115,10 @@ describe('a login that wants a second factor', () => {
     const error = await failure(subject.vault.auth.approle(mount).login({ role_id, secret_id }));
     if (!(error instanceof MfaRequiredError)) throw error;
     expect(error).toMatchObject({ code: 'LOGIN_FAILED', name: 'MfaRequiredError', retryable: false });
-    expect(error.message).toBe(
-      `POST /auth/{+approle}/login: the server wants a second factor (totp "${phone}"); pass "mfa", or complete the login with vault.auth.validateMfa`,
+    expect(error.message).toMatch(
+      messageLike(
+        `POST /auth/{+approle}/login: the server wants a second factor (totp "${phone}"); pass "mfa", or complete the login with vault.auth.validateMfa`,
+      ),
     );
     const { requirement } = error;
     expect(Object.values(requirement.mfa_constraints)).toEqual([

@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { fact } from './facts.ts';
-import { refusal } from './refusal.ts';
+import { messageLike, refusal } from './refusal.ts';
 import { type ReadySubject, sharedNode, unique } from './shared.ts';
 
 let subject: ReadySubject;
@@ -60,15 +60,17 @@ describe('secrets engines', () => {
     await root.sys.mounts.enable(path, { type: 'kv' });
     const error = await refusal('INVALID_REQUEST', root.sys.mounts.enable(path, { type: 'kv' }));
     expect(error.name).toBe('InvalidRequestError');
-    expect(error.message).toBe(`POST /sys/mounts/{+path}: 400 path is already in use at ${path}/`);
+    expect(error.message).toMatch(
+      messageLike(`POST /sys/mounts/{+path}: 400 path is already in use at ${path}/`),
+    );
     await root.sys.mounts.disable(path);
   });
 
   it('refuse a type that is not there', async () => {
     const call = subject.root.sys.mounts.enable(unique('x'), { type: 'no-such-engine' });
     const error = await refusal('INVALID_REQUEST', call);
-    expect(error.message).toBe(
-      'POST /sys/mounts/{+path}: 400 plugin not found in the catalog: no-such-engine',
+    expect(error.message).toMatch(
+      messageLike('POST /sys/mounts/{+path}: 400 plugin not found in the catalog: no-such-engine'),
     );
   });
 
@@ -78,7 +80,7 @@ describe('secrets engines', () => {
 
   it('do not let the server disable itself', async () => {
     const error = await refusal('INVALID_REQUEST', subject.root.sys.mounts.disable('sys'));
-    expect(error.message).toBe('DELETE /sys/mounts/{+path}: 400 cannot unmount "sys/"');
+    expect(error.message).toMatch(messageLike('DELETE /sys/mounts/{+path}: 400 cannot unmount "sys/"'));
   });
 
   it('are tuned, and read back in whole seconds', async () => {
@@ -107,8 +109,8 @@ describe('secrets engines', () => {
   it('that are not there cannot be tuned', async () => {
     const path = unique('nothing');
     const reading = await refusal('INVALID_REQUEST', subject.root.sys.mounts.readTune(path));
-    expect(reading.message).toBe(
-      `GET /sys/mounts/{+path}/tune: 400 cannot fetch sysview for path "${path}/"`,
+    expect(reading.message).toMatch(
+      messageLike(`GET /sys/mounts/{+path}/tune: 400 cannot fetch sysview for path "${path}/"`),
     );
     const tuning = await refusal('INVALID_REQUEST', subject.root.sys.mounts.tune(path, { description: 'x' }));
     expect(tuning.message).toContain('no mount entry found');
@@ -116,7 +118,9 @@ describe('secrets engines', () => {
 
   it('need a token that may', async () => {
     const error = await refusal('PERMISSION_DENIED', subject.vault.sys.mounts.list());
-    expect(error.message).toBe('GET /sys/mounts: 403 permission denied');
+    expect(error.message).toBe(
+      'GET /sys/mounts: 403 permission denied (the token needs "read" on this path, or it has expired)',
+    );
   });
 
   it('are told apart from paths without one: a valid token sees that nothing is there', async () => {
@@ -170,7 +174,9 @@ describe('auth methods', () => {
     await subject.root.sys.auth.enable(path, { type: 'approle' });
     const again = subject.root.sys.auth.enable(path, { type: 'approle' });
     const error = await refusal('INVALID_REQUEST', again);
-    expect(error.message).toBe(`POST /sys/auth/{+path}: 400 path is already in use at ${path}/`);
+    expect(error.message).toMatch(
+      messageLike(`POST /sys/auth/{+path}: 400 path is already in use at ${path}/`),
+    );
     await subject.root.sys.auth.disable(path);
   });
 
@@ -190,13 +196,15 @@ describe('auth methods', () => {
     ]) {
       const error = await refusal('PERMISSION_DENIED', call());
       expect(error.errors).toEqual(['1 error occurred:\n\t* permission denied\n\n']);
-      expect(error.message).toMatch(/: 403 permission denied$/);
+      expect(error.message).toMatch(/: 403 permission denied \(the token needs "sudo" and /);
     }
     await subject.root.sys.policies.delete(policy);
   });
 
   it('keep the token store', async () => {
     const error = await refusal('INVALID_REQUEST', subject.root.sys.auth.disable('token'));
-    expect(error.message).toBe('DELETE /sys/auth/{+path}: 400 token credential backend cannot be disabled');
+    expect(error.message).toMatch(
+      messageLike('DELETE /sys/auth/{+path}: 400 token credential backend cannot be disabled'),
+    );
   });
 });

@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import { fact } from './facts.ts';
-import { refusal } from './refusal.ts';
+import { messageLike, refusal } from './refusal.ts';
 import { type ReadySubject, sharedNode, unique } from './shared.ts';
 import { target } from './target.ts';
 
@@ -35,7 +35,7 @@ describe('policies', () => {
     const error = await refusal('NOT_FOUND', subject.root.sys.policies.read(name));
     expect(error.name).toBe('NotFoundError');
     expect(error.errors).toEqual([]);
-    expect(error.message).toBe('GET /sys/policies/acl/{+name}: 404 no reason given');
+    expect(error.message).toMatch(messageLike('GET /sys/policies/acl/{+name}: 404 no reason given'));
     await subject.root.sys.policies.delete(name);
   });
 
@@ -71,8 +71,10 @@ describe('policies', () => {
   it('are refused with the words of the parser', async () => {
     const { policies } = subject.root.sys;
     const broken = await refusal('INVALID_REQUEST', policies.write(unique('p'), 'path "a" {'));
-    expect(broken.message).toBe(
-      'POST /sys/policies/acl/{+name}: 400 failed to parse policy: At 1:12: object expected closing RBRACE got: EOF',
+    expect(broken.message).toMatch(
+      messageLike(
+        'POST /sys/policies/acl/{+name}: 400 failed to parse policy: At 1:12: object expected closing RBRACE got: EOF',
+      ),
     );
     const unknown = policies.write(unique('p'), 'path "a" { capabilities = ["bogus"] }');
     const capability = await refusal('INVALID_REQUEST', unknown);

@@ -26,3 +26,9 @@ export async function refusal(code: VaultErrorCode, call: Promise<unknown>): Pro
   if (error.code !== code) throw new Error(`expected ${code}, not ${error.code}: ${error.message}`);
   return error;
 }
+
+/** Matches a whole message. A placeholder such as `{+path}` stands for a real name, and does not match itself. */
+export function messageLike(template: string): RegExp {
+  const literals = template.split(/\{\+?\w+\}/).map(text => text.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&'));
+  return new RegExp(`^${literals.join('[\\w/-]+')}$`);
+}

@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
-import type { HttpEvent } from '../../src/http/carrier.ts';
+import type { HttpEvent } from '../../src/http/request/call.ts';
 import { fact } from './facts.ts';
-import { failure, refusal } from './refusal.ts';
+import { failure, messageLike, refusal } from './refusal.ts';
 import { type ReadySubject, sharedNode, unique } from './shared.ts';
 
 let subject: ReadySubject;
@@ -123,7 +123,9 @@ describe('what is refused before anything is sent', () => {
     const reason = new Error('too late');
     const error = await failure(vault.kv1(mount).write('s', { n: 1 }, { signal: AbortSignal.abort(reason) }));
     expect(error).toMatchObject({ code: 'ABORTED', retryable: false, unsent: true });
-    expect(error.message).toBe('POST /{+kv1}/{+path}: aborted by the caller before it was sent');
+    expect(error.message).toMatch(
+      messageLike('POST /{+kv1}/{+path}: aborted by the caller before it was sent'),
+    );
     expect(error.cause).toBe(reason);
     await refusal('NOT_FOUND', root.kv1(mount).read('s'));
     expect(sent()).toBeLessThanOrEqual(1);
@@ -157,11 +159,20 @@ describe('a request', () => {
     }
   });
 
-  it('keeps to its route in errors and events, and never tells the path', async () => {
+  it('to a mount that does not exist says so', async () => {
+    const secret = await refusal('UNSUPPORTED_BY_SERVER', subject.root.kv('nowhere').get('app'));
+    expect(secret.message).toMatch(
+      /^GET \/nowhere\/data\/app: 404 .*no secrets engine is mounted at this path/,
+    );
+    const role = await refusal('UNSUPPORTED_BY_SERVER', subject.root.auth.approle('nowhere').readRole('app'));
+    expect(role.message).toContain('no auth method is mounted at this path');
+  });
+
+  it('names its path in the message, and keeps to its route everywhere else', async () => {
     const events: HttpEvent[] = [];
     const vault = subject.connect({ token: subject.rootToken, onEvent: event => events.push(event) });
     const error = await refusal('NOT_FOUND', vault.kv1(mount).read('canary-path-of-a-secret'));
-    expect(JSON.stringify([error, events])).not.toContain('canary-path');
+    expect(JSON.stringify(events)).not.toContain('canary-path');
     expect(events).toEqual([
       {
         type: 'response',
@@ -177,7 +188,7 @@ describe('a request', () => {
     expect(error.toJSON()).toEqual({
       name: 'NotFoundError',
       code: 'NOT_FOUND',
-      message: 'GET /{+kv1}/{+path}: 404 no reason given',
+      message: `GET /${mount}/canary-path-of-a-secret: 404 no reason given`,
       retryable: false,
       status: 404,
       errors: [],

@@ -1,10 +1,10 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
-import type { HttpEvent } from '../../src/http/carrier.ts';
+import type { HttpEvent } from '../../src/http/request/call.ts';
 import { RedirectRefusedError } from '../../src/http/routing/redirects.ts';
 import { rotateSecretId } from '../../src/lifecycle/credentials/rotate-secret-id.ts';
 import { fact } from './facts.ts';
-import { failure, refusal } from './refusal.ts';
+import { failure, messageLike, refusal } from './refusal.ts';
 import { type ReadySubject, sharedCluster, unique } from './shared.ts';
 import type { SubjectNode } from './target.ts';
 
@@ -175,9 +175,11 @@ describe('a redirect', () => {
     expect(error).toBeInstanceOf(RedirectRefusedError);
     expect(error.code).toBe('REDIRECT_REFUSED');
     expect(error.retryable).toBe(false);
-    expect(error.message).toBe(
-      `POST /{+kv1}/{+path}: ${standby.address} redirects to ${active.address}, which is not among the nodes ` +
-        'of this client; add it to "nodes" if it belongs to the cluster. Nothing was sent there',
+    expect(error.message).toMatch(
+      messageLike(
+        `POST /{+kv1}/{+path}: ${standby.address} redirects to ${active.address}, which is not among the nodes ` +
+          'of this client; add it to "nodes" if it belongs to the cluster. Nothing was sent there',
+      ),
     );
     expect(asked.filter(node => node === active.address)).toEqual([]);
     await refusal('NOT_FOUND', subject.root.withNode(active.address).kv1(mount).read(path));

@@ -2,7 +2,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import { Secret } from '../../src/core/secret.ts';
 import { fact } from './facts.ts';
-import { failure, refusal } from './refusal.ts';
+import { failure, messageLike, refusal } from './refusal.ts';
 import { type ReadySubject, sharedNode, unique } from './shared.ts';
 
 let subject: ReadySubject;
@@ -110,7 +110,9 @@ describe('a new token', () => {
     expect(auth.client_token).toBe(id);
     expect((await holder(id).auth.token.lookupSelf()).id).toBe(id);
     const denied = await refusal('PERMISSION_DENIED', holder(id).sys.seal());
-    expect(denied.message).toBe('PUT /sys/seal: 403 permission denied');
+    expect(denied.message).toBe(
+      'PUT /sys/seal: 403 permission denied (the token needs "sudo" and "update" on this path, or "create" for something new, or it has expired)',
+    );
     const again = await refusal('INVALID_REQUEST', root.auth.token.create({ id }));
     expect(again.errors).toEqual(['cannot create a token with a duplicate ID']);
   });
@@ -345,6 +347,6 @@ describe('token roles', () => {
     await roles.delete(role);
     expect(await roles.list()).toEqual([]);
     const unknown = await refusal('INVALID_REQUEST', root.auth.token.create({}, { role }));
-    expect(unknown.message).toBe(`POST /auth/token/create/{role}: 400 unknown role ${role}`);
+    expect(unknown.message).toMatch(messageLike(`POST /auth/token/create/{role}: 400 unknown role ${role}`));
   });
 });

@@ -138,3 +138,41 @@ describe.each([
     await expect(vault.read('kv/a')).rejects.toMatchObject({ code: 'SEALED' });
   });
 });
+
+describe.each<[string, ScriptedAnswer | Error]>([
+  ['nock 14', networkError('ERR_NOCK_NO_MATCH')],
+  ['nock 15', { status: 501 }],
+  ["undici's MockAgent", networkError('UND_MOCK_ERR_MOCK_NOT_MATCHED')],
+  ['a mock that throws', new Error('no handler')],
+  ['a mock that responds as to a missing path', missing],
+  ['a policy', { status: 403, body: { errors: ['permission denied'] } }],
+  ['a gateway', { status: 403 }],
+  ['a gateway that validates queries', { status: 400, body: { message: 'unknown parameter' } }],
+])('when %s rejects what the client adds', (_, rejection) => {
+  const only = (path: string, response: ScriptedAnswer) => {
+    const transport = scriptedTransport(request => (request.path === path ? response : rejection));
+    return new VaultClient({ address, transport, clock: manualClock() });
+  };
+
+  test('a list comes without the limit', async () => {
+    const vault = only('/v1/secret/metadata/app?list=true', {
+      body: { request_id: 'id', data: { keys: ['db', 'mail'] } },
+    });
+    expect((await vault.list('secret/metadata/app')).data.keys).toEqual(['db', 'mail']);
+  });
+});
+
+test('a mock that expects the limit keeps its empty list and its denial', async () => {
+  const list = (response: ScriptedAnswer) => {
+    const transport = scriptedTransport(response, networkError('ERR_NOCK_NO_MATCH'));
+    return new VaultClient({ address, transport }).list('kv');
+  };
+  expect((await list(missing)).data.keys).toEqual([]);
+  await expect(list({ status: 403, body: { errors: ['permission denied'] } })).rejects.toThrow('403');
+});
+
+test('a request without a mock fails over, and is not retried beyond that', async () => {
+  const { vault, sent } = mocked(() => networkError('ERR_NOCK_NO_MATCH'));
+  await expect(vault.read('kv/a')).rejects.toThrow('no mock matches this request');
+  expect(sent.map(({ origin }) => origin)).toEqual([address, other]);
+});

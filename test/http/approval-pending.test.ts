@@ -42,7 +42,7 @@ describe('an answer that a control group holds back', () => {
       accessor: 'k1Gh5zrt0kKlbqMrhI8H3u0j',
       ttlSeconds: 600,
       message:
-        'GET /{+kv2}/data/{+path}: 200 held back by a control group until it is approved (have it approved by its accessor, then unwrap its token)',
+        'GET /secret/data/app: 200 held back by a control group until it is approved (have it approved by its accessor, then unwrap its token)',
     });
     expect(reveal((error as ApprovalPendingError).token)).toBe('s.canary-wrapping-token');
     expect(inspect(error, { depth: 9 }) + JSON.stringify(error)).not.toContain('canary');

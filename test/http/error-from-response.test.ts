@@ -115,7 +115,7 @@ test('the message says where, what the server said, and what to do', () => {
 
 test('a list over several lines becomes one line', () => {
   expect(errorOf(403, '2 errors occurred:\n\t* permission denied\n\t* bad token\n\n').message).toBe(
-    'GET /sys/leader: 403 permission denied; bad token',
+    'GET /sys/leader: 403 permission denied; bad token (the token needs "read" on this path, or it has expired)',
   );
 });
 
@@ -124,7 +124,8 @@ test('JSON and inspect hold what is known and nothing else', () => {
   expect(JSON.parse(JSON.stringify(error))).toEqual({
     name: 'PermissionDeniedError',
     code: 'PERMISSION_DENIED',
-    message: 'GET /sys/leader: 403 permission denied',
+    message:
+      'GET /sys/leader: 403 permission denied (the token needs "read" on this path, or it has expired)',
     retryable: false,
     status: 403,
     errors: ['permission denied'],

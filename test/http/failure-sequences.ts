@@ -30,8 +30,10 @@ const faults = [...Object.keys(harmless), ...Object.keys(ambiguous).flatMap(name
 
 const ours = { colour: 'red' };
 
+type Operation = 'read' | 'write' | 'write-cas' | 'patch' | 'patch-cas' | 'idempotent' | 'other' | 'once';
+
 /** The secret at `path` has version 1 when one of these begins, unless a rival was earlier. */
-const operations = {
+const operations: Record<Operation, (vault: VaultClient, path: string) => Promise<unknown>> = {
   read: (vault, path) => vault.kv('secret').read(path),
   write: (vault, path) => vault.kv('secret').write(path, ours),
   'write-cas': (vault, path) => vault.kv('secret').write(path, ours, { cas: 1 }),
@@ -40,10 +42,10 @@ const operations = {
   idempotent: (vault, path) => vault.kv('secret').writeMetadata(path, { max_versions: 5 }),
   other: (vault, path) => vault.write(`secret/data/${path}`, { data: ours }),
   once: (vault, path) => vault.write(`secret/data/${path}`, { data: ours }, { repeat: 'never' }),
-} satisfies Record<string, (vault: VaultClient, path: string) => Promise<unknown>>;
+};
 
 export interface Scenario {
-  readonly operation: keyof typeof operations;
+  readonly operation: Operation;
   /** `during`: changes another field after the first failure. `earlier`: wrote equal data shortly before the call. */
   readonly rival: 'none' | 'during' | 'earlier';
   readonly addresses: 1 | 3;

@@ -5,7 +5,7 @@ import { failureFromTransport } from '../../src/http/errors/failures.ts';
 import { provablyUnsent, TransportTimeout } from '../../src/http/transport.ts';
 import { networkError } from './scripted-transport.ts';
 
-const where = { route: 'GET /sys/leader', node: 'https://node1:8200', attempts: 1, signal: undefined };
+const where = { route: 'GET /sys/leader', node: 'https://node1:8200', attempts: 1 };
 const at = 'GET /sys/leader: https://node1:8200: ';
 
 test.each([
@@ -108,7 +108,7 @@ test('several addresses that all refuse a connection mean that nothing was sent'
 test('a call that was called off may have been sent, whatever the reason for it says of another', () => {
   for (const reason of [networkError('ECONNREFUSED', 'connect'), new TransportTimeout(50, true)]) {
     const signal = AbortSignal.abort(reason);
-    expect(failureFromTransport(reason, { ...where, signal })).toMatchObject({
+    expect(failureFromTransport(reason, where, signal)).toMatchObject({
       code: 'ABORTED',
       unsent: false,
     });

@@ -1,10 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import type { Envelope, KeyList } from '../../src/core/envelope.ts';
 import { errorFromResponse } from '../../src/http/errors/error-from-response.ts';
-import { listKeys, listPages, listWhole, type PageQuery } from '../../src/http/response/list-keys.ts';
+import { listKeys, listPages } from '../../src/http/response/list-keys.ts';
+import type { PageQuery, RequestPage } from '../../src/http/response/paginate.ts';
 import { wrapInfo } from '../../src/http/response/wrap-info.ts';
 
 const list = (body: unknown) => listKeys(Promise.resolve(body as Envelope<KeyList>));
+
+const listUnordered = (requestPage: RequestPage) => listPages({}, requestPage, {}, 'unordered');
 
 function notFound(errors: string[] = [], warnings: string[] = []) {
   const fields = {
@@ -92,7 +95,7 @@ describe('a list on a route with pages', () => {
   test('is denied when the pages are too', async () => {
     const ask = () => Promise.reject(denied());
     await expect(listPages({}, ask)).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
-    await expect(listWhole({}, ask)).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
+    await expect(listUnordered(ask)).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
   });
 
   test('is cut here when the server knows no pages, which is asked once', async () => {
@@ -112,12 +115,13 @@ describe('a list on a route with pages', () => {
   });
 
   test('whose pages cannot be followed is whole or refused', async () => {
-    expect(await listWhole({}, server(names).ask)).toEqual(names);
-    expect(await listWhole({}, server(names, 6).ask)).toEqual(names);
-    for (const most of [5, 2])
-      await expect(listWhole({}, server(names, most).ask)).rejects.toMatchObject({
-        code: 'PERMISSION_DENIED',
-      });
+    expect(await listUnordered(server(names).ask)).toEqual(names);
+    expect(await listUnordered(server(names, 6).ask)).toEqual(names);
+    for (const most of [5, 2]) {
+      expect(await listUnordered(server(names, most).ask)).toEqual(names);
+      const ignoringAfter: RequestPage = ({ limit }) => server(names, most).ask({ limit });
+      await expect(listUnordered(ignoringAfter)).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
+    }
   });
 });
 

@@ -3,7 +3,7 @@ import { VaultClient } from '../../src/client.ts';
 import { VaultError } from '../../src/core/errors.ts';
 import { fetchTransport } from '../../src/http/fetch-transport.ts';
 import { RequestTimer } from '../../src/http/request-timer.ts';
-import { type ListAnswer, listAll } from '../../src/http/response/list-all.ts';
+import { type ListResponse, paginate } from '../../src/http/response/paginate.ts';
 import { Consistency } from '../../src/http/routing/consistency.ts';
 import { EnterpriseIndex } from '../../src/http/routing/enterprise-index.ts';
 import { type AskNode, NodeQuestions } from '../../src/http/routing/node-questions.ts';
@@ -46,10 +46,10 @@ describe('a list under a pagination limit', () => {
     ['the next page', (query: object) => 'after' in query],
     ['the question about the limit', (query: object) => 'limit' in query],
   ])('is not returned in part when %s fails', async (_, fails) => {
-    const list = listAll(async query => {
+    const list = paginate(async query => {
       if (query.limit === -1 || query.limit === 3) throw new VaultError('PERMISSION_DENIED', 'denied');
       if (fails(query)) throw new VaultError('SEALED', 'sealed');
-      return { data: { keys: ['a', 'b'] } } as unknown as ListAnswer;
+      return { data: { keys: ['a', 'b'] } } as unknown as ListResponse;
     });
     expect((await failure(list)).code).toBe('SEALED');
   });
@@ -84,17 +84,17 @@ it('remembers the highest readable index of Vault Enterprise for a minute', asyn
 });
 
 it('does not return a list whose pages do not join', async () => {
-  const list = listAll(async query => {
+  const list = paginate(async query => {
     if (query.limit === -1 || query.limit === 3) throw new VaultError('PERMISSION_DENIED', 'denied');
-    return { data: { keys: 'after' in query ? ['c', 'd'] : ['a', 'b'] } } as unknown as ListAnswer;
+    return { data: { keys: 'after' in query ? ['c', 'd'] : ['a', 'b'] } } as unknown as ListResponse;
   });
   await expect(list).rejects.toThrow('a pagination_limit may hide names');
 });
 
 it('does not return a wrapped list that a pagination limit may have cut', async () => {
-  const list = listAll(async query => {
+  const list = paginate(async query => {
     if (query.limit === -1) throw new VaultError('PERMISSION_DENIED', 'denied');
-    return { data: null, wrap_info: { token: 'wrapping' } } as unknown as ListAnswer;
+    return { data: null, wrap_info: { token: 'wrapping' } } as unknown as ListResponse;
   });
   await expect(list).rejects.toThrow('a pagination_limit may hide names');
 });
@@ -161,9 +161,9 @@ it('keeps the first reason for which a request was broken off', () => {
 });
 
 it('does not return a list whose names were deleted between two pages', async () => {
-  const list = listAll(async query => {
+  const list = paginate(async query => {
     if (query.limit === -1 || query.limit === 3) throw new VaultError('PERMISSION_DENIED', 'denied');
-    if (!('after' in query)) return { data: { keys: ['a', 'b'] } } as unknown as ListAnswer;
+    if (!('after' in query)) return { data: { keys: ['a', 'b'] } } as unknown as ListResponse;
     const transport = scriptedTransport({ status: 404, body: { errors: [] } });
     throw await failure(new VaultClient({ address, transport }).send({ route: 'GET /sys/mounts' }));
   });
@@ -175,8 +175,12 @@ it('does not remember the indexes of clusters without end', async () => {
   const questions = new NodeQuestions(async () => ({}));
   const originOf = (n: number): string => `http://node${n}:8200`;
   const indexOf = async (n: number) => {
-    const request = { origins: [originOf(n)], route: 'GET /a', attempts: 1, questions };
-    return (await consistency.way(originOf(n), { ...request, reads: 'own-writes' })).index?.value;
+    const request = {
+      origins: [originOf(n)],
+      exchange: { route: 'GET /a', node: originOf(n), attempts: 1 },
+      questions,
+    };
+    return (await consistency.target({ ...request, reads: 'own-writes' })).index?.value;
   };
   for (let n = 0; n <= 1000; n++)
     consistency.wrote(originOf(n), btoa(JSON.stringify({ cluster: `c${n}`, value: '7' })), undefined);

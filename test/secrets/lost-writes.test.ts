@@ -1,9 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { VaultClient } from '../../src/client.ts';
-import { TransportTimeout } from '../../src/http/transport.ts';
+import { type Transport, TransportTimeout } from '../../src/http/transport.ts';
+import { type Kv2, VaultClient, type VaultClientOptions } from '../../src/index.ts';
 import { createFakeVault } from '../../src/testing/index.ts';
 import { manualClock } from '../http/manual-clock.ts';
 import { networkError, scriptedTransport } from '../http/scripted-transport.ts';
+import { movingClock } from '../moving-clock.ts';
+
+type Fake = ReturnType<typeof createFakeVault>;
 
 const setUp = (retry?: { attempts: number }) => {
   const fake = createFakeVault({ seed: 7 });
@@ -19,6 +22,122 @@ const setUp = (retry?: { attempts: number }) => {
     fake.faults.on({ method, path: 'secret/data/app' }).reset(phase).times(1);
   return { fake, vault, kv: vault.kv('secret'), loseAnswer };
 };
+
+/** A fake with frozen time, and clients whose first write is reset. `meanwhile` runs before they notice. */
+function interrupted(phase: 'before' | 'after-commit', meanwhile?: () => Promise<unknown>) {
+  const { fake, kv } = setUp();
+  fake.clock.freeze();
+  const client = (options: Partial<VaultClientOptions> = {}, next: Transport = fake.transport) => {
+    let isFirst = true;
+    const transport: Transport = async request => {
+      if (request.method === 'GET' || !isFirst) return await next(request);
+      isFirst = false;
+      if (phase === 'after-commit') await (await fake.transport(request)).text();
+      await meanwhile?.();
+      throw networkError('ECONNRESET');
+    };
+    const clock = movingClock(fake);
+    return new VaultClient({ address: fake.url, transport, token: fake.keys.root, clock, ...options }).kv(
+      'secret',
+    );
+  };
+  return { fake, kv, client };
+}
+
+describe.each([0, 30, 400, 5000, 3_600_000, -5000, -3_600_000])(
+  "a KV write whose response is lost, when the client's clock is %i ms ahead",
+  aheadMs => {
+    const skewed = (fake: Fake) => ({
+      clock: { ...movingClock(fake), nowMs: () => fake.clock.now() + aheadMs },
+    });
+    /** The server's clock counts whole seconds, so each case runs at several points within a second. */
+    const phasesMs = [0, 250, 500, 750, 990];
+
+    it('is found', async () => {
+      for (const phaseMs of phasesMs) {
+        const { fake, client } = interrupted('after-commit');
+        fake.clock.advance(1000 - (fake.clock.now() % 1000) + phaseMs);
+        expect(await client(skewed(fake)).write('app', { colour: 'red' })).toMatchObject({ version: 1 });
+      }
+    });
+
+    it.each([
+      [100, 'NETWORK', 'NETWORK'],
+      [900, 'NETWORK', 'NETWORK'],
+      [1100, 2, 'CHECK_AND_SET_FAILED'],
+      [5000, 2, 'CHECK_AND_SET_FAILED'],
+      [3_600_000, 2, 'CHECK_AND_SET_FAILED'],
+    ])('is not the equal data of %i ms before the call', async (ageMs, ...expected) => {
+      for (const phaseMs of phasesMs) {
+        const results = [{}, { cas: 0 }].map(async options => {
+          const { fake, kv, client } = interrupted('before');
+          fake.clock.advance(1000 - (fake.clock.now() % 1000) + phaseMs);
+          await kv.write('app', { colour: 'red' });
+          fake.clock.advance(ageMs);
+          const writing = client(skewed(fake)).write('app', { colour: 'red' }, options);
+          return await writing.then(
+            ({ version }) => version,
+            ({ code }) => code,
+          );
+        });
+        expect(await Promise.all(results)).toEqual(expected);
+      }
+    });
+  },
+);
+
+describe('the age of a version', () => {
+  /** A gateway that sets its own `Date` header, or none, and may block the health of the node. */
+  const gateway =
+    (fake: Fake, aheadMs: number | undefined, blocksHealth: boolean): Transport =>
+    async request => {
+      if (blocksHealth && request.path.includes('health'))
+        return await scriptedTransport({ status: 403 })(request);
+      const response = await fake.transport(request);
+      const date = aheadMs === undefined ? undefined : new Date(fake.clock.now() + aheadMs).toUTCString();
+      const header = (name: string) => (name === 'date' ? date : response.header(name));
+      return {
+        status: response.status,
+        header,
+        text: () => response.text(),
+        stream: () => response.stream(),
+      };
+    };
+
+  it.each([60_000, -60_000, undefined])(
+    'does not depend on a Date header that is %s ms ahead',
+    async aheadMs => {
+      const { fake, client } = interrupted('after-commit');
+      expect(await client({}, gateway(fake, aheadMs, false)).write('app', {})).toMatchObject({ version: 1 });
+    },
+  );
+
+  it.each([
+    [0, 2],
+    [undefined, 'NETWORK'],
+  ])(
+    'comes from the Date header if health is blocked, and is unknown without it (%s)',
+    async (aheadMs, result) => {
+      const { fake, kv, client } = interrupted('before');
+      await kv.write('app', {});
+      fake.clock.advance('5s');
+      const clock = { ...movingClock(fake), nowMs: () => fake.clock.now() - 60_000 };
+      const writing = client({ clock }, gateway(fake, aheadMs, true)).write('app', {});
+      expect(
+        await writing.then(
+          ({ version }) => version,
+          ({ code }) => code,
+        ),
+      ).toBe(result);
+    },
+  );
+
+  it('is right after the machine slept during the call', async () => {
+    const { fake, client } = interrupted('after-commit', async () => fake.clock.advance('1h'));
+    const clock = { ...movingClock(fake), monotonicMs: () => 0, nowMs: () => fake.clock.now() + 5000 };
+    expect(await client({ clock }).write('app', {})).toMatchObject({ version: 1 });
+  });
+});
 
 describe('a KV write whose answer is lost', () => {
   it('is found when it was carried out, and makes one version', async () => {
@@ -52,21 +171,67 @@ describe('a KV write whose answer is lost', () => {
     });
   });
 
-  it('is found when a standby said that nothing was done', async () => {
-    const { fake, kv } = setUp();
-    let isFirst = true;
-    const transport: typeof fake.transport = async request => {
-      const answer = await fake.transport(request);
-      if (request.method !== 'POST' || !isFirst) return answer;
-      isFirst = false;
-      await answer.text();
-      throw Object.assign(new Error('refused'), { code: 'ECONNREFUSED', syscall: 'connect' });
-    };
-    const vault = new VaultClient({ address: fake.url, transport, token: fake.keys.root, random: () => 0 });
-    expect(await vault.kv('secret').write('app', { colour: 'blue' }, { cas: 0 })).toMatchObject({
-      version: 1,
-    });
-    expect((await kv.readMetadata('app')).current_version).toBe(1);
+  it('is found below the newer versions of others, without replacing them', async () => {
+    for (const options of [{}, { cas: 0 }]) {
+      const { kv, client } = interrupted('after-commit', async () => {
+        for (const colour of ['green', 'grey']) await kv.write('app', { colour });
+      });
+      expect(await client().write('app', { colour: 'red' }, options)).toMatchObject({ version: 1 });
+      expect((await kv.get('app')).data).toEqual({ colour: 'grey' });
+    }
+  });
+
+  it.each([
+    ['deleted', (kv: Kv2) => kv.delete('app', { versions: [1] })],
+    ['pruned', (kv: Kv2) => kv.writeConfig({ max_versions: 1 })],
+  ])('has an unknown outcome, and is no conflict, if its version was %s', async (_, remove) => {
+    for (const options of [{}, { cas: 0 }]) {
+      const { kv, client } = interrupted('after-commit', async () => {
+        await remove(kv);
+        await kv.write('app', { colour: 'green' });
+      });
+      const writing = client().write('app', { colour: 'red' }, options);
+      await expect(writing).rejects.toMatchObject({ code: 'NETWORK', unsent: false });
+      expect((await kv.get('app')).metadata.version).toBe(2);
+    }
+  });
+
+  it("is not another client's patch that kept the same fields", async () => {
+    const { kv, fake, client } = interrupted('before', () => kv.patch('app', { size: 2 }));
+    await kv.write('app', { colour: 'red' });
+    fake.clock.advance('5s');
+    expect(await client().patch('app', { colour: 'red' })).toMatchObject({ version: 3 });
+  });
+
+  it('is found although the server dropped a null from a list', async () => {
+    const { kv, client } = interrupted('after-commit');
+    await kv.write('app', {});
+    expect(await client().patch('app', { users: [{ name: 'a', mail: null }] })).toMatchObject({ version: 2 });
+  });
+
+  it('is not the version that the same client wrote a moment ago', async () => {
+    const { fake, kv, loseAnswer } = setUp();
+    fake.clock.freeze();
+    await kv.write('app', { colour: 'blue' });
+    await kv.write('app', { colour: 'red' });
+    loseAnswer('POST', 'before');
+    expect(await kv.write('app', { colour: 'blue' })).toMatchObject({ version: 3 });
+  });
+
+  it('is not the version that another call of the same client wrote meanwhile', async () => {
+    const { kv, loseAnswer } = setUp();
+    loseAnswer('POST', 'before');
+    const claims = await Promise.allSettled([1, 2].map(() => kv.write('app', { taken: true }, { cas: 0 })));
+    expect(claims.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected']);
+  });
+
+  it('is found after the secret was removed and its versions began again', async () => {
+    const { fake, kv, loseAnswer } = setUp();
+    await kv.write('app', { colour: 'blue' });
+    await kv.deleteMetadata('app');
+    fake.clock.advance('1s');
+    loseAnswer('POST');
+    expect(await kv.write('app', { colour: 'blue' })).toMatchObject({ version: 1 });
   });
 
   it('is found by the fields that a patch changed', async () => {

@@ -131,6 +131,14 @@ describe('wrappedSecretId', () => {
     expect(reveal(opened)).toBe('canary');
   });
 
+  it('looks a wrap up again after an election that may have used it', async () => {
+    const election = { status: 503, body: { errors: ['no active Vault instance found'] } };
+    const context = scripted(lookup, election, lookup, { body: { data: { secret_id: 'canary' } } });
+    const source = wrappedSecretId(options);
+    await expect(source.read(context)).rejects.toMatchObject({ code: 'NO_ACTIVE_NODE', unsent: false });
+    expect(reveal(await source.read(context))).toBe('canary');
+  });
+
   it('tells the source of the wrap that a login worked, and hears of a new wrap', () => {
     const stop = vi.fn();
     const wrappingToken = {

@@ -2,7 +2,7 @@ import { checkTimeLimit } from '../../core/check-number.ts';
 import type { Clock } from '../../core/clock.ts';
 import { notify } from '../../core/notify.ts';
 import type { PollOptions } from '../../core/poll.ts';
-import { refuseOptions } from '../../http/request/check-options.ts';
+import { checkOptions } from '../../http/request/check-options.ts';
 
 /** How to wait for work that the server does in the background. It continues if you stop waiting. */
 export interface BackgroundWorkOptions {
@@ -21,7 +21,7 @@ export function pollOptions(
   where: string,
   options: BackgroundWorkOptions,
 ): Omit<PollOptions<unknown>, 'missing'> {
-  refuseOptions(options, 'planOnly', 'cas');
+  checkOptions(options, { rejects: ['planOnly', 'cas'] });
   const { signal, timeoutMs = 600_000, onProgress } = options;
   const startMs = clock.monotonicMs();
   return {

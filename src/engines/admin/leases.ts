@@ -1,6 +1,6 @@
 import { checkInteger } from '../../core/check-number.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
-import { refuseOptions } from '../../http/request/check-options.ts';
+import { checkOptions } from '../../http/request/check-options.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { asFolder, type WalkOptions, walkFolders } from '../../secrets/kv/walk-folders.ts';
 import { LeasesApi } from '../../sys/leases.ts';
@@ -106,7 +106,7 @@ export class Leases extends LeasesApi {
   }
 
   #walk(start: string, options: WalkOptions = {}): AsyncIterable<string> {
-    refuseOptions(options, 'wrapTtl');
+    checkOptions(options, { rejects: ['wrapTtl'] });
     return walkFolders(asFolder('prefix', start), options, (prefix, call) =>
       this.#endpoints.list(prefix === '' ? 'LIST /sys/leases/lookup' : 'LIST /sys/leases/lookup/{+prefix}', {
         ...call,

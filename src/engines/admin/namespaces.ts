@@ -140,7 +140,7 @@ async function supported<Value>(answer: Promise<Value>): Promise<Value> {
   try {
     return await answer;
   } catch (error) {
-    if (!(error instanceof ResponseError) || !error.message.includes('enterprise-only')) throw error;
+    if (!(error instanceof ResponseError) || !error.errors.join().includes('enterprise-only')) throw error;
     throw new UnsupportedByServerError(
       'UNSUPPORTED_BY_SERVER',
       error,

@@ -1,4 +1,4 @@
-import { refuseOptions } from '../../http/request/check-options.ts';
+import { checkOptions } from '../../http/request/check-options.ts';
 import { recordName } from '../../http/request/record-name.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { Endpoints } from '../endpoints.ts';
@@ -21,7 +21,7 @@ export class IdentityRecords<Stored, Request> {
    * Wire: `POST /identity/{kind}/name/{name}` or `…/id/{id}`, then `GET`. Token: update and read. Retried: yes.
    */
   async write(ref: IdentityRef, request?: Request, options?: CallOptions): Promise<Stored> {
-    refuseOptions(options, 'wrapTtl');
+    checkOptions(options, { rejects: ['wrapTtl'] });
     const { by, params } = this.#at(ref);
     await this.#endpoints.set(`POST /identity/${this.#kind}/${by}`, {
       ...options,

@@ -5,7 +5,7 @@ import { InvalidInputError, VaultError, type VaultErrorCode } from '../../core/e
 import { abortedError } from '../../core/on-abort.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import { waitAtMost } from '../../core/wait.ts';
-import { refuseOptions } from '../../http/request/check-options.ts';
+import { checkOptions } from '../../http/request/check-options.ts';
 import type { Session } from '../../session/session.ts';
 import type { CertificateHandle, CertificateOptions } from './certificate-types.ts';
 import { LiveCertificate } from './live-certificate.ts';
@@ -40,7 +40,7 @@ export async function certificate(
   options: CertificateOptions,
 ): Promise<CertificateHandle> {
   const vault = clientOf<VaultClient>(source, 'session');
-  checkOptions(options);
+  checkCertificateOptions(options);
   const { signal, openWithinMs = 30_000 } = options;
   checkTimeLimit('openWithinMs', openWithinMs);
   const live = new LiveCertificate(vault, sessionOf<Session>(source), options);
@@ -61,8 +61,8 @@ export async function certificate(
   }
 }
 
-function checkOptions(options: CertificateOptions): void {
-  refuseOptions(options, 'wrapTtl', 'planOnly');
+function checkCertificateOptions(options: CertificateOptions): void {
+  checkOptions(options, { rejects: ['wrapTtl', 'planOnly'] });
   if (typeof options?.role !== 'string')
     throw new InvalidInputError('role', 'must be the name of a PKI role');
   for (const name of ['format', 'not_after']) {

@@ -2,6 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import type { Envelope } from '../../core/envelope.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { Secret } from '../../core/secret.ts';
+import { describeRequest } from '../../http/errors/describe-request.ts';
 import { uncached } from '../../http/request/uncached.ts';
 import type { ElapsedTime } from '../../renewal/elapsed-time.ts';
 import type { CertificateVersion } from './certificate-types.ts';
@@ -92,16 +93,12 @@ function isNearEnd({ notBeforeMs, notAfterMs }: CertificateFields, lifeMs: numbe
   return notAfterMs - nowMs <= Math.max(Math.min(noticeMs, (notAfterMs - notBeforeMs) / 3), 2 * lifeMs);
 }
 
-function expiredError(
-  { route }: IssueCall,
-  authority: CertificateFields | undefined,
-  nowMs: number,
-): VaultError {
+function expiredError(call: IssueCall, authority: CertificateFields | undefined, nowMs: number): VaultError {
   const problem =
     authority !== undefined && authority.notAfterMs <= nowMs
       ? aboutEnd(authority, 'expired')
       : 'the new certificate has already expired; compare the clocks of this machine and the server';
-  return new VaultError('PROTOCOL', `${route}: ${problem}`);
+  return new VaultError('PROTOCOL', `${describeRequest(call)}: ${problem}`);
 }
 
 function aboutEnd({ commonName, notAfterMs }: CertificateFields, verb: 'expires' | 'expired'): string {

@@ -5,6 +5,7 @@ import { isVaultError, VaultError } from '../../core/errors.ts';
 import { EventFeed } from '../../core/event-feed.ts';
 import { onAbort } from '../../core/on-abort.ts';
 import { abortable, waitAtMost } from '../../core/wait.ts';
+import { describeRequest } from '../../http/errors/describe-request.ts';
 import { classifyRenewal } from '../../renewal/classify-failure.ts';
 import type { RenewalConfig } from '../../renewal/config.ts';
 import { ElapsedTime } from '../../renewal/elapsed-time.ts';
@@ -203,9 +204,13 @@ export class LiveCertificate implements CertificateHandle {
         break;
       case 'timedOut':
         this.#failed(
-          new VaultError('TIMEOUT', `${this.#call.route}: no answer within ${this.#config.operationMs} ms`, {
-            retryable: true,
-          }),
+          new VaultError(
+            'TIMEOUT',
+            `${describeRequest(this.#call)}: no answer within ${this.#config.operationMs} ms`,
+            {
+              retryable: true,
+            },
+          ),
         );
         break;
       case 'lost':
@@ -231,7 +236,9 @@ export class LiveCertificate implements CertificateHandle {
       if (signal.aborted) return;
       const error = isVaultError(cause)
         ? cause
-        : new VaultError('PROTOCOL', `${this.#call.route}: the answer is not a certificate`, { cause });
+        : new VaultError('PROTOCOL', `${describeRequest(this.#call)}: the answer is not a certificate`, {
+            cause,
+          });
       this.#step({ type: 'loginFailed', work, failure: classify(error) });
       this.#failed(error);
     }

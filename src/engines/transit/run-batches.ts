@@ -42,13 +42,14 @@ export async function* runBatches<Item, Value>(
       results: await sendBatch(endpoints, { route, params: { name }, body, signal, timeoutMs }, sendable),
     };
   });
+  const request = endpoints.describe(route, { name });
   let [done, failed] = [0, 0];
   for await (const { batch, results } of answers) {
     let next = 0;
     for (const { item, index, error: invalid } of batch) {
-      if (signal?.aborted) throw abortedError(signal, route);
+      if (signal?.aborted) throw abortedError(signal, request);
       const result = invalid ? undefined : results[next++];
-      const error = invalid ?? refusalOf(result, `${route}: items[${index}]`);
+      const error = invalid ?? refusalOf(result, `${request}: items[${index}]`);
       if (error === undefined) {
         done++;
         yield { item, value: operation.decode(result?.[operation.result]) };

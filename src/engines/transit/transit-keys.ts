@@ -33,7 +33,7 @@ export class TransitKeys {
       if ((request[field] ?? found) !== found)
         throw new VaultError(
           'INVALID_REQUEST',
-          `${route}: the key exists with ${field} ${found}, which cannot change; use another name`,
+          `${this.#endpoints.describe(route, { name })}: the key exists with ${field} ${found}, which cannot change; use another name`,
         );
     }
     return key;

@@ -2,7 +2,7 @@ import type { WrapInfo } from '../../core/envelope.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { Secret } from '../../core/secret.ts';
 import { asksToWrap } from '../request/headers.ts';
-import type { Exchange } from '../response/read-response.ts';
+import { describeRequest, type Exchange } from './describe-request.ts';
 import { ResponseError } from './error-from-response.ts';
 
 /**
@@ -24,6 +24,7 @@ export class ApprovalPendingError extends ResponseError {
       'APPROVAL_PENDING',
       {
         ...exchange,
+        request: describeRequest(exchange),
         status: 200,
         errors: ['held back by a control group until it is approved'],
         warnings,

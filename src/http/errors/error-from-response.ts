@@ -1,5 +1,6 @@
 import { VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { isGatewayFailure } from './intermediary.ts';
+import { adviceOnDenial } from './required-capability.ts';
 
 /** The fields of a {@link ResponseError}. None of them is secret. */
 export interface ResponseErrorFields {
@@ -7,13 +8,17 @@ export interface ResponseErrorFields {
   /** The error messages of the server. */
   readonly errors: readonly string[];
   readonly warnings: readonly string[];
-  /** The route without its parameters, because a path can be confidential. */
+  /** The route with its placeholders, for metrics and comparisons. The message has the real path. */
   readonly route: string;
   /** The node that answered. */
   readonly node: string;
   readonly requestId: string | undefined;
   readonly attempts: number;
   readonly retryAfterMs?: number | undefined;
+  /** @internal What the message begins with, from `describeRequest`. Default: `route`. */
+  readonly request?: string | undefined;
+  /** @internal False if the response lacks the headers that servers always send, as that of a mock or a gateway does. */
+  readonly hasVaultHeaders?: boolean | undefined;
 }
 
 /**
@@ -29,8 +34,12 @@ export class ResponseError extends VaultError implements ResponseErrorFields {
   readonly requestId: string | undefined;
   readonly attempts: number;
   readonly retryAfterMs: number | undefined;
-  /** True if the server refused the request before doing any work. */
+  /** True if no attempt of the request can have been applied. */
   readonly unsent: boolean;
+  /** @internal */
+  declare readonly request: string | undefined;
+  /** @internal */
+  declare readonly hasVaultHeaders: boolean | undefined;
 
   constructor(
     code: VaultErrorCode,
@@ -41,7 +50,7 @@ export class ResponseError extends VaultError implements ResponseErrorFields {
     const said = fields.errors.length > 0 ? fields.errors : fields.warnings;
     const words = said.map(tidy).join('; ');
     const reason = advice === undefined || words === '' ? words || advice : `${words} (${advice})`;
-    super(code, `${fields.route}: ${fields.status} ${reason ?? 'no reason given'}`, {
+    super(code, `${fields.request ?? fields.route}: ${fields.status} ${reason ?? 'no reason given'}`, {
       retryable: traits.retryable ?? false,
     });
     this.status = fields.status;
@@ -53,6 +62,10 @@ export class ResponseError extends VaultError implements ResponseErrorFields {
     this.attempts = fields.attempts;
     this.retryAfterMs = fields.retryAfterMs;
     this.unsent = traits.unsent ?? false;
+    Object.defineProperties(this, {
+      request: { value: fields.request },
+      hasVaultHeaders: { value: fields.hasVaultHeaders },
+    });
   }
 
   override toJSON(): Record<string, unknown> {
@@ -136,7 +149,8 @@ export function errorFromResponse(
   spoken: readonly string[] = fields.errors,
 ): ResponseError {
   const { status } = fields;
-  const words = spoken.join('\n');
+  // Some messages quote the path, which is the user's text and says nothing about the failure.
+  const words = spoken.join('\n').replace(/(?<=(?:route|path) )"[^"]*"/g, '');
   const says = (part: string): boolean => words.includes(part);
 
   if (status === 413 || tooLarge.test(words)) {
@@ -175,12 +189,12 @@ export function errorFromResponse(
   if (says('Vault is already initialized') || says('Vault is being initialized on another node')) {
     return new InvalidRequestError('ALREADY_INITIALIZED', fields, 'that init returned its keys');
   }
-  if (
-    says('unsupported path') ||
-    says('unsupported operation') ||
-    says('no handler for route') ||
-    status === 405
-  ) {
+  if (says('no handler for route')) {
+    const kind = /^\S+ \/auth\//.test(fields.request ?? fields.route) ? 'auth method' : 'secrets engine';
+    const advice = `no ${kind} is mounted at this path; check the name of the mount and the namespace`;
+    return new UnsupportedByServerError('UNSUPPORTED_BY_SERVER', fields, advice);
+  }
+  if (says('unsupported path') || says('unsupported operation') || status === 405) {
     return new UnsupportedByServerError('UNSUPPORTED_BY_SERVER', fields, 'this server does not support it');
   }
 
@@ -214,8 +228,10 @@ export function errorFromResponse(
         return new InvalidRequestError('INVALID_REQUEST', fields, advice, traits);
       }
       return new InvalidRequestError('INVALID_REQUEST', fields, undefined);
-    case 403:
-      return new PermissionDeniedError('PERMISSION_DENIED', fields, undefined);
+    case 403: {
+      const advice = says('permission denied') ? adviceOnDenial(fields.request ?? fields.route) : undefined;
+      return new PermissionDeniedError('PERMISSION_DENIED', fields, advice);
+    }
     case 404:
       return new NotFoundError('NOT_FOUND', fields, undefined);
     case 412:

@@ -1,5 +1,6 @@
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { adviceOfTransport, isTrustFailure, provablyUnsent, transportErrorCode } from '../transport.ts';
+import { describeRequest, type Exchange } from './describe-request.ts';
 
 /** The request got no answer, or none that can be used. `unsent` tells whether the server may have carried it out. */
 export class RequestFailedError extends VaultError {
@@ -7,7 +8,7 @@ export class RequestFailedError extends VaultError {
   readonly route: string;
   readonly node: string;
   readonly attempts: number;
-  /** True if nothing reached a server. If false, the server may have carried the request out. */
+  /** True if no attempt of the request can have been applied. If false, one may have been. */
   readonly unsent: boolean;
 
   constructor(
@@ -35,39 +36,33 @@ export class RequestFailedError extends VaultError {
   }
 }
 
-interface Where {
-  readonly route: string;
-  readonly node: string;
-  readonly attempts: number;
-  readonly signal: AbortSignal | undefined;
-}
-
 /** Returns the error for a request that the transport could not complete. */
-export function failureFromTransport(error: unknown, where: Where): VaultError {
-  const { route, node, attempts, signal } = where;
+export function failureFromTransport(error: unknown, exchange: Exchange, signal?: AbortSignal): VaultError {
+  const { route, node, attempts } = exchange;
+  const request = describeRequest(exchange);
   // The reason of an abort can be an error of another request.
   const unsent = !signal?.aborted && provablyUnsent(error);
   const cause = safeCause(error);
   const details = { route, node, attempts, unsent, cause };
   if (signal?.aborted) {
-    const message = `${route}: aborted by the caller; the server may still carry it out`;
+    const message = `${request}: aborted by the caller; the server may still carry it out`;
     return new RequestFailedError('ABORTED', message, { ...details, retryable: false, cause: signal.reason });
   }
   if (isVaultError(error)) return error;
   const code = transportErrorCode(error);
   if (code === 'TRANSPORT_TIMEOUT') {
     const outcome = unsent ? 'nothing was sent' : 'the server may have carried it out';
-    const message = `${route}: ${node}: ${cause.message}; ${outcome}`;
+    const message = `${request}: ${node}: ${cause.message}; ${outcome}`;
     return new RequestFailedError('TIMEOUT', message, { ...details, retryable: true });
   }
   if (code === 'TRANSPORT_TOO_LARGE') {
-    const message = `${route}: ${node}: ${cause.message}; request less at once, or check that Vault is at this address`;
+    const message = `${request}: ${node}: ${cause.message}; request less at once, or check that Vault is at this address`;
     return new RequestFailedError('PROTOCOL', message, { ...details, retryable: false });
   }
   const why = code ?? cause.message;
   const trust = isTrustFailure(error);
   const advice = adviceOfTransport(error) ?? adviceOn(why, trust, unsent);
-  return new RequestFailedError('NETWORK', `${route}: ${node}: ${why} (${advice})`, {
+  return new RequestFailedError('NETWORK', `${request}: ${node}: ${why} (${advice})`, {
     ...details,
     retryable: !trust,
   });
@@ -96,12 +91,11 @@ function adviceOn(why: string, trust: boolean, unsent: boolean): string {
 }
 
 /** Returns the error for a request that was aborted before this attempt. */
-export function calledOffUnsent(signal: AbortSignal, where: Omit<Where, 'signal'>): RequestFailedError {
-  const message = `${where.route}: aborted by the caller before it was sent`;
-  const unsent = where.attempts === 1;
+export function abortedBeforeSending(signal: AbortSignal, exchange: Exchange): RequestFailedError {
+  const message = `${describeRequest(exchange)}: aborted by the caller before it was sent`;
   return new RequestFailedError('ABORTED', message, {
-    ...where,
-    unsent,
+    ...exchange,
+    unsent: true,
     retryable: false,
     cause: signal.reason,
   });
@@ -124,9 +118,9 @@ function safeCause(error: unknown, depth = 0): Error {
 }
 
 /** Returns the error for an answer that does not come from Vault, such as the HTML page of a proxy. */
-export function protocolError(problem: string, where: Omit<Where, 'signal'>): RequestFailedError {
-  const { route, node, attempts } = where;
-  return new RequestFailedError('PROTOCOL', `${route}: ${node} ${problem}`, {
+export function protocolError(problem: string, exchange: Exchange): RequestFailedError {
+  const { route, node, attempts } = exchange;
+  return new RequestFailedError('PROTOCOL', `${describeRequest(exchange)}: ${node} ${problem}`, {
     route,
     node,
     attempts,

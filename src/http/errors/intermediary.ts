@@ -1,7 +1,7 @@
 /** Tells the answers of proxies, gateways and load balancers from those of Vault. */
-import type { VaultError, VaultErrorCode } from '../../core/errors.ts';
-import type { Exchange } from '../response/read-response.ts';
-import type { TransportResponse } from '../transport.ts';
+import { isVaultError, type VaultError, type VaultErrorCode } from '../../core/errors.ts';
+import { type TransportResponse, transportErrorCode } from '../transport.ts';
+import type { Exchange } from './describe-request.ts';
 import { protocolError } from './failures.ts';
 
 type Head = Pick<TransportResponse, 'status' | 'header'>;
@@ -19,10 +19,14 @@ export function checkRefusal(head: Head, body: unknown, exchange: Exchange): voi
   throw protocolError(`answered ${head.status} without Vault's "errors" list; ${advice}`, exchange);
 }
 
+/** Returns whether a response has the header that servers send with every response. Mocks and gateways rarely do. */
+export function hasVaultHeaders(head: Pick<Head, 'header'>): boolean {
+  return head.header('cache-control') === 'no-store';
+}
+
 function hasVaultsForm(head: Head, body: unknown): boolean {
   // A PATCH of a missing secret gets no body.
-  if (body === undefined)
-    return head.header('content-type') === 'application/json' && head.header('cache-control') === 'no-store';
+  if (body === undefined) return head.header('content-type') === 'application/json' && hasVaultHeaders(head);
   const { errors, warnings, data, lease_id, error_description } = body as Record<string, unknown>;
   return (
     isStrings(errors) ||
@@ -45,12 +49,24 @@ export function isGatewayFailure(error: object): boolean {
   return status === 408 || (errors.length === 0 && (status === 502 || status === 503 || status === 504));
 }
 
-/** Returns whether nock or MSW has no handler for a request. Unlike an outage, that does not pass. */
+/**
+ * Returns whether the mock of a test has no handler for a request. Unlike an outage, that does not pass. This is the one
+ * place that knows how nock, undici's `MockAgent` and MSW report it.
+ */
 export function isUnmocked(
   error: VaultError & { readonly status?: number; readonly errors?: readonly string[] },
 ): boolean {
-  if (error.code === 'NETWORK') return /ERR_NOCK_NO_MATCH|\[MSW\]/.test(error.message);
-  return error.status === 501 && error.errors?.length === 0; // nock 15
+  if (error.code !== 'NETWORK') return error.status === 501 && error.errors?.length === 0; // nock 15
+  const reason = transportErrorCode(error.cause) ?? String(Object(error.cause).message);
+  return /^ERR_NOCK_NO_MATCH$|^UND_MOCK_ERR_MOCK_NOT_MATCHED$|\[MSW\]/.test(reason);
+}
+
+/** Also true for what a handwritten mock throws: a failure of the network has a code, or is the `TypeError` of `fetch`. */
+export function mayBeFromMock(error: unknown): boolean {
+  if (!isVaultError(error)) return false;
+  const { code, cause } = error;
+  const isPlainError = transportErrorCode(cause) === undefined && Object(cause).name === 'Error';
+  return isUnmocked(error) || (code === 'NETWORK' && isPlainError);
 }
 
 const blockedCodes: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
@@ -62,6 +78,6 @@ const blockedCodes: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
 ]);
 
 /** Returns whether a policy, a gateway or a mock does not let this path through, so that waiting is of no use. */
-export function isBlocked(error: VaultError): boolean {
-  return blockedCodes.has(error.code) || isUnmocked(error);
+export function isBlocked(error: unknown): boolean {
+  return isVaultError(error) && (blockedCodes.has(error.code) || isUnmocked(error));
 }

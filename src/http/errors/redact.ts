@@ -1,4 +1,5 @@
 import { Secret } from '../../core/secret.ts';
+import { hideCredentials } from './describe-request.ts';
 
 const secretKeys = new Set([
   'id',
@@ -25,18 +26,20 @@ export function redact(
   texts: readonly string[],
   headers: Readonly<Record<string, string>>,
   body: unknown,
+  inPath: readonly unknown[] = [],
 ): string[] {
   if (texts.length === 0) return [];
   const secrets = new Set<string>();
   for (const [name, value] of Object.entries(headers))
     collect(value.replace(/^(?:Bearer|Basic) +/i, ''), secretHeaders.test(name), secrets);
   collect(body, false, secrets);
+  collect(inPath, true, secrets);
   // Longer secrets first: one secret can be a part of another.
   const longestFirst = [...secrets].sort((a, b) => b.length - a.length);
   return texts.map(text => {
     let clean = text.replace(/value: '.*'/gs, 'value: [not shown]');
     for (const secret of longestFirst) clean = clean.replaceAll(secret, '[not shown]');
-    return clean;
+    return hideCredentials(clean);
   });
 }
 

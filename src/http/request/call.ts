@@ -5,6 +5,16 @@ import type { Repeat } from './route.ts';
 /** A request body that is sent unchanged: bytes, or a function that opens a new stream for each attempt. */
 export type RawBody = Uint8Array | (() => AsyncIterable<Uint8Array>);
 
+/**
+ * How recent a response must be. Standbys of OpenBao 2.5 and later respond from their own copy of the data, which can
+ * be a second old.
+ *
+ * - `own-writes`: it includes everything that this client, and the clients derived from it, wrote before.
+ * - `leader`: it also includes everything that others wrote before.
+ * - `any`: the node responds from the data it has.
+ */
+export type Reads = 'own-writes' | 'leader' | 'any';
+
 /** Supplies the token of each request. */
 export interface TokenAuthority {
   /** Returns the token to send. */
@@ -59,11 +69,13 @@ export interface Call {
   readonly wrapTtl?: string | undefined;
   readonly repeat?: Repeat | undefined;
   /**
-   * Is called when an answer was lost. Return the body of that answer if the request was carried out, or `undefined`
-   * to send it again. If it throws, the request ends with `failure`. It is also called after a redirect to a leader
-   * that is gone; then the request is sent again if it throws `PERMISSION_DENIED`.
+   * Is called after an attempt that may have been applied. Return the body of the lost response if it was, or
+   * `undefined` to retry. If it throws, the request ends with `failure`. After a redirect to a leader that is gone, the
+   * request is still retried if it throws `PERMISSION_DENIED`.
    */
   readonly findLost?: ((failure?: VaultError) => Promise<unknown>) | undefined;
+  /** @internal Reads at the active node, whatever the client's `reads` and `withNode` say. */
+  readonly fromLeader?: boolean | undefined;
   /** If false, the request is retried only on another node, without waiting. */
   readonly retryWaits?: boolean | undefined;
   /** Fields that a successful answer must have, for example `data.keys`. */

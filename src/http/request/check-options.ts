@@ -1,9 +1,7 @@
-import { durationMs } from '../../core/duration.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import type { Call } from './call.ts';
 
 /** Options that do harm when they are dropped, each with what to tell a caller where it cannot be obeyed. */
-const refusals = {
+const advice = {
   wrapTtl: 'this call cannot return a wrapping token; pass it to vault.read or vault.write instead',
   cas: 'this call cannot check and set; for secrets, use write or patch of a KV engine of version 2',
   planOnly: 'this call has no dry run, and would make the change; leave the option out to make it',
@@ -12,73 +10,97 @@ const refusals = {
   versions: 'this call would delete the whole secret; use delete or destroy of a KV engine of version 2',
 } as const;
 
-export type ProtectiveOption = keyof typeof refusals;
+type ProtectiveOption = keyof typeof advice;
 
-/** What other tools call these options. */
-const spellings: { readonly [Name in ProtectiveOption]?: readonly string[] } = {
-  wrapTtl: ['wrapTTL', 'wrap_ttl'],
-  planOnly: ['dryRun'],
+/** By the name in lower case, without `_` and `-`. */
+const spellings: ReadonlyMap<string, string> = new Map([
+  ...Object.keys(advice).map(name => [name.toLowerCase(), name] as const),
+  ['dryrun', 'planOnly'],
+]);
+
+/** What a call does with the options in one of its arguments. */
+export type OptionRules =
+  | {
+      /** It obeys these, but only in this spelling. */
+      readonly obeys?: readonly ProtectiveOption[];
+      /** It cannot obey these. */
+      readonly rejects?: readonly ProtectiveOption[];
+      /** It is a KV call, for which other clients take a version in place of the options. */
+      readonly kv?: true;
+      readonly argument?: undefined;
+    }
+  | {
+      /** The name of an argument that is not the one for options. */
+      readonly argument: string;
+      /** Options that callers put there by mistake. */
+      readonly misplaced: readonly string[];
+      /** The argument is sent to the server, which has fields such as `dry_run` of its own. */
+      readonly exactSpelling?: true;
+    };
+
+/** For what follows the last argument of a method, where `vault.read(path, fields, options)` has its options. */
+export const afterLastArgument: OptionRules = {
+  argument: 'last argument',
+  misplaced: ['wrapTtl', 'cas', 'planOnly'],
 };
 
-/** Throws if one of these options is set. For a call that cannot obey them: scripts run without a type check. */
-export function refuseOptions(options: unknown, ...names: readonly ProtectiveOption[]): void {
-  for (const name of names) {
-    const given = nameIn(options, name);
-    if (given !== undefined) throw new InvalidInputError(given, refusals[name]);
-  }
-}
-
-/** Throws if an option that the call obeys is set only under the name that other tools have for it. */
-export function refuseMisspelt(options: unknown, name: ProtectiveOption): void {
-  const given = nameIn(options, name) ?? name;
-  if (given !== name) throw new InvalidInputError(given, `has no effect; the option is called "${name}"`);
-}
-
-/** Throws if one of these options stands in the argument `where`, which is not the one for options. */
-export function refuseMisplaced(where: string, argument: unknown, ...names: readonly string[]): void {
-  for (const name of names) {
-    if (isSet(argument, name))
-      throw new InvalidInputError(
-        `${where}.${name}`,
-        'has no effect here; pass it with the options of the call',
-      );
-  }
-}
-
-/** Throws for such an option after the last argument of a method, where `vault.read(path, fields, options)` has it. */
-export function refuseSurplus(surplus: unknown): void {
-  if (surplus !== undefined) refuseMisplaced('last argument', surplus, 'wrapTtl', 'cas', 'planOnly');
-}
-
-/** The body of these routes is the caller's own data, whose fields can have any name. */
-function storesBody({ route, params }: Call): boolean {
-  const path = route.endsWith(' /{+path}') ? ` /${params?.['path']}` : route;
-  return /\{\+kv1\}| \/+(?:v1\/)?(?:cubbyhole\/|sys\/wrapping\/wrap$)/.test(path);
-}
-
 /**
- * Throws if a request would drop an option. A method takes out the options that it obeys, and passes the rest on to its
- * request. So nobody obeys one that arrives here.
+ * Throws if a call would drop an option that protects data, because scripts run without a type check. Their names are
+ * compared without case, `_` and `-`. Other keys are ignored.
  */
-export function checkProtectiveOptions(call: Call, writes: boolean): void {
-  refuseMisspelt(call, 'wrapTtl');
-  refuseMisplaced('query', call.query, 'wrapTtl', 'wrapTTL', 'wrap_ttl');
-  if (writes) {
-    refuseOptions(call, 'cas', 'planOnly');
-    if (!storesBody(call)) refuseMisplaced('body', call.body, 'wrapTtl', 'planOnly');
+export function checkOptions(given: unknown, rules: OptionRules): void {
+  if (given === undefined || given === null) return;
+  if (rules.argument !== undefined) {
+    for (const name of rules.misplaced) {
+      const key = rules.exactSpelling && !isSet(given, name) ? undefined : keyFor(given, name);
+      if (key === undefined) continue;
+      const problem = 'has no effect here; pass it with the options of the call';
+      throw new InvalidInputError(`${rules.argument}.${key}`, problem);
+    }
+    return;
   }
-  if (call.wrapTtl === undefined) return;
-  if (call.needs?.some(field => /^(?:data|auth)\b/.test(field))) refuseOptions(call, 'wrapTtl');
-  // Servers take 0 for "do not wrap".
-  if (durationMs(call.wrapTtl, 'wrapTtl') <= 0)
-    throw new InvalidInputError('wrapTtl', 'must be greater than 0');
+  if (rules.kv) checkKvShape(given);
+  for (const name of rules.rejects ?? []) {
+    const key = keyFor(given, name);
+    if (key !== undefined) throw new InvalidInputError(key, advice[name]);
+  }
+  for (const name of rules.obeys ?? []) {
+    const key = keyFor(given, name) ?? name;
+    if (key !== name) throw new InvalidInputError(key, `has no effect; the option is called "${name}"`);
+  }
 }
 
-function nameIn(options: unknown, name: ProtectiveOption): string | undefined {
-  return isSet(options, name) ? name : spellings[name]?.find(other => isSet(options, other));
+function checkKvShape(given: unknown): void {
+  if (typeof given === 'number' || Array.isArray(given))
+    throw new InvalidInputError(
+      'options',
+      'must be an object, such as { version: 2 }, { cas: 2 } or { versions: [2] }',
+    );
+  // This is how the HTTP API takes it.
+  if (Object(given).options?.cas !== undefined && Object(given).cas === undefined)
+    throw new InvalidInputError(
+      'options.cas',
+      'has no effect here; pass { cas } without "options" around it',
+    );
 }
 
-function isSet(options: unknown, name: string): boolean {
-  const value = (options as Readonly<Record<string, unknown>> | null | undefined)?.[name];
+/** Returns the key under which an option is set, in any spelling. */
+function keyFor(given: unknown, name: string): string | undefined {
+  if (isSet(given, name)) return name;
+  if (typeof given !== 'object') return undefined;
+  for (const key in given) {
+    // The first test spares the keys of an ordinary request the cost of the second.
+    if (
+      /^[_-]*[cdpvw]/i.test(key) &&
+      spellings.get(key.toLowerCase().replace(/[_-]/g, '')) === name &&
+      isSet(given, key)
+    )
+      return key;
+  }
+  return undefined;
+}
+
+function isSet(given: unknown, key: string): boolean {
+  const value = (given as Readonly<Record<string, unknown>>)[key];
   return value !== undefined && value !== null && value !== false;
 }

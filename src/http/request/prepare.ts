@@ -1,26 +1,46 @@
 import { checkNumber, checkTimeLimit } from '../../core/check-number.ts';
+import { durationMs } from '../../core/duration.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { stringifyJson } from '../../core/json.ts';
+import type { Exchange } from '../errors/describe-request.ts';
 import type { TransportRequest } from '../transport.ts';
 import { buildPath } from './build-url.ts';
-import type { Call, RawBody } from './call.ts';
-import { checkProtectiveOptions } from './check-options.ts';
-import { checkCallHeaders, checkToken, mergeHeaders } from './headers.ts';
+import type { Call, RawBody, Reads, TokenAuthority } from './call.ts';
+import { checkOptions, type OptionRules } from './check-options.ts';
+import { asksToWrap, checkCallHeaders, checkNamespace, checkToken, mergeHeaders } from './headers.ts';
 import { isNodeRoute, isRootRoute, isStatusRoute } from './node-routes.ts';
-import { changes, type ParsedRoute } from './route.ts';
+import { changes, parseRoute } from './route.ts';
 
-/** What every attempt of a request sends. */
-export interface Outgoing extends Pick<TransportRequest, 'timeoutMs' | 'maxTextBytes' | 'totalTimeoutMs'> {
+/** The settings of the client that sends a request. */
+export interface Sender {
+  readonly authority?: TokenAuthority | undefined;
+  readonly namespace?: string | undefined;
+  readonly origins?: readonly string[] | undefined;
+  readonly reads?: Reads | undefined;
+}
+
+/** A checked request: what all its attempts have in common. */
+export interface PreparedRequest
+  extends Pick<TransportRequest, 'timeoutMs' | 'maxTextBytes' | 'totalTimeoutMs'> {
+  readonly call: Call;
+  /** The route for errors and events. */
+  readonly route: string;
   readonly method: string;
+  /** True unless the method is GET or HEAD. */
+  readonly writes: boolean;
   readonly path: string;
   /** `''` is the root namespace. */
   readonly namespace: string;
+  readonly authority: TokenAuthority | undefined;
   readonly origins: readonly string[];
+  /** True if the caller chose `origins`, as with `withNode`. */
+  readonly namesNode: boolean;
+  /** True if only the node that gets the request can respond to it. */
+  readonly ofNode: boolean;
+  readonly reads: Reads;
   /** The headers that the caller asked for. */
   readonly headers: Call['headers'];
   readonly body: string | undefined;
-  /** True if only the node that is asked can answer. */
-  readonly ofNode: boolean;
 }
 
 /** The status of a node has some hundred bytes, or some thousand in a large cluster. */
@@ -30,67 +50,134 @@ const answerBytes = 2 ** 26;
 
 /** Checks a request and prepares what its attempts send. */
 export function prepare(
-  parsed: ParsedRoute,
   call: Call,
-  where: { readonly namespace: string; readonly origins: readonly string[]; readonly timeoutMs: number },
-): Outgoing {
-  if (call.headers !== undefined) checkCallHeaders(call.headers);
-  checkProtectiveOptions(call, changes(parsed.method));
-  if (call.timeoutMs !== undefined) checkTimeLimit('timeoutMs', call.timeoutMs);
+  sender: Sender,
+  defaults: { readonly origins: readonly string[]; readonly timeoutMs: number },
+): PreparedRequest {
+  const namespace = checkNamespace(call.namespace ?? sender.namespace ?? '');
+  const parsed = parseRoute(call.route);
+  const writes = changes(parsed.method);
+  checkCall(call, writes);
   const path = buildPath(parsed, call.params, call.query);
   // Beside a `body`, `rawBody` is the exact text of an ordinary request.
   const streams = call.expect === 'stream' || (call.rawBody !== undefined && call.body === undefined);
-  const ofNode = path.startsWith('/v1/sys/') && isNodeRoute(path);
-  const isStatus = ofNode && isStatusRoute(path);
-  const timeoutMs = call.timeoutMs ?? where.timeoutMs;
-  const { maxAnswerBytes, answerTimeoutMs, headers, wrapTtl } = call;
-  if (maxAnswerBytes !== undefined)
-    checkNumber('maxAnswerBytes', maxAnswerBytes, { unit: 'bytes', max: Number.POSITIVE_INFINITY });
-  if (answerTimeoutMs !== undefined) checkTimeLimit('answerTimeoutMs', answerTimeoutMs);
+  const isAboutNode = path.startsWith('/v1/sys/') && isNodeRoute(path);
+  const isStatus = isAboutNode && isStatusRoute(path);
+  const ofNode = isAboutNode || streams;
+  const timeoutMs = call.timeoutMs ?? defaults.timeoutMs;
+  const { wrapTtl } = call;
+  const headers =
+    wrapTtl === undefined
+      ? call.headers
+      : mergeHeaders(call.headers, { 'X-Vault-Wrap-TTL': String(wrapTtl) });
+  const namedOrigins = call.origins ?? sender.origins;
+  // Callers that name a node want its own data. Standbys of OpenBao cannot wrap responses.
+  const clientReads = asksToWrap(headers) ? 'leader' : (sender.reads ?? 'own-writes');
+  const reads = namedOrigins !== undefined || ofNode ? 'any' : clientReads;
   return {
+    call,
+    route: parsed.route,
     method: parsed.method,
+    writes,
     path,
-    namespace: namespaceFor(parsed.method, path, where.namespace),
-    origins: where.origins,
-    headers: wrapTtl === undefined ? headers : mergeHeaders(headers, { 'X-Vault-Wrap-TTL': String(wrapTtl) }),
+    namespace: namespaceFor(writes, path, namespace),
+    authority: call.authority ?? sender.authority,
+    origins: namedOrigins ?? defaults.origins,
+    namesNode: namedOrigins !== undefined,
+    ofNode,
+    reads: call.fromLeader ? 'leader' : reads,
+    headers,
     body: call.rawBody !== undefined || call.body === undefined ? undefined : encodeBody(call.body),
-    ofNode: ofNode || streams,
     timeoutMs,
-    maxTextBytes: maxAnswerBytes ?? (isStatus ? statusBytes : answerBytes),
-    totalTimeoutMs: answerTimeoutMs ?? (streams ? undefined : isStatus ? timeoutMs : 5 * timeoutMs),
+    maxTextBytes: call.maxAnswerBytes ?? (isStatus ? statusBytes : answerBytes),
+    totalTimeoutMs: call.answerTimeoutMs ?? (streams ? undefined : isStatus ? timeoutMs : 5 * timeoutMs),
   };
 }
 
-/** A client of a namespace may read the state of the cluster. What changes the cluster is left to the server to refuse. */
-function namespaceFor(method: string, path: string, namespace: string): string {
+/** A method takes out the options that it obeys, and passes the rest on. So nobody obeys one that arrives here. */
+const rules = {
+  read: { obeys: ['wrapTtl'] },
+  write: { obeys: ['wrapTtl'], rejects: ['cas', 'planOnly'] },
+  query: { argument: 'query', misplaced: ['wrapTtl'] },
+  queryOfWrite: { argument: 'query', misplaced: ['planOnly'], exactSpelling: true },
+  body: { argument: 'body', misplaced: ['wrapTtl', 'planOnly'], exactSpelling: true },
+} as const satisfies Readonly<Record<string, OptionRules>>;
+
+function checkCall(call: Call, writes: boolean): void {
+  const { headers, timeoutMs, maxAnswerBytes, answerTimeoutMs, wrapTtl } = call;
+  if (headers !== undefined) checkCallHeaders(headers);
+  checkOptions(call, writes ? rules.write : rules.read);
+  checkOptions(call.query, rules.query);
+  if (writes) checkOptions(call.query, rules.queryOfWrite);
+  if (writes && !storesBody(call)) checkOptions(call.body, rules.body);
+  if (wrapTtl !== undefined) {
+    if (call.needs?.some(field => /^(?:data|auth)\b/.test(field)))
+      checkOptions(call, { rejects: ['wrapTtl'] });
+    // Servers take 0 for "do not wrap".
+    if (durationMs(wrapTtl, 'wrapTtl') <= 0) throw new InvalidInputError('wrapTtl', 'must be greater than 0');
+  }
+  if (timeoutMs !== undefined) checkTimeLimit('timeoutMs', timeoutMs);
+  if (answerTimeoutMs !== undefined) checkTimeLimit('answerTimeoutMs', answerTimeoutMs);
+  if (maxAnswerBytes !== undefined)
+    checkNumber('maxAnswerBytes', maxAnswerBytes, { unit: 'bytes', max: Number.POSITIVE_INFINITY });
+}
+
+/** The body of these routes is the caller's own data, whose fields can have any name. */
+function storesBody({ route, params }: Call): boolean {
+  const path = route.endsWith(' /{+path}') ? ` /${params?.['path']}` : route;
+  return /\{\+kv1\}| \/+(?:v1\/)?(?:cubbyhole\/|sys\/wrapping\/wrap$)/.test(path);
+}
+
+/** A client of a namespace may read the state of the cluster. What changes the cluster is left to the server to reject. */
+function namespaceFor(writes: boolean, path: string, namespace: string): string {
   if (namespace === '' || namespace === 'root') return '';
-  return !changes(method) && isRootRoute(path) ? '' : namespace;
+  return !writes && isRootRoute(path) ? '' : namespace;
+}
+
+/** Returns what an error says about the attempt with this number. */
+export function exchangeOf({ route, call }: PreparedRequest, node: string, attempts: number): Exchange {
+  return { route, params: call.params, query: call.query, node, attempts };
 }
 
 /** Returns the headers of one attempt. `more` are those that its node needs. */
 export function headersOf(
-  call: Call,
-  outgoing: Outgoing,
+  { call, method, namespace, body, headers: ofCaller }: PreparedRequest,
   token: string | undefined,
   more: Readonly<Record<string, string>> | undefined,
 ): Record<string, string> {
   const headers: Record<string, string> = { 'X-Vault-Request': 'true' };
   if (token !== undefined) headers['X-Vault-Token'] = checkToken(token);
-  if (outgoing.namespace !== '') headers['X-Vault-Namespace'] = outgoing.namespace;
-  if (outgoing.body !== undefined) {
-    headers['Content-Type'] =
-      outgoing.method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
+  if (namespace !== '') headers['X-Vault-Namespace'] = namespace;
+  if (body !== undefined) {
+    headers['Content-Type'] = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
   } else if (call.rawBody !== undefined) {
     headers['Content-Type'] = 'application/octet-stream';
     if (call.rawBody instanceof Uint8Array) headers['Content-Length'] = String(call.rawBody.length);
   }
   Object.assign(headers, more);
-  return outgoing.headers === undefined ? headers : mergeHeaders(headers, outgoing.headers);
+  return ofCaller === undefined ? headers : mergeHeaders(headers, ofCaller);
 }
 
-/** Returns the body of one attempt. */
-export function bodyOf(call: Call, outgoing: Outgoing): TransportRequest['body'] {
-  return call.rawBody === undefined ? outgoing.body : openBody(call.rawBody);
+/** Returns what the transport sends. A streamed body is opened again each time. */
+export function transportRequest(
+  request: PreparedRequest,
+  { origin, path }: Pick<TransportRequest, 'origin' | 'path'>,
+  headers: TransportRequest['headers'],
+): TransportRequest {
+  const { call } = request;
+  return {
+    method: request.method,
+    origin,
+    path,
+    headers,
+    body: call.rawBody === undefined ? request.body : openBody(call.rawBody),
+    signal: call.signal,
+    streams: call.expect === 'stream',
+    timeoutMs: request.timeoutMs,
+    maxTextBytes: request.maxTextBytes,
+    totalTimeoutMs: request.totalTimeoutMs,
+    onCertificate: call.onCertificate,
+  };
 }
 
 function openBody(body: RawBody): Uint8Array | AsyncIterable<Uint8Array> {

@@ -1,4 +1,5 @@
 import { InvalidInputError } from '../../core/errors.ts';
+import { hideCredentials } from '../errors/describe-request.ts';
 
 /**
  * The names of the parameters in a route.
@@ -83,6 +84,7 @@ type Part =
 
 /** A parsed route. */
 export interface ParsedRoute {
+  /** For errors and events: a credential that the caller wrote into the route itself is hidden. */
   readonly route: string;
   /** The HTTP method. LIST and SCAN are sent as GET, which every proxy supports. */
   readonly method: string;
@@ -118,7 +120,7 @@ export function parseRoute(route: string): ParsedRoute {
     return { name: text.slice(many ? 2 : 1, -1), many };
   });
   const made: ParsedRoute = {
-    route,
+    route: hideCredentials(route),
     method: verb === 'LIST' || verb === 'SCAN' ? 'GET' : verb,
     flag: verb === 'LIST' ? 'list=true' : verb === 'SCAN' ? 'scan=true' : undefined,
     parts,

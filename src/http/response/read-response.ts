@@ -3,43 +3,37 @@ import type { Envelope } from '../../core/envelope.ts';
 import type { VaultError } from '../../core/errors.ts';
 import { parseJson } from '../../core/json.ts';
 import { ApprovalPendingError, heldBack } from '../errors/approval-pending.ts';
+import { credentialParameters, describeRequest, type Exchange } from '../errors/describe-request.ts';
 import { errorFromResponse } from '../errors/error-from-response.ts';
 import { protocolError } from '../errors/failures.ts';
-import { checkRefusal, isGatewayFailure } from '../errors/intermediary.ts';
+import { checkRefusal, hasVaultHeaders, isGatewayFailure } from '../errors/intermediary.ts';
 import { redact } from '../errors/redact.ts';
-import type { Call, Reply } from '../request/call.ts';
-import type { Outgoing } from '../request/prepare.ts';
+import type { Reply } from '../request/call.ts';
+import type { PreparedRequest } from '../request/prepare.ts';
 import { parseRetryAfter } from '../retry/backoff.ts';
 import type { TransportResponse } from '../transport.ts';
 import { typedStream } from './typed-stream.ts';
 
-/** The request that an error is about. */
-export interface Exchange {
-  readonly route: string;
-  readonly node: string;
-  readonly attempts: number;
-}
-
-/** An answer that was received. `text` is missing when the caller asked for a stream. */
-export interface Answer {
+/** A response that was received. `text` is missing when the caller asked for a stream. */
+interface Received {
   readonly response: TransportResponse;
   readonly text: string | undefined;
   readonly exchange: Exchange;
-  readonly outgoing: Outgoing;
   /** The headers that the request was sent with. */
   readonly headers: Readonly<Record<string, string>>;
 }
 
-/** What an answer means to the caller: a reply or an error. */
-export interface Outcome {
+/** What a response means to the caller: a reply or an error. */
+interface Outcome {
   readonly body: unknown;
   readonly warnings: readonly string[];
   readonly result: Reply | VaultError;
 }
 
-/** Returns the reply in an answer, or the error that it stands for. Throws when the answer is not Vault's. */
-export function readAnswer(call: Call, answer: Answer, clock: Clock): Outcome {
-  const { response, text, exchange, outgoing, headers } = answer;
+/** Returns the reply in a response, or the error that it stands for. Throws when the response is not Vault's. */
+export function readResponse(request: PreparedRequest, received: Received, clock: Clock): Outcome {
+  const { call } = request;
+  const { response, text, exchange, headers } = received;
   const { status } = response;
   const good = status >= 200 && status < 300;
   // 429 and 503 are states to a health check, but not if they come with the page of a proxy.
@@ -51,24 +45,25 @@ export function readAnswer(call: Call, answer: Answer, clock: Clock): Outcome {
   const accepted = good || (!isProxyPage && call.accept?.(status) === true);
   const body = text === undefined ? undefined : readBody(text, response, accepted, exchange);
   const said = stringsOf(body, 'warnings');
-  const warnings = said.length === 0 ? said : redact(said, headers, call.body);
-  const held = good && isWrapped(body) ? heldBack(body, outgoing, outgoing.headers) : undefined;
+  const warnings = said.length === 0 ? said : redact(said, headers, call.body, credentialParameters(call));
+  const held = good && isWrapped(body) ? heldBack(body, request, request.headers) : undefined;
   if (held !== undefined) {
     return { body, warnings, result: new ApprovalPendingError(exchange, held, warnings) };
   }
   if (good && text !== undefined && call.needs !== undefined) checkNeeds(body, call.needs, exchange);
   if (accepted) {
-    const stream =
-      text === undefined ? typedStream(response.stream(), { ...exchange, signal: call.signal }) : undefined;
+    const stream = text === undefined ? typedStream(response.stream(), exchange, call.signal) : undefined;
     const header = (name: string): string | undefined => response.header(name);
     return { body, warnings, result: { status, body, stream, node: exchange.node, header } };
   }
-  if (outgoing.method !== 'HEAD') checkRefusal(response, body, exchange);
+  if (request.method !== 'HEAD') checkRefusal(response, body, exchange);
   const spoken = stringsOf(body, 'errors');
   const fields = {
     ...exchange,
+    request: describeRequest(exchange),
+    hasVaultHeaders: hasVaultHeaders(response),
     status,
-    errors: redact(spoken, headers, call.body),
+    errors: redact(spoken, headers, call.body, credentialParameters(call)),
     warnings,
     requestId: stringOf(body, 'request_id'),
     retryAfterMs: parseRetryAfter(response.header('retry-after'), clock.nowMs()),

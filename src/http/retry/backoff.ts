@@ -1,6 +1,4 @@
 import type { Random } from '../../core/clock.ts';
-import type { VaultError } from '../../core/errors.ts';
-import type { Repeat } from '../request/route.ts';
 
 /** When and how often failed requests are retried. */
 export interface RetryOptions {
@@ -28,36 +26,6 @@ export interface RetryOptions {
    * the wait stays at or below four times `baseDelayMs` during an election.
    */
   readonly maxDelayMs: number;
-}
-
-/**
- * Returns whether a failed request may be sent again. That depends on what the operation does, not on its HTTP
- * method:
- *
- * - `safe`: a repetition changes nothing (reads, and writes that end in the same state).
- * - `unsent`: only if the server did not carry it out: there was no connection, or a rate limit refused it.
- * - `never`: the answer exists only once (init, rekey, generate-root), or a repetition does harm (login).
- */
-export function mayRepeat(repeat: Repeat, error: VaultError & { readonly unsent?: boolean }): boolean {
-  if (!error.retryable || repeat === 'never') return false;
-  return repeat === 'safe' || error.unsent === true;
-}
-
-/**
- * Returns whether the node did nothing and another may be able to: it cannot be reached or is sealed. Then the next
- * node is tried immediately.
- */
-export function isOutOfService(
-  error: VaultError & { readonly unsent?: boolean; readonly status?: number },
-): boolean {
-  // A node that is sealed during a request answers with another status, and may have carried it out.
-  if (error.code === 'SEALED') return error.status === 503;
-  return error.unsent === true && error.retryable && (error.code === 'NETWORK' || error.code === 'TIMEOUT');
-}
-
-/** Returns whether a server may have carried out the request that failed with this error. */
-export function mayHaveArrived(error: VaultError & { readonly unsent?: boolean }): boolean {
-  return error.unsent !== true && !isOutOfService(error);
 }
 
 /** Returns a random wait up to the doubled limit, and at least what the server asked for. */

@@ -1,22 +1,20 @@
-import { RequestFailedError } from '../errors/failures.ts';
 import type { NodeQuestions } from './node-questions.ts';
 
 export type ActiveNode =
   /** The active node. */
   | { readonly origin: string; readonly isVault: boolean }
+  /** No node is active, as during an election. This one has responded. */
+  | { readonly leaderless: string }
   /** The active node is none of these, or none is known. The request then takes its usual way. */
   | undefined;
 
 /**
  * Asks all nodes which of them is active, and returns the first that says so of itself. What a standby says is not
  * enough: it keeps naming a leader that is dead.
- *
- * @throws {@link RequestFailedError} `NO_ACTIVE_NODE` during an election; nothing was sent.
  */
 export async function findActiveNode(
   origins: readonly string[],
   questions: NodeQuestions,
-  where: { readonly route: string; readonly attempts: number },
 ): Promise<ActiveNode> {
   const asked = origins.map(async origin => ({ origin, view: await questions.leader(origin) }));
   const leading = asked.map(async answer => {
@@ -38,11 +36,5 @@ export async function findActiveNode(
   const origin = answers.find(({ view }) => typeof view === 'object')?.origin;
   if (origin === undefined || (elsewhere && named.length + blocked.length === origins.length))
     return undefined;
-  const message = `${where.route}: none of ${origins.join(', ')} is active; an election is probably under way`;
-  throw new RequestFailedError('NO_ACTIVE_NODE', message, {
-    ...where,
-    node: origin,
-    unsent: true,
-    retryable: true,
-  });
+  return { leaderless: origin };
 }

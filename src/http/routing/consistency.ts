@@ -1,21 +1,14 @@
 import type { Clock } from '../../core/clock.ts';
+import { describeRequest, type Exchange } from '../errors/describe-request.ts';
+import { RequestFailedError } from '../errors/failures.ts';
+import type { Reads } from '../request/call.ts';
 import { type ActiveNode, findActiveNode } from './active-node.ts';
 import { EnterpriseIndex } from './enterprise-index.ts';
 import type { NodeFacts, NodeQuestions } from './node-questions.ts';
 import { beyondAll, headersForIndex, parseRaftIndex, type RaftIndex } from './raft-index.ts';
 
-/**
- * How recent an answer must be. Standbys of OpenBao 2.5 and later answer from their own copy of the data, which can
- * be a second old.
- *
- * - `own-writes`: it includes everything that this client, and the clients derived from it, wrote before.
- * - `leader`: it also includes everything that others wrote before.
- * - `any`: the node answers from the data it has.
- */
-export type Reads = 'own-writes' | 'leader' | 'any';
-
 /** The node for an attempt, and the headers that make its answer recent enough. */
-export interface Way {
+export interface Target {
   readonly origin: string;
   readonly headers: Readonly<Record<string, string>> | undefined;
   /** The index that the headers ask for. */
@@ -33,8 +26,8 @@ interface Search {
 interface Request {
   readonly origins: readonly string[];
   readonly reads: Reads;
-  readonly route: string;
-  readonly attempts: number;
+  /** Its `node` is the one whose turn it is. */
+  readonly exchange: Exchange;
   readonly questions: NodeQuestions;
 }
 
@@ -45,8 +38,8 @@ interface Known extends RaftIndex {
 /** More nodes than a cluster has, even if their addresses change. */
 const mostNodes = 1000;
 
-/** Keeps a node that has just lost the leadership from forwarding the request. It answers with a redirect instead. */
-const stay: Readonly<Record<string, string>> = { 'X-Vault-No-Request-Forwarding': 'true' };
+/** Keeps a node that has just lost the leadership from forwarding the request. It redirects instead. */
+export const noForwarding = 'X-Vault-No-Request-Forwarding';
 
 /** Makes a performance standby of Vault Enterprise forward the request, if the server's configuration allows it. */
 const forward: Readonly<Record<string, string>> = { 'X-Vault-Forward': 'active-node' };
@@ -81,11 +74,9 @@ export class Consistency {
     this.#enterpriseIndex = new EnterpriseIndex(clock);
   }
 
-  /**
-   * Returns where an attempt must go; `origin` is the node whose turn it is. Throws if it needs the active node and
-   * there is none.
-   */
-  way(origin: string, request: Request): Way | Promise<Way> {
+  /** Returns where an attempt must go. Throws if it needs the active node and there is none. */
+  target(request: Request): Target | Promise<Target> {
+    const origin = request.exchange.node;
     const known = this.#written.get(this.#clusters.get(origin) ?? '');
     if (known === undefined || request.reads === 'leader' || !takesIndex(origin, request))
       return this.#ask(origin, request);
@@ -93,16 +84,16 @@ export class Consistency {
   }
 
   /** Call this after a successful request that may have written something. */
-  wrote(origin: string, header: string | undefined, way: Way | undefined): void {
+  wrote(origin: string, header: string | undefined, target: Target | undefined): void {
     // Only the node that was active during the write has it for certain.
-    if (way?.search === undefined || way.search !== this.#search || way.origin !== origin)
+    if (target?.search === undefined || target.search !== this.#search || target.origin !== origin)
       this.forgetActive();
     const index = parseRaftIndex(header);
     if (index !== undefined) {
       this.#learn(origin, index.cluster);
       const known = this.#written.get(index.cluster);
       if (known === undefined || index.value > known.value) this.#keep(index);
-      else this.#restarted(index, way);
+      else this.#restarted(index, target);
       return;
     }
     if (header !== undefined) {
@@ -113,12 +104,12 @@ export class Consistency {
   }
 
   /** Call this after a successful read that sent an index or went to the active node. */
-  answered(origin: string, header: string | undefined, way: Way): void {
+  answered(origin: string, header: string | undefined, target: Target): void {
     const index = parseRaftIndex(header);
     if (index === undefined) return;
     this.#learn(origin, index.cluster);
     if (!this.#written.has(index.cluster)) this.#keep({ cluster: index.cluster, value: 0n });
-    else this.#restarted(index, way);
+    else this.#restarted(index, target);
   }
 
   /** Call this if a write may or may not have been carried out. Only the active node knows. */
@@ -140,7 +131,7 @@ export class Consistency {
     this.remembers = true;
   }
 
-  async #ask(origin: string, request: Request): Promise<Way> {
+  async #ask(origin: string, request: Request): Promise<Target> {
     const { origins, reads, questions } = request;
     const needsLeader = reads === 'leader';
     const isKnown = this.#clusters.has(origin) && takesIndex(origin, request);
@@ -158,10 +149,11 @@ export class Consistency {
     if (needsActive && origins.length > 1 && !(mayForward && this.#forwarding.has(origins))) {
       const search = needsLeader ? this.#begin(request) : this.#shared(request);
       const active = await search.found;
+      if (active !== undefined && 'leaderless' in active) throw noActiveNode(request, active.leaderless);
       if (active?.isVault && mayForward) this.#forwarding.add(origins);
       else if (active !== undefined) {
         if (cluster !== undefined) this.#learn(active.origin, cluster);
-        return { origin: active.origin, headers: { ...headers, ...stay }, index, search };
+        return { origin: active.origin, headers: { ...headers, [noForwarding]: 'true' }, index, search };
       }
     }
     const forwards = needsLeader && this.#enterprise && this.mayAskToForward;
@@ -172,16 +164,15 @@ export class Consistency {
     if (this.#search?.origins !== request.origins) {
       const search = this.#begin(request);
       this.#search = search;
-      search.found.catch(() => {
-        if (this.#search === search) this.forgetActive();
+      void search.found.then(active => {
+        if (active !== undefined && 'leaderless' in active && this.#search === search) this.forgetActive();
       });
     }
     return this.#search as Search;
   }
 
-  #begin(request: Request): Search {
-    const { origins, questions, route, attempts } = request;
-    return { origins, found: findActiveNode(origins, questions, { route, attempts }) };
+  #begin({ origins, questions }: Request): Search {
+    return { origins, found: findActiveNode(origins, questions) };
   }
 
   /** All nodes of a client belong to one cluster, so one answer is enough. */
@@ -208,14 +199,20 @@ export class Consistency {
   /**
    * An answer with a lower index than the request asked for means that a snapshot was restored: the log began again.
    */
-  #restarted(index: RaftIndex, way: Way | undefined): void {
-    const sent = way?.index;
+  #restarted(index: RaftIndex, target: Target | undefined): void {
+    const sent = target?.index;
     if (sent === undefined || sent !== this.#written.get(index.cluster)) return;
     if (index.value < sent.value) this.#keep(index);
   }
 }
 
-/** Returns whether an index is the way to recent data at this node. With one address, there is no other way. */
+/** Returns whether an index gets recent data from this node. With one address, nothing else can. */
 function takesIndex(origin: string, { origins, questions }: Request): boolean {
   return origins.length === 1 || questions.obeysIndex(origin);
+}
+
+function noActiveNode({ exchange, origins }: Request, node: string): RequestFailedError {
+  const problem = `none of ${origins.join(', ')} is active; an election is probably under way`;
+  const details = { ...exchange, node, unsent: true, retryable: true };
+  return new RequestFailedError('NO_ACTIVE_NODE', `${describeRequest(exchange)}: ${problem}`, details);
 }

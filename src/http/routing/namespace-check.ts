@@ -1,7 +1,6 @@
+import { describeRequest, type Exchange } from '../errors/describe-request.ts';
 import { RequestFailedError } from '../errors/failures.ts';
-import type { Outgoing } from '../request/prepare.ts';
-import { changes } from '../request/route.ts';
-import type { Exchange } from '../response/read-response.ts';
+import type { PreparedRequest } from '../request/prepare.ts';
 import type { NodeQuestions } from './node-questions.ts';
 
 /**
@@ -18,14 +17,18 @@ export class NamespaceCheck {
    * @throws {@link RequestFailedError} `UNSUPPORTED_BY_SERVER` when the cluster has no namespaces, or why a change
    *   must wait. Nothing was sent.
    */
-  async check(questions: NodeQuestions, { origins, method }: Outgoing, exchange: Exchange): Promise<void> {
+  async check(
+    questions: NodeQuestions,
+    { origins, writes }: PreparedRequest,
+    exchange: Exchange,
+  ): Promise<void> {
     const first = await questions.facts(exchange.node);
     // The first node too: behind a load balancer, the next connection leads to another.
     const answers =
       first === 'unanswered' ? await Promise.all(origins.map(one => questions.facts(one))) : [first];
     if (answers.some(facts => typeof facts === 'object' && facts.edition === 'community')) {
       const message =
-        `${exchange.route}: ${exchange.node} is the community edition of Vault, which has no namespaces and would ` +
+        `${describeRequest(exchange)}: ${exchange.node} is the community edition of Vault, which has no namespaces and would ` +
         'use the root instead; nothing was sent. Use a client without a namespace';
       throw new RequestFailedError('UNSUPPORTED_BY_SERVER', message, {
         ...exchange,
@@ -35,8 +38,8 @@ export class NamespaceCheck {
     }
     this.passed ||= answers.some(facts => typeof facts === 'object');
     const cause = questions.whyNoFacts;
-    if (cause !== undefined && changes(method) && answers.every(facts => facts === 'unanswered')) {
-      const message = `${exchange.route}: nothing was sent, since no node said whether it has namespaces: ${cause.message}`;
+    if (cause !== undefined && writes && answers.every(facts => facts === 'unanswered')) {
+      const message = `${describeRequest(exchange)}: nothing was sent, since no node said whether it has namespaces: ${cause.message}`;
       const { code, retryable } = cause;
       throw new RequestFailedError(code, message, { ...exchange, unsent: true, retryable, cause });
     }

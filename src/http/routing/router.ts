@@ -1,128 +1,138 @@
 import type { Envelope } from '../../core/envelope.ts';
-import type { VaultError, VaultErrorCode } from '../../core/errors.ts';
+import type { VaultError } from '../../core/errors.ts';
 import { waitFor } from '../../core/wait.ts';
-import type { Outgoing } from '../request/prepare.ts';
-import { changes } from '../request/route.ts';
+import { describeRequest, type Exchange } from '../errors/describe-request.ts';
+import { lacksEncryptionKey } from '../errors/error-from-response.ts';
+import { isGatewayFailure } from '../errors/intermediary.ts';
+import type { PreparedRequest } from '../request/prepare.ts';
+import type { Attempt } from '../retry/attempt.ts';
 import type { TransportResponse } from '../transport.ts';
-import type { Consistency, Reads, Way } from './consistency.ts';
+import type { Consistency, Target } from './consistency.ts';
 import { NamespaceCheck } from './namespace-check.ts';
-import { LeaderGoneError } from './node-failures.ts';
 import { type AskNode, NodeQuestions } from './node-questions.ts';
 
-/** An attempt that was not sent yet. */
-export interface Departure {
-  readonly route: string;
-  /** The node whose turn it is. */
+interface Success {
   readonly node: string;
-  readonly attempts: number;
-  readonly reads: Reads;
-  readonly signal: AbortSignal | undefined;
-}
-
-interface GoodAnswer {
+  readonly target: Target | undefined;
   readonly response: TransportResponse;
-  readonly exchange: { readonly node: string };
-  readonly outgoing: Outgoing;
+  readonly body: unknown;
 }
 
-/**
- * Finds out which node has the data that a request must see, and whether the cluster has namespaces. Remembers what
- * earlier answers said about that. Most requests do not need it.
- */
-export class NodeSelector {
+interface FailurePlace {
+  /** The node that the attempt was sent to. */
+  readonly start: string;
+  /** The node where it failed, after redirects. */
+  readonly node: string;
+  readonly target: Target | undefined;
+  /** {@link Router.turn} when the attempt began. */
+  readonly turn: number;
+}
+
+/** Chooses the node for each attempt, and learns from its outcome: failover, and read-your-writes consistency. */
+export class Router {
+  readonly consistency: Consistency;
+  /** Counts the failovers. Requests go to the address at this position, modulo the number of addresses. */
+  turn = 0;
+  /** True after the first response: at least one address is right. */
+  hasResponded = false;
+  /** True from a successful request until one ends with `SEALED`. */
+  #isServing = false;
+  readonly #origins: readonly string[];
   readonly #questions: NodeQuestions;
-  readonly #consistency: Consistency;
   readonly #namespaces = new NamespaceCheck();
 
-  constructor(ask: AskNode, consistency: Consistency) {
+  constructor(origins: readonly string[], consistency: Consistency, ask: AskNode) {
+    this.#origins = origins;
+    this.consistency = consistency;
     this.#questions = new NodeQuestions(ask);
-    this.#consistency = consistency;
   }
 
-  /** Returns a selector for other nodes that remembers the same writes. */
-  withNodes(ask: AskNode): NodeSelector {
-    return new NodeSelector(ask, this.#consistency);
+  /** Returns whether another attempt at the same address may reach another node, which can serve it. */
+  mayBeBalancer({ origins, ofNode }: PreparedRequest): boolean {
+    return this.#isServing && !ofNode && origins.length === 1 && origins === this.#origins;
   }
 
-  /** Returns false if any node can answer the request. */
-  isNeeded(outgoing: Outgoing, reads: Reads): boolean {
-    return this.#mustFindNode(reads) || this.#mustCheckNamespace(outgoing);
+  /** Returns false if the node whose turn it is can serve the request as it is, which is the usual case. */
+  needsTarget(request: PreparedRequest): boolean {
+    return this.#needsRecentData(request) || this.#needsNamespaceCheck(request);
   }
 
   /** @throws {@link VaultError} when there is no active node and one is needed, or no namespaces. Nothing was sent. */
-  async find(outgoing: Outgoing, { reads, signal, ...exchange }: Departure): Promise<Way | undefined> {
-    const { route, node } = exchange;
+  async findTarget(request: PreparedRequest, exchange: Exchange): Promise<Target | undefined> {
+    const { origins, reads, call } = request;
     const questions = this.#questions;
-    if (this.#mustCheckNamespace(outgoing)) {
-      await waitFor(this.#namespaces.check(questions, outgoing, exchange), { signal, where: route });
-    }
-    if (!this.#mustFindNode(reads)) return undefined;
-    const way = this.#consistency.way(node, { ...exchange, origins: outgoing.origins, reads, questions });
-    return 'then' in way ? await waitFor(way, { signal, where: route }) : way;
+    const wait = <Value>(work: Promise<Value>): Promise<Value> =>
+      waitFor(work, { signal: call.signal, where: describeRequest(exchange) });
+    if (this.#needsNamespaceCheck(request)) await wait(this.#namespaces.check(questions, request, exchange));
+    if (!this.#needsRecentData(request)) return undefined;
+    const target = this.consistency.target({ exchange, origins, reads, questions });
+    return 'then' in target && call.signal !== undefined ? await wait(target) : target;
+  }
+
+  /** Call this when {@link findTarget} has thrown. */
+  foundNoTarget(request: PreparedRequest, error: VaultError, turn: number): void {
+    if (isNodeFailure(error)) this.#failOver(request, turn);
+  }
+
+  /** Call this after a redirect. If the target was the active node, it has stepped down. */
+  redirected(target: Target | undefined): void {
+    if (target?.search !== undefined) this.consistency.forgetActive();
   }
 
   /** Call this after a successful request. Later requests must see what it wrote. */
-  succeeded({ response, exchange, outgoing }: GoodAnswer, way: Way | undefined, body: unknown): void {
-    if (way !== undefined || outgoing.namespace !== '') this.#questions.served();
-    if (changes(outgoing.method) ? !outgoing.ofNode : madeSomething(body)) {
-      this.#consistency.wrote(exchange.node, response.header('x-vault-index'), way);
-    } else if (way !== undefined) {
-      this.#consistency.answered(exchange.node, response.header('x-vault-index'), way);
-    }
+  succeeded({ writes, ofNode, namespace }: PreparedRequest, { node, target, response, body }: Success): void {
+    this.#isServing ||= !ofNode;
+    if (target !== undefined || namespace !== '') this.#questions.served();
+    if (writes ? !ofNode : createdSomething(body))
+      this.consistency.wrote(node, response.header('x-vault-index'), target);
+    else if (target !== undefined) this.consistency.answered(node, response.header('x-vault-index'), target);
   }
 
-  /** Call this after an attempt failed at `node`. */
-  failed(
-    { method, ofNode }: Outgoing,
-    error: VaultError & { readonly unsent?: boolean },
-    node: string,
-  ): void {
-    // A gateway that refuses this too may have refused the questions only for a moment.
+  /** Call this after an attempt that was sent has failed. */
+  failed(request: PreparedRequest, { applied, cause, error }: Attempt, place: FailurePlace): void {
+    const { start, node, target, turn } = place;
+    if (cause === 'forwarding-disabled') this.consistency.mayAskToForward = false;
+    // A gateway that rejects this too may have rejected the questions only for a moment.
     if (error.code === 'PROTOCOL' || error.code === 'REDIRECT_REFUSED') this.#questions.forget(node);
-    const isUnclear = error instanceof LeaderGoneError || (error.unsent !== true && unclear.has(error.code));
-    if (changes(method) && !ofNode && isUnclear) this.#consistency.unsure(node);
-  }
-
-  /** Call this when a node is out of service. */
-  nodeFailed(node: string): void {
+    // A sealed node may have been the leader, so the retry of a write also looks for the active node.
+    if (request.writes && !request.ofNode && (applied !== 'no' || cause === 'sealed'))
+      this.consistency.unsure(start);
+    if (!isNodeFailure(error)) return;
     this.#questions.forget(node);
-    this.#consistency.forgetActive();
+    this.consistency.forgetActive();
+    if (target?.search === undefined) this.#failOver(request, turn);
   }
 
-  /** Returns true if the server refused a header that was added here. The next attempt goes without it. */
-  dropsRefusedHeader({ code, message }: VaultError): boolean {
-    const refused = code === 'INVALID_REQUEST' && message.includes('header X-Vault-Forward disabled');
-    if (refused) this.#consistency.mayAskToForward = false;
-    return refused;
+  /** Call this with the last attempt of a request that has failed. */
+  gaveUp({ cause }: Attempt): void {
+    if (cause === 'sealed') this.#isServing = false;
   }
 
-  /** Call this when the active node is not active any more. */
-  activeNodeLeft(): void {
-    this.#consistency.forgetActive();
+  /** Sends the following requests to the next node, unless another request has already failed over. */
+  #failOver({ origins }: PreparedRequest, from: number): void {
+    if (origins.length > 1 && this.turn === from) this.turn++;
   }
 
-  #mustFindNode(reads: Reads): boolean {
-    return reads === 'leader' || (reads === 'own-writes' && this.#consistency.remembers);
+  #needsRecentData({ reads }: PreparedRequest): boolean {
+    return reads === 'leader' || (reads === 'own-writes' && this.consistency.remembers);
   }
 
-  #mustCheckNamespace({ namespace, ofNode }: Outgoing): boolean {
+  #needsNamespaceCheck({ namespace, ofNode }: PreparedRequest): boolean {
     return namespace !== '' && !ofNode && !this.#namespaces.passed;
   }
 }
 
-/** After these errors, a write may have been carried out. */
-const unclear: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
-  'NETWORK',
-  'TIMEOUT',
-  'ABORTED',
-  'PROTOCOL',
-  'SERVER_ERROR',
-  'NO_ACTIVE_NODE',
-  'SEALED',
-]);
+/** Returns whether the next request should go to another node. */
+function isNodeFailure(error: VaultError): boolean {
+  return (
+    ['NETWORK', 'TIMEOUT', 'NO_ACTIVE_NODE', 'SEALED'].includes(error.code) ||
+    isGatewayFailure(error) ||
+    lacksEncryptionKey(error)
+  );
+}
 
 /** Returns whether a read created a lease, a token or a wrapping token. */
-function madeSomething(body: unknown): boolean {
+function createdSomething(body: unknown): boolean {
   const { lease_id, auth, wrap_info } = (body ?? {}) as Partial<Envelope>;
   return Boolean(lease_id || auth || wrap_info);
 }

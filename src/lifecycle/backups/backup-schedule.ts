@@ -2,7 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import { checkWaits } from '../../cluster/check-waits.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import { refuseOptions } from '../../http/request/check-options.ts';
+import { checkOptions } from '../../http/request/check-options.ts';
 import type { BackupPlan, BackupSchedule, BackupScheduleOptions } from './backup-plan.ts';
 import { checkRetention } from './backup-retention.ts';
 import { checkTimes } from './backup-times.ts';
@@ -45,7 +45,7 @@ export function backupSchedule(
   const client = clientOf(vault);
   checkTimes(plan);
   checkWaits(plan, 'jitterMs');
-  for (const argument of [plan, options]) refuseOptions(argument, 'planOnly');
+  for (const argument of [plan, options]) checkOptions(argument, { rejects: ['planOnly'] });
   if (plan.lease === undefined && 'lease' in options && options.lease !== undefined)
     throw new InvalidInputError('options.lease', 'has no effect here; put it into the plan');
   if (plan.keep !== undefined) checkRetention(plan.keep);

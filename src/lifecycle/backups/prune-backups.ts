@@ -1,5 +1,5 @@
 import { checkWaits } from '../../cluster/check-waits.ts';
-import { refuseOptions } from '../../http/request/check-options.ts';
+import { checkOptions } from '../../http/request/check-options.ts';
 import { datedAhead, manifestName, timeInName } from './backup-manifest.ts';
 import { type BackupRetention, chooseBackups } from './backup-retention.ts';
 import type { BackupStore } from './backup-store.ts';
@@ -25,7 +25,7 @@ export async function pruneBackups(
   options: PruneOptions,
 ): Promise<readonly string[]> {
   checkWaits(options, 'nowMs', 'unfinishedMs');
-  for (const argument of [retention, options]) refuseOptions(argument, 'planOnly');
+  for (const argument of [retention, options]) checkOptions(argument, { rejects: ['planOnly'] });
   const { clusterId, nowMs, unfinishedMs = 86_400_000 } = options;
   const removed: string[] = [];
   const remove = async (...names: readonly string[]): Promise<void> => {

@@ -1,7 +1,7 @@
 import type { AppRoleApi } from '../../auth/approle.ts';
 import type { SecretIdInfo } from '../../auth/routes.ts';
 import type { VaultClient } from '../../client.ts';
-import { isVaultError } from '../../core/errors.ts';
+import { isBlocked } from '../../http/errors/intermediary.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import { howToGetRootToken } from './errors.ts';
 
@@ -40,7 +40,7 @@ export async function findAdminLimit(
     return await limitOfRole(run, reader.auth.approle(mount), role);
   } catch (error) {
     // An administrator need not be allowed to read this. The run that revoked the root token has reported it.
-    if (reader === admin && isVaultError(error, 'PERMISSION_DENIED')) return undefined;
+    if (reader === admin && isBlocked(error)) return undefined;
     throw error;
   }
 }

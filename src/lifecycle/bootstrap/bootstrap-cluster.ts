@@ -10,7 +10,7 @@ import { findAdminLimit } from './admin-lifetime.ts';
 import { applyConfiguration } from './apply-configuration.ts';
 import { type BootstrapPlan, checkPlan } from './bootstrap-plan.ts';
 import { type BootstrapReport, describeCluster } from './bootstrap-report.ts';
-import { type BootstrapOptions, BootstrapRun, checkOptions } from './bootstrap-run.ts';
+import { type BootstrapOptions, BootstrapRun, checkBootstrapOptions } from './bootstrap-run.ts';
 import { applyAutopilot } from './changes/autopilot.ts';
 import { findLockout } from './changes/lockout.ts';
 import { compareMembers } from './changes/members.ts';
@@ -94,7 +94,7 @@ export async function bootstrapCluster(
 ): Promise<BootstrapReport> {
   checkNodes(nodes);
   checkPlan(plan);
-  checkOptions(plan, options);
+  checkBootstrapOptions(plan, options);
   const run = new BootstrapRun(nodes, plan, options);
   const statuses = await reachNodes(run);
   checkStorage(run, statuses);

@@ -4,7 +4,7 @@ import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { type PollOptions, pollUntil } from '../../core/poll.ts';
 import type { Secret } from '../../core/secret.ts';
-import { refuseMisplaced, refuseMisspelt, refuseOptions } from '../../http/request/check-options.ts';
+import { checkOptions } from '../../http/request/check-options.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
 import type { UnsealNodeOptions, UnsealProgress } from '../../seal/unseal-node.ts';
@@ -64,22 +64,21 @@ export interface BootstrapOptions {
 }
 
 /** Refuses options that would be dropped: scripts run without a type check. */
-export function checkOptions(plan: BootstrapPlan, options: BootstrapOptions): void {
+export function checkBootstrapOptions(plan: BootstrapPlan, options: BootstrapOptions): void {
   checkWaits(options, 'timeoutMs');
   for (const argument of [plan, options]) {
-    refuseOptions(argument, 'wrapTtl');
-    refuseMisspelt(argument, 'planOnly');
+    checkOptions(argument, { rejects: ['wrapTtl'], obeys: ['planOnly'] });
   }
   if (typeof (options.planOnly ?? false) !== 'boolean')
     throw new InvalidInputError('planOnly', 'must be true or false');
-  if (!Object.is(plan, options)) refuseMisplaced('plan', plan, 'planOnly');
+  if (!Object.is(plan, options)) checkOptions(plan, { argument: 'plan', misplaced: ['planOnly'] });
   // One object may serve as both arguments.
   const all: { readonly [Name in keyof (BootstrapPlan & BootstrapOptions)]?: unknown } = {
     ...plan,
     ...options,
   };
   for (const name of ['shares', 'token'] as const)
-    if (options[name] === undefined) refuseMisplaced('plan', plan, name);
+    if (options[name] === undefined) checkOptions(plan, { argument: 'plan', misplaced: [name] });
   for (const name of ['revokeRootToken', 'emergencyLogin', 'keyStore'] as const) {
     if (plan[name] === undefined && all[name] !== undefined)
       throw new InvalidInputError(`options.${name}`, 'has no effect here; put it into the plan');

@@ -3,7 +3,7 @@ import { InitHalfDoneError } from '../../cluster/init-half-done-error.ts';
 import { isVaultError, type VaultError } from '../../core/errors.ts';
 import { abortedError } from '../../core/on-abort.ts';
 import { sleep } from '../../core/wait.ts';
-import { refuseOptions } from '../../http/request/check-options.ts';
+import { checkOptions } from '../../http/request/check-options.ts';
 import { checkPgpKey } from '../../seal/check-pgp-key.ts';
 import { checkInit } from '../../sys/check-init.ts';
 import type { InitRequest, InitResult } from '../../sys/routes.ts';
@@ -35,7 +35,7 @@ export async function initCluster(
   options: { readonly onKeys: KeySink; readonly signal?: AbortSignal | undefined },
 ): Promise<InitResult> {
   checkInitPlan(request);
-  for (const argument of [request, options]) refuseOptions(argument, 'planOnly', 'wrapTtl');
+  for (const argument of [request, options]) checkOptions(argument, { rejects: ['planOnly', 'wrapTtl'] });
   if (options.signal?.aborted) throw abortedError(options.signal, 'initCluster');
   let keys: InitResult;
   try {

@@ -3,7 +3,7 @@ import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
-import { refuseMisplaced } from '../../http/request/check-options.ts';
+import { checkOptions } from '../../http/request/check-options.ts';
 import { checkNonVoter, type JoinPlan, joinNode } from './join-node.ts';
 import type { MembershipOptions, MembershipResult } from './membership-options.ts';
 import { addSteps, stepReporter } from './membership-progress.ts';
@@ -65,8 +65,8 @@ export async function addNode(
 
 /** Refuses options that stand in the wrong argument. */
 export function checkPlaces(node: ClusterNode, join: Join, options: AddOptions): void {
-  refuseMisplaced('node', node, 'planOnly', 'dryRun');
-  refuseMisplaced('join', join, 'planOnly', 'dryRun');
+  checkOptions(node, { argument: 'node', misplaced: ['planOnly'] });
+  checkOptions(join, { argument: 'join', misplaced: ['planOnly'] });
   checkNonVoter(join, options);
 }
 

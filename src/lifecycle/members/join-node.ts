@@ -7,7 +7,7 @@ import { InitHalfDoneError } from '../../cluster/init-half-done-error.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
-import { refuseOptions } from '../../http/request/check-options.ts';
+import { checkOptions } from '../../http/request/check-options.ts';
 import type { RaftJoinRequest, RaftServer } from '../../raft/routes.ts';
 import { withReusableShares } from '../../seal/shares/reusable-shares.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
@@ -62,7 +62,7 @@ export async function joinNode(
   options: JoinOptions = {},
 ): Promise<RaftServer> {
   const member = clientOf(plan.member, 'member');
-  for (const given of [plan, options]) refuseOptions(given, 'planOnly');
+  for (const given of [plan, options]) checkOptions(given, { rejects: ['planOnly'] });
   checkNonVoter(plan, options);
   checkWaits(options, 'timeoutMs');
   checkTrust(plan.tls);

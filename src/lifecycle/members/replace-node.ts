@@ -2,7 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import { refuseMisplaced } from '../../http/request/check-options.ts';
+import { checkOptions } from '../../http/request/check-options.ts';
 import { addNode, checkPlaces, expectMember, withNewNode } from './add-node.ts';
 import { removeNode } from './change-member.ts';
 import type { JoinPlan } from './join-node.ts';
@@ -48,7 +48,7 @@ export async function replaceNode(
   const client = clientOf(vault);
   const { oldId, node, join } = change;
   const { onProgress } = options;
-  refuseMisplaced('change', change, 'planOnly', 'dryRun');
+  checkOptions(change, { argument: 'change', misplaced: ['planOnly'] });
   checkPlaces(node, join, options);
   if (oldId === node.id) {
     throw new InvalidInputError(

@@ -4,7 +4,7 @@ import { expectRaft } from '../../cluster/expect-raft.ts';
 import { findLeader, leaderAmong, leaderWentAway } from '../../cluster/find-leader.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
-import { refuseMisspelt } from '../../http/request/check-options.ts';
+import { checkOptions } from '../../http/request/check-options.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { MembershipOptions } from './membership-options.ts';
 
@@ -15,7 +15,7 @@ export async function raftLeader(
   options: CallOptions,
 ): Promise<VaultClient> {
   checkWaits(options, 'timeoutMs');
-  refuseMisspelt(options, 'planOnly');
+  checkOptions(options, { obeys: ['planOnly'] });
   const { signal, timeoutMs = 120_000 } = options;
   const leader = await leaderAmong(vault, { signal, timeoutMs });
   await expectRaft(leader, where, { signal });

@@ -2,7 +2,7 @@ import { type Clock, systemClock } from '../../core/clock.ts';
 import { eitherSignal } from '../../core/either-signal.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { abortedError, onAbort } from '../../core/on-abort.ts';
-import { refuseOptions } from '../../http/request/check-options.ts';
+import { checkOptions } from '../../http/request/check-options.ts';
 import { withOptions } from '../../http/request/with-options.ts';
 import type { CeremonyListener } from '../../seal/ceremony-event.ts';
 import type { KeyMark } from '../../seal/marks/key-mark.ts';
@@ -60,7 +60,7 @@ export async function openSnapshot(
   surplus?: object,
 ): Promise<OpenedSnapshot> {
   const options = withOptions(given ?? {}, surplus);
-  for (const one of [options, surplus]) refuseOptions(one, 'planOnly', 'wrapTtl');
+  for (const one of [options, surplus]) checkOptions(one, { rejects: ['planOnly', 'wrapTtl'] });
   const { shares, signal, expectedSha256, clock = systemClock } = options;
   if (shares === undefined && options.seal === undefined)
     throw new InvalidInputError('options', 'must have "shares", or "seal" for a cluster with auto-unseal');
@@ -118,7 +118,7 @@ function handleOf(
     options: ReadOptions | undefined,
     work: (reading: Reading, namespaces: Namespaces) => Promise<Result>,
   ): Promise<Result> {
-    refuseOptions(options, 'wrapTtl');
+    checkOptions(options, { rejects: ['wrapTtl'] });
     for (const one of [signal, options?.signal]) if (one?.aborted) throw abortedError(one, where);
     if (keys === undefined) throw new InvalidInputError('backup', 'is closed; open the snapshot again');
     const either = eitherSignal(closed.signal, options?.signal);

@@ -1,7 +1,6 @@
 import { checkInteger } from '../../core/check-number.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import { refuseSurplus } from '../../http/request/check-options.ts';
-import { checkKvOptions } from '../../secrets/kv/check-kv-options.ts';
+import { afterLastArgument, checkOptions } from '../../http/request/check-options.ts';
 import { asFolder } from '../../secrets/kv/walk-folders.ts';
 import { notFound, withoutProblems } from './errors.ts';
 import { openRecord } from './keyring.ts';
@@ -70,13 +69,13 @@ function secretsOf(access: Access, mount: string): SnapshotSecrets {
     work: (kv: StoredKv, reading: Reading) => Promise<Result>,
   ) =>
     access(options, async (reading, namespace) => {
-      checkKvOptions(options);
+      checkOptions(options, { kv: true });
       return await work(await openKv(reading, namespace, mount), reading);
     });
   return {
     get: <Data>(path: string, options?: ReadOptions & VersionChoice, surplus?: unknown) =>
       withKv(options, async (kv, reading) => {
-        refuseSurplus(surplus);
+        checkOptions(surplus, afterLastArgument);
         checkInteger('version', options?.version ?? 0, { min: 0 });
         const chosen = kv.choose(await findKey(kv, path), options ?? {});
         if (typeof chosen === 'string') throw notFound(chosen);

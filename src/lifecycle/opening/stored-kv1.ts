@@ -1,4 +1,4 @@
-import { refuseOptions } from '../../http/request/check-options.ts';
+import { checkOptions } from '../../http/request/check-options.ts';
 import { damagedRecord } from './errors.ts';
 import { openRecord } from './keyring.ts';
 import type { StoredMount } from './mounts.ts';
@@ -20,7 +20,7 @@ export function storedKv1(
     findAll: async folder => (await reading.names(base + folder)).map(name => ({ path: folder + name })),
     list: async folder => [...new Set((await reading.names(base + folder)).map(childOf))],
     choose({ path }, choice) {
-      refuseOptions(choice, 'version');
+      checkOptions(choice, { rejects: ['version'] });
       return { path, record: base + path };
     },
     async decode(record, value) {

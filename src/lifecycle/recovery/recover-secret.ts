@@ -3,7 +3,7 @@ import { differencesOf } from '../../secrets/folders/compare-copy.ts';
 import { readLive } from '../../secrets/folders/open-folder.ts';
 import { lifetimeOf } from '../../secrets/folders/write-copy.ts';
 import type { AnyKvSecret } from '../../secrets/kv/any-kv.ts';
-import { isSame } from '../../secrets/kv/find-lost-write.ts';
+import { isSame } from '../../secrets/kv/compare-data.ts';
 import { Kv2 } from '../../secrets/kv/kv2.ts';
 import type { Kv2Metadata } from '../../secrets/routes.ts';
 import { unlessMissing } from '../../secrets/unless-missing.ts';

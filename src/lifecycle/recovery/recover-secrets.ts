@@ -1,7 +1,7 @@
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
-import { refuseOptions } from '../../http/request/check-options.ts';
+import { checkOptions } from '../../http/request/check-options.ts';
 import { withOptions } from '../../http/request/with-options.ts';
 import { FolderIncompleteError, type LeftSecret } from '../../secrets/folders/folder-report.ts';
 import { concurrencyOf, isAboutPath } from '../../secrets/kv/walk-folders.ts';
@@ -81,7 +81,7 @@ export async function recoverSecrets(
 
 /** Dropping one of these would write where or what the caller did not ask for. */
 function refuseMisplacedPlan(options: object | undefined): void {
-  refuseOptions(options, 'wrapTtl');
+  checkOptions(options, { rejects: ['wrapTtl'] });
   for (const [name, value] of Object.entries(options ?? {})) {
     if (value && ['planOnly', 'to', 'version', 'overwrite', 'includeDeleted'].includes(name))
       throw new InvalidInputError(name, 'has no effect here; pass it beside "mount" and "path"');

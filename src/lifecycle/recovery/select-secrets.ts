@@ -1,6 +1,6 @@
 import { checkInteger } from '../../core/check-number.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
-import { refuseMisspelt, refuseOptions } from '../../http/request/check-options.ts';
+import { checkOptions } from '../../http/request/check-options.ts';
 import { asFolder } from '../../secrets/kv/walk-folders.ts';
 import { notFound } from '../opening/errors.ts';
 import { segmentsOf } from '../opening/kv2-names.ts';
@@ -34,8 +34,7 @@ export function checkPlan(plan: RecoverSecretsOptions): Paths {
       'path',
       'must name a secret, or a folder with a slash at its end; "" is the whole engine',
     );
-  refuseMisspelt(plan, 'planOnly');
-  refuseOptions(plan, 'cas', 'wrapTtl');
+  checkOptions(plan, { obeys: ['planOnly'], rejects: ['cas', 'wrapTtl'] });
   for (const name of ['planOnly', 'overwrite', 'includeDeleted'] as const)
     if (typeof (plan[name] ?? false) !== 'boolean')
       throw new InvalidInputError(name, 'must be true or false');

@@ -7,7 +7,7 @@ import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.t
 import { notify } from '../../core/notify.ts';
 import { pollUntil } from '../../core/poll.ts';
 import type { Secret } from '../../core/secret.ts';
-import { refuseOptions } from '../../http/request/check-options.ts';
+import { checkOptions } from '../../http/request/check-options.ts';
 import type { KeyMark } from '../../seal/marks/key-mark.ts';
 import { rehearseShares } from '../../seal/shares/rehearse-shares.ts';
 import { unsealNode } from '../../seal/unseal-node.ts';
@@ -45,7 +45,7 @@ export async function restoreDrill(
   options: RestoreDrillOptions = {},
 ): Promise<RestoreDrillReport> {
   checkWaits(options, 'timeoutMs');
-  for (const argument of [plan, options]) refuseOptions(argument, 'planOnly');
+  for (const argument of [plan, options]) checkOptions(argument, { rejects: ['planOnly'] });
   const drill = new Drill(plan, options);
   return await drill.run();
 }

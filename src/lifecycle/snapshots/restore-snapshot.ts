@@ -7,7 +7,7 @@ import { leaderFor } from '../../cluster/find-leader.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { systemClock } from '../../core/clock.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
-import { refuseOptions } from '../../http/request/check-options.ts';
+import { checkOptions } from '../../http/request/check-options.ts';
 import type { GoodSnapshot } from '../../raft/archive/verdict.ts';
 import { readClusterMark } from '../../seal/marks/read-cluster-mark.ts';
 import { ApplyWatch, removeSentinel, setSentinel } from './apply-watch.ts';
@@ -71,7 +71,7 @@ export async function restoreSnapshot(
 ): Promise<RestoreReport> {
   const vault = clientOf(client);
   checkWaits(options, 'timeoutMs');
-  refuseOptions(options, 'planOnly');
+  checkOptions(options, { rejects: ['planOnly'] });
   const { force = false, signal, unsealKey } = options;
   const open = openerOf(source);
   const contents = new SnapshotContents();

@@ -11,7 +11,7 @@ import type { Clock } from '../../core/clock.ts';
 import { VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { sleep, waitAtMost } from '../../core/wait.ts';
-import { refuseOptions } from '../../http/request/check-options.ts';
+import { checkOptions } from '../../http/request/check-options.ts';
 import { archiveReader } from '../../raft/archive/snapshot-verifier.ts';
 import { SnapshotInvalidError } from '../../raft/archive/verdict.ts';
 import { SnapshotContents } from './snapshot-contents.ts';
@@ -90,7 +90,7 @@ export async function saveSnapshot(
 ): Promise<SavedSnapshot> {
   const vault = clientOf(client);
   checkWaits(options, 'leaderTimeoutMs', 'idleTimeoutMs', 'sinkTimeoutMs');
-  refuseOptions(options, 'planOnly', 'wrapTtl');
+  checkOptions(options, { rejects: ['planOnly', 'wrapTtl'] });
   const { signal, attempts = 5, leaderTimeoutMs = 60_000 } = options;
   const target = Array.isArray(sink) ? everySink(sink as readonly SnapshotSink[]) : (sink as SnapshotSink);
   expectRaftStorage(await expectOneCluster(vault, where, { signal }), where);

@@ -3,7 +3,7 @@ import type { NodeCall } from '../../cluster/ask-nodes.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { runAtMost, sleep, waitFor } from '../../core/wait.ts';
 import { RateLimitedError } from '../../http/errors/error-from-response.ts';
-import { type ListAnswer, listAll } from '../../http/response/list-all.ts';
+import { type ListResponse, paginate } from '../../http/response/paginate.ts';
 import type { Seen, SeenList, Unseen } from './seen.ts';
 import type { ClusterSurvey } from './survey.ts';
 
@@ -107,8 +107,8 @@ export class Look {
       accept: (status: number) => status === 404,
     };
     return this.see(node, path, async call => {
-      const { data } = await listAll(
-        async query => ((await node.send({ ...call, ...request, query })).body ?? {}) as ListAnswer,
+      const { data } = await paginate(
+        async query => ((await node.send({ ...call, ...request, query })).body ?? {}) as ListResponse,
       );
       return (data?.keys ?? []).map(String);
     });
@@ -167,7 +167,7 @@ export class Look {
       };
     if (signal.aborted) return { code: 'TIMEOUT', reason: `no answer within ${timeoutMs} ms` };
     if (!isVaultError(error)) return { code: 'PROTOCOL', reason: 'the answer has an unexpected shape' };
-    return { code: error.code, reason: error.message.replace(/^[A-Z]+ \/\S+?:? /, '') };
+    return { code: error.code, reason: error.message.replace(/^[A-Z]+ \/.*?: /, '') };
   }
 }
 

@@ -1,7 +1,7 @@
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { checkNumber, checkTimeLimit } from '../../core/check-number.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import { refuseMisplaced, refuseMisspelt, refuseOptions } from '../../http/request/check-options.ts';
+import { checkOptions } from '../../http/request/check-options.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
 import type { AuthMethod } from '../../session/methods/auth-method.ts';
 import type { BackupManifest } from '../backups/backup-manifest.ts';
@@ -83,8 +83,7 @@ const planKeys = ['to', 'shares', 'backup', 'admin', 'allowDowntime', 'sealPlugi
 export function checkUpgradeOptions(
   options: UpgradeOptions,
 ): UpgradeOptions & { readonly timeoutMs: number; readonly pauseMs: number } {
-  refuseMisspelt(options, 'planOnly');
-  refuseOptions(options, 'wrapTtl');
+  checkOptions(options, { obeys: ['planOnly'], rejects: ['wrapTtl'] });
   const misplaced = planKeys.find(key => (options as Partial<UpgradePlan>)[key] !== undefined);
   if (misplaced !== undefined)
     throw new InvalidInputError(
@@ -100,17 +99,10 @@ export function checkUpgradeOptions(
 
 /** Returns the plan, with `to` as servers write it. */
 export function checkUpgradePlan(plan: UpgradePlan): UpgradePlan {
-  refuseMisplaced(
-    'plan',
-    plan,
-    'planOnly',
-    'dryRun',
-    'signal',
-    'onProgress',
-    'takeOver',
-    'timeoutMs',
-    'pauseMs',
-  );
+  checkOptions(plan, {
+    argument: 'plan',
+    misplaced: ['planOnly', 'dryRun', 'signal', 'onProgress', 'takeOver', 'timeoutMs', 'pauseMs'],
+  });
   if (typeof plan?.restart !== 'function')
     throw new InvalidInputError('restart', 'must be a function that restarts one node');
   const { shares, backup, admin } = plan;

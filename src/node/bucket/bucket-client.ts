@@ -112,7 +112,7 @@ export class BucketClient {
     signal: AbortSignal | undefined = this.#options.signal,
   ): Promise<void> {
     const route = this.#routeOf(request);
-    const error = failureFromTransport(thrown, { route, node: this.address.origin, attempts, signal });
+    const error = failureFromTransport(thrown, { route, node: this.address.origin, attempts }, signal);
     if (!error.retryable || attempts >= retry.attempts) throw error;
     const delayMs = retryDelayMs(attempts, retry, this.#options.random ?? Math.random, undefined);
     await sleep(this.#clock, delayMs, { signal, where: route });

@@ -1,45 +1,8 @@
+import { sudoPaths } from '../../core/sudo-paths.ts';
 import type { LintContext, Problem } from '../finding.ts';
 import { allowsAnything } from '../grants.ts';
 import { covers, exampleOf } from '../patterns.ts';
 import type { PolicyBlock } from '../read-policy.ts';
-
-/** Paths that need `sudo` on every server that has them. A live test compares them with the servers. */
-export const sudoPaths: readonly string[] = [
-  'auth/token/accessors',
-  'auth/token/accessors/',
-  'auth/token/revoke-orphan',
-  'sys/activation-flags/oauth-resource-server/*',
-  'sys/audit',
-  'sys/audit/*',
-  'sys/auth/*',
-  'sys/config/auditing/*',
-  'sys/config/cors',
-  'sys/config/oauth-resource-server/*',
-  'sys/config/ui/headers/*',
-  'sys/internal/counters/activity/export',
-  'sys/internal/inspect/*',
-  'sys/leases',
-  'sys/leases/lookup/*',
-  'sys/leases/revoke-force/*',
-  'sys/leases/revoke-prefix/*',
-  'sys/plugins/catalog/*',
-  'sys/plugins/runtimes/catalog/*',
-  'sys/raw',
-  'sys/raw/*',
-  'sys/remount',
-  'sys/replication/+/primary/secondary-token',
-  'sys/replication/primary/secondary-token',
-  'sys/replication/reindex',
-  'sys/reporting/scan',
-  'sys/revoke-force/*',
-  'sys/revoke-prefix/*',
-  'sys/rotate',
-  'sys/rotate/keyring',
-  'sys/rotate/root',
-  'sys/seal',
-  'sys/step-down',
-  'sys/storage/raft/snapshot-auto/config/*',
-];
 
 export const ofPki: readonly string[] = ['root', 'root/sign-self-issued'];
 

@@ -1,7 +1,7 @@
 import { type ClusterNode, checkNodes } from '../../cluster/cluster-node.ts';
 import { asInterrupted } from '../../cluster/interrupted.ts';
 import { checkTimeLimit } from '../../core/check-number.ts';
-import { refuseOptions } from '../../http/request/check-options.ts';
+import { checkOptions } from '../../http/request/check-options.ts';
 import { withReusableShares } from '../shares/reusable-shares.ts';
 import {
   checkMigrationPlan,
@@ -46,7 +46,7 @@ export async function migrateSeal(
 ): Promise<SealMigrationReport> {
   checkNodes(nodes);
   checkMigrationPlan(plan);
-  for (const argument of [plan, options]) refuseOptions(argument, 'planOnly');
+  for (const argument of [plan, options]) checkOptions(argument, { rejects: ['planOnly'] });
   const timeoutMs = checkTimeLimit('timeoutMs', options.timeoutMs ?? 120_000);
   try {
     return await withReusableShares(plan.shares, (shares = plan.shares) =>

@@ -1,5 +1,5 @@
 import { InvalidInputError } from '../../core/errors.ts';
-import { refuseOptions } from '../../http/request/check-options.ts';
+import { checkOptions } from '../../http/request/check-options.ts';
 import { checkInit } from '../../sys/check-init.ts';
 import { checkPgpKey } from '../check-pgp-key.ts';
 import type { ShareSource } from '../shares/share-source.ts';
@@ -40,7 +40,7 @@ export interface RekeyPlan {
 
 /** Finds whatever would make a rekey fail or lose keys, before anything is sent. */
 export function checkRekeyPlan(plan: RekeyPlan, options: object): void {
-  refuseOptions(plan, 'planOnly', 'wrapTtl');
+  checkOptions(plan, { rejects: ['planOnly', 'wrapTtl'] });
   for (const name of ['compromised', 'newShares', 'pgp_keys'] as const) {
     if ((options as Partial<RekeyPlan>)[name] && !plan[name])
       throw new InvalidInputError(`options.${name}`, 'has no effect here; pass it with the plan');

@@ -2,7 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { withOptions } from '../../http/request/with-options.ts';
-import { checkOptions } from '../check-options.ts';
+import { checkSealOptions } from '../check-options.ts';
 import { revokeSurely } from './with-root-token.ts';
 
 export interface RevokeRootTokenOptions {
@@ -32,7 +32,7 @@ export async function revokeRootToken(
 ): Promise<void> {
   const options = withOptions(plan, more);
   const root = clientOf(source, 'root');
-  checkOptions(options);
+  checkSealOptions(options);
   const { signal } = options;
   const successor = clientOf(options.successor, 'successor');
   const own = await root.auth.token.lookupSelf({ signal });

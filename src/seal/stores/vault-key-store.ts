@@ -2,6 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
+import { isBlocked } from '../../http/errors/intermediary.ts';
 import { parseMark } from '../marks/key-mark.ts';
 import { compareKeys } from './compare-keys.ts';
 import { type ClusterKeys, type KeyStore, KeysExistError, keysExist } from './key-store.ts';
@@ -93,7 +94,7 @@ export function vaultKeyStore(source: ClientOrSession<VaultClient>, mount: strin
       .sys.sealStatus()
       .catch((error: unknown) => {
         // A gateway may let only the secrets through.
-        if (isVaultError(error, 'PERMISSION_DENIED') || isVaultError(error, 'NOT_FOUND')) return undefined;
+        if (isBlocked(error)) return undefined;
         throw error;
       });
     if (status?.cluster_id !== excluded) return;

@@ -1,5 +1,5 @@
+import { checkOptions } from '../../http/request/check-options.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
-import { checkKvOptions } from '../kv/check-kv-options.ts';
 import { Kv1 } from '../kv/kv1.ts';
 import { Kv2, type Kv2WriteOptions } from '../kv/kv2.ts';
 import type { Kv2VersionInfo, SecretData, SecretInput } from '../routes.ts';
@@ -44,7 +44,7 @@ export class CachedKv2 {
     path: string,
     options?: CachedReadOptions<Data> & { readonly version?: number | undefined },
   ): Promise<CachedSecret<Data>> {
-    checkKvOptions(options, 'wrapTtl');
+    checkOptions(options, { kv: true, rejects: ['wrapTtl'] });
     const version = options?.version;
     return await this.#cache.give<Data>({
       secret: this.#prefix + trim(path),
@@ -122,7 +122,7 @@ export class CachedKv1 {
     path: string,
     options?: CachedReadOptions<Data>,
   ): Promise<CachedSecret<Data>> {
-    checkKvOptions(options, 'wrapTtl', 'version');
+    checkOptions(options, { kv: true, rejects: ['wrapTtl', 'version'] });
     return await this.#cache.give<Data>({
       secret: this.#prefix + trim(path),
       mount: this.#mount,

@@ -12,7 +12,7 @@ import {
   approvalOf,
   type PendingApproval,
 } from '../../http/errors/approval-pending.ts';
-import { refuseOptions } from '../../http/request/check-options.ts';
+import { checkOptions } from '../../http/request/check-options.ts';
 import type { Requester } from '../../routes.ts';
 import type { SecretData } from '../routes.ts';
 import { CacheEntry, type CacheKeeping } from './cache-entry.ts';
@@ -76,7 +76,7 @@ export class SecretCache {
   };
 
   constructor(source: CacheClient | CacheHolder, options: SecretCacheOptions = {}) {
-    refuseOptions(options, 'wrapTtl');
+    checkOptions(options, { rejects: ['wrapTtl'] });
     const {
       ttlMs = 60_000,
       maxAgeMs = ttlMs,

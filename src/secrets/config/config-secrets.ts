@@ -1,7 +1,7 @@
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { NotFoundError, PermissionDeniedError } from '../../http/errors/error-from-response.ts';
 import { buildPath } from '../../http/request/build-url.ts';
-import { refuseOptions } from '../../http/request/check-options.ts';
+import { checkOptions } from '../../http/request/check-options.ts';
 import { parseRoute } from '../../http/request/route.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { isOutage } from '../cache/outage.ts';
@@ -44,7 +44,7 @@ function secretReader(
   const { path, optional } = typeof given === 'string' ? { path: given, optional: false } : { ...given };
   const secret = typeof path === 'string' ? path.replace(/^\//, '') : '';
   if (!/^[^/]+(?:\/[^/]+)+$/.test(secret)) throw notASecret(where);
-  refuseOptions(given, 'version', 'wrapTtl');
+  checkOptions(given, { rejects: ['version', 'wrapTtl'] });
   if (Object(given).fallback !== undefined)
     throw new InvalidInputError(`${where}.fallback`, 'must be beside "from", as one for all secrets');
   buildPath(parseRoute(route), { from: secret }, undefined);

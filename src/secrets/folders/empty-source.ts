@@ -1,4 +1,5 @@
-import { InvalidInputError, isVaultError } from '../../core/errors.ts';
+import { InvalidInputError } from '../../core/errors.ts';
+import { isBlocked } from '../../http/errors/intermediary.ts';
 import { readLive } from './open-folder.ts';
 import type { Transfer } from './transfer-secret.ts';
 
@@ -8,12 +9,12 @@ import type { Transfer } from './transfer-secret.ts';
  */
 export async function explainEmptySource({ from, to, source, call }: Transfer): Promise<string> {
   if (from.path !== '') {
-    if (await readLive(from.kv, from.path.slice(0, -1), call).catch(unlessDenied))
+    if (await readLive(from.kv, from.path.slice(0, -1), call).catch(unlessBlocked))
       throw new InvalidInputError(
         'from.path',
         'is one secret, not a folder; use get, write and delete for it',
       );
-    if (source !== 'keep' && (await to.kv.list(to.path, call).catch(unlessDenied))?.length === 0)
+    if (source !== 'keep' && (await to.kv.list(to.path, call).catch(unlessBlocked))?.length === 0)
       throw new InvalidInputError(
         'from.path',
         'holds no secret, and neither does the target; check the path',
@@ -23,6 +24,6 @@ export async function explainEmptySource({ from, to, source, call }: Transfer): 
 }
 
 /** A transfer does not need permission for these questions. */
-function unlessDenied(error: unknown): undefined {
-  if (!isVaultError(error, 'PERMISSION_DENIED')) throw error;
+function unlessBlocked(error: unknown): undefined {
+  if (!isBlocked(error)) throw error;
 }

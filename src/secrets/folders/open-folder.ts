@@ -1,6 +1,6 @@
 import type { Envelope } from '../../core/envelope.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import { refuseOptions } from '../../http/request/check-options.ts';
+import { checkOptions } from '../../http/request/check-options.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import type { AnyKvSecret } from '../kv/any-kv.ts';
 import { Kv1 } from '../kv/kv1.ts';
@@ -35,7 +35,7 @@ export async function openFolder(
   options: CallOptions,
   prefix = '',
 ): Promise<Folder> {
-  refuseOptions(options, 'wrapTtl');
+  checkOptions(options, { rejects: ['wrapTtl'] });
   const { signal, timeoutMs } = options;
   const mount = asFolder(`${prefix}mount`, place.mount);
   const path = asFolder(`${prefix}path`, place.path ?? '');

@@ -1,7 +1,7 @@
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError, type VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
-import { refuseOptions } from '../../http/request/check-options.ts';
+import { checkOptions } from '../../http/request/check-options.ts';
 import { withOptions } from '../../http/request/with-options.ts';
 import { asFolder, concurrencyOf, isAboutPath } from '../kv/walk-folders.ts';
 import type { LeaderReader } from '../leader-reader.ts';
@@ -154,7 +154,8 @@ async function prepare(
       throw new InvalidInputError(side, 'must be { mount, path }; the path "" is the whole engine');
     for (const part of ['mount', 'path'] as const) asFolder(`${side}.${part}`, options[side][part]);
   }
-  for (const given of [options, options.from, options.to]) refuseOptions(given, 'planOnly', 'cas');
+  for (const given of [options, options.from, options.to])
+    checkOptions(given, { rejects: ['planOnly', 'cas'] });
   concurrencyOf(options);
   const call = { signal: options.signal, timeoutMs: options.timeoutMs };
   const other = clientOf(options.to.vault ?? vault, 'to.vault');

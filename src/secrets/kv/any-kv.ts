@@ -1,8 +1,7 @@
 import { isVaultError } from '../../core/errors.ts';
-import { refuseSurplus } from '../../http/request/check-options.ts';
+import { afterLastArgument, checkOptions } from '../../http/request/check-options.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import type { KvSecret, SecretData, SecretInput } from '../routes.ts';
-import { checkKvOptions } from './check-kv-options.ts';
 import { knownMount } from './known-versions.ts';
 import { askVersion, kvVersion } from './kv-version.ts';
 import { Kv1 } from './kv1.ts';
@@ -34,8 +33,8 @@ export class AnyKv {
     options?: CallOptions,
     surplus?: unknown,
   ): Promise<AnyKvSecret<Data>> {
-    refuseSurplus(surplus);
-    checkKvOptions(options, 'wrapTtl');
+    checkOptions(surplus, afterLastArgument);
+    checkOptions(options, { kv: true, rejects: ['wrapTtl'] });
     const [requester, mount] = [this.#requester, this.#mount];
     const read = async (kv: Kv1 | Kv2): Promise<AnyKvSecret<Data>> =>
       kv instanceof Kv2 ? await kv.get<Data>(path, options) : { data: await kv.read<Data>(path, options) };

@@ -1,7 +1,11 @@
+import { VaultError } from '../../core/errors.ts';
 import { parseJson, stringifyJson } from '../../core/json.ts';
+import { isBlocked } from '../../http/errors/intermediary.ts';
 import type { Kv2Secret, Kv2VersionInfo, SecretInput } from '../routes.ts';
+import type { CallTimer } from './call-timer.ts';
+import { isPatched, isSame } from './compare-data.ts';
 
-/** A write whose answer was lost. */
+/** A write whose response was lost. */
 export interface LostWrite {
   readonly data: SecretInput;
   /** The version that the caller passed as `cas`. */
@@ -10,56 +14,90 @@ export interface LostWrite {
   readonly kind: 'patch' | 'write';
 }
 
+/** A version of the secret, with the `Date` header of the response that returned it. */
+export interface ReadVersion {
+  readonly secret: Kv2Secret<object>;
+  readonly date: string | undefined;
+}
+
+/** What can show whether a write was applied. */
+export interface Evidence {
+  /** Reads a version at the active node, by default the newest. Returns `undefined` if there is no such version. */
+  read(version?: number): Promise<ReadVersion | undefined>;
+  readonly timer: CallTimer;
+  /** The last version that this client had written when the call began. */
+  readonly before: Kv2VersionInfo | undefined;
+  /** Returns the last version that another call of this client has written by now. */
+  latest(): Kv2VersionInfo | undefined;
+}
+
 /**
- * Finds out from the stored data whether a write was carried out. Returns the answer that was lost, or `undefined` if
- * the write can be sent again.
+ * Searches the versions that were created during a call for the one that it wrote. Returns `undefined` if there is none,
+ * so that the write can be retried.
+ *
+ * @throws if that cannot be found out: a version that may be this write is gone, or its age is unclear.
  */
-export function findLostWrite(
-  { data, cas, kind }: LostWrite,
-  newest: Kv2Secret<object> | undefined,
-): Kv2VersionInfo | undefined {
-  if (newest === undefined || newest.data === null) return undefined;
-  if (cas !== undefined && newest.metadata.version !== cas + 1) return undefined;
+export async function findLostWrite(
+  write: LostWrite,
+  evidence: Evidence,
+): Promise<Kv2VersionInfo | undefined> {
+  const { read, timer, before } = evidence;
+  const { cas } = write;
+  let found = await read();
+  while (found !== undefined) {
+    const { data, metadata } = found.secret;
+    const { version } = metadata;
+    if (version <= (cas ?? 0) || isAtMost(metadata, before)) return undefined;
+    const latest = evidence.latest();
+    const isOfAnotherCall = version === latest?.version && isAtMost(metadata, latest);
+    const mayBeOurs = (cas === undefined || version === cas + 1) && !isOfAnotherCall;
+    if (mayBeOurs && (data === null || (await hasOurData(write, found.secret, evidence)))) {
+      const age = await timer.ageOf(metadata.created_time, found.date);
+      if (age === 'before-call') return undefined;
+      if (age === 'during-call' && data !== null) return metadata;
+      throw undecided(version);
+    }
+    // Newer versions of other clients may hide ours. With `cas` it can have only one number.
+    const next = cas === undefined ? version - 1 : cas + 1;
+    if (next === 0 || next === version || timer.isClearlyOlder(metadata.created_time, found.date))
+      return undefined;
+    found = await read(next);
+    if (found === undefined) throw undecided(next);
+    // A mock may return the same secret for every version.
+    if (found.secret.metadata.version !== next) return undefined;
+  }
+  return undefined;
+}
+
+async function hasOurData(
+  { data, kind }: LostWrite,
+  stored: Kv2Secret<object>,
+  { read }: Evidence,
+): Promise<boolean> {
   // As it was sent: without undefined fields, and with the content of each `Secret`.
   const sent = parseJson(stringifyJson(data));
-  const isThere = kind === 'patch' ? isApplied(sent, newest.data) : isSame(sent, newest.data);
-  return isThere ? newest.metadata : undefined;
+  if (kind === 'write') return isSame(sent, stored.data);
+  if (!isPatched(stored.data, sent, stored.data)) return false;
+  // Another client's patch of other fields keeps ours too. Only the version before shows which patch this was.
+  const { version } = stored.metadata;
+  const previous = version > 1 ? await read(version - 1).catch(unlessBlocked) : undefined;
+  return isPatched(previous?.secret.data ?? stored.data, sent, stored.data);
 }
 
-type Fields = Readonly<Record<string, unknown>>;
-
-function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+function unlessBlocked(error: unknown): undefined {
+  if (isBlocked(error)) return undefined;
+  throw error;
 }
 
-/** Returns whether a merge patch would change nothing. */
-function isApplied(patch: unknown, stored: unknown): boolean {
-  if (!isFields(patch)) return isSame(patch, stored);
+/** The time is compared too, because the numbers begin again after a secret was deleted with its metadata. */
+function isAtMost(one: Kv2VersionInfo, other: Kv2VersionInfo | undefined): boolean {
   return (
-    isFields(stored) &&
-    Object.entries(patch).every(([name, value]) =>
-      value === null ? !Object.hasOwn(stored, name) : isApplied(value, ownValue(stored, name)),
-    )
+    other !== undefined &&
+    one.version <= other.version &&
+    Date.parse(one.created_time) <= Date.parse(other.created_time)
   );
 }
 
-/** Returns whether two JSON values are equal, whatever the order of their fields. */
-export function isSame(one: unknown, other: unknown): boolean {
-  if (Array.isArray(one))
-    return (
-      Array.isArray(other) &&
-      one.length === other.length &&
-      one.every((item, index) => isSame(item, other[index]))
-    );
-  if (!isFields(one)) return one === other;
-  const names = Object.keys(one);
-  return (
-    isFields(other) &&
-    names.length === Object.keys(other).length &&
-    names.every(name => Object.hasOwn(other, name) && isSame(one[name], other[name]))
-  );
-}
-
-function ownValue(fields: Fields, name: string): unknown {
-  return Object.hasOwn(fields, name) ? fields[name] : undefined;
+function undecided(version: number): VaultError {
+  return new VaultError('NOT_CONVERGED', `cannot tell whether this call wrote version ${version}`);
 }

@@ -1,5 +1,6 @@
 import { type Clock, systemClock } from '../../core/clock.ts';
 import type { Requester } from '../../routes.ts';
+import type { Kv2VersionInfo } from '../routes.ts';
 
 export type KvVersion = 1 | 2;
 
@@ -10,15 +11,17 @@ export interface KnownMount {
   timedOutMs?: number;
   /** Whether it last failed as on a slow or busy cluster, and not as with a mock that does not know its path. */
   busy?: boolean;
+  /** Whether the response about the version looked like that of a mock. */
+  isMocked?: boolean;
   /** The versions that the latest writes made, by path. */
-  written?: Map<string, number>;
+  written?: Map<string, Kv2VersionInfo>;
   readonly clock: Clock;
   /** Questions that are running. Clients do not share them: one token may be denied what another may know. */
   readonly asking: WeakMap<Requester, Promise<KvVersion | 'denied' | 'unanswered'>>;
 }
 
 interface Place {
-  readonly carrier: { readonly options: { readonly clock: Clock } };
+  readonly pipeline: { readonly options: { readonly clock: Clock } };
   readonly namespace: string | undefined;
 }
 
@@ -28,18 +31,18 @@ const known = new WeakMap<object, Map<string, KnownMount>>();
 /** A program that makes a mount or a namespace for each customer must not fill the memory. */
 const mostMounts = 10_000;
 
-/** Lets a client share the versions of mounts with all that have the same carrier and namespace. */
+/** Lets a client share the versions of mounts with all that have the same pipeline and namespace. */
 export function shareKvVersions(client: Requester, place: Place): void {
   places.set(client, place);
 }
 
 /** Returns the record of a mount, which the caller may change. */
 export function knownMount(client: Requester, mount: string): KnownMount {
-  const { carrier, namespace = '' } = places.get(client) ?? {};
-  const mounts = known.get(carrier ?? client) ?? new Map<string, KnownMount>();
-  known.set(carrier ?? client, mounts);
+  const { pipeline, namespace = '' } = places.get(client) ?? {};
+  const mounts = known.get(pipeline ?? client) ?? new Map<string, KnownMount>();
+  known.set(pipeline ?? client, mounts);
   const key = `${namespace}\0${mount}`;
-  const record = mounts.get(key) ?? { clock: carrier?.options.clock ?? systemClock, asking: new WeakMap() };
+  const record = mounts.get(key) ?? { clock: pipeline?.options.clock ?? systemClock, asking: new WeakMap() };
   if (mounts.size >= mostMounts) mounts.clear();
   mounts.set(key, record);
   return record;
@@ -48,8 +51,8 @@ export function knownMount(client: Requester, mount: string): KnownMount {
 const mostWrites = 100;
 
 /** Notes a successful write to an engine of version 2. */
-export function noteWrite(known: KnownMount, path: string, version: number): void {
+export function noteWrite(known: KnownMount, path: string, version: Kv2VersionInfo): void {
   known.version = 2;
   if (known.written === undefined || known.written.size >= mostWrites) known.written = new Map();
-  known.written.set(path, version);
+  known.written.set(path, { ...version });
 }

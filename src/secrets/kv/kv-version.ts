@@ -1,6 +1,6 @@
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { waitFor } from '../../core/wait.ts';
-import { isBlocked, isGatewayFailure } from '../../http/errors/intermediary.ts';
+import { hasVaultHeaders, isBlocked, isGatewayFailure } from '../../http/errors/intermediary.ts';
 import { buildPath } from '../../http/request/build-url.ts';
 import type { Call } from '../../http/request/call.ts';
 import { parseRoute } from '../../http/request/route.ts';
@@ -70,8 +70,9 @@ export async function askVersion(
   call: Omit<Call, 'route'>,
 ): Promise<KvVersion | 'denied'> {
   try {
-    const { body } = await client.send({ ...call, route, params: { mount } });
-    const { data } = (body ?? {}) as {
+    const reply = await client.send({ ...call, route, params: { mount } });
+    knownMount(client, mount).isMocked = !hasVaultHeaders(reply);
+    const { data } = (reply.body ?? {}) as {
       data?: { type?: unknown; options?: { version?: unknown } | null } | null;
     };
     // A mock may answer every path with a secret.
@@ -80,7 +81,7 @@ export async function askVersion(
     knownMount(client, mount).version = version;
     return version;
   } catch (error) {
-    if (isVaultError(error) && isBlocked(error)) return 'denied';
+    if (isBlocked(error)) return 'denied';
     throw error;
   }
 }

@@ -2,11 +2,10 @@ import { checkStorable } from '../../core/check-storable.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { type ResponseError, UnsupportedByServerError } from '../../http/errors/error-from-response.ts';
 import type { Call } from '../../http/request/call.ts';
-import { refuseSurplus } from '../../http/request/check-options.ts';
+import { afterLastArgument, checkOptions } from '../../http/request/check-options.ts';
 import { listKeys } from '../../http/response/list-keys.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import type { SecretData, SecretInput } from '../routes.ts';
-import { checkKvOptions } from './check-kv-options.ts';
 import { requireVersion } from './kv-version.ts';
 
 /** `vault.kv1(mount)`: a KV version 1 engine. It keeps only the newest data of a secret. */
@@ -28,8 +27,8 @@ export class Kv1 {
    */
   read<Data extends object = SecretData>(path: string, options?: CallOptions): Promise<Data>;
   async read<Data extends object>(path: string, options?: CallOptions, surplus?: unknown): Promise<Data> {
-    refuseSurplus(surplus);
-    checkKvOptions(options, 'wrapTtl', 'version');
+    checkOptions(surplus, afterLastArgument);
+    checkOptions(options, { kv: true, rejects: ['wrapTtl', 'version'] });
     const call = { ...this.#at(path, options), needs: ['data'] };
     return (await told(this.#requester.request('GET /{+kv1}/{+path}', call))).data as Data;
   }
@@ -38,7 +37,7 @@ export class Kv1 {
    * Writes a secret. All its old data is replaced. Wire: `POST /{kv1}/{path}`. Token: create or update. Retried: yes.
    */
   async write(path: string, data: SecretInput, options?: CallOptions): Promise<void> {
-    checkKvOptions(options, 'cas');
+    checkOptions(options, { kv: true, rejects: ['cas'] });
     if (typeof data !== 'object' || data === null || Array.isArray(data)) {
       throw new InvalidInputError('data', 'must be an object of names and values');
     }
@@ -53,7 +52,7 @@ export class Kv1 {
    * Retried: yes.
    */
   async delete(path: string, options?: CallOptions): Promise<void> {
-    checkKvOptions(options, 'cas', 'version', 'versions');
+    checkOptions(options, { kv: true, rejects: ['cas', 'version', 'versions'] });
     const call = { ...this.#at(path, options), repeat: 'safe' } as const;
     await this.#check('DELETE /{+kv1}/{+path}', path, call);
     await told(this.#requester.request('DELETE /{+kv1}/{+path}', call));
@@ -64,7 +63,7 @@ export class Kv1 {
    * Retried: yes.
    */
   async list(path = '', options?: CallOptions): Promise<readonly string[]> {
-    checkKvOptions(options, 'wrapTtl');
+    checkOptions(options, { kv: true, rejects: ['wrapTtl'] });
     const call = this.#at(path, options);
     if (path === '' || path === '/')
       return await told(listKeys(this.#requester.request('LIST /{+kv1}', call)));

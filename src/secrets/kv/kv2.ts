@@ -1,15 +1,17 @@
 import { checkInteger } from '../../core/check-number.ts';
 import type { Envelope } from '../../core/envelope.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
+import { describeRequest, hideCredentials, type RequestName } from '../../http/errors/describe-request.ts';
 import {
   errorFromResponse,
   NotFoundError,
   type ResponseErrorFields,
 } from '../../http/errors/error-from-response.ts';
 import { checkRefusal } from '../../http/errors/intermediary.ts';
-import type { Call } from '../../http/request/call.ts';
-import { refuseSurplus } from '../../http/request/check-options.ts';
-import { type ListOptions, listPages, type PageQuery } from '../../http/response/list-keys.ts';
+import type { Call, Reply } from '../../http/request/call.ts';
+import { afterLastArgument, checkOptions } from '../../http/request/check-options.ts';
+import { type ListOptions, listPages } from '../../http/response/list-keys.ts';
+import type { PageQuery } from '../../http/response/paginate.ts';
 import type { CallArguments, CallOf, CallOptions, KnownRoute, ReplyOf, Requester } from '../../routes.ts';
 import type {
   Kv2Config,
@@ -23,10 +25,11 @@ import type {
   SecretInput,
 } from '../routes.ts';
 import { unlessMissing } from '../unless-missing.ts';
-import { checkKvOptions } from './check-kv-options.ts';
+import { CallTimer } from './call-timer.ts';
+import type { Evidence, LostWrite } from './find-lost-write.ts';
 import { knownMount, noteWrite } from './known-versions.ts';
 import { requireVersion, wrongVersion } from './kv-version.ts';
-import { writeCall } from './kv2-write.ts';
+import { findLostResponse, writeBody } from './kv2-write.ts';
 
 /**
  * Pass the version that you read as `cas` to write only if nobody else did since. 0 writes only if there is no such
@@ -75,12 +78,16 @@ export class Kv2 {
     options?: Kv2ReadOptions,
     surplus?: unknown,
   ): Promise<KvSecret<Data>> {
-    refuseSurplus(surplus);
-    const { secret, node } = await this.#load<Data>(path, options);
+    checkOptions(surplus, afterLastArgument);
+    const { secret, reply } = await this.#load<Data>(path, options);
     if (secret.data !== null) return secret as KvSecret<Data>;
     const { version, destroyed, deletion_time } = secret.metadata;
     const reason = destroyed ? 'is destroyed' : `was deleted at ${deletion_time}; undelete restores it`;
-    throw new NotFoundError('NOT_FOUND', answered(node), `version ${version} ${reason}`);
+    throw new NotFoundError(
+      'NOT_FOUND',
+      notFound({ kv2: this.#mount, path }, reply.node),
+      `version ${version} ${reason}`,
+    );
   }
 
   /**
@@ -97,7 +104,7 @@ export class Kv2 {
     options?: Kv2ReadOptions,
     surplus?: unknown,
   ): Promise<Kv2Secret<Data>> {
-    refuseSurplus(surplus);
+    checkOptions(surplus, afterLastArgument);
     return (await this.#load<Data>(path, options)).secret;
   }
 
@@ -106,9 +113,10 @@ export class Kv2 {
    *
    * Before the first write to a mount, the client asks the server for the version of the engine.
    *
-   * Wire: `POST /{kv2}/data/{path}`. Token: create or update. Retried: yes. If an answer is lost, this reads the
+   * Wire: `POST /{kv2}/data/{path}`. Token: create or update. Retried: yes. If a response is lost, this reads the
    * secret to find out whether it was written. Without the permission to read, the write then fails. After a
-   * timeout, only a write with `cas` is sent again.
+   * timeout, only a write with `cas` is retried. A lost write cannot be told from equal data that another client
+   * wrote at the same time, so put the owner's id into a lock.
    *
    * @throws {@link InvalidInputError} if JSON would change the data. `where` is the path of the field.
    * @throws {@link InvalidRequestError} `CHECK_AND_SET_FAILED` if `cas` is not the newest version.
@@ -136,7 +144,7 @@ export class Kv2 {
     path: string,
     options?: CallOptions & { readonly versions?: readonly number[] | undefined },
   ): Promise<void> {
-    checkKvOptions(options, 'cas', 'version');
+    checkOptions(options, { kv: true, obeys: ['versions'], rejects: ['cas', 'version'] });
     const { versions, ...rest } = options ?? {};
     if (versions === undefined) {
       await this.#request('DELETE /{+kv2}/data/{+path}', this.#at(path, rest));
@@ -175,7 +183,7 @@ export class Kv2 {
    * Retried: yes.
    */
   async readMetadata(path: string, options?: CallOptions): Promise<Kv2Metadata> {
-    checkKvOptions(options, 'wrapTtl');
+    checkOptions(options, { kv: true, rejects: ['wrapTtl'] });
     const route = 'GET /{+kv2}/metadata/{+path}';
     const call = this.#at(path, options);
     const metadata = await this.#read(this.#requester.request(route, call), { ...call, route });
@@ -196,7 +204,7 @@ export class Kv2 {
    * Retried: yes.
    */
   async deleteMetadata(path: string, options?: CallOptions): Promise<void> {
-    checkKvOptions(options, 'cas', 'version', 'versions');
+    checkOptions(options, { kv: true, rejects: ['cas', 'version', 'versions'] });
     await this.#request('DELETE /{+kv2}/metadata/{+path}', {
       ...this.#at(path, options),
       repeat: 'safe',
@@ -208,7 +216,7 @@ export class Kv2 {
    * list. Retried: yes.
    */
   async list(path = '', options: ListOptions = {}): Promise<readonly string[]> {
-    checkKvOptions(options, 'wrapTtl');
+    checkOptions(options, { kv: true, rejects: ['wrapTtl'] });
     const { after, limit, ...rest } = options;
     const call = this.#at(path, rest);
     const ask = (query: PageQuery) =>
@@ -220,7 +228,7 @@ export class Kv2 {
 
   /** Returns the settings of the engine. Wire: `GET /{kv2}/config`. Token: read. Retried: yes. */
   async readConfig(options?: CallOptions): Promise<Kv2Config> {
-    checkKvOptions(options, 'wrapTtl');
+    checkOptions(options, { kv: true, rejects: ['wrapTtl'] });
     const route = 'GET /{+kv2}/config';
     const call = { ...options, params: { kv2: this.#mount } };
     const config = await this.#read(this.#requester.request(route, call), { ...call, route });
@@ -236,9 +244,9 @@ export class Kv2 {
 
   async #load<Data>(
     path: string,
-    options: Kv2ReadOptions | undefined,
-  ): Promise<{ readonly secret: Kv2Secret<Data>; readonly node: string }> {
-    checkKvOptions(options, 'wrapTtl');
+    options: (Kv2ReadOptions & Pick<Call, 'fromLeader'>) | undefined,
+  ): Promise<{ readonly secret: Kv2Secret<Data>; readonly reply: Reply }> {
+    checkOptions(options, { kv: true, obeys: ['version'], rejects: ['wrapTtl'] });
     const version = options?.version;
     const params = { kv2: this.#mount, path };
     // One literal: an object that is spread into another is slow to read, which doubled the time of a request.
@@ -253,10 +261,10 @@ export class Kv2 {
     const { data, errors, warnings } = (body ?? {}) as Partial<Envelope<Kv2Secret<Data>>> & {
       readonly errors?: readonly string[];
     };
-    if (data?.metadata !== undefined) return { secret: data, node };
+    if (data?.metadata !== undefined) return { secret: data, reply };
     if (status !== 404) throw wrongVersion(2);
-    checkRefusal(reply, body, { route: readRoute, node, attempts: 1 });
-    const fields = answered(node, errors, warnings);
+    checkRefusal(reply, body, { route: readRoute, params, node, attempts: 1 });
+    const fields = notFound(params, node, errors, warnings);
     if (fields.errors.length > 0) throw errorFromResponse(fields);
     await this.#check({ ...options, route: readRoute, params });
     throw new NotFoundError('NOT_FOUND', fields, 'no such secret or version');
@@ -275,23 +283,29 @@ export class Kv2 {
     data: SecretInput,
     options: Kv2WriteOptions | undefined,
   ): Promise<Kv2VersionInfo> {
-    checkKvOptions(options, 'wrapTtl');
+    checkOptions(options, { kv: true, obeys: ['cas'], rejects: ['wrapTtl'] });
     const { cas, ...rest } = options ?? {};
-    const kind = route.startsWith('PATCH') ? 'patch' : 'write';
-    const known = knownMount(this.#requester, this.#mount);
-    const call = {
-      ...this.#at(path, rest),
-      ...writeCall({ data, cas, kind }, () => this.read<object>(path, rest), {
-        atMs: known.clock.nowMs(),
-        version: known.written?.get(path) ?? 0,
-      }),
-    };
+    const write: LostWrite = { data, cas, kind: route.startsWith('PATCH') ? 'patch' : 'write' };
+    const call = { ...this.#at(path, rest), body: writeBody(write) };
     await this.#check({ ...call, route });
-    const answer = await this.#requester.request(route, call);
+    const known = knownMount(this.#requester, this.#mount);
+    const evidence: Evidence = {
+      read: async version => {
+        // A standby may lack the write. Finding the leader costs a request that a scripted mock does not expect.
+        const fromLeader = !known.isMocked;
+        const found = await unlessMissing(this.#load<object>(path, { ...rest, version, fromLeader }));
+        return found && { secret: found.secret, date: found.reply.header('date') };
+      },
+      timer: new CallTimer(this.#requester, known.clock, rest.signal),
+      before: known.written?.get(path),
+      latest: () => known.written?.get(path),
+    };
+    const findLost: Call['findLost'] = failure => findLostResponse(write, evidence, failure);
+    const answer = await this.#requester.request(route, Object.assign(call, { findLost }));
     // Only if the server did not tell the version.
     if (answer?.data?.version === undefined)
       throw wrongVersion(2, '; the data was stored there below "data/"');
-    noteWrite(known, path, answer.data.version);
+    noteWrite(known, path, answer.data);
     return answer.data;
   }
 
@@ -323,17 +337,19 @@ export class Kv2 {
 
 const readRoute = 'GET /{+kv2}/data/{+path}';
 
-/** The fields of an error for a 404 that is not one of the server. */
-function answered(
+/** The fields of the error for a 404, which the pipeline passes on because a deleted version has that status too. */
+function notFound(
+  params: RequestName['params'],
   node: string,
   errors: readonly string[] = [],
   warnings?: readonly string[] | null,
 ): ResponseErrorFields {
   return {
     route: readRoute,
+    request: describeRequest({ route: readRoute, params }),
     node,
     status: 404,
-    errors,
+    errors: errors.map(hideCredentials),
     warnings: warnings ?? [],
     attempts: 1,
     requestId: undefined,

@@ -2,7 +2,7 @@ import { checkInteger, checkNumber } from '../../core/check-number.ts';
 import { type Duration, durationMs } from '../../core/duration.ts';
 import type { Envelope } from '../../core/envelope.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
-import { refuseOptions } from '../../http/request/check-options.ts';
+import { checkOptions } from '../../http/request/check-options.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { SecretData } from '../routes.ts';
 import type { LeaseClient, LeaseEvent, LeaseHolder, LeaseIssue, RenewingLease } from './lease.ts';
@@ -53,7 +53,7 @@ export class LeaseSet implements AsyncDisposable {
 
   constructor(source: LeaseClient | LeaseHolder, options: LeaseSetOptions = {}) {
     const { concurrency = 8, increment, revokeAfterMs = 0, signal, onEvent } = options;
-    refuseOptions(options, 'wrapTtl');
+    checkOptions(options, { rejects: ['wrapTtl'] });
     checkInteger('concurrency', concurrency, { min: 1 });
     checkNumber('revokeAfterMs', revokeAfterMs, { min: 0, unit: 'milliseconds' });
     const incrementMs =
@@ -88,7 +88,7 @@ export class LeaseSet implements AsyncDisposable {
     options: CallOptions = {},
   ): Promise<RenewingLease<Data>> {
     if (this.#keeper.closed) throw closedError();
-    refuseOptions(options, 'planOnly', 'wrapTtl');
+    checkOptions(options, { rejects: ['planOnly', 'wrapTtl'] });
     const { name, issue } =
       typeof what === 'string'
         ? { name: what, issue: this.#reading<Data>(what) }

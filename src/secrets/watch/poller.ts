@@ -4,7 +4,7 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { abortedError, onAbort } from '../../core/on-abort.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import { abortable, sleep } from '../../core/wait.ts';
-import { refuseOptions } from '../../http/request/check-options.ts';
+import { checkOptions } from '../../http/request/check-options.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { WatchReport } from './watch-report.ts';
 import type { PollOptions, WatchHandle, WatchSecretClient, WatchSource } from './watch-types.ts';
@@ -32,7 +32,7 @@ export class Poller {
     if (timeoutMs !== undefined) checkTimeLimit('timeoutMs', timeoutMs);
     if (signal && typeof signal.addEventListener !== 'function')
       throw new InvalidInputError('signal', 'must be an AbortSignal');
-    refuseOptions(options, 'wrapTtl', 'version');
+    checkOptions(options, { rejects: ['wrapTtl', 'version'] });
     const session = 'vault' in source ? source : sessionOf<{ vault: unknown; signal: AbortSignal }>(source);
     this.#signals = [signal, session?.signal].flatMap(each => each ?? []);
     this.#where = where;

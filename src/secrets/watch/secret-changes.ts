@@ -1,5 +1,6 @@
 import { isVaultError } from '../../core/errors.ts';
 import { stringifyJson } from '../../core/json.ts';
+import { isBlocked } from '../../http/errors/intermediary.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { AnyKv, type AnyKvSecret } from '../kv/any-kv.ts';
 import { kvVersion } from '../kv/kv-version.ts';
@@ -87,6 +88,8 @@ export class SecretChanges {
       };
     } catch (error) {
       if (isVaultError(error, 'PERMISSION_DENIED')) return 'denied';
+      // A gateway may block the path only for a moment, so the next poll tries again.
+      if (isBlocked(error)) return undefined;
       throw error;
     }
   }

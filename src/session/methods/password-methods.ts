@@ -98,7 +98,8 @@ export function passwordMethod(
 function isRejection(error: unknown, rejection: RegExp, password: Secret): error is ResponseErrorFields {
   if (!isVaultError(error) || !('errors' in error)) return false;
   // A password such as "user" was also removed from the server's own words.
-  return rejection.test(error.message.replaceAll('[not shown]', () => password.reveal()));
+  const words = (error.errors as readonly string[]).join('\n');
+  return rejection.test(words.replaceAll('[not shown]', () => password.reveal()));
 }
 
 /** Unlike a token, a password may contain white space. */

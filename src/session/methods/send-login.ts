@@ -2,6 +2,7 @@ import { AuthMountMissingError } from '../../auth/auth-mount-missing-error.ts';
 import { completeLogin } from '../../auth/mfa.ts';
 import type { AuthInfo } from '../../core/envelope.ts';
 import { isVaultError } from '../../core/errors.ts';
+import { describeRequest } from '../../http/errors/describe-request.ts';
 import {
   InvalidRequestError,
   PermissionDeniedError,
@@ -41,7 +42,7 @@ export async function sendLogin(context: LoginContext, request: LoginRequest): P
     // Servers lock users out of these two only. The session may try other credentials of the rest at once.
     throw type === 'userpass' || type === 'ldap' ? refusal : Object.assign(refusal, { noLockout: true });
   }
-  return await completeLogin(vault, call.route, auth, { signal, mfa });
+  return await completeLogin(vault, describeRequest(call), auth, { signal, mfa });
 }
 
 function callOf(method: string, { type, mount, username }: LoginRequest, signal: AbortSignal): Call {
@@ -54,7 +55,7 @@ async function explained(
   request: LoginRequest,
   error: ResponseError,
 ): Promise<ResponseError> {
-  if (error.code === 'SERVER_ERROR' && request.refusals?.test(error.message)) {
+  if (error.code === 'SERVER_ERROR' && request.refusals?.test(error.errors.join('\n'))) {
     return new InvalidRequestError('INVALID_REQUEST', error, undefined);
   }
   if (error.code !== 'PERMISSION_DENIED') return error;

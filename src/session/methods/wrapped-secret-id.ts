@@ -1,5 +1,5 @@
 import { CredentialsError } from '../../auth/credentials-error.ts';
-import { InvalidInputError, isVaultError } from '../../core/errors.ts';
+import { InvalidInputError, isVaultError, type VaultError } from '../../core/errors.ts';
 import { Secret } from '../../core/secret.ts';
 import { waitFor } from '../../core/wait.ts';
 import {
@@ -99,7 +99,9 @@ export function wrappedSecretId(options: WrappedSecretIdOptions): CredentialSour
       opened = new Secret(id);
       return opened;
     } catch (error) {
-      if (isVaultError(error) && 'unsent' in error && error.unsent === true) usedUp = undefined;
+      // After an election the token is hardly ever used up, and the lookup of the next login finds out.
+      if (isVaultError(error) && (Object(error).unsent === true || isOfBusyCluster(error)))
+        usedUp = undefined;
       if (!isVaultError(error, 'WRAPPING_TOKEN_INVALID') || error instanceof CredentialsError) throw error;
       usedUp = wrappingToken;
       throw new CredentialsError(
@@ -108,6 +110,10 @@ export function wrappedSecretId(options: WrappedSecretIdOptions): CredentialSour
       );
     }
   }
+}
+
+function isOfBusyCluster({ code }: VaultError): boolean {
+  return code === 'NO_ACTIVE_NODE' || code === 'RATE_LIMITED' || code === 'SEALED';
 }
 
 /** Mounts are case-sensitive, the names of roles are not. */

@@ -24,7 +24,12 @@ const mounts: Record<string, string> = { kv: 'secret', kv1: 'old', secrets: 'sec
 const responseHeaders = ['content-type', 'cache-control', 'x-vault-index'];
 
 /** Calls `name`, such as `transit.keys.create`, on a new client. */
-export async function callMethod(build: Build, target: Target, name: string, args: readonly unknown[]) {
+export async function callMethod(
+  build: Build,
+  target: Target,
+  name: string,
+  args: readonly unknown[],
+): Promise<{ value: unknown; call: RecordedCall }> {
   const { address, token } = target;
   const exchanges: RecordedCall['exchanges'][number][] = [];
   const transport: Transport = async request => {

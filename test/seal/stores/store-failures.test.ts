@@ -42,8 +42,13 @@ describe('vaultKeyStore', () => {
     await expect(store.save({ keys })).rejects.toThrow('does not return what was written');
   });
 
-  it.each([403, 404])('saves behind a gateway that answers %i for the seal status', async status => {
-    const { store, keys } = await answering('GET /v1/sys/seal-status', status);
+  it.each([
+    [403, { errors: [] }],
+    [404, { errors: [] }],
+    [403, {}],
+    [404, { message: 'no route' }],
+  ])('saves behind a gateway that responds %i %j for the seal status', async (status, body) => {
+    const { store, keys } = await answering('GET /v1/sys/seal-status', status, body);
     await store.save({ keys });
     expect(await store.load()).toMatchObject({ keys });
   });

@@ -1,6 +1,7 @@
 import type { VaultClient } from '../../../client.ts';
 import { isVaultError } from '../../../core/errors.ts';
 import { productOf } from '../../../core/product.ts';
+import { isBlocked } from '../../../http/errors/intermediary.ts';
 import type { AuditDevice, AuditRequest } from '../../../sys/routes.ts';
 import type { BootstrapRun } from '../bootstrap-run.ts';
 import { type BootstrapChange, slashed } from './change.ts';
@@ -94,7 +95,7 @@ async function wouldRefuse(
   const config = await ledger
     .read(() => vault.read<Record<string, unknown>>('sys/config/state/sanitized', undefined, call))
     .catch(error => {
-      if (!isVaultError(error, 'PERMISSION_DENIED')) throw error;
+      if (!isBlocked(error)) throw error;
       return undefined;
     });
   const allowed = config?.data['unsafe_allow_api_audit_creation'];

@@ -1,4 +1,5 @@
 import { isVaultError } from '../../../core/errors.ts';
+import { isBlocked } from '../../../http/errors/intermediary.ts';
 import { NotConvergedError } from '../../../seal/errors.ts';
 import type { BootstrapChange, Conflict, Subject } from './change.ts';
 
@@ -57,7 +58,7 @@ export class Ledger {
       return (await read()) ?? 'absent';
     } catch (error) {
       if (isVaultError(error, 'NOT_FOUND')) return 'absent';
-      if (isVaultError(error, 'PERMISSION_DENIED') && !this.planOnly) return 'unknown';
+      if (isBlocked(error) && !this.planOnly) return 'unknown';
       throw error;
     }
   }

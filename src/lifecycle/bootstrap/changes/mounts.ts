@@ -1,6 +1,7 @@
 import type { VaultClient } from '../../../client.ts';
 import { isVaultError } from '../../../core/errors.ts';
 import { pollUntil } from '../../../core/poll.ts';
+import { isBlocked } from '../../../http/errors/intermediary.ts';
 import type { CallOptions } from '../../../routes.ts';
 import type { MountInfo, MountRequest } from '../../../sys/routes.ts';
 import type { BootstrapRun } from '../bootstrap-run.ts';
@@ -132,7 +133,7 @@ export async function isUpgraded(vault: VaultClient, mount: string, options: Cal
     const { message } = error as Error;
     if (isVaultError(error) && /[Uu]pgrad(?:ing|e from)|no handler for route/.test(message)) return false;
     // An administrator need not have access to secrets. The client repeats what a new engine refuses.
-    if (isVaultError(error, 'PERMISSION_DENIED')) return true;
+    if (isBlocked(error)) return true;
     throw error;
   }
 }

@@ -1,5 +1,5 @@
 import type { VaultClient } from '../../../client.ts';
-import { isVaultError } from '../../../core/errors.ts';
+import { isBlocked } from '../../../http/errors/intermediary.ts';
 import type { RaftConfiguration } from '../../../raft/routes.ts';
 import { readShareDate } from '../../../seal/shares/share-date.ts';
 import type { MountTable } from '../../../sys/routes.ts';
@@ -62,7 +62,7 @@ async function isDatePolicy(
     const { policy } = await vault.sys.policies.read(name, { signal });
     return /^(?:#.*\n)+$/.test(policy) && (await readShareDate(vault, name, signal)) !== undefined;
   } catch (error) {
-    if (isVaultError(error, 'PERMISSION_DENIED') || isVaultError(error, 'NOT_FOUND')) return false;
+    if (isBlocked(error)) return false;
     throw error;
   }
 }

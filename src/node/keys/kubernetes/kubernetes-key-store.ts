@@ -1,5 +1,5 @@
 import { InvalidInputError, VaultError } from '../../../core/errors.ts';
-import { refuseOptions } from '../../../http/request/check-options.ts';
+import { checkOptions } from '../../../http/request/check-options.ts';
 import { parseMark } from '../../../seal/marks/key-mark.ts';
 import { compareKeys } from '../../../seal/stores/compare-keys.ts';
 import { type ClusterKeys, type KeyStore, keysExist } from '../../../seal/stores/key-store.ts';
@@ -33,7 +33,7 @@ const markAnnotation = 'vault-lifecycle/mark';
  * ```
  */
 export function kubernetesKeyStore(name: string, options: KubernetesKeyStoreOptions = {}): KeyStore {
-  refuseOptions(options, 'planOnly');
+  checkOptions(options, { rejects: ['planOnly'] });
   checkOptionNames('kubernetesKeyStore', options, optionNames);
   const api = new SecretApi(name, options);
   const { place } = api;

@@ -1,6 +1,8 @@
 import { inspect } from 'node:util';
 import { describe, expect, test, vi } from 'vitest';
-import { type Call, Carrier, type CarrierOptions, type HttpEvent } from '../../src/http/carrier.ts';
+import type { PipelineOptions } from '../../src/http/context.ts';
+import { Pipeline } from '../../src/http/pipeline.ts';
+import type { Call, HttpEvent } from '../../src/http/request/call.ts';
 import { TransportTimeout } from '../../src/http/transport.ts';
 import { manualClock } from './manual-clock.ts';
 import { networkError, type Step, scriptedTransport } from './scripted-transport.ts';
@@ -20,11 +22,11 @@ const defaultRetry = { attempts: 4, baseDelayMs: 250, maxDelayMs: 5000 };
 const refused = networkError('ECONNREFUSED', 'connect');
 const reset = networkError('ECONNRESET');
 
-function open(steps: readonly Step[], options: Partial<CarrierOptions> = {}) {
+function open(steps: readonly Step[], options: Partial<PipelineOptions> = {}) {
   const transport = scriptedTransport(...steps);
   const clock = manualClock();
   const events: HttpEvent[] = [];
-  const carrier = new Carrier({
+  const pipeline = new Pipeline({
     transport,
     origins: [one],
     timeoutMs: 60_000,
@@ -34,9 +36,9 @@ function open(steps: readonly Step[], options: Partial<CarrierOptions> = {}) {
     onEvent: event => events.push(event),
     ...options,
   });
-  const carry = (call: Partial<Call> = {}) => carrier.carry({ route: 'GET /sys/leader', ...call });
+  const send = (call: Partial<Call> = {}) => pipeline.send({ route: 'GET /sys/leader', ...call });
   return {
-    carry,
+    send,
     clock,
     events,
     sent: transport.sent,
@@ -50,8 +52,8 @@ function fixed(token: string) {
 
 describe('a request', () => {
   test('carries method, path, token, namespace and JSON', async () => {
-    const { carry, sent } = open([ok]);
-    await carry({
+    const { send, sent } = open([ok]);
+    await send({
       route: 'POST /auth/{+approle}/role/{role}',
       params: { approle: 'approle', role: 'ci' },
       body: { token_ttl: '1h', period: 9007199254740993n },
@@ -83,9 +85,9 @@ describe('a request', () => {
   });
 
   test('carries PATCH as a merge patch and bytes as they are', async () => {
-    const { carry, sent } = open([ok]);
-    await carry({ route: 'PATCH /x', body: { a: null } });
-    await carry({ route: 'POST /x', rawBody: Uint8Array.of(1, 2) });
+    const { send, sent } = open([ok]);
+    await send({ route: 'PATCH /x', body: { a: null } });
+    await send({ route: 'POST /x', rawBody: Uint8Array.of(1, 2) });
     expect(sent[0]?.headers['Content-Type']).toBe('application/merge-patch+json');
     expect(sent[1]).toMatchObject({
       headers: { 'Content-Type': 'application/octet-stream', 'Content-Length': '2' },
@@ -109,8 +111,8 @@ describe('a request', () => {
     [{ authority: fixed('a\r\nX: b') }, 'token: must be a non-empty string'],
     [{ authority: fixed('') }, 'token: must be a non-empty string'],
   ] as [object, string][])('%j is refused before anything is sent', async (call, message) => {
-    const { carry, sent } = open([ok]);
-    await expect(carry(call as Partial<Call>)).rejects.toMatchObject({
+    const { send, sent } = open([ok]);
+    await expect(send(call as Partial<Call>)).rejects.toMatchObject({
       code: 'INVALID_INPUT',
       message: expect.stringContaining(message),
     });
@@ -120,26 +122,27 @@ describe('a request', () => {
 
 describe('an answer', () => {
   test('is decoded, 64-bit integers kept', async () => {
-    const { carry } = open([
+    const { send } = open([
       { body: '{"index":18446744073709551615}', headers: { 'content-type': 'application/json', 'x-a': 'b' } },
     ]);
-    const reply = await carry();
+    const reply = await send();
     expect(reply).toMatchObject({ status: 200, node: one, body: { index: 18446744073709551615n } });
     expect(reply.header('x-a')).toBe('b');
   });
 
   test('without a body is undefined', async () => {
-    const { carry } = open([{ status: 204 }]);
-    expect((await carry()).body).toBeUndefined();
+    const { send } = open([{ status: 204 }]);
+    expect((await send()).body).toBeUndefined();
   });
 
   test('that was asked for as a stream is a stream, and a refusal of it is an error', async () => {
-    const { carry } = open([{ body: 'bytes' }, { status: 403, body: { errors: ['permission denied'] } }]);
-    const reply = await carry({ expect: 'stream' });
+    const { send } = open([{ body: 'bytes' }, { status: 403, body: { errors: ['permission denied'] } }]);
+    const reply = await send({ expect: 'stream' });
     expect(await new Response(reply.stream).text()).toBe('bytes');
-    await expect(carry({ expect: 'stream' })).rejects.toMatchObject({
+    await expect(send({ expect: 'stream' })).rejects.toMatchObject({
       code: 'PERMISSION_DENIED',
-      message: 'GET /sys/leader: 403 permission denied',
+      message:
+        'GET /sys/leader: 403 permission denied (the token needs "read" on this path, or it has expired)',
     });
   });
 
@@ -173,13 +176,13 @@ describe('an answer', () => {
     [{ status: 303, headers: { location: '/ui' } }, 'answered with status 303'],
     [{ status: 0 }, 'answered with status 0'],
   ])("that is not Vault's is PROTOCOL: %j", async (answer, message) => {
-    const { carry, sent, events } = open([answer]);
-    await expect(carry()).rejects.toMatchObject({
+    const { send, sent, events } = open([answer]);
+    await expect(send()).rejects.toMatchObject({
       code: 'PROTOCOL',
       retryable: false,
       message: expect.stringContaining(`GET /sys/leader: ${one} `),
     });
-    await expect(carry()).rejects.toThrow(message);
+    await expect(send()).rejects.toThrow(message);
     expect(sent).toHaveLength(2);
     expect(events[0]).toMatchObject({ type: 'failure', code: 'PROTOCOL', node: one });
   });
@@ -192,21 +195,21 @@ describe('an answer', () => {
     [413, 'PAYLOAD_TOO_LARGE'],
   ])("a proxy's %i page is read by its status: %s", async (status, code) => {
     const page = { status, body: '<html>bad gateway</html>', headers: { 'content-type': 'text/html' } };
-    const { carry } = open([page], { retry: { ...defaultRetry, attempts: 1 } });
-    await expect(carry()).rejects.toMatchObject({ code, status });
+    const { send } = open([page], { retry: { ...defaultRetry, attempts: 1 } });
+    await expect(send()).rejects.toMatchObject({ code, status });
   });
 
   test('without the fields that Vault always sends is PROTOCOL', async () => {
     for (const body of [{}, { data: null }, { data: {} }, { data: 'x' }, [], { data: { keys: null } }]) {
-      const { carry } = open([{ body }]);
-      await expect(carry({ needs: ['data.keys'] })).rejects.toMatchObject({
+      const { send } = open([{ body }]);
+      await expect(send({ needs: ['data.keys'] })).rejects.toMatchObject({
         code: 'PROTOCOL',
         message: `GET /sys/leader: ${one} answered without "data.keys"; is there another service at this address?`,
       });
     }
-    const { carry } = open([{ status: 204 }, { body: { data: { keys: [] } } }]);
-    await expect(carry({ needs: ['data.keys'] })).rejects.toMatchObject({ code: 'PROTOCOL' });
-    await expect(carry({ needs: ['data.keys'] })).resolves.toMatchObject({ status: 200 });
+    const { send } = open([{ status: 204 }, { body: { data: { keys: [] } } }]);
+    await expect(send({ needs: ['data.keys'] })).rejects.toMatchObject({ code: 'PROTOCOL' });
+    await expect(send({ needs: ['data.keys'] })).resolves.toMatchObject({ status: 200 });
   });
 });
 
@@ -214,8 +217,8 @@ describe('a redirect', () => {
   const to = (location: string, status = 307) => ({ status, headers: { location } });
 
   test.each([307, 308, 301, 302])('%i inside the cluster keeps method, body and token', async status => {
-    const { carry, sent, events } = open([to(`${two}/v1/sys/leader`, status), ok], { origins: [one, two] });
-    await carry({ route: 'PUT /sys/leader', body: { a: 1 }, authority: fixed('hvs.token') });
+    const { send, sent, events } = open([to(`${two}/v1/sys/leader`, status), ok], { origins: [one, two] });
+    await send({ route: 'PUT /sys/leader', body: { a: 1 }, authority: fixed('hvs.token') });
     expect(sent[1]).toEqual({ ...sent[0], origin: two });
     expect(events.map(event => event.type)).toEqual(['redirect', 'response']);
   });
@@ -224,15 +227,15 @@ describe('a redirect', () => {
     const opened = vi.fn(async function* () {
       yield Uint8Array.of(1);
     });
-    const { carry, sent } = open([to(`${two}/v1/x`), ok], { origins: [one, two] });
-    await carry({ route: 'POST /x', rawBody: opened });
+    const { send, sent } = open([to(`${two}/v1/x`), ok], { origins: [one, two] });
+    await send({ route: 'POST /x', rawBody: opened });
     expect(opened).toHaveBeenCalledTimes(2);
     expect(sent[0]?.body).not.toBe(sent[1]?.body);
   });
 
   test('to a relative place stays on the node', async () => {
-    const { carry, sent } = open([to('/v1/other?list=true'), ok]);
-    await carry();
+    const { send, sent } = open([to('/v1/other?list=true'), ok]);
+    await send();
     expect(sent[1]).toMatchObject({ origin: one, path: '/v1/other?list=true' });
   });
 
@@ -245,8 +248,8 @@ describe('a redirect', () => {
     ['http://[', 'redirects to an invalid URL'],
     ['', 'without a Location'],
   ])('to %j is refused, and nothing is sent there', async (location, message) => {
-    const { carry, sent, events } = open([to(location), ok]);
-    const error = await carry({ authority: fixed('hvs.CANARY') }).catch((thrown: unknown) => thrown);
+    const { send, sent, events } = open([to(location), ok]);
+    const error = await send({ authority: fixed('hvs.CANARY') }).catch((thrown: unknown) => thrown);
     expect(error).toMatchObject({ name: 'RedirectRefusedError', code: 'REDIRECT_REFUSED' });
     expect(String(error)).toContain(message);
     expect(sent).toHaveLength(1);
@@ -254,20 +257,20 @@ describe('a redirect', () => {
   });
 
   test('without a Location is refused', async () => {
-    const { carry } = open([{ status: 307 }]);
-    await expect(carry()).rejects.toThrow('redirects without a Location');
+    const { send } = open([{ status: 307 }]);
+    await expect(send()).rejects.toThrow('redirects without a Location');
   });
 
   test('from https to http is refused, also to a node of the cluster', async () => {
     const secure = 'https://node1:8200';
-    const { carry, sent } = open([to(`${two}/v1/sys/leader`), ok], { origins: [secure, two] });
-    await expect(carry()).rejects.toThrow('a redirect from https to http://node2:8200 was refused');
+    const { send, sent } = open([to(`${two}/v1/sys/leader`), ok], { origins: [secure, two] });
+    await expect(send()).rejects.toThrow('a redirect from https to http://node2:8200 was refused');
     expect(sent).toHaveLength(1);
   });
 
   test('is followed three times in a row and no more', async () => {
-    const { carry, sent } = open([to(`${one}/v1/sys/leader`)]);
-    await expect(carry()).rejects.toMatchObject({
+    const { send, sent } = open([to(`${one}/v1/sys/leader`)]);
+    await expect(send()).rejects.toMatchObject({
       code: 'REDIRECT_REFUSED',
       message: 'GET /sys/leader: more than 3 redirects in a row',
     });
@@ -277,24 +280,24 @@ describe('a redirect', () => {
   test('to a leader that is dead means: no active node, and the next node is asked', async () => {
     const script = (request: { origin: string }) =>
       request.origin === three ? ok : request.origin === two ? refused : to(`${two}/v1/sys/leader`);
-    const { carry, nodes, events } = open([script], { origins: [one, two, three] });
-    await carry({ repeat: 'unsent' });
+    const { send, nodes, events } = open([script], { origins: [one, two, three] });
+    await send({ repeat: 'unsent' });
     expect(nodes()).toEqual([one, two, two, three]);
     expect(events[1]).toMatchObject({ type: 'failure', code: 'NO_ACTIVE_NODE', node: two });
   });
 
   test('that is followed from a unix socket counts as the same node when it names localhost', async () => {
     const socket = 'unix:///run/bao.sock';
-    const { carry, nodes } = open([to('http://localhost/v1/x'), ok], { origins: [socket] });
-    await carry();
+    const { send, nodes } = open([to('http://localhost/v1/x'), ok], { origins: [socket] });
+    await send();
     expect(nodes()).toEqual([socket, socket]);
   });
 });
 
 describe('a repeat', () => {
   test('waits at random below a bound that doubles, and gives up after the fourth try', async () => {
-    const { carry, clock, sent, events } = open([reset]);
-    await expect(carry()).rejects.toMatchObject({ code: 'NETWORK', attempts: 4 });
+    const { send, clock, sent, events } = open([reset]);
+    await expect(send()).rejects.toMatchObject({ code: 'NETWORK', attempts: 4 });
     expect(sent).toHaveLength(4);
     expect(clock.delays).toEqual([125, 250, 500]);
     expect(events.map(event => event.type)).toEqual([
@@ -323,8 +326,8 @@ describe('a repeat', () => {
     ['never', refused, 1],
     ['never', new TransportTimeout(5, true), 1],
   ] as const)('of what is %s after %s happens %i times', async (repeat, failure, times) => {
-    const { carry, sent } = open([failure]);
-    await expect(carry({ repeat })).rejects.toMatchObject({ retryable: true });
+    const { send, sent } = open([failure]);
+    await expect(send({ repeat })).rejects.toMatchObject({ retryable: true });
     expect(sent).toHaveLength(times);
   });
 
@@ -344,8 +347,8 @@ describe('a repeat', () => {
     ['never', noLeader, 1],
     ['never', { status: 429, body: { errors: ['rate limit quota exceeded'] } }, 1],
   ] as const)('of what is %s after %j happens %i times', async (repeat, answer, times) => {
-    const { carry, sent } = open([answer]);
-    await expect(carry({ repeat })).rejects.toThrow();
+    const { send, sent } = open([answer]);
+    await expect(send({ repeat })).rejects.toThrow();
     expect(sent).toHaveLength(times);
   });
 
@@ -357,36 +360,36 @@ describe('a repeat', () => {
       ['PUT /x', 1],
       ['DELETE /x', 1],
     ]) {
-      const { carry, sent } = open([reset]);
-      await expect(carry({ route: route as string })).rejects.toThrow();
+      const { send, sent } = open([reset]);
+      await expect(send({ route: route as string })).rejects.toThrow();
       expect(sent).toHaveLength(times as number);
     }
   });
 
   test('waits as long as the server asks in seconds, but no longer than the bound', async () => {
     const busy = (retryAfter: string) => ({ status: 429, headers: { 'retry-after': retryAfter } });
-    const { carry, clock } = open([busy('2'), busy('3600'), ok]);
-    await carry();
+    const { send, clock } = open([busy('2'), busy('3600'), ok]);
+    await send();
     expect(clock.delays).toEqual([2000, 5000]);
   });
 
   test('waits until the date the server names', async () => {
     const busy = { status: 503, headers: { 'retry-after': 'Thu, 01 Jan 1970 00:00:03 GMT' } };
-    const { carry, clock } = open([busy, busy, ok]);
-    await carry();
+    const { send, clock } = open([busy, busy, ok]);
+    await send();
     expect(clock.delays).toEqual([3000, 250]);
   });
 
   test('is off when attempts is 1', async () => {
-    const { carry, sent } = open([reset], { retry: { ...defaultRetry, attempts: 1 } });
-    await expect(carry()).rejects.toMatchObject({ attempts: 1 });
+    const { send, sent } = open([reset], { retry: { ...defaultRetry, attempts: 1 } });
+    await expect(send()).rejects.toMatchObject({ attempts: 1 });
     expect(sent).toHaveLength(1);
   });
 
   test('asks for the token again, which may have been renewed meanwhile', async () => {
     let count = 0;
-    const { carry, sent } = open([reset, ok]);
-    await carry({ authority: { current: () => `token-${++count}` } });
+    const { send, sent } = open([reset, ok]);
+    await send({ authority: { current: () => `token-${++count}` } });
     expect(sent.map(request => request.headers['X-Vault-Token'])).toEqual(['token-1', 'token-2']);
   });
 });
@@ -394,34 +397,34 @@ describe('a repeat', () => {
 describe('another node', () => {
   test('is asked at once when one cannot be reached, and kept from then on', async () => {
     const script = (request: { origin: string }) => (request.origin === one ? refused : ok);
-    const { carry, clock, nodes } = open([script], { origins: [one, two, three] });
-    expect((await carry({ repeat: 'unsent' })).node).toBe(two);
-    expect((await carry()).node).toBe(two);
+    const { send, clock, nodes } = open([script], { origins: [one, two, three] });
+    expect((await send({ repeat: 'unsent' })).node).toBe(two);
+    expect((await send()).node).toBe(two);
     expect(nodes()).toEqual([one, two, two]);
     expect(clock.delays).toEqual([]);
   });
 
   test('is asked at once when one is sealed, and SEALED is the answer when all are', async () => {
-    const { carry, nodes } = open([sealed, sealed, ok], { origins: [one, two, three] });
-    expect((await carry({ repeat: 'unsent' })).node).toBe(three);
+    const { send, nodes } = open([sealed, sealed, ok], { origins: [one, two, three] });
+    expect((await send({ repeat: 'unsent' })).node).toBe(three);
     expect(nodes()).toEqual([one, two, three]);
     const all = open([sealed], { origins: [one, two, three] });
-    await expect(all.carry()).rejects.toMatchObject({ code: 'SEALED', name: 'SealedError' });
+    await expect(all.send()).rejects.toMatchObject({ code: 'SEALED', name: 'SealedError' });
     expect(all.nodes()).toEqual([one, two, three]);
   });
 
   test('is not asked on behalf of what is never repeated', async () => {
     for (const failure of [refused, sealed]) {
-      const { carry, sent } = open([failure], { origins: [one, two] });
-      await expect(carry({ repeat: 'never' })).rejects.toThrow();
+      const { send, sent } = open([failure], { origins: [one, two] });
+      await expect(send({ repeat: 'never' })).rejects.toThrow();
       expect(sent).toHaveLength(1);
     }
   });
 
   test('is not asked for a write over which one has sealed itself: it may have been done', async () => {
     const broken = { status: 500, body: { errors: ['core is sealed'] } };
-    const { carry, sent } = open([broken], { origins: [one, two] });
-    await expect(carry({ repeat: 'unsent' })).rejects.toMatchObject({ code: 'SEALED' });
+    const { send, sent } = open([broken], { origins: [one, two] });
+    await expect(send({ repeat: 'unsent' })).rejects.toMatchObject({ code: 'SEALED' });
     expect(sent).toHaveLength(1);
   });
 
@@ -435,17 +438,17 @@ describe('another node', () => {
       if (calls++ === 0) await gate;
       return request.origin === three ? ok : refused;
     };
-    const { carry, nodes } = open([script], { origins: [one, two, three] });
-    const slow = carry();
-    await carry();
+    const { send, nodes } = open([script], { origins: [one, two, three] });
+    const slow = send();
+    await send();
     release();
     await slow;
     expect(nodes()).toEqual([one, one, two, three, three]);
   });
 
   test('is asked after a wait when the first has no leader', async () => {
-    const { carry, clock, nodes } = open([noLeader, ok], { origins: [one, two] });
-    await carry();
+    const { send, clock, nodes } = open([noLeader, ok], { origins: [one, two] });
+    await send();
     expect(nodes()).toEqual([one, two]);
     expect(clock.delays).toEqual([125]);
   });
@@ -460,8 +463,8 @@ describe('another node', () => {
       await gate;
       return refused;
     };
-    const { carry, nodes } = open([script], { origins: [one, two, three] });
-    const all = Promise.all(Array.from({ length: 100 }, () => carry()));
+    const { send, nodes } = open([script], { origins: [one, two, three] });
+    const all = Promise.all(Array.from({ length: 100 }, () => send()));
     release();
     await all;
     expect(nodes().filter(node => node === one)).toHaveLength(100);
@@ -470,8 +473,8 @@ describe('another node', () => {
   });
 
   test('is not asked when the call names its node', async () => {
-    const { carry, nodes } = open([refused], { origins: [one, two] });
-    await expect(carry({ origins: [two] })).rejects.toMatchObject({ code: 'NETWORK', node: two });
+    const { send, nodes } = open([refused], { origins: [one, two] });
+    await expect(send({ origins: [two] })).rejects.toMatchObject({ code: 'NETWORK', node: two });
     expect(new Set(nodes())).toEqual(new Set([two]));
   });
 
@@ -481,18 +484,18 @@ describe('another node', () => {
       controller.abort();
       return new DOMException('aborted', 'AbortError');
     };
-    const { carry, nodes } = open([script, ok], { origins: [one, two] });
-    await expect(carry({ signal: controller.signal })).rejects.toMatchObject({ code: 'ABORTED' });
-    await carry();
+    const { send, nodes } = open([script, ok], { origins: [one, two] });
+    await expect(send({ signal: controller.signal })).rejects.toMatchObject({ code: 'ABORTED' });
+    await send();
     expect(nodes()).toEqual([one, one]);
   });
 });
 
 describe('an abort', () => {
   test('before the request means that nothing was sent', async () => {
-    const { carry, sent } = open([ok]);
+    const { send, sent } = open([ok]);
     const reason = new Error('shutdown');
-    await expect(carry({ signal: AbortSignal.abort(reason) })).rejects.toMatchObject({
+    await expect(send({ signal: AbortSignal.abort(reason) })).rejects.toMatchObject({
       code: 'ABORTED',
       unsent: true,
       cause: reason,
@@ -503,13 +506,13 @@ describe('an abort', () => {
 
   test('during the request says that the server may still carry it out', async () => {
     const controller = new AbortController();
-    const { carry } = open([
+    const { send } = open([
       () => {
         controller.abort();
         return reset;
       },
     ]);
-    await expect(carry({ signal: controller.signal })).rejects.toMatchObject({
+    await expect(send({ signal: controller.signal })).rejects.toMatchObject({
       code: 'ABORTED',
       unsent: false,
       retryable: false,
@@ -520,18 +523,18 @@ describe('an abort', () => {
   test('during the wait before a repeat ends the wait', async () => {
     const controller = new AbortController();
     const clock = { ...manualClock(), schedule: () => () => {} };
-    const { carry, sent } = open([reset], {
+    const { send, sent } = open([reset], {
       clock,
       onEvent: event => event.type === 'retry' && setTimeout(() => controller.abort()),
     });
-    await expect(carry({ signal: controller.signal })).rejects.toMatchObject({ code: 'ABORTED' });
+    await expect(send({ signal: controller.signal })).rejects.toMatchObject({ code: 'ABORTED' });
     expect(sent).toHaveLength(1);
   });
 
   test('after the answer changes nothing', async () => {
     const controller = new AbortController();
-    const { carry } = open([ok]);
-    const reply = await carry({ signal: controller.signal });
+    const { send } = open([ok]);
+    const reply = await send({ signal: controller.signal });
     controller.abort();
     expect(reply.body).toEqual(ok.body);
   });
@@ -556,42 +559,42 @@ describe('the token authority', () => {
 
   test('is asked once when its token is refused, and its new token is tried once', async () => {
     const authority = renewing(true);
-    const { carry, sent } = open([denied, ok]);
-    await carry({ authority, repeat: 'never' });
+    const { send, sent } = open([denied, ok]);
+    await send({ authority, repeat: 'never' });
     expect(sent.map(request => request.headers['X-Vault-Token'])).toEqual(['old', 'new']);
     expect(authority.refusals).toEqual(['old']);
   });
 
   test('is not asked again when the new token is refused too', async () => {
     const authority = renewing(true);
-    const { carry, sent } = open([denied]);
-    await expect(carry({ authority })).rejects.toMatchObject({ code: 'PERMISSION_DENIED', attempts: 2 });
+    const { send, sent } = open([denied]);
+    await expect(send({ authority })).rejects.toMatchObject({ code: 'PERMISSION_DENIED', attempts: 2 });
     expect(sent).toHaveLength(2);
     expect(authority.refusals).toEqual(['old']);
   });
 
   test('that has no better token leaves the refusal as it is', async () => {
-    const { carry, sent } = open([denied]);
-    await expect(carry({ authority: renewing(false) })).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
+    const { send, sent } = open([denied]);
+    await expect(send({ authority: renewing(false) })).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
     expect(sent).toHaveLength(1);
   });
 
   test('takes nothing from the tries that failures have', async () => {
-    const { carry, sent } = open([denied, reset, reset, reset, ok]);
-    await carry({ authority: renewing(true) });
+    const { send, sent } = open([denied, reset, reset, reset, ok]);
+    await send({ authority: renewing(true) });
     expect(sent).toHaveLength(5);
   });
 
   test('is told of the end of every try, whatever came of it', async () => {
     const settled: string[] = [];
     const authority = { ...renewing(true), settled: (token: string) => settled.push(token) };
-    await open([denied, reset, ok]).carry({ authority });
+    await open([denied, reset, ok]).send({ authority });
     expect(settled).toEqual(['old', 'new', 'new']);
   });
 
   test('may have no token at all', async () => {
-    const { carry, sent } = open([denied]);
-    await expect(carry({ authority: { current: () => undefined } })).rejects.toThrow('403 permission denied');
+    const { send, sent } = open([denied]);
+    await expect(send({ authority: { current: () => undefined } })).rejects.toThrow('403 permission denied');
     expect(sent[0]?.headers).not.toHaveProperty('X-Vault-Token');
   });
 });
@@ -605,17 +608,17 @@ describe('an observer', () => {
     ['throws', () => raise()],
     ['fails later', async () => raise()], // left alone, it would end the process
   ])('that %s costs no answer and hides no error', async (_, onEvent) => {
-    expect((await open([ok], { onEvent }).carry()).body).toEqual(ok.body);
-    await expect(open([sealed], { onEvent }).carry()).rejects.toMatchObject({ code: 'SEALED' });
+    expect((await open([ok], { onEvent }).send()).body).toEqual(ok.body);
+    await expect(open([sealed], { onEvent }).send()).rejects.toMatchObject({ code: 'SEALED' });
   });
 
   test('hears of routes, nodes, statuses and times, and of no path, token or body', async () => {
-    const { carry, events, clock } = open([
+    const { send, events, clock } = open([
       { body: {} }, // its state, which tells that it has namespaces
       reset,
       { body: { warnings: ['old'], data: { password: 'CANARY-body' } } },
     ]);
-    await carry({
+    await send({
       route: 'GET /{+kv2}/data/{+path}',
       params: { kv2: 'secret', path: 'CANARY-path' },
       authority: fixed('hvs.CANARY-token'),
@@ -636,7 +639,7 @@ describe('no secret is in an error', () => {
     token: 'hvs.CANARYtoken',
     key: 'CANARYsharesharesharesharesharesharesharesh',
     secret_id: 'CANARY-secret-id',
-    path: 'CANARYpath',
+    path: 'hvs.CANARYpath',
     body: 'CANARYbody',
   };
   const echo = `refused '${canaries.token}' and ${canaries.key}, expected type 'string', got x, value: '${canaries.secret_id}'`;
@@ -662,8 +665,8 @@ describe('no secret is in an error', () => {
     ['a timeout', new TransportTimeout(5)],
     ['a status that is none', { status: 304, body: canaries.body }],
   ] as const)('in %s', async (_what, step) => {
-    const { carry, events } = open([step]);
-    const error = await carry({
+    const { send, events } = open([step]);
+    const error = await send({
       route: 'PUT /{+kv2}/data/{+path}',
       params: { kv2: 'secret', path: canaries.path },
       body: { key: canaries.key, data: { secret_id: canaries.secret_id } },

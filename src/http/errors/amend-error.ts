@@ -1,0 +1,12 @@
+import type { VaultError } from '../../core/errors.ts';
+
+/** Returns a copy with another message and other fields. The original may be shared by several callers. */
+export function amendError<Failure extends VaultError>(
+  error: Failure,
+  changes: { readonly message: string; readonly unsent?: boolean },
+): Failure {
+  const { stack: _, ...fields } = Object.getOwnPropertyDescriptors<Error>(error);
+  const copy: Failure = Object.setPrototypeOf(new Error(changes.message), Object.getPrototypeOf(error));
+  const stack = error.stack?.replace(error.message, () => changes.message);
+  return Object.assign(Object.defineProperties(copy, fields), changes, { stack });
+}

@@ -1,0 +1,78 @@
+import { isVaultError } from '../core/errors.ts';
+import { sleep } from '../core/wait.ts';
+import { type Context, emit } from './context.ts';
+import { describeRequest } from './errors/describe-request.ts';
+import type { ResponseError } from './errors/error-from-response.ts';
+import type { Call, Reply } from './request/call.ts';
+import { type PreparedRequest, prepare, type Sender } from './request/prepare.ts';
+import { readCreates } from './request/read-creates.ts';
+import type { Attempt } from './retry/attempt.ts';
+import { nextStep, type PastAttempt, type RetryPolicy, type Step } from './retry/next-step.ts';
+import { findLostResponse, reportedError } from './retry/outcome.ts';
+import { sendAttempt } from './send-attempt.ts';
+
+/** Makes attempts until one succeeds or `nextStep` gives up. Every decision is made there; this does the I/O. */
+export async function execute(context: Context, call: Call, sender: Sender): Promise<Reply> {
+  const { options } = context;
+  const request = prepare(call, sender, options);
+  const { authority, route } = request;
+  const { signal } = call;
+  const history: PastAttempt[] = [];
+  let policy: RetryPolicy | undefined;
+  const decide = (attempt: Attempt): Step => {
+    policy ??= retryPolicy(context, request);
+    const atMs = options.clock.monotonicMs();
+    const step = nextStep(history, attempt, policy, atMs);
+    history.push({ ...attempt, step: step.do, atMs });
+    return step;
+  };
+
+  try {
+    for (let count = 1; ; count++) {
+      const current = authority?.current(signal);
+      const token = typeof current === 'object' ? await current : current;
+      const outcome = await sendAttempt(context, request, token, count);
+      if (!('applied' in outcome)) return outcome;
+
+      let step = decide(outcome);
+      if (step.do === 'reauthenticate') {
+        const denial = outcome.error as ResponseError;
+        if (token === undefined || !(await authority?.refused?.(token, denial, signal)))
+          step = decide(outcome);
+      }
+      if (step.do === 'reauthenticate' || step.do === 'resend') continue;
+      if (step.do !== 'throw') {
+        const { delayMs } = step;
+        emit(options, { type: 'retry', route, attempt: count, delayMs, code: outcome.error.code });
+        if (delayMs > 0) await sleep(options.clock, delayMs, { signal, where: describeRequest(call) });
+      }
+      const body = step.verify ? await findLostResponse(call, history) : undefined;
+      if (body !== undefined) return recoveredReply(request, body);
+      if (step.do === 'throw') {
+        context.router.gaveUp(outcome);
+        throw step.error;
+      }
+    }
+  } catch (error) {
+    throw isVaultError(error) ? reportedError(error, history, request.writes) : error;
+  }
+}
+
+function retryPolicy({ options, router }: Context, request: PreparedRequest): RetryPolicy {
+  const { call, origins } = request;
+  const { retry, random } = options;
+  return {
+    retry,
+    repeat: call.repeat ?? (request.writes || readCreates(call.route, request.path) ? 'unsent' : 'safe'),
+    canVerify: call.findLost !== undefined,
+    nodes: origins.length,
+    mayBeBalancer: router.mayBeBalancer(request),
+    outlastsOutages: !request.namesNode && (router.hasResponded || retry.beforeContact === true),
+    backsOff: call.retryWaits !== false,
+    random,
+  };
+}
+
+function recoveredReply({ origins }: PreparedRequest, body: unknown): Reply {
+  return { status: 200, body, stream: undefined, node: origins[0] as string, header: () => undefined };
+}

@@ -1,0 +1,67 @@
+import type { Context, PipelineOptions } from './context.ts';
+import { errorFromResponse } from './errors/error-from-response.ts';
+import { execute } from './execute.ts';
+import type { Call, Reply } from './request/call.ts';
+import type { Sender } from './request/prepare.ts';
+import { Consistency } from './routing/consistency.ts';
+import { Router } from './routing/router.ts';
+
+/** A healthy node reports its own status in less time. */
+const statusTimeoutMs = 2000;
+
+/** Sends the requests of a client, and of the clients derived from it, to the nodes of one cluster. */
+export class Pipeline implements Context {
+  readonly options: PipelineOptions;
+  readonly router: Router;
+
+  constructor(options: PipelineOptions, consistency: Consistency = new Consistency(options.clock)) {
+    this.options = options;
+    this.router = new Router(options.origins, consistency, (route, origin) =>
+      this.#readStatus(route, origin),
+    );
+  }
+
+  /** Returns a pipeline for other nodes, with the same settings and connections. It sees the writes of this one. */
+  withOrigins(origins: readonly string[]): Pipeline {
+    const { options } = this;
+    const changed: PipelineOptions = {
+      ...options,
+      origins,
+      get onEvent() {
+        return options.onEvent;
+      },
+    };
+    return new Pipeline(changed, this.router.consistency);
+  }
+
+  /** Sends a request. `sender` supplies the token, namespace and nodes if the call has none. */
+  send(call: Call, sender: Sender = call): Promise<Reply> {
+    return execute(this, call, sender);
+  }
+
+  /** Reads the status of one node for the router. This causes no events, and does not change the routing. */
+  async #readStatus(route: string, origin: string): Promise<unknown> {
+    const options = { ...this.options, onEvent: undefined };
+    const timeoutMs = Math.min(statusTimeoutMs, options.timeoutMs);
+    const accept = route === 'GET /sys/health' ? isStateOfNode : undefined;
+    const call = { route, origins: [origin], repeat: 'never', timeoutMs, accept } as const;
+    const { status, body } = await new Pipeline(options).send(call);
+    if (status < 300 || 'version' in Object(body)) return body;
+    // Rate limits and gateways use the same statuses.
+    const fields = {
+      route,
+      node: origin,
+      attempts: 1,
+      status,
+      errors: [],
+      warnings: [],
+      requestId: undefined,
+    };
+    throw errorFromResponse(fields);
+  }
+}
+
+/** The statuses of `sys/health` for a sealed node and the kinds of standby. */
+function isStateOfNode(status: number): boolean {
+  return status === 429 || status === 503 || (status >= 472 && status <= 474);
+}

@@ -1,0 +1,190 @@
+import type { Envelope } from '../../core/envelope.ts';
+import { isVaultError, type VaultError } from '../../core/errors.ts';
+import { amendError } from '../errors/amend-error.ts';
+import type { ResponseError } from '../errors/error-from-response.ts';
+import { isBlocked, mayBeFromMock } from '../errors/intermediary.ts';
+
+export type ListResponse = Envelope<{ readonly keys?: readonly string[]; readonly key_info?: object } | null>;
+
+/** The query of a list route with pages. */
+export interface PageQuery {
+  readonly after?: string | undefined;
+  /** No limit if less than 1. */
+  readonly limit?: number | undefined;
+}
+
+export type RequestPage = (query: PageQuery) => Promise<ListResponse>;
+
+/** What earlier responses showed about one kind of list. It saves later calls a request. */
+export interface PagingSupport {
+  /** The server ignores `after` and `limit`, and always sends the whole list. */
+  isIgnored?: boolean;
+  /** A policy limits the size of a page. */
+  isLimited?: boolean;
+}
+
+export interface PaginateOptions extends PageQuery {
+  /** True if the server sorts the list by the names that it returns. Only such a list takes `after` and `limit`. */
+  readonly sorted?: boolean;
+  readonly support?: PagingSupport;
+}
+
+/**
+ * Returns a complete list, or the part that `after` and `limit` select.
+ *
+ * Under a `pagination_limit`, OpenBao silently shortens a list, but denies a request for all names. So this asks for all
+ * names, and reads page by page if that is rejected. It throws that rejection if it cannot show that the pages are
+ * complete.
+ */
+export async function paginate(
+  requestPage: RequestPage,
+  options: PaginateOptions = {},
+): Promise<ListResponse> {
+  const { after, limit, sorted = false, support = {} } = options;
+  const read: RequestPage = async query => {
+    const page = await requestPage(support.isIgnored ? {} : query);
+    if (ignoresPaging(page)) support.isIgnored = true;
+    const from = sorted ? query.after : undefined;
+    return from === undefined
+      ? page
+      : withKeys(
+          page,
+          keysOf(page).filter(key => isAfter(key, from)),
+        );
+  };
+  const start = after === undefined ? {} : { after };
+
+  let rejection: VaultError | undefined;
+  try {
+    if (!support.isLimited) return withoutOurWarning(await read({ ...start, limit: limit ?? -1 }));
+  } catch (error) {
+    if (!mayRejectPaging(error)) throw error;
+    rejection = error;
+  }
+  const first = await read(start).catch((error: unknown) => {
+    // This mock expected the first request, and its response to that one counts.
+    throw rejection !== undefined && mayBeFromMock(error) ? rejection : error;
+  });
+  if (mayBeFromMock(rejection)) return first;
+  if (sorted && rejection?.code === 'PERMISSION_DENIED') support.isLimited = true;
+  const whole = first?.wrap_info
+    ? undefined
+    : await complete(read, first, { ...start, limit, sorted, support });
+  if (whole !== undefined) return withoutOurWarning(whole);
+  support.isLimited = false;
+  if (rejection === undefined) return await paginate(requestPage, options);
+  const advice = 'a pagination_limit may hide names. Raise it, or pass "limit" to get a part of the list';
+  throw amendError(rejection, { message: `${rejection.message}; ${advice}` });
+}
+
+/** Returns the list that begins with `first`, or `undefined` if it may be incomplete. */
+async function complete(
+  read: RequestPage,
+  first: ListResponse,
+  options: PaginateOptions,
+): Promise<ListResponse | undefined> {
+  const { after, sorted, support } = options;
+  const { length } = keysOf(first);
+  if (length === 0 || support?.isIgnored) return first;
+  const joined = sorted ? await joinPages(read, first, options) : undefined;
+  if (joined !== undefined) return joined;
+  const probe = (limit: number) => unlessRejected(read({ ...(after !== undefined && { after }), limit }));
+  const longer = await probe(length + 1);
+  if (longer !== undefined)
+    return keysOf(longer).length <= length ? longer : await joinPages(read, longer, options);
+  // If even as many names as were sent are rejected, the parameter itself is blocked, and nothing limits the list.
+  return (await probe(length)) === undefined ? first : await joinPages(read, first, options);
+}
+
+/**
+ * Reads the pages after `first`. Unless the list is known to be sorted, each page must begin with the last name of the
+ * page before, which proves that nothing lies between them: some lists compare `after` with other names than they
+ * return, such as the accessors of secret IDs.
+ */
+async function joinPages(
+  read: RequestPage,
+  first: ListResponse,
+  { sorted, limit = Number.POSITIVE_INFINITY }: PaginateOptions,
+): Promise<ListResponse | undefined> {
+  const keys = [...keysOf(first)];
+  const key_info = first.data?.key_info && { ...first.data.key_info };
+  const seen = new Set(keys);
+  while (keys.length < limit) {
+    const after = sorted ? keys.at(-1) : asStored(keys.at(-2));
+    const page = after === undefined ? undefined : await unlessRejected(read({ after }));
+    if (page === undefined || (!sorted && keysOf(page)[0] !== keys.at(-1))) return undefined;
+    const more = keysOf(page).slice(sorted ? 0 : 1);
+    if (more.some(key => seen.has(key))) return undefined;
+    if (more.length === 0) break;
+    for (const key of more) {
+      seen.add(key);
+      keys.push(key);
+    }
+    if (key_info) Object.assign(key_info, page.data?.key_info);
+  }
+  return { ...first, data: { ...first.data, keys, ...(key_info && { key_info }) } };
+}
+
+/** Returns whether a policy, a gateway or a mock may have rejected a request for its `after` or `limit`. */
+function mayRejectPaging(error: unknown): error is VaultError {
+  if (!isVaultError(error)) return false;
+  if (error.code === 'PERMISSION_DENIED' || mayBeFromMock(error)) return true;
+  return (isBlocked(error) || error.code === 'INVALID_REQUEST') && !(error as ResponseError).hasVaultHeaders;
+}
+
+async function unlessRejected(page: Promise<ListResponse>): Promise<ListResponse | undefined> {
+  try {
+    return await page;
+  } catch (error) {
+    if (mayRejectPaging(error) || isEmptyList(error)) return undefined;
+    throw error;
+  }
+}
+
+/** Servers respond to a list of nothing with a 404 that has no message. Every other 404 has a reason. */
+export function isEmptyList(error: unknown): boolean {
+  if (!isVaultError(error, 'NOT_FOUND')) return false;
+  const { errors, warnings } = error as { errors?: readonly string[]; warnings?: readonly string[] };
+  return errors?.length === 0 && !warnings?.length;
+}
+
+/** Returns whether the server says that it has no pages for this list. */
+export function ignoresPaging(page: ListResponse | undefined): boolean {
+  return page?.warnings?.some(text => /ignored.*\[.*\b(?:after|limit)\b/.test(text)) ?? false;
+}
+
+/** With a warning, an empty list comes with status 200 and without `keys`. */
+function withoutOurWarning(page: ListResponse): ListResponse {
+  const ours = 'Endpoint ignored these unrecognized parameters: [limit]';
+  if (!page?.warnings?.includes(ours)) return page;
+  const warnings = page.warnings.filter(text => text !== ours);
+  return {
+    ...(page.wrap_info ? page : withKeys(page, keysOf(page))),
+    warnings: warnings.length > 0 ? warnings : null,
+  };
+}
+
+function keysOf(page: ListResponse | undefined): readonly string[] {
+  return page?.data?.keys ?? [];
+}
+
+function withKeys(page: ListResponse, keys: readonly string[]): ListResponse {
+  return { ...page, data: { ...page.data, keys } };
+}
+
+/** PKI returns serial numbers with colons, and stores them with hyphens. */
+function asStored(key: string | undefined): string | undefined {
+  return key !== undefined && /^[0-9a-f]{2}(?::[0-9a-f]{2}){15,}$/.test(key) ? key.replaceAll(':', '-') : key;
+}
+
+/** Compares by code points, as servers sort. */
+function isAfter(key: string, other: string): boolean {
+  const [one, two] = [[...key], [...other]];
+  const at = one.findIndex((char, index) => char !== two[index]);
+  return at >= 0 && (one[at]?.codePointAt(0) ?? 0) > (two[at]?.codePointAt(0) ?? -1);
+}
+
+/** Returns whether this is a route of `vault.request` that OpenBao may cut into pages. */
+export function hasPages(route: string): boolean {
+  return /^LIST \/(?:\{\+kv2\}|auth\/\{\+approle\})\//.test(route);
+}

@@ -1,0 +1,110 @@
+import type { Random } from '../../core/clock.ts';
+import type { VaultError } from '../../core/errors.ts';
+import type { Repeat } from '../request/route.ts';
+import type { Attempt } from './attempt.ts';
+import { type RetryOptions, retryDelayMs } from './backoff.ts';
+
+/** What decides about the retries of one request. */
+export interface RetryPolicy {
+  readonly retry: RetryOptions;
+  readonly repeat: Repeat;
+  /** True if the request has a lookup that finds out whether an attempt was applied. */
+  readonly canVerify: boolean;
+  /** The number of addresses. */
+  readonly nodes: number;
+  /** True if the only address has just served requests, and may be that of a load balancer. */
+  readonly mayBeBalancer: boolean;
+  /** If false, the request is retried three times at most, whatever `retry.forMs` says. */
+  readonly outlastsOutages: boolean;
+  /** If false, the request only fails over. */
+  readonly backsOff: boolean;
+  readonly random: Random;
+}
+
+/** With `verify`, the lookup runs before the retry or the error, and ends the request if it finds the write. */
+export type Step =
+  /** Asks for a new token, and sends the request with it. This does not count as a retry. */
+  | { readonly do: 'reauthenticate' }
+  /** Sends the request without a header that the client had added. This does not count as a retry. */
+  | { readonly do: 'resend' }
+  | { readonly do: 'fail-over' | 'back-off'; readonly delayMs: number; readonly verify: boolean }
+  | { readonly do: 'throw'; readonly error: VaultError; readonly verify: boolean };
+
+/** An earlier attempt, with the step that followed it and the monotonic time of that decision. */
+export interface PastAttempt extends Attempt {
+  readonly step: Step['do'];
+  readonly atMs: number;
+}
+
+/** The most attempts for a request that may have been applied, or whose node may not exist. */
+const usualAttempts = 4;
+
+/** A balancer goes on choosing a sealed node until its health check notices, but hardly this often in a row. */
+const sealedAttempts = 12;
+
+/** Decides what follows a failed attempt. The table of retries in the manual describes this function. */
+export function nextStep(
+  history: readonly PastAttempt[],
+  attempt: Attempt,
+  policy: RetryPolicy,
+  nowMs: number,
+): Step {
+  const { cause, error } = attempt;
+  const isFirst = (step: Step['do']): boolean => history.every(past => past.step !== step);
+  if (cause === 'denied' && isFirst('reauthenticate')) return { do: 'reauthenticate' };
+  if (cause === 'forwarding-disabled' && isFirst('resend')) return { do: 'resend' };
+
+  const retries = history.filter(({ step }) => step === 'fail-over' || step === 'back-off');
+  const failovers = retries.slice(retries.findLastIndex(({ step }) => step === 'back-off') + 1);
+  const sealed = [...failovers, attempt].find(one => one.cause === 'sealed');
+  const all = [...retries, attempt];
+  const verify = policy.canVerify && all.some(({ applied }) => applied !== 'no');
+  const giveUp = (last: Attempt): Step => ({ do: 'throw', error: last.error, verify: false });
+
+  // A test that mocks "sealed" once does not expect the attempts that are meant for a balancer.
+  if (cause === 'unmocked' && sealed !== undefined) return giveUp(sealed);
+  const isFinal =
+    (!error.retryable && cause !== 'sealed') || (cause === 'unmocked' && all.length >= policy.nodes);
+  // A retry can be rejected because an earlier attempt was applied, as with check-and-set.
+  if (isFinal) return { do: 'throw', error, verify: verify && retries.length > 0 };
+  if (all.length >= policy.retry.attempts) return giveUp(attempt);
+
+  const isVerified = policy.canVerify && all.some(({ applied }) => applied === 'maybe');
+  const isSafe = policy.repeat === 'safe' || isVerified;
+  const mayRetry = isSafe || (policy.repeat === 'unsent' && attempt.applied !== 'maybe');
+  const isNodeDown =
+    cause === 'unreachable' || cause === 'sealed' || (cause === 'gateway' && policy.repeat === 'safe');
+  if (mayRetry && isNodeDown) {
+    const most = cause === 'sealed' && policy.mayBeBalancer ? sealedAttempts : policy.nodes;
+    if (failovers.length + 1 < most) return { do: 'fail-over', delayMs: 0, verify };
+    // A sealed node stays sealed, however long we wait.
+    if (sealed !== undefined && policy.nodes > 1) return giveUp(sealed);
+  }
+  // A standby checks the index before it looks at the request, so even a once-only response cannot be lost.
+  if (cause === 'sealed' || !policy.backsOff || !(mayRetry || cause === 'stale')) return giveUp(attempt);
+  const delayMs = backoffMs(retries, attempt, policy, nowMs);
+  return delayMs === undefined ? giveUp(attempt) : { do: 'back-off', delayMs, verify };
+}
+
+/** Returns the wait before the next attempt, or `undefined` if the retries are used up. */
+function backoffMs(
+  retries: readonly PastAttempt[],
+  attempt: Attempt,
+  { retry, repeat, outlastsOutages, random }: RetryPolicy,
+  nowMs: number,
+): number | undefined {
+  const { cause, error } = attempt;
+  if (retry.forMs === undefined) return retryDelayMs(retries.length + 1, retry, random, error.retryAfterMs);
+
+  const backoffs = retries.filter(({ step }) => step === 'back-off');
+  // Attempts that cost the server nothing are limited by time alone.
+  const isFree = (one: Attempt): boolean =>
+    outlastsOutages && (one.applied !== 'maybe' || (one.cause === 'gateway' && repeat === 'safe'));
+  const counted = [...backoffs, attempt].filter(one => !isFree(one)).length;
+  const leftMs = (backoffs[0]?.atMs ?? nowMs) + retry.forMs - nowMs;
+  if (counted >= usualAttempts || leftMs <= 0) return undefined;
+  // Longer waits would go on after the end of an election.
+  const isOutage = cause === 'election' || cause === 'unreachable' || cause === 'gateway';
+  const exponent = isOutage ? Math.min(backoffs.length + 1, 3) : backoffs.length + 1;
+  return Math.min(retryDelayMs(exponent, retry, random, error.retryAfterMs), leftMs);
+}

@@ -1,0 +1,99 @@
+import type { Clock } from '../../core/clock.ts';
+import { isVaultError } from '../../core/errors.ts';
+import { sleep } from '../../core/wait.ts';
+import type { Requester } from '../../routes.ts';
+
+/** The clocks of two nodes of one cluster are assumed to differ by less than this. */
+const nodeSkewMs = 1000;
+
+/** How long before a full second the server's clock is read. The second value is for a slow link. */
+const marginsMs = [50, 300];
+
+/** Tells whether a timestamp of the server lies before the start of a call, also if the client's clock is wrong. */
+export class CallTimer {
+  readonly #requester: Requester;
+  readonly #clock: Clock;
+  readonly #signal: AbortSignal | undefined;
+  readonly #startMs: number;
+  readonly #monotonicStartMs: number;
+
+  /** The call starts now. */
+  constructor(requester: Requester, clock: Clock, signal: AbortSignal | undefined) {
+    this.#requester = requester;
+    this.#clock = clock;
+    this.#signal = signal;
+    this.#startMs = clock.nowMs();
+    this.#monotonicStartMs = clock.monotonicMs();
+  }
+
+  /** Returns whether the `Date` header of a recent response shows that `time` is before the call. Sends nothing. */
+  isClearlyOlder(time: string, date: string | undefined): boolean {
+    return Date.parse(time) < (parseDate(date) ?? this.#clock.nowMs() - nodeSkewMs) - this.#elapsedMs();
+  }
+
+  /** `unknown`: too shortly before the call to rule out that two nodes differ, or no server tells its time. */
+  async ageOf(time: string, date: string | undefined): Promise<'before-call' | 'during-call' | 'unknown'> {
+    const timeMs = Date.parse(time);
+    const dateMs = parseDate(date);
+    const isServerAhead = Math.max(timeMs, dateMs ?? 0) > this.#clock.nowMs();
+    if (!isServerAhead && !(timeMs < this.#startMs)) return 'during-call';
+
+    const leadByDateMs = dateMs === undefined ? undefined : dateMs - this.#latestMs(timeMs);
+    const bothClocksSayBefore = timeMs < this.#startMs - nodeSkewMs && (leadByDateMs ?? 0) > nodeSkewMs;
+    const leadMs = bothClocksSayBefore ? leadByDateMs : ((await this.#measureLeadMs(timeMs)) ?? leadByDateMs);
+    if (leadMs === undefined) return 'unknown';
+    return leadMs > nodeSkewMs ? 'before-call' : leadMs > 0 ? 'unknown' : 'during-call';
+  }
+
+  /**
+   * Returns how long before the call `timeMs` lies at least, by the server's clock alone.
+   *
+   * Servers tell their time in whole seconds. So this reads it just before the next second would begin if `timeMs` were
+   * the start of the call. If that second has begun already, `timeMs` is older.
+   */
+  async #measureLeadMs(timeMs: number): Promise<number | undefined> {
+    let leadMs = await this.#readLeadMs(timeMs);
+    for (const marginMs of marginsMs) {
+      if (leadMs === undefined || leadMs > nodeSkewMs) break;
+      const secondMs = Math.ceil((this.#latestMs(timeMs) + marginMs) / 1000) * 1000;
+      await sleep(this.#clock, secondMs - marginMs - this.#latestMs(timeMs), { signal: this.#signal });
+      leadMs = Math.max(leadMs, (await this.#readLeadMs(timeMs)) ?? leadMs);
+      if (this.#latestMs(timeMs) < secondMs) break;
+    }
+    return leadMs;
+  }
+
+  /** The `Date` header may come from a gateway with a clock of its own, but the health of a node does not. */
+  async #readLeadMs(timeMs: number): Promise<number | undefined> {
+    try {
+      const { body } = await this.#requester.send({
+        route: 'GET /sys/health',
+        authority: { current: () => undefined },
+        accept: () => true,
+        repeat: 'never',
+        timeoutMs: 2000,
+        signal: this.#signal,
+      });
+      const seconds: unknown = Object(body).server_time_utc;
+      return typeof seconds === 'number' ? seconds * 1000 - this.#latestMs(timeMs) : undefined;
+    } catch (error) {
+      if (!isVaultError(error) || error.code === 'ABORTED' || error.code === 'INVALID_INPUT') throw error;
+      return undefined;
+    }
+  }
+
+  /** Returns the latest that the server's clock can show now, unless `timeMs` is before the call. */
+  #latestMs(timeMs: number): number {
+    return timeMs + this.#elapsedMs();
+  }
+
+  /** The monotonic clock stops while the machine sleeps, and the wall clock may be set back. */
+  #elapsedMs(): number {
+    const clock = this.#clock;
+    return Math.max(clock.monotonicMs() - this.#monotonicStartMs, clock.nowMs() - this.#startMs);
+  }
+}
+
+function parseDate(date: string | undefined): number | undefined {
+  return Date.parse(date ?? '') || undefined;
+}
