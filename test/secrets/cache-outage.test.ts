@@ -4,9 +4,11 @@ import { type CacheEvent, secretCache } from '../../src/secrets/index.ts';
 import { failure } from '../failure.ts';
 import { networkError, type ScriptedAnswer, scriptedTransport } from '../http/scripted-transport.ts';
 import { VirtualClock } from '../virtual-clock.ts';
+import { slowFake } from './slow-fake.ts';
 
 const secret = { body: { data: { data: { colour: 'blue' }, metadata: { version: 1 } } } };
 const refused = networkError('ECONNREFUSED', 'connect');
+const leaderless = { status: 500, body: { errors: ['active cluster node not found'] } };
 const grey = { fallback: { colour: 'grey' } };
 
 async function inOutage(outage: ScriptedAnswer | Error | Promise<never>, signal?: AbortSignal) {
@@ -25,13 +27,13 @@ describe('a read with a fallback', () => {
   it.each([
     ['refuses connections', refused],
     ['hangs', new Promise<never>(() => {})],
-    ['has no leader', { status: 500, body: { errors: ['active cluster node not found'] } }],
+    ['has no leader', leaderless],
     ['is gone behind its proxy', { status: 502 }],
-  ])('waits 1.5 s once, and then not at all, while the server %s', async (_, outage) => {
+  ])('waits 5 s once, and then not at all, while the server %s', async (_, outage) => {
     const { clock, cache, kv } = await inOutage(outage);
     const first = kv.get('app', grey).then(({ from }) => [from, clock.monotonicMs()]);
-    await clock.advance(2000);
-    expect(await first).toEqual(['fallback', 1500]);
+    await clock.advance(6000);
+    expect(await first).toEqual(['fallback', 5000]);
     for (let round = 0; round < 4; round++) {
       expect((await kv.get('app', grey)).from).toBe('fallback');
       expect((await cache.kv1('old').get('other', grey)).from).toBe('fallback');
@@ -60,7 +62,7 @@ describe('a read with a fallback', () => {
 
   it('gets the secret while only an old request for another one hangs', async () => {
     const { clock, server, kv } = await inOutage(new Promise<never>(() => {}));
-    await Promise.all([kv.get('app', grey), clock.advance(2000)]);
+    await Promise.all([kv.get('app', grey), clock.advance(6000)]);
     server.answer = secret;
     await kv.get('second');
     expect([(await kv.get('app', grey)).from, (await kv.get('third', grey)).from]).toEqual([
@@ -69,14 +71,81 @@ describe('a read with a fallback', () => {
     ]);
   });
 
+  it('does not take one hanging request for an outage while others get responses', async () => {
+    const { clock, server, kv } = await inOutage(new Promise<never>(() => {}));
+    const hanging = kv.get('app', grey);
+    await clock.advance(1000);
+    server.answer = secret;
+    await kv.get('second');
+    await clock.advance(5000);
+    expect([(await hanging).from, (await kv.get('third', grey)).from]).toEqual(['fallback', 'server']);
+  });
+
   it('that fails goes on waiting for the server', async () => {
     const { clock, server, kv } = await inOutage(refused);
     const read = kv.get('app', { fallback: () => Promise.reject(new Error('no file')) });
-    await clock.advance(5000);
+    await clock.advance(8000);
     server.answer = secret;
     await clock.advance(1000);
     expect((await read).from).toBe('server');
   });
+});
+
+describe('a read with a fallback from a slow server', () => {
+  it.each([2000, 4900])('gets the secret over a link of %i ms, also after it has expired', async delayMs => {
+    const { clock, vault } = slowFake(delayMs);
+    const cache = secretCache(vault, { ttlMs: 500 });
+    for (const kv of [cache.kv('secret'), cache.kv('secret'), cache.kv1('old')]) {
+      const [{ from }] = await Promise.all([kv.get('a', grey), clock.advance(10_000)]);
+      expect(from).toBe('server');
+    }
+  });
+
+  it('gets the secret if the login and the read take over 5 s together', async () => {
+    const { clock, open } = slowFake(3000);
+    const reading = secretCache(await open())
+      .kv('secret')
+      .get('a', grey);
+    await clock.advance(10_000);
+    expect((await reading).from).toBe('server');
+  });
+
+  it('gets the secret after an election of 3 s', async () => {
+    const { clock, server, kv } = await inOutage(leaderless);
+    const reading = kv.get('app', grey);
+    await clock.advance(3000);
+    server.answer = secret;
+    await clock.advance(3000);
+    expect((await reading).from).toBe('server');
+  });
+
+  it('gets the secret after the read of another one failed slowly', async () => {
+    const { clock, fake, vault } = slowFake(2000, { attempts: 1 });
+    fake.faults.on({ path: 'secret/data/b' }).respond(429, { errors: ['rate limit quota exceeded'] });
+    const kv = secretCache(vault).kv('secret');
+    const [limited] = await Promise.all([kv.get('b', grey), clock.advance(3000)]);
+    const [other] = await Promise.all([kv.get('a', grey), clock.advance(3000)]);
+    expect([limited.from, other.from]).toEqual(['fallback', 'server']);
+  });
+
+  it('does not wait twice to learn that the server is sealed', async () => {
+    const { clock, seal, vault } = slowFake(2000);
+    seal();
+    const kv = secretCache(vault).kv('secret');
+    await Promise.all([kv.get('a', grey), clock.advance(3000)]);
+    expect((await kv.get('a', grey)).from).toBe('fallback');
+  });
+});
+
+it('a read that needs a login gets its fallback as soon as the login finds the server sealed', async () => {
+  const { clock, seal, open } = slowFake(100);
+  seal();
+  const codes: CacheEvent['code'][] = [];
+  const cache = secretCache(await open(), { onEvent: ({ code }) => codes.push(code) });
+  const reading = cache.kv('secret').get('a', grey);
+  const timed = reading.then(({ from }) => [from, clock.monotonicMs()]);
+  await clock.advance(6000);
+  expect([await timed, codes]).toEqual([['fallback', 100], ['SEALED']]);
 });
 
 it.each(['close', 'dispose', 'signal'])(

@@ -1,36 +1,14 @@
 import { expect, it, vi } from 'vitest';
 import { z } from 'zod';
 import { VaultError } from '../../src/core/errors.ts';
-import { appRole, openSession } from '../../src/index.ts';
 import { loadConfig } from '../../src/secrets/index.ts';
-import { hookedFake } from '../engines/hooked-fake.ts';
 import { failure } from '../failure.ts';
-import { VirtualClock } from '../virtual-clock.ts';
+import { slowFake } from './slow-fake.ts';
 
 function setUp(delayMs = 0) {
-  const clock = new VirtualClock();
-  const { fake, vault } = hookedFake(
-    async (_, send) => {
-      if (delayMs > 0) await new Promise<void>(resolve => clock.schedule(delayMs, resolve));
-      return await send();
-    },
-    { clock, retry: { attempts: 1 } },
-  );
-  fake.seed({
-    kv: { 'secret/a': { n: 1 } },
-    policies: { app: 'path "secret/+/a" { capabilities = ["read"] }' },
-    approle: { app: { role_id: 'app', secret_id: 'right', token_policies: ['app'] } },
-  });
   const schema = z.object({ n: z.number() });
-  return {
-    clock,
-    fake,
-    vault,
-    options: { from: 'secret/a', schema, fallback: { n: 0 }, onChange: vi.fn(), onError: vi.fn() },
-    seal: (path = '*') => fake.faults.on({ path }).respond(503, { errors: ['Vault is sealed'] }),
-    open: (secretId = 'right') =>
-      openSession(vault, appRole({ roleId: 'app', secretId }), { openWithinMs: 0 }),
-  };
+  const options = { from: 'secret/a', schema, fallback: { n: 0 }, onChange: vi.fn(), onError: vi.fn() };
+  return { ...slowFake(delayMs, { attempts: 1 }), options };
 }
 
 it('a service starts in an outage, and changes to its secrets afterwards', async () => {
@@ -38,7 +16,7 @@ it('a service starts in an outage, and changes to its secrets afterwards', async
   seal();
   const session = await open();
   const loading = loadConfig(session, { ...options, watch: true });
-  await clock.advance(1500);
+  await clock.advance(1000);
   const config = await loading;
   expect(config.current).toEqual({ n: 0 });
   expect(config.health()).toEqual({ ready: true, state: 'degraded', checkedAt: new Date(0) });
@@ -56,13 +34,22 @@ it('a service starts in an outage, and changes to its secrets afterwards', async
   expect(clock.timers).toBe(0);
 });
 
-it('the answer of a slow server replaces the fallback, also without watch', async () => {
-  const { clock, vault, options } = setUp(900);
+it.each([900, 1900, 2500])('a service gets its secrets over a link of %i ms', async delayMs => {
+  for (const watch of [false, true]) {
+    const { clock, open, options } = setUp(delayMs);
+    const starting = loadConfig(await open(), { ...options, watch }).then(({ current }) => current);
+    await clock.advance(30_000);
+    expect([await starting, options.onError.mock.calls]).toEqual([{ n: 1 }, []]);
+  }
+});
+
+it('the fallback is used after 5 s of silence, and a late response replaces it, also without watch', async () => {
+  const { clock, vault, options } = setUp(6000);
   const loading = loadConfig(vault, options);
-  await clock.advance(1500);
+  await clock.advance(5000);
   const config = await loading;
   expect(config.current.n).toBe(0);
-  await clock.advance(10_000);
+  await clock.advance(30_000);
   expect([config.current.n, config.health().state]).toEqual([1, 'fresh']);
 });
 

@@ -6,7 +6,7 @@ import { shownPath } from './shown-path.ts';
 const largestBytes = 1_048_576;
 
 /**
- * Reads a secret from a file while the server is away, for the `fallback` of a cached read. The file holds one JSON
+ * Reads a secret from a file while the server is down, for the `fallback` of a cached read. The file holds one JSON
  * object, the data of the secret. It is read each time it is needed, so you can replace it while the service runs.
  *
  * ```ts

@@ -8,9 +8,9 @@ export interface CachedReadOptions<Data> extends CallOptions {
    */
   readonly stale?: boolean | undefined;
   /**
-   * What to return if the server is unreachable and the cache has nothing for this read: a value, a function, or a file
-   * (`fallbackFile` of `./node`). The read waits 1.5 seconds at most, and later reads of the same outage do not wait.
-   * The request goes on in the background.
+   * What to return if the server is down and the cache has nothing for this read: a value, a function, or a file
+   * (`fallbackFile` of `./node`). It is used at once if the server is known to be down, and otherwise after 5 seconds
+   * without a usable response. The request continues in the background.
    *
    * It is not used if the server denies the read or has no such secret. If the fallback fails too, the cache emits an
    * event, and the read waits for the server.

@@ -1,5 +1,7 @@
 import type { Clock } from '../../core/clock.ts';
-import { isVaultError, type VaultErrorCode } from '../../core/errors.ts';
+import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
+import { waitAtMost } from '../../core/wait.ts';
+import { isGatewayFailure } from '../../http/errors/intermediary.ts';
 
 const outageCodes: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
   'NETWORK',
@@ -17,43 +19,112 @@ const outageCodes: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
 ]);
 
 /** Whether the server could not answer. "Denied" and "not found" are answers. */
-export function isOutage(error: unknown): error is { readonly code: VaultErrorCode } {
+export function isOutage(error: unknown): error is VaultError {
   return isVaultError(error) && outageCodes.has(error.code);
 }
 
-/** The longest that a read with a fallback waits for the server. */
-export const patienceMs = 1500;
-/** A failure that takes this long delays readers. */
+/** These failures are about the server as a whole. A rate limit, for example, may be about one path. */
+function isDown(error: unknown): boolean {
+  if (!isOutage(error)) return false;
+  return ['NETWORK', 'TIMEOUT', 'SEALED', 'NO_ACTIVE_NODE'].includes(error.code) || isGatewayFailure(error);
+}
+
+/** How long a read with a fallback waits for a server that sends no usable response. */
+const silenceMs = 5000;
+/** A failure that takes this long delays readers. After a faster one, asking again costs them nothing. */
 const noticeableMs = 200;
 /** After this long without a request, nobody knows whether an outage lasts. */
 const rememberMs = 30_000;
 
-/** Decides how long a read with a fallback waits: a moment at first, and not at all until the server answers again. */
+/** A read that is running. It may consist of several requests. */
+export interface RunningRead {
+  readonly done: Promise<unknown>;
+  /** When it began, or when the server last responded to a request that it depends on. */
+  progressMs: number;
+}
+
+/** The part of a session that tells about its logins. A program's stand-in for a session may have neither method. */
+interface Logins {
+  health?(): { readonly ready: boolean };
+  onEvent?(listener: (event: LoginEvent) => void): () => void;
+}
+
+type LoginEvent =
+  | { readonly type: 'login' }
+  | { readonly type: 'login-failed'; readonly code: VaultErrorCode; readonly message: string };
+
+/** Decides how long a read with a fallback waits: through 5 s of silence, and not at all while the server is down. */
 export class Outage {
   readonly #clock: Clock;
+  readonly #where: string;
+  readonly #session: Logins;
   #untilMs = Number.NEGATIVE_INFINITY;
-  #answeredMs = Number.NEGATIVE_INFINITY;
+  #respondedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, where: string, session: object | undefined) {
     this.#clock = clock;
+    this.#where = where;
+    this.#session = session ?? {};
   }
 
-  /** Returns how much longer to wait for a request that began at `startedMs`. */
-  waitMs(startedMs: number): number {
+  /**
+   * Waits for a read. Returns `undefined` if it succeeded in time, and otherwise the reason to use the fallback. The
+   * read keeps running then.
+   *
+   * @throws the error of the read.
+   */
+  async wait(read: RunningRead, signal?: AbortSignal): Promise<VaultError | undefined> {
+    const options = { clock: this.#clock, signal, where: this.#where };
+    let stopListening: (() => void) | undefined;
+    const ended = new Promise<VaultError | undefined>((resolve, reject) => {
+      read.done.then(() => resolve(undefined), reject);
+      stopListening = this.#followLogin(read, resolve);
+    });
+    ended.catch(() => {}); // The caller handles a failure that comes after the wait.
+    try {
+      for (let waitMs = this.#waitMs(read); waitMs > 0 || signal?.aborted; waitMs = this.#waitMs(read)) {
+        const result = await waitAtMost(waitMs, ended, options);
+        if (result !== undefined) return result.value;
+      }
+    } finally {
+      stopListening?.();
+    }
+    this.#remember(read);
+    return new VaultError('TIMEOUT', `${this.#where}: no response within ${silenceMs} ms`, {
+      retryable: true,
+    });
+  }
+
+  /** Call this when a read has ended. */
+  ended(read: RunningRead, error?: unknown): void {
     const nowMs = this.#clock.monotonicMs();
-    return nowMs < this.#untilMs ? 0 : startedMs + patienceMs - nowMs;
-  }
-
-  /** Call this when a request has taken too long. It shows no outage if another has been answered since. */
-  overdue(startedMs: number): void {
-    if (this.#answeredMs < startedMs + patienceMs) this.#untilMs = this.#clock.monotonicMs() + rememberMs;
-  }
-
-  /** Call this when a request has ended. A quick failure, as of a sealed server, is no reason to stop waiting. */
-  ended(startedMs: number, error?: unknown): void {
-    if (!isOutage(error)) this.#answeredMs = this.#clock.monotonicMs();
-    const tookMs = this.#clock.monotonicMs() - startedMs;
-    if (isOutage(error) && tookMs >= noticeableMs) this.overdue(startedMs);
+    const tookMs = nowMs - read.progressMs;
+    if (!isOutage(error)) this.#respondedMs = nowMs;
+    if (isOutage(error) && tookMs >= (isDown(error) ? noticeableMs : silenceMs)) this.#remember(read);
     else this.#untilMs = Number.NEGATIVE_INFINITY;
+  }
+
+  #waitMs({ progressMs }: RunningRead): number {
+    const nowMs = this.#clock.monotonicMs();
+    return nowMs < this.#untilMs ? 0 : progressMs + silenceMs - nowMs;
+  }
+
+  /** A read that hangs or fails shows no outage if another one got a response meanwhile. */
+  #remember({ progressMs }: RunningRead): void {
+    if (this.#respondedMs <= progressMs) this.#untilMs = this.#clock.monotonicMs() + rememberMs;
+  }
+
+  /** A read is not sent before its session has a token, so until then only the login tells how the server is. */
+  #followLogin(read: RunningRead, onDown: (reason: VaultError) => void): (() => void) | undefined {
+    if (this.#session.health?.().ready !== false) return undefined;
+    const stop = this.#session.onEvent?.(event => {
+      if (event.type === 'login') {
+        read.progressMs = this.#clock.monotonicMs();
+        stop?.();
+      } else if (event.type === 'login-failed' && (event.code === 'NETWORK' || event.code === 'SEALED')) {
+        onDown(new VaultError(event.code, event.message, { retryable: true }));
+      }
+    });
+    return stop;
   }
 }

@@ -6,7 +6,7 @@ import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors
 import { EventFeed } from '../../core/event-feed.ts';
 import { onAbort } from '../../core/on-abort.ts';
 import { sessionOf } from '../../core/session-link.ts';
-import { waitAtMost, waitFor } from '../../core/wait.ts';
+import { waitFor } from '../../core/wait.ts';
 import {
   type ApprovalPendingError,
   approvalOf,
@@ -21,7 +21,7 @@ import { CachedKv1, CachedKv2, trim } from './cached-kv.ts';
 import type { CachedRequest, CachedSecret, CacheStore } from './cached-secret.ts';
 import { KeptSecrets } from './kept-secrets.ts';
 import { NewestVersions } from './newest-versions.ts';
-import { isOutage, Outage } from './outage.ts';
+import { isOutage, Outage, type RunningRead } from './outage.ts';
 
 /**
  * Returns a cache for secrets of the KV engine. Reads come from memory for `ttlMs`, and many reads of one secret at a
@@ -88,7 +88,7 @@ export class SecretCache {
     this.#vault = clientOf<CacheClient>(source);
     this.#session = 'vault' in source ? source : sessionOf<CacheHolder>(source);
     this.#clock = this.#vault.clock;
-    this.#outage = new Outage(this.#clock);
+    this.#outage = new Outage(this.#clock, 'secretCache', this.#session);
     this.#ttlMs = checkNumber('ttlMs', ttlMs, { min: 0, max: Number.POSITIVE_INFINITY });
     this.#keep = keep;
     this.#kept = new KeptSecrets(this.#clock, {
@@ -187,9 +187,11 @@ export class SecretCache {
     const flight = this.#flight(key, request);
     const answer = (): Promise<CachedSecret<Data>> =>
       waitFor(flight.done as Promise<CachedSecret<Data>>, { signal, where: 'secretCache' });
-    let code: VaultErrorCode = 'TIMEOUT';
+    let code: VaultErrorCode;
     try {
-      if (fallback === undefined || (await this.#endsInTime(flight, signal))) return await answer();
+      const reason = fallback === undefined ? undefined : await this.#outage.wait(flight, signal);
+      if (reason === undefined) return await answer();
+      code = reason.code;
       this.#leaveRunning(flight, request);
     } catch (error) {
       if (!isOutage(error)) throw error;
@@ -201,14 +203,6 @@ export class SecretCache {
     if (data === undefined) return await answer();
     this.#emit('fallback', request, 0, code);
     return { data, metadata: undefined, from: 'fallback', ageMs: 0 };
-  }
-
-  async #endsInTime({ done, startedMs }: Flight, signal: AbortSignal | undefined): Promise<boolean> {
-    const waitMs = this.#outage.waitMs(startedMs);
-    const options = { clock: this.#clock, signal, where: 'secretCache' };
-    if ((waitMs > 0 || signal?.aborted) && (await waitAtMost(waitMs, done, options))) return true;
-    this.#outage.overdue(startedMs);
-    return false;
   }
 
   /** Returns `undefined` if the fallback failed too. */
@@ -246,7 +240,7 @@ export class SecretCache {
       flight = {
         keeps: true,
         inBackground: false,
-        startedMs: this.#clock.monotonicMs(),
+        progressMs: this.#clock.monotonicMs(),
         done: undefined as never,
       };
       flight.done = this.#load(key, request, flight);
@@ -263,7 +257,7 @@ export class SecretCache {
         timeoutMs: request.options?.timeoutMs,
         signal: this.#closed.signal,
       });
-      this.#outage.ended(flight.startedMs);
+      this.#outage.ended(flight);
       // The session logged in as someone else meanwhile: the answer may belong to either.
       if (this.#identity !== identity) flight.keeps = false;
       // A standby that lags may answer with an older version than the one in the cache.
@@ -279,7 +273,7 @@ export class SecretCache {
       if (data === null) return { data, metadata, from: 'server', ageMs: 0 };
       return entry.read('server', 0);
     } catch (error) {
-      this.#outage.ended(flight.startedMs, error);
+      this.#outage.ended(flight, error);
       if (this.#identity !== identity) flight.keeps = false;
       // Denied or not found: what is in the cache may not be read any more.
       if (flight.keeps && !isOutage(error)) this.#kept.delete(key);
@@ -307,10 +301,9 @@ export class SecretCache {
 }
 
 /** One request that is running, for all who wait for it. */
-interface Flight {
+interface Flight extends RunningRead {
   /** False if a write has made the answer out of date before it arrived. */
   keeps: boolean;
   inBackground: boolean;
-  readonly startedMs: number;
   done: Promise<CachedSecret>;
 }

@@ -1,16 +1,14 @@
-import type { Clock } from '../../core/clock.ts';
-import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
-import { waitAtMost } from '../../core/wait.ts';
-import { isOutage, patienceMs } from '../cache/outage.ts';
+import { InvalidInputError, isVaultError } from '../../core/errors.ts';
+import { isOutage, type Outage, type RunningRead } from '../cache/outage.ts';
 import { isRecord, type Layer } from './merge-layers.ts';
 
 /** Returns the reason to use a fallback in place of this read, if there is one. The rules are those of the cache. */
-export async function outageOf(read: Promise<unknown>, clock: Clock): Promise<unknown> {
+export async function reasonToFallBack(outage: Outage, read: RunningRead): Promise<unknown> {
   try {
-    if (await waitAtMost(patienceMs, read, { clock })) return undefined;
-    return new VaultError('TIMEOUT', `loadConfig: no answer within ${patienceMs} ms`, { retryable: true });
+    return await outage.wait(read);
   } catch (error) {
-    return isOutage(error) ? error : undefined;
+    if (isOutage(error)) return error;
+    throw error;
   }
 }
 

@@ -20,12 +20,15 @@ interface Reading {
 const route = 'GET /sys/internal/ui/mounts/{+from}';
 const untold: readonly string[] = ['PERMISSION_DENIED', 'NOT_FOUND', 'UNSUPPORTED_BY_SERVER'];
 
+/** `onMountFound` is called when the mount lookup of a secret has got its response, before the secret is read. */
+type Read<Result> = (onMountFound?: () => void) => Promise<Result>;
+
 /** Checks `from`, and returns a function that reads all its secrets at once. */
-export function configSecrets(from: readonly ConfigPath[], reading: Reading): () => Promise<Layer[]> {
+export function configSecrets(from: readonly ConfigPath[], reading: Reading): Read<Layer[]> {
   if (from.length === 0) throw new InvalidInputError('from', 'must name at least one secret');
   const readers = from.map((each, index) => secretReader(`from[${index}]`, each, reading));
-  return async () => {
-    const reads = readers.map(read => read());
+  return async onMountFound => {
+    const reads = readers.map(read => read(onMountFound));
     // A late answer must not arrive during the next check, and an outage must not hide a refusal.
     for (const read of await Promise.allSettled(reads))
       if (read.status === 'rejected' && !isOutage(read.reason)) throw read.reason;
@@ -40,7 +43,7 @@ function secretReader(
   where: string,
   given: ConfigPath,
   reading: Reading,
-): () => Promise<Layer & { readonly optional: boolean }> {
+): Read<Layer & { readonly optional: boolean }> {
   const { path, optional } = typeof given === 'string' ? { path: given, optional: false } : { ...given };
   const secret = typeof path === 'string' ? path.replace(/^\//, '') : '';
   if (!/^[^/]+(?:\/[^/]+)+$/.test(secret)) throw notASecret(where);
@@ -49,9 +52,12 @@ function secretReader(
     throw new InvalidInputError(`${where}.fallback`, 'must be beside "from", as one for all secrets');
   buildPath(parseRoute(route), { from: secret }, undefined);
   let changes: SecretChanges | undefined;
-  return async () => {
+  return async onMountFound => {
     try {
-      changes ??= new SecretChanges({ ...reading, ...(await splitAtMount(where, secret, reading)) });
+      if (changes === undefined) {
+        changes = new SecretChanges({ ...reading, ...(await splitAtMount(where, secret, reading)) });
+        onMountFound?.();
+      }
       return { secret, optional: optional === true, value: (await changes.newest())?.data };
     } catch (error) {
       throw naming(secret, error);

@@ -2,10 +2,12 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { Handover } from '../../core/handover.ts';
 import { stringifyJson } from '../../core/json.ts';
 import { onAbort } from '../../core/on-abort.ts';
+import { sessionOf } from '../../core/session-link.ts';
 import { waitFor } from '../../core/wait.ts';
+import { Outage, type RunningRead } from '../cache/outage.ts';
 import { Poller } from '../watch/poller.ts';
 import type { PollOptions, WatchHandle, WatchSource } from '../watch/watch-types.ts';
-import { outageOf, readFallback } from './config-fallback.ts';
+import { readFallback, reasonToFallBack } from './config-fallback.ts';
 import { type ConfigPath, configSecrets } from './config-secrets.ts';
 import { isRecord, type Layer, mergeLayers } from './merge-layers.ts';
 import type { StandardSchema } from './standard-schema.ts';
@@ -17,7 +19,7 @@ export interface LoadConfigOptions<Config> extends PollOptions {
   /** Any Standard Schema, such as one of zod or valibot. */
   readonly schema: StandardSchema<Config>;
   /**
-   * What to start with in place of all secrets, if the server is unreachable or takes over 1.5 seconds: an object, a
+   * What to start with in place of all secrets, if the server is down or is silent for 5 seconds: an object, a
    * function, or `fallbackFile` of `./node`, as for a cached read. The schema checks it.
    */
   readonly fallback?: object | (() => object | Promise<object>) | undefined;
@@ -92,8 +94,12 @@ export async function loadConfig<Config>(
   }
 
   async function start(): Promise<Start<Config>> {
-    const reading = read();
-    const outage = fallback && (await outageOf(reading, clock));
+    const reading = read(() => {
+      running.progressMs = clock.monotonicMs();
+    });
+    const running: RunningRead = { done: reading, progressMs: clock.monotonicMs() };
+    const outage =
+      fallback && (await reasonToFallBack(new Outage(clock, 'loadConfig', sessionOf(source)), running));
     if (outage) {
       try {
         return { version: await load(waitFor(readFallback(fallback), call)), reading, outage };
