@@ -39,7 +39,8 @@ export function longerNodeTimeoutMs(nodeTimeoutMs: number): number {
  *
  * @param nodes - One client that knows them all, or one client for each.
  * @param ask - Sends one request or several, with the options that it gets.
- * @throws {@link VaultError} `ABORTED` when the signal fires, and what `ask` throws that is not a {@link VaultError}.
+ * @throws {@link VaultError} `ABORTED` when the signal fires, and what says nothing about a node: `INVALID_INPUT`, and
+ * what `ask` throws that is not a {@link VaultError}.
  */
 export async function askNodes<Answer>(
   nodes: VaultClient | readonly VaultClient[],
@@ -64,7 +65,7 @@ export async function askNode<Answer>(
     const message = `${address}: no complete answer within ${timeoutMs} ms`;
     return { address, error: new VaultError('TIMEOUT', message, { retryable: true }) };
   } catch (error) {
-    if (!isVaultError(error) || isVaultError(error, 'ABORTED')) throw error;
+    if (!isVaultError(error) || error.code === 'ABORTED' || error.code === 'INVALID_INPUT') throw error;
     return { address, error };
   }
 }

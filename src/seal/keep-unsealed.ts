@@ -19,7 +19,7 @@ export type KeepUnsealedEvent = { readonly at?: Date } & (
   | { readonly type: 'opened'; readonly node: string; readonly wrongShares: readonly string[] }
   /** It is sealed and stays so, until someone unseals it by hand. */
   | { readonly type: 'held'; readonly node: string; readonly reason: HoldReason }
-  /** It could not be opened; the shares are read again at the next poll. */
+  /** It could not be unsealed, or the client could not send the poll. The next poll tries again, and reads the shares again. */
   | { readonly type: 'failed'; readonly node: string; readonly error: unknown }
 );
 
@@ -166,7 +166,7 @@ async function keepOneUnsealed(
   };
   while (!signal.aborted) {
     const askedMs = vault.clock.monotonicMs();
-    const state = await lookAt(vault, signal);
+    const state = await lookAt(vault, signal, error => report({ type: 'failed', node, error }));
     silentSinceMs = state === 'silent' ? (silentSinceMs ?? askedMs) : undefined;
     const silentMs = silentSinceMs === undefined ? 0 : vault.clock.monotonicMs() - silentSinceMs;
     if (state === 'open' || state === 'away') refused.forget();
@@ -196,6 +196,7 @@ async function keepOneUnsealed(
 async function lookAt(
   vault: VaultClient,
   signal: AbortSignal | undefined,
+  onInvalidInput: (error: unknown) => void,
 ): Promise<'open' | 'sealed' | 'unsealing' | 'away' | 'silent' | 'unclear'> {
   try {
     const call = { signal, timeoutMs: 3000, repeat: 'never' } as const;
@@ -208,6 +209,11 @@ async function lookAt(
     return progress > 0 ? 'unsealing' : 'sealed';
   } catch (error) {
     if (!isVaultError(error)) throw error;
+    if (error.code === 'INVALID_INPUT') {
+      // Nothing was sent, so this must not count as the silence of a restart.
+      onInvalidInput(error);
+      return 'unclear';
+    }
     if (isGone(error)) return 'away';
     // From 502 on it is a proxy that answers in place of the node.
     const { status } = error as { readonly status?: number };

@@ -31,7 +31,13 @@ export async function untilReplicated(vault: VaultClient, signal?: AbortSignal):
     );
   };
   let written = 0n;
-  for (const { index } of await indexes('raft_committed_index')) if (index > written) written = index;
+  const committed = await pollBriefly(
+    vault,
+    () => indexes('raft_committed_index'),
+    () => true,
+    signal,
+  );
+  for (const { index } of committed ?? []) if (index > written) written = index;
   const applied = await pollBriefly(
     vault,
     () => indexes('raft_applied_index'),

@@ -1,6 +1,6 @@
 import type { VaultClient } from '../../client.ts';
 import { askNode, type NodeCall } from '../../cluster/ask-nodes.ts';
-import { isVaultError, type VaultErrorCode } from '../../core/errors.ts';
+import { isVaultError, type VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import type { AutopilotState } from '../../raft/routes.ts';
 import { type HealthState, readHealth } from '../../sys/health.ts';
 import type { HaNode } from '../../sys/routes.ts';
@@ -154,7 +154,7 @@ export class WatchedNode {
       const { servers: members } = await this.#within(call => vault.raft.configuration(call));
       return outside(members).map(node => node.api_address.replace(/\/+$/, ''));
     } catch (error) {
-      if (!isVaultError(error) || isVaultError(error, 'ABORTED')) throw error;
+      if (!isAboutNode(error)) throw error;
       return undefined;
     }
   }
@@ -167,8 +167,12 @@ export class WatchedNode {
   }
 }
 
+function isAboutNode(error: unknown): error is VaultError {
+  return isVaultError(error) && error.code !== 'ABORTED' && error.code !== 'INVALID_INPUT';
+}
+
 function failedView(address: string, error: unknown): NodeView {
-  if (!isVaultError(error) || error.code === 'ABORTED') throw error;
+  if (!isAboutNode(error)) throw error;
   const state =
     error.code === 'SEALED'
       ? 'sealed'

@@ -31,7 +31,7 @@ export async function readCoreRecords(
     }
     return records;
   } catch (error) {
-    if (!isVaultError(error) || error.code === 'ABORTED') throw error;
+    if (!isVaultError(error) || error.code === 'ABORTED' || error.code === 'INVALID_INPUT') throw error;
     return undefined;
   }
 }

@@ -73,7 +73,8 @@ export class RekeyAttempt {
           { retryable: true },
         );
       } catch (error) {
-        if (!isVaultError(error) || error.code === 'NOT_CONVERGED' || isDenied(error)) throw error;
+        if (!isVaultError(error) || error.code === 'NOT_CONVERGED') throw error;
+        if (isDenied(error) || error.code === 'INVALID_INPUT') throw error;
         if (sent === shares.length && (await this.#isRefusal(error))) {
           this.refusal = error;
           return 'refused';
@@ -101,7 +102,10 @@ export class RekeyAttempt {
       // A node that led before may have kept it, and would have it open again when it leads the next time.
       await Promise.all(this.#vault.nodes.map(address => this.#cancelAt(this.#vault.withNode(address))));
       // Without an active node there is no open rekey.
-      const leader = await activeNode(this.#vault, { where, timeoutMs: 10_000 }).catch(() => undefined);
+      const leader = await activeNode(this.#vault, { where, timeoutMs: 10_000 }).catch((error: unknown) => {
+        if (isVaultError(error, 'NOT_CONVERGED') || isVaultError(error, 'SEALED')) return undefined;
+        throw error;
+      });
       if (leader === undefined || (await this.#cancelAt(leader))) return;
     }
     throw new VaultError(

@@ -36,7 +36,7 @@ export async function verifyNewShares(api: RekeyApi, shares: readonly TakenShare
       }
       return 'refused';
     } catch (error) {
-      if (isDenied(error) && !mayBeValid) throw error;
+      if ((isDenied(error) || isVaultError(error, 'INVALID_INPUT')) && !mayBeValid) throw error;
       mayBeValid ||= sent === shares.length;
       const judged = isVaultError(error, 'INVALID_REQUEST') && sent === shares.length;
       if (judged && (await isPending(api))) return 'refused';

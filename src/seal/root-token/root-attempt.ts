@@ -131,7 +131,7 @@ export class RootAttempt {
         });
       } catch (error) {
         if (!isVaultError(error) || error.code === 'NOT_CONVERGED' || error.code === 'PROTOCOL') throw error;
-        if (isDenied(error)) throw error;
+        if (isDenied(error) || error.code === 'INVALID_INPUT') throw error;
         const isLast = sent === shares.length;
         const status = await api.status().catch(() => undefined);
         if (isLast && isJudgement(error) && status?.nonce === nonce && status.progress === 0) {
