@@ -15,7 +15,7 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 const arrows: Readonly<Record<string, readonly string[]>> = {
   core: [],
   shamir: ['core'],
-  'raft/archive': ['core'],
+  'raft/archive': ['core', '#platform'],
   hcl: [],
   http: ['core'],
   'routes.ts': [],

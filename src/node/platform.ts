@@ -33,15 +33,19 @@ export function publish(name: string, message: () => object): void {
   if (listeners.hasSubscribers) listeners.publish(message());
 }
 
-/** Node's own sums, several times faster than those in plain TypeScript. `crc32` is there from Node 20.15 on. */
+/**
+ * Node's own checksums, several times faster than those in plain TypeScript. Older versions of Deno and Bun load this
+ * file too, have no `getBuiltinModule`, and can still read snapshots.
+ */
 export const nativeSums: {
-  readonly hasher: () => { update(bytes: Uint8Array): unknown; digest(): Uint8Array };
+  readonly hasher: (() => { update(bytes: Uint8Array): unknown; digest(): Uint8Array }) | undefined;
   readonly crc32: ((bytes: Uint8Array, previous?: number) => number) | undefined;
 } = {
-  hasher: () => process.getBuiltinModule('node:crypto').createHash('sha256'),
+  get hasher() {
+    const crypto = process.getBuiltinModule?.('node:crypto');
+    return crypto && (() => crypto.createHash('sha256'));
+  },
   get crc32() {
-    const zlib: { readonly crc32?: (bytes: Uint8Array, previous?: number) => number } =
-      process.getBuiltinModule('node:zlib');
-    return zlib.crc32;
+    return process.getBuiltinModule?.('node:zlib').crc32;
   },
 };

@@ -28,6 +28,9 @@ export class InflateError extends Error {}
 
 const reachesTooFar = 'a match reaches back before the beginning';
 
+/** A match takes up to 48 bits, and the bits after it are read four bytes at a time. */
+const bulkMarginBytes = 12;
+
 /** What is read next. Each step needs at most 16 bits, so it can wait for them between two pieces. */
 const Step = {
   blockHeader: 0,
@@ -78,82 +81,62 @@ export function inflateRaw(emit: (bytes: Uint8Array) => void): Inflate {
     step = lastBlock ? Step.done : Step.blockHeader;
   }
 
-  /** Symbols while there is plenty of input and room: no step of it can run dry. Gives the place in `bytes`. */
+  /**
+   * Decodes symbols while there is plenty of input and room, so that no step can run dry. Returns the place in `bytes`.
+   * It reads at a bit position: refilling a bit buffer is a branch that the processor cannot predict.
+   */
   function symbolsInBulk(bytes: Uint8Array, start: number): number {
-    const lastStart = bytes.length - 10;
+    const first = start - ((bits + 7) >> 3);
+    // The bits that are held may be of the previous piece.
+    if (first < 0 || bytes.length - first < bulkMarginBytes) return start;
+    const input = new DataView(bytes.buffer, bytes.byteOffset + first, bytes.length - first);
+    const lastByte = input.byteLength - bulkMarginBytes;
     const lastPlace = window.lastMatchPlace;
     const out = window.bytes;
     const literalTable = literals.fast;
     const distanceTable = distances.fast;
     const mask = (1 << fastBits) - 1;
-    let at = start;
+    let position = -bits & 7;
     let to = window.place;
-    let held = hold;
-    let count = bits;
-    let ended = false;
-    while (at <= lastStart && to <= lastPlace) {
-      if (count < 15) {
-        held |= ((bytes[at] as number) << count) | ((bytes[at + 1] as number) << (count + 8));
-        at += 2;
-        count += 16;
-      }
-      let entry = literalTable[held & mask] as number;
-      if (entry === 0) {
-        entry = decodeSlowly(literals, held, count);
-        if (entry < 0) throw new InflateError('a code that does not exist');
-      }
-      held >>>= entry & 15;
-      count -= entry & 15;
-      const symbol = entry >>> 4;
+    while (position >> 3 <= lastByte && to <= lastPlace) {
+      let next = bitsAt(input, position);
+      let entry = (literalTable[next & mask] as number) || longCode(literals, next);
+      position += entry & 15;
+      next >>= entry & 15;
+      const symbol = entry >> 4;
       if (symbol < 256) {
         out[to++] = symbol;
+        // Encrypted values are nearly all literals, and the bits that are left are enough for another one.
+        entry = literalTable[next & mask] as number;
+        if (entry !== 0 && entry >> 4 < 256) {
+          position += entry & 15;
+          out[to++] = entry >> 4;
+        }
         continue;
       }
       if (symbol === 256) {
-        ended = true;
+        endOfBlock();
         break;
       }
       if (symbol > 285) throw new InflateError('a length that does not exist');
-      if (count < 15) {
-        held |= ((bytes[at] as number) << count) | ((bytes[at + 1] as number) << (count + 8));
-        at += 2;
-        count += 16;
-      }
       let extra = lengthExtra[symbol - 257] as number;
-      const length = (lengthBase[symbol - 257] as number) + (held & ((1 << extra) - 1));
-      held >>>= extra;
-      count -= extra;
-      if (count < 15) {
-        held |= ((bytes[at] as number) << count) | ((bytes[at + 1] as number) << (count + 8));
-        at += 2;
-        count += 16;
-      }
-      entry = distanceTable[held & mask] as number;
-      if (entry === 0) {
-        entry = decodeSlowly(distances, held, count);
-        if (entry < 0) throw new InflateError('a code that does not exist');
-      }
-      held >>>= entry & 15;
-      count -= entry & 15;
-      if (entry >>> 4 > 29) throw new InflateError('a distance that does not exist');
-      if (count < 15) {
-        held |= ((bytes[at] as number) << count) | ((bytes[at + 1] as number) << (count + 8));
-        at += 2;
-        count += 16;
-      }
-      extra = distanceExtra[entry >>> 4] as number;
-      const distance = (distanceBase[entry >>> 4] as number) + (held & ((1 << extra) - 1));
-      held >>>= extra;
-      count -= extra;
+      const length = (lengthBase[symbol - 257] as number) + (next & ((1 << extra) - 1));
+      position += extra;
+      next = bitsAt(input, position);
+      entry = (distanceTable[next & mask] as number) || longCode(distances, next);
+      position += entry & 15;
+      if (entry >> 4 > 29) throw new InflateError('a distance that does not exist');
+      extra = distanceExtra[entry >> 4] as number;
+      const distance = (distanceBase[entry >> 4] as number) + (bitsAt(input, position) & ((1 << extra) - 1));
+      position += extra;
       if (distance > to) throw new InflateError(reachesTooFar);
       for (let from = to - distance, end = to + length; to < end; ) out[to++] = out[from++] as number;
     }
     if (to > window.place) compressed = true;
     window.place = to;
-    hold = held;
-    bits = count;
-    if (ended) endOfBlock();
-    return at;
+    bits = -position & 7;
+    hold = bitsAt(input, position) & ((1 << bits) - 1);
+    return first + ((position + 7) >> 3);
   }
 
   function push(bytes: Uint8Array): number {
@@ -353,4 +336,16 @@ export function inflateRaw(emit: (bytes: Uint8Array) => void): Inflate {
 function made(code: HuffmanCode | undefined): HuffmanCode {
   if (code === undefined) throw new InflateError('code lengths that make no code');
   return code;
+}
+
+/** Returns a number whose lowest 25 bits are those from this bit position on. */
+function bitsAt(input: DataView, position: number): number {
+  return input.getInt32(position >> 3, true) >> (position & 7);
+}
+
+/** Decodes a code that is not in the fast table, from at least 15 bits. */
+function longCode(code: HuffmanCode, next: number): number {
+  const entry = decodeSlowly(code, next, 15);
+  if (entry < 0) throw new InflateError('a code that does not exist');
+  return entry;
 }

@@ -51,6 +51,11 @@ export interface SnapshotSeal {
   readonly secretThreshold: number;
 }
 
+interface Counter {
+  count: number;
+  bytes: number;
+}
+
 const sealConfigKey = 'core/seal-config';
 
 /**
@@ -66,12 +71,13 @@ export async function inspectSnapshot(
 ): Promise<SnapshotInspection> {
   const { depth = 2, filter = '', maxPrefixes = 10_000 } = options;
   checkInteger('depth', depth, { min: 0 });
-  const counts = new Map<string, { count: number; bytes: number }>();
+  const counts = new Map<string, Counter>();
   const total = { count: 0, bytes: 0 };
   const others = { count: 0, bytes: 0 };
   const origin: SnapshotOrigin = { product: undefined, versions: [] };
   let seal: SnapshotSeal | undefined;
   let hasKeyring = false;
+  let last: { readonly prefix: string; readonly counter: Counter } | undefined;
 
   function note({ key, value }: StateRecord): void {
     if (key === sealConfigKey && value !== undefined) seal = parseSealConfig(value);
@@ -84,16 +90,14 @@ export async function inspectSnapshot(
     if (!record.key.startsWith(filter)) return;
     add(total, record.bytes);
     const prefix = prefixOf(record.key, depth);
-    let one = counts.get(prefix);
-    if (one === undefined) {
-      if (counts.size >= maxPrefixes) {
-        add(others, record.bytes);
-        return;
-      }
-      one = { count: 0, bytes: 0 };
-      counts.set(prefix, one);
-    }
-    add(one, record.bytes);
+    // Keys come sorted, so most have the prefix of the one before.
+    if (prefix !== last?.prefix) last = { prefix, counter: counterOf(prefix) };
+    add(last.counter, record.bytes);
+  }
+
+  function counterOf(prefix: string): Counter {
+    if (!counts.has(prefix) && counts.size < maxPrefixes) counts.set(prefix, { count: 0, bytes: 0 });
+    return counts.get(prefix) ?? others;
   }
 
   const state = stateReader({ onRecord, wanted: key => key === sealConfigKey, maxValueBytes: 1 << 20 });
@@ -104,7 +108,7 @@ export async function inspectSnapshot(
   return { verdict, total, prefixes, others, seal, ...origin, hasKeyring };
 }
 
-function add(to: { count: number; bytes: number }, bytes: number): void {
+function add(to: Counter, bytes: number): void {
   to.count++;
   to.bytes += bytes;
 }

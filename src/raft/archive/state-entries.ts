@@ -55,6 +55,7 @@ export function stateReader(options: {
   let runLeft = 0;
   let run: Uint8Array[] | undefined;
   let key: string | undefined;
+  let isWanted = false;
   let value: Uint8Array | undefined;
 
   function beginRecord(length: number): void {
@@ -66,8 +67,12 @@ export function stateReader(options: {
 
   function endRecord(): void {
     if (key === undefined) throw new StateError('a record without a key');
-    const keep = wanted(key);
-    onRecord({ key, bytes: recordBytes, end: offset, value: keep ? (value ?? new Uint8Array()) : undefined });
+    onRecord({
+      key,
+      bytes: recordBytes,
+      end: offset,
+      value: isWanted ? (value ?? new Uint8Array()) : undefined,
+    });
     part = Part.recordLength;
   }
 
@@ -83,7 +88,7 @@ export function stateReader(options: {
     if (field === Field.key) {
       if (length > longestKey) throw new StateError('a key longer than any storage takes');
       run = [];
-    } else if (field === Field.value && (key === undefined || wanted(key))) {
+    } else if (field === Field.value && (key === undefined || isWanted)) {
       if (length > maxValueBytes) throw new StateError(`a value past the bound of ${maxValueBytes} bytes`);
       run = [];
     }
@@ -92,8 +97,10 @@ export function stateReader(options: {
   }
 
   function endRun(): void {
-    if (field === Field.key) key = decoder.decode(joined(run ?? []));
-    else if (field === Field.value && run !== undefined) value = joined(run);
+    if (field === Field.key) {
+      key = decoder.decode(joined(run ?? []));
+      isWanted = wanted(key);
+    } else if (field === Field.value && run !== undefined) value = joined(run);
     run = undefined;
     endField();
   }

@@ -1,8 +1,8 @@
 import { checkNumber } from '../../core/check-number.ts';
 import { InvalidInputError, toHex } from '../../core/index.ts';
+import { defaultSha256 } from './default-checksums.ts';
 import { type GzipCompression, gzipPieces } from './gzip-writer.ts';
 import { checkSeal, sealSums } from './sealed-sums.ts';
-import { sha256 } from './sha256.ts';
 import { formatSha256Sums, type SummedMember } from './sha256sums.ts';
 import { formatSnapshotMeta, type SnapshotMeta } from './snapshot-meta.ts';
 import { formatStateEntry, type SnapshotEntry } from './state-entries.ts';
@@ -67,11 +67,11 @@ async function* tarPieces(options: WriteSnapshotOptions): AsyncGenerator<Uint8Ar
   yield tarHeader({ name: 'meta.json', bytes: meta.length, modifiedAt });
   yield meta;
   yield tarPadding(meta.length);
-  const metaSum = sha256();
+  const metaSum = defaultSha256();
   metaSum.update(meta);
 
   yield tarHeader({ name: 'state.bin', bytes: size, modifiedAt });
-  const stateSum = sha256();
+  const stateSum = defaultSha256();
   let written = 0;
   for (const entry of entries) {
     const record = formatStateEntry(entry);
