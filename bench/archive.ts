@@ -15,6 +15,8 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { Worker } from 'node:worker_threads';
 import * as zlib from 'node:zlib';
 import { buildSync } from 'esbuild';
+import { crc32 } from '../src/raft/archive/crc32.ts';
+import { sha256 } from '../src/raft/archive/sha256.ts';
 
 type Room = typeof import('../src/raft/archive/index.ts');
 type Flavor = 'openbao-2.7' | 'vault-1.21';
@@ -29,10 +31,6 @@ interface Job {
 }
 
 const hasher = () => createHash('sha256');
-const native =
-  'crc32' in zlib
-    ? { hasher, crc32: zlib.crc32 as (bytes: Uint8Array, from?: number) => number }
-    : { hasher };
 
 /** Random values as storage has them, a quarter of a mebibyte each, the same at every walk. */
 function* entries(mebibytes: number): Generator<{ key: string; value: Uint8Array }> {
@@ -64,14 +62,14 @@ const jobs: Readonly<Record<string, (job: Job, room: Room) => Promise<void>>> = 
       for await (const piece of source) hash.update(piece as Uint8Array);
     });
   },
-  async 'verify, plain'({ file }, room) {
+  async 'verify, checksums of browsers'({ file }, room) {
+    expectOk(await room.verifySnapshot(reading(file), { hasher: sha256, crc32 }));
+  },
+  async verify({ file }, room) {
     expectOk(await room.verifySnapshot(reading(file)));
   },
-  async 'verify, hashes of node'({ file }, room) {
-    expectOk(await room.verifySnapshot(reading(file), native));
-  },
-  async 'inspect, hashes of node'({ file }, room) {
-    expectOk((await room.inspectSnapshot(reading(file), native)).verdict);
+  async inspect({ file }, room) {
+    expectOk((await room.inspectSnapshot(reading(file))).verdict);
   },
   async 'http to disk'({ url, file }) {
     await save(url, file, async function* (source) {
@@ -79,7 +77,7 @@ const jobs: Readonly<Record<string, (job: Job, room: Room) => Promise<void>>> = 
     });
   },
   async 'http to disk, verified'({ url, file }, room) {
-    const verifier = room.snapshotVerifier(native);
+    const verifier = room.snapshotVerifier();
     await save(url, file, async function* (source) {
       for await (const piece of source) {
         verifier.write(piece);
@@ -117,9 +115,7 @@ const jobs: Readonly<Record<string, (job: Job, room: Room) => Promise<void>>> = 
 
 const workerSource = `
 const { parentPort, workerData } = require('node:worker_threads');
-const { createHash } = require('node:crypto');
-const { crc32 } = require('node:zlib');
-const ready = import(workerData.path).then(({ snapshotVerifier }) => snapshotVerifier({ hasher: () => createHash('sha256'), crc32 }));
+const ready = import(workerData.path).then(({ snapshotVerifier }) => snapshotVerifier());
 parentPort.on('message', async piece => {
   const verifier = await ready;
   if (piece === undefined) return parentPort.postMessage(await verifier.finish());
@@ -201,7 +197,7 @@ async function measure(sizes: readonly number[]): Promise<void> {
     console.log(
       `whole subpath: ${small.length} bytes minified, ${zlib.gzipSync(small, { level: 9 }).length} gzipped`,
     );
-    buildSync({ entryPoints, bundle: true, format: 'esm', target: 'es2022', outfile });
+    buildSync({ entryPoints, bundle: true, format: 'esm', platform: 'node', target: 'es2022', outfile });
     for (const mebibytes of sizes) {
       for (const flavor of flavors) await measureFile(folder, outfile, flavor, mebibytes);
     }

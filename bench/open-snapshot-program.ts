@@ -1,7 +1,6 @@
 // One measurement of open-snapshot.ts, in a new process: JOB FILE SHARE PATH.
 import { openSnapshot } from '../src/lifecycle/opening/open-snapshot.ts';
 import { fileSource } from '../src/node/index.ts';
-import { nativeSums } from '../src/node/platform.ts';
 import { verifySnapshot } from '../src/raft/archive/verify-snapshot.ts';
 
 export interface Figure {
@@ -10,14 +9,13 @@ export interface Figure {
   readonly peakMiB: number;
 }
 
-export type Job = 'verifySnapshot' | 'verifySnapshot, native sums' | 'open and get' | 'open and prove';
+export type Job = 'verifySnapshot' | 'open and get' | 'open and prove';
 
 const [job, file = '', share = '', path = ''] = process.argv.slice(2);
 const source = fileSource(file);
 const open = () => openSnapshot(source, { shares: [share] });
 const jobs: Record<Job, () => Promise<boolean>> = {
   verifySnapshot: async () => (await verifySnapshot(source())).ok,
-  'verifySnapshot, native sums': async () => (await verifySnapshot(source(), nativeSums)).ok,
   'open and get': async () => (await (await open()).secrets('secret').get(path)).data['path'] === path,
   'open and prove': async () => (await (await open()).prove()).ok,
 };

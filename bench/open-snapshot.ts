@@ -23,12 +23,9 @@ for (const size of asked.length > 0 ? asked : ['10000', '100000', '10000x8000', 
   // Sizes with a length of their own are there for the memory.
   const isBrief = quick || size.includes('x');
   const rounds = isBrief ? 1 : 3;
-  const plain = await measure('verifySnapshot', made, rounds);
-  const native = await measure('verifySnapshot, native sums', made, rounds);
+  const verified = await measure('verifySnapshot', made, rounds);
   const { ms } = await measure('open and get', made, rounds);
-  console.log(
-    `  = ${(ms / plain.ms).toFixed(1)} times verifySnapshot (goal: 3), ${(ms / native.ms).toFixed(1)} times with native sums`,
-  );
+  console.log(`  = ${(ms / verified.ms).toFixed(1)} times verifySnapshot (goal: 3)`);
   if (!quick) await measure('open and prove', made, 1);
   if (!isBrief) console.log(`  ${'restoreDrill'.padEnd(28)}${column(await drillMs(made))} ms`);
 }

@@ -75,9 +75,9 @@ const jobs: Readonly<Record<string, (job: Job) => Promise<number>>> = {
     });
   },
   async 'inspect: inspectSnapshot'({ archive }) {
-    const { fileSource, inspectSnapshot, nativeSums } = await ours();
+    const { fileSource, inspectSnapshot } = await ours();
     return await timed(async () => {
-      const { verdict } = await inspectSnapshot(fileSource(archive)(), nativeSums);
+      const { verdict } = await inspectSnapshot(fileSource(archive)());
       if (!verdict.ok) throw new Error('the archive was refused');
     });
   },
