@@ -4,12 +4,14 @@
 //     --server openbao-2.7.2
 //     --rounds 5      how often each figure is measured; the table has the medians
 //     --ms 1000       the length of a round
+//     --beside FOLDER another checkout of this package, built: both its transports are measured in the same rounds
 import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { VaultClient } from '../src/index.ts';
 import { flavorIdOf, initAndUnseal, type ServerCluster, startCluster } from '../test/servers/index.ts';
-import { contestants as all, type Place, startReader } from './http/contestants.ts';
+import { contestants as all, type Contestant, type Place, startReader } from './http/contestants.ts';
 import { inTurns, medians, printRow } from './http/table.ts';
 
 const { values: options } = parseArgs({
@@ -17,12 +19,16 @@ const { values: options } = parseArgs({
     server: { type: 'string', default: 'openbao-2.7.2' },
     rounds: { type: 'string', default: '5' },
     ms: { type: 'string', default: '1000' },
+    beside: { type: 'string' },
   },
 });
 const [flavor, rounds, forMs] = [flavorIdOf(options.server), Number(options.rounds), Number(options.ms)];
 const contestants = [
-  ...all.slice(0, 2),
-  { name: 'with useNodeHttp', file: new URL('http/clients/use-node-http.mjs', import.meta.url).href },
+  ...all.slice(0, 1),
+  ...transportsOf('@org/vault-lifecycle', fileURLToPath(new URL('..', import.meta.url))),
+  ...(options.beside === undefined
+    ? []
+    : transportsOf(basename(resolve(options.beside)), resolve(options.beside))),
 ];
 
 printRow([`${flavor}, Node ${process.versions.node}`, ...contestants.map(({ name }) => name)]);
@@ -39,6 +45,14 @@ for (const tls of [false, true]) {
     printCompared(`µs of processor a read, ${load}`, medians(measured, 'cpuMicroseconds'));
   }
   for (const reader of readers) reader.stop();
+}
+
+function transportsOf(name: string, folder: string): Contestant[] {
+  const file = `${new URL('http/clients/build.mjs', import.meta.url)}?${new URLSearchParams({ folder })}`;
+  return [
+    { name, file },
+    { name: 'with useNodeHttp', file: `${file}&useNodeHttp` },
+  ];
 }
 
 /** One node with integrated storage, one secret, and a token that may only read it. */
