@@ -37,16 +37,28 @@ export class NodeAgent {
     this.#agent.prependListener('free', (socket: Socket) => this.#closeIfExpired(socket));
   }
 
-  request(options: RequestOptions): ClientRequest {
+  request({ protocol, hostname, port, socketPath, method, path, headers }: RequestOptions): ClientRequest {
     const agent = this.#agent;
-    for (const socket of [...(agent.freeSockets['node'] ?? [])]) this.#closeIfExpired(socket);
+    this.#closeExpiredUpToNext();
+    // Not a spread: on Node 20, each copy with an added field gets a new shape, which slows all code that reads it.
+    const options = { protocol, hostname, port, socketPath, method, path, headers, agent };
     // Looked up each time, because a tracer or a mock may have come or gone.
-    const outgoing = process.getBuiltinModule(this.#module).request({ ...options, agent });
-    return outgoing.once('socket', socket => {
+    const outgoing = process.getBuiltinModule(this.#module).request(options);
+    return outgoing.on('socket', socket => {
       if (this.#hasExpired.has(socket)) return;
       this.#hasExpired.set(socket, this.#expiry.track());
       tuneSocket(socket);
     });
+  }
+
+  /** The agent takes the last open connection in its pool. The ones before it are checked when their turn comes. */
+  #closeExpiredUpToNext(): void {
+    const free = this.#agent.freeSockets['node'] ?? [];
+    for (let at = free.length - 1; at >= 0; at--) {
+      const socket = free[at] as Socket;
+      this.#closeIfExpired(socket);
+      if (!socket.destroyed) return;
+    }
   }
 
   #closeIfExpired(socket: Socket): void {

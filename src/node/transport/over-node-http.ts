@@ -93,14 +93,12 @@ function send(target: Target, request: TransportRequest): Promise<TransportRespo
 
 /** An object with each name once: tracers and mocks take no list, and nock refuses two spellings of a name. */
 function headersOf({ method, headers, body }: TransportRequest, target: Target): Record<string, string> {
-  const all: Record<string, string> = {
-    Host: target.authority,
-    'User-Agent': userAgent,
-    ...target.headers,
-    ...headers,
-  };
+  const all: Record<string, string> = { Host: target.authority, 'User-Agent': userAgent };
+  Object.assign(all, target.headers, headers);
   if (typeof body === 'string') all['Content-Length'] = String(Buffer.byteLength(body));
   else if (body === undefined && !/^(?:GET|HEAD|DELETE)$/.test(method)) all['Content-Length'] = '0';
+  const names = Object.keys(all).map(name => name.toLowerCase());
+  if (names.every((name, at) => names.indexOf(name) === at)) return all;
   const byName = new Map(Object.entries(all).map(entry => [entry[0].toLowerCase(), entry]));
   return Object.fromEntries(byName.values());
 }
@@ -108,7 +106,7 @@ function headersOf({ method, headers, body }: TransportRequest, target: Target):
 /** Returns a function that says whether nobody can have the request yet. A mock takes it while still "connecting". */
 function trackSending(outgoing: ClientRequest): () => boolean {
   let written = false;
-  outgoing.once('finish', () => {
+  outgoing.on('finish', () => {
     written = outgoing.socket?.destroyed === false;
   });
   return () => {
@@ -130,7 +128,10 @@ function responseOf(
   expiry.noteAnswer(status);
   return {
     status,
-    header: name => [incoming.headers[name]].flat()[0],
+    header(name) {
+      const value = incoming.headers[name];
+      return Array.isArray(value) ? value[0] : value;
+    },
     async text() {
       const text = await readTextBody(incoming, timer, request);
       if (status === 500) expiry.noteAnswer(status, text);

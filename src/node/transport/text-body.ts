@@ -27,7 +27,7 @@ export function readTextBody(
     });
     incoming.on('end', () => {
       timer.stop();
-      resolve(Buffer.concat(pieces).toString());
+      resolve((pieces.length === 1 ? (pieces[0] as Buffer) : Buffer.concat(pieces)).toString());
     });
     incoming.on('error', fail);
     // A length that is too large is refused before the body is read. HEAD gets a length, but no body.
