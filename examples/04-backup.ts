@@ -62,7 +62,8 @@ try {
   await backups.stop();
   console.log(`in the folder: ${readdirSync(folder).join(', ')}`);
 
-  const { manifest } = await findGoodBackup(store);
+  const { manifest, nextSteps } = await findGoodBackup(store);
+  if (nextSteps) throw new Error(nextSteps.join('\n'));
   const report = await restoreDrill(
     {
       source: () => store.read(manifest.snapshot),

@@ -83,15 +83,11 @@ export { type BackupRetention, chooseBackups, type RetentionChoice } from './bac
 export { backupSchedule } from './backups/backup-schedule.ts';
 export type { BackupStore } from './backups/backup-store.ts';
 export type { BackupTimes } from './backups/backup-times.ts';
+export { type FoundBackup, findGoodBackup } from './backups/find-good-backup.ts';
 export { type BackupList, listBackups } from './backups/list-backups.ts';
 export { type PruneOptions, pruneBackups } from './backups/prune-backups.ts';
 export { type TakeBackupOptions, takeBackup } from './backups/take-backup.ts';
-export {
-  type FoundBackup,
-  findGoodBackup,
-  type VerifyBackupOptions,
-  verifyBackup,
-} from './backups/verify-backup.ts';
+export { type VerifyBackupOptions, verifyBackup } from './backups/verify-backup.ts';
 export {
   type AppRoleCredentials,
   type BootstrapEvent,

@@ -5,6 +5,7 @@ import { isVaultError, VaultError } from '../../core/errors.ts';
 import { sleep } from '../../core/wait.ts';
 import type { Kv2 } from '../../secrets/kv/kv2.ts';
 import type { SecretData } from '../../secrets/routes.ts';
+import { expectRequestError } from './store-errors.ts';
 
 /** Where runners agree on who takes the next backup: a secret in a KV engine of version 2. */
 export interface BackupLeasePlan {
@@ -110,13 +111,17 @@ export class BackupLease {
         await sleep(clock, ttlMs / 4, { signal: ended.signal });
         try {
           await inTurn(renew);
-        } catch {
+        } catch (error) {
+          expectRequestError(error);
           // Out of reach for a while is no loss; others take it when it has stood still for all of its time.
           if (clock.monotonicMs() - renewedMs > ttlMs * 0.75) lose();
         }
       }
     };
-    const keeping = keep().catch(() => {});
+    const keeping = keep().catch((error: unknown) => {
+      // Nothing renews the lease from here on, so the backup must stop with this error.
+      if (!ended.signal.aborted) lost.abort(error);
+    });
 
     return {
       fence,
@@ -126,7 +131,9 @@ export class BackupLease {
         ended.abort();
         await keeping;
         if (lost.signal.aborted) return;
-        await inTurn(async () => void (await this.#write('free', fence, version, undefined).catch(() => {})));
+        await inTurn(
+          async () => void (await this.#write('free', fence, version, undefined).catch(expectRequestError)),
+        );
       },
     };
   }

@@ -1,3 +1,4 @@
+import { InvalidInputError } from '../../core/errors.ts';
 import { parseMark } from '../../seal/marks/key-mark.ts';
 import type { SnapshotFacts } from '../snapshots/snapshot-sink.ts';
 
@@ -33,6 +34,38 @@ export function timeInName(name: string): number | undefined {
   if (found === null) return undefined;
   const [year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0] = found.slice(2, 8).map(Number);
   return Date.UTC(year, month - 1, day, hour, minute, second) + Number(found[8] ?? 0) * 1000;
+}
+
+/** Returns the prefix in the name of a snapshot; `undefined` for a name of another form. */
+export function prefixOf(name: string): string | undefined {
+  return snapshotName.exec(name)?.[1];
+}
+
+export function checkPrefix(prefix: string): void {
+  if (!/^[a-z0-9][a-z0-9-]{0,63}$/.test(prefix))
+    throw new InvalidInputError('prefix', 'must be small letters, digits and dashes, 64 at most');
+}
+
+/** Returns whether a backup is of this cluster and has this prefix. `undefined` selects any. */
+export function isSelected(
+  manifest: BackupManifest,
+  clusterId: string | undefined,
+  prefix?: string,
+): boolean {
+  return (
+    (clusterId === undefined || manifest.clusterId === clusterId) &&
+    (prefix === undefined || prefixOf(manifest.snapshot) === prefix)
+  );
+}
+
+export function newestFirst(manifests: readonly BackupManifest[]): BackupManifest[] {
+  return [...manifests].sort(
+    (one, other) =>
+      Date.parse(other.takenAt) - Date.parse(one.takenAt) ||
+      (other.fence ?? 0) - (one.fence ?? 0) ||
+      other.index - one.index ||
+      (one.snapshot < other.snapshot ? 1 : -1),
+  );
 }
 
 /** More than clocks of two machines differ. */
@@ -81,6 +114,8 @@ export function parseManifest(bytes: Uint8Array): BackupManifest | undefined {
     (['bytes', 'index', 'term'] as const).every(whole) &&
     (['version', 'leader'] as const).every(text) &&
     (value.clusterId === undefined || text('clusterId')) &&
+    (value.members === undefined ||
+      (Array.isArray(value.members) && value.members.every(member => typeof member === 'string'))) &&
     (value.fence === undefined || whole('fence'));
   if (!good) return undefined;
   const { mark: stored, ...manifest } = value as BackupManifest;

@@ -13,7 +13,7 @@ export type BackupPlan = BackupTimes & {
   readonly keep?: BackupRetention | undefined;
   /** Needed as soon as more than one process runs this schedule: only one of them takes each backup. */
   readonly lease?: BackupLeasePlan | undefined;
-  /** Names begin with it. Default `vault`. */
+  /** Names begin with it. The schedule counts and prunes only backups with this prefix. Default `vault`. */
   readonly prefix?: string | undefined;
   /** Reads each snapshot back from the store before it counts as a backup. Default true. */
   readonly readBack?: boolean | undefined;
@@ -30,7 +30,16 @@ export type BackupEvent = { readonly at?: Date } & (
   /** `overdueMs`: how long after it was due; large after a downtime. */
   | { readonly type: 'started'; readonly overdueMs: number }
   | { readonly type: 'saved'; readonly manifest: BackupManifest }
-  | { readonly type: 'removed'; readonly names: readonly string[] }
+  /** The result of a pruning. `names` is empty when there is only `leftAlone` to report. */
+  | {
+      readonly type: 'removed';
+      readonly names: readonly string[];
+      /**
+       * Files that stay because nothing proves that they are backups of this source: those without a valid manifest, and
+       * backups of a restored copy under the same prefix. A schedule reports each name once.
+       */
+      readonly leftAlone?: readonly string[];
+    }
   /** Another runner holds the lease. */
   | { readonly type: 'left-to-another'; readonly retryInMs: number }
   | {

@@ -1,6 +1,7 @@
 import { checkInteger } from '../../core/check-number.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import type { BackupManifest } from './backup-manifest.ts';
+import { type BackupManifest, newestFirst } from './backup-manifest.ts';
+import { bySource, continues } from './backup-sources.ts';
 
 /**
  * How many verified backups are kept. Each rule keeps the newest of so many of the latest hours, days, weeks
@@ -36,8 +37,8 @@ const periodOf: Readonly<Record<Rule, (ms: number, place: number) => number>> = 
 const rules = Object.keys(periodOf) as Rule[];
 
 /**
- * Chooses which backups to keep. Pure. Clusters are judged apart, and any rule keeps the newest of each, so that there
- * is always one.
+ * Chooses which backups to keep. Pure. Each cluster, prefix and restored copy is judged apart, and any rule keeps the
+ * newest of each, so that there is always one.
  *
  * @throws {@link InvalidInputError} when a count is none, or no rule is given.
  */
@@ -47,7 +48,7 @@ export function chooseBackups(
 ): RetentionChoice {
   checkRetention(retention);
   const keep = new Set<BackupManifest>();
-  for (const own of byCluster(manifests)) {
+  for (const own of bySource(manifests)) {
     for (const rule of rules) {
       const periods = new Set<number>();
       for (const [place, manifest] of own.entries()) {
@@ -58,22 +59,13 @@ export function chooseBackups(
         keep.add(manifest);
       }
     }
+    keepLinks(own, keep);
   }
   const sorted = newestFirst(manifests);
   return {
     keep: sorted.filter(manifest => keep.has(manifest)),
     remove: sorted.filter(manifest => !keep.has(manifest)),
   };
-}
-
-export function newestFirst(manifests: readonly BackupManifest[]): BackupManifest[] {
-  return [...manifests].sort(
-    (one, other) =>
-      Date.parse(other.takenAt) - Date.parse(one.takenAt) ||
-      (other.fence ?? 0) - (one.fence ?? 0) ||
-      other.index - one.index ||
-      (one.snapshot < other.snapshot ? 1 : -1),
-  );
 }
 
 /** Refuses a rule that is no count, and rules that keep nothing. */
@@ -90,13 +82,15 @@ export function checkRetention(retention: BackupRetention): void {
   }
 }
 
-/** The backups of each cluster, the newest first. */
-export function byCluster(manifests: readonly BackupManifest[]): BackupManifest[][] {
-  const clusters = new Map<string | undefined, BackupManifest[]>();
-  for (const manifest of newestFirst(manifests)) {
-    const own = clusters.get(manifest.clusterId);
-    if (own === undefined) clusters.set(manifest.clusterId, [manifest]);
-    else own.push(manifest);
+/**
+ * When nodes are replaced one by one, an old backup and a new one have no member in common. A backup between them is kept
+ * as the link. Without it the old one would count as that of a copy, and never expire.
+ */
+function keepLinks(source: readonly BackupManifest[], keep: Set<BackupManifest>): void {
+  let older: BackupManifest | undefined;
+  for (const [place, manifest] of [...source.entries()].reverse()) {
+    const newer = source[place - 1];
+    if (older !== undefined && newer !== undefined && !continues(newer, older)) keep.add(manifest);
+    if (keep.has(manifest)) older = manifest;
   }
-  return [...clusters.values()];
 }

@@ -1,23 +1,40 @@
 import { concatBytes } from '../../core/bytes.ts';
-import { isVaultError } from '../../core/errors.ts';
 import {
   type BackupManifest,
+  isSelected,
   manifestName,
+  newestFirst,
   parseManifest,
   snapshotOfManifest,
   timeInName,
 } from './backup-manifest.ts';
-import { newestFirst } from './backup-retention.ts';
 import type { BackupStore } from './backup-store.ts';
+import { expectFileError } from './store-errors.ts';
 
 /** What there is in a store. Names that are not of backups are left out. */
 export interface BackupList {
   /** Verified backups that are there, the newest first. */
   readonly backups: readonly BackupManifest[];
-  /** Snapshots without a manifest: never verified, or on their way. They do not count. */
+  /** Snapshots without a manifest: of another tool, of a killed run, or on their way. They do not count, and are never pruned. */
   readonly unverified: readonly string[];
   /** Manifests that say nothing here (damaged, or of a later version), or whose snapshot is gone. For a person to judge. */
   readonly broken: readonly string[];
+}
+
+/** All that a store has, for all clusters. */
+export interface Inventory extends BackupList {
+  readonly names: readonly string[];
+  /** The valid manifests among `broken`: their snapshot is gone. */
+  readonly orphans: readonly BackupManifest[];
+  readonly unreadable: readonly UnreadableBackup[];
+}
+
+/** A backup whose manifest the store does not return, as when its KMS key is gone. Its cluster is unknown. */
+export interface UnreadableBackup {
+  readonly snapshot: string;
+  readonly error: unknown;
+  /** The store no longer lists it: another runner has pruned it, or a network folder was unmounted. */
+  readonly vanished: boolean;
 }
 
 const mostManifestBytes = 64 << 10;
@@ -27,60 +44,49 @@ export async function listBackups(
   store: BackupStore,
   options: { readonly clusterId?: string | undefined } = {},
 ): Promise<BackupList> {
-  return await readList(store, options.clusterId, ({ error }) => {
-    throw error;
-  });
+  const { backups, unverified, broken } = expectReadable(await readInventory(store));
+  return { backups: backups.filter(manifest => isSelected(manifest, options.clusterId)), unverified, broken };
 }
 
-/** A backup whose manifest the store does not return, as when its KMS key is gone. Its cluster is unknown. */
-export interface UnreadableBackup {
-  readonly snapshot: string;
-  readonly error: unknown;
-}
-
-/** For work that one such backup must not stop. An error that may pass by itself is still thrown. */
-export async function listReadableBackups(
-  store: BackupStore,
-  clusterId: string | undefined,
-): Promise<{ backups: readonly BackupManifest[]; unreadable: readonly UnreadableBackup[] }> {
-  const unreadable: UnreadableBackup[] = [];
-  const { backups } = await readList(store, clusterId, ({ snapshot, error }) => {
-    if (isVaultError(error) && (error.retryable || error.code === 'ABORTED')) throw error;
-    unreadable.push({ snapshot, error });
-  });
-  return { backups, unreadable };
-}
-
-async function readList(
-  store: BackupStore,
-  clusterId: string | undefined,
-  onUnreadable: (backup: UnreadableBackup) => void,
-): Promise<BackupList> {
+/** Reads every manifest. One unreadable file does not stop it, but an outage of the store does. */
+export async function readInventory(store: BackupStore): Promise<Inventory> {
   const names = new Set(await store.list());
   const backups: BackupManifest[] = [];
+  const orphans: BackupManifest[] = [];
   const broken: string[] = [];
+  const unreadable: UnreadableBackup[] = [];
   for (const name of names) {
     const snapshot = snapshotOfManifest(name);
     if (snapshot === undefined) continue;
-    let manifest: BackupManifest | undefined;
+    const hasSnapshot = names.has(snapshot);
     try {
-      manifest = names.has(snapshot) ? await readManifest(store, name) : undefined;
+      const manifest = await readManifest(store, name);
+      if (manifest?.snapshot === snapshot) (hasSnapshot ? backups : orphans).push(manifest);
+      if (manifest?.snapshot !== snapshot || !hasSnapshot) broken.push(name);
     } catch (error) {
-      // If it is gone, another runner has pruned it since the names were read.
-      if ((await store.list()).includes(name)) onUnreadable({ snapshot, error });
-      names.delete(name);
-      names.delete(snapshot);
-      continue;
+      expectFileError(error);
+      if (hasSnapshot) unreadable.push({ snapshot, error, vanished: !(await store.list()).includes(name) });
+      else broken.push(name);
     }
-    if (manifest?.snapshot === snapshot) backups.push(manifest);
-    else broken.push(name);
   }
-  const own =
-    clusterId === undefined ? backups : backups.filter(manifest => manifest.clusterId === clusterId);
-  const unverified = [...names]
-    .filter(name => timeInName(name) !== undefined && !names.has(manifestName(name)))
-    .sort();
-  return { backups: newestFirst(own), unverified, broken: broken.sort() };
+  const unverified = [...names].filter(
+    name => timeInName(name) !== undefined && !names.has(manifestName(name)),
+  );
+  return {
+    names: [...names],
+    backups: newestFirst(backups),
+    unverified: unverified.sort(),
+    broken: broken.sort(),
+    orphans,
+    unreadable,
+  };
+}
+
+/** Throws the store's error if a manifest that is still there could not be read. */
+export function expectReadable(inventory: Inventory): Inventory {
+  const first = inventory.unreadable.find(({ vanished }) => !vanished);
+  if (first !== undefined) throw first.error;
+  return inventory;
 }
 
 async function readManifest(store: BackupStore, name: string): Promise<BackupManifest | undefined> {

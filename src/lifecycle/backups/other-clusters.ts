@@ -1,18 +1,19 @@
 import { InvalidInputError } from '../../core/errors.ts';
-import type { BackupManifest } from './backup-manifest.ts';
-import { byCluster } from './backup-retention.ts';
+import { type BackupManifest, prefixOf } from './backup-manifest.ts';
+import { bySource } from './backup-sources.ts';
 
 /**
  * Returns what to tell a caller who named no cluster, when the store has backups of several.
  *
+ * @param backups - the newest first.
  * @throws {@link InvalidInputError} when `chosen` may be of the empty cluster that was made for a restore. A schedule that
  * still runs backs that one up at once. Without a key, all that shows is that it came later and has less.
  */
 export function checkOtherClusters(chosen: BackupManifest, backups: readonly BackupManifest[]): string[] {
-  const clusters = byCluster(backups.filter(({ clusterId }) => clusterId !== undefined)).map(own => ({
-    newest: own[0] as BackupManifest,
-    sinceMs: Date.parse((own.at(-1) as BackupManifest).takenAt),
-  }));
+  const clusters = [...new Set(backups.flatMap(({ clusterId }) => clusterId ?? []))].map(id => {
+    const own = backups.filter(({ clusterId }) => clusterId === id);
+    return { newest: own[0] as BackupManifest, sinceMs: Date.parse((own.at(-1) as BackupManifest).takenAt) };
+  });
   const own = clusters.find(({ newest }) => newest.clusterId === chosen.clusterId);
   const others = clusters.filter(cluster => cluster !== own);
   if (own === undefined || others.length === 0) return [];
@@ -29,6 +30,21 @@ export function checkOtherClusters(chosen: BackupManifest, backups: readonly Bac
     'clusterId',
     `is needed: the newest good backup is of ${describe(chosen)}, which may be an empty cluster that was made for a restore. The store also has ${list}. Pass the id of the cluster whose data you want`,
   );
+}
+
+/** Returns what to tell a caller when the id of the chosen cluster also appears under another prefix, or on other nodes. */
+export function checkOtherSources(chosen: BackupManifest, backups: readonly BackupManifest[]): string[] {
+  const others = bySource(backups.filter(({ clusterId }) => clusterId === chosen.clusterId))
+    .filter(source => !source.includes(chosen))
+    .map(([newest]) => newest as BackupManifest);
+  if (others.length === 0) return [];
+  const origin = ({ snapshot, leader }: BackupManifest): string => `${snapshot} (from ${leader})`;
+  const advice = others.some(({ snapshot }) => prefixOf(snapshot) === prefixOf(chosen.snapshot))
+    ? 'Check that it is the right one. Give each copy its own "prefix", and move the backups of a cluster that is gone out of the store'
+    : 'Pass the "prefix" that you want';
+  return [
+    `this backup is ${origin(chosen)}. The store has the same cluster id under another prefix or from other nodes, as a restored copy would write it: ${others.map(origin).join(', ')}. ${advice}`,
+  ];
 }
 
 function describe({ clusterId, takenAt, bytes, index }: BackupManifest): string {

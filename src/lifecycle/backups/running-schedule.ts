@@ -1,6 +1,7 @@
 import type { VaultClient } from '../../client.ts';
 import { expectOneCluster } from '../../cluster/expect-one-cluster.ts';
 import { expectRaftStorage } from '../../cluster/expect-raft.ts';
+import { askForLeader } from '../../cluster/leader-search.ts';
 import { eitherSignal } from '../../core/either-signal.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { EventFeed } from '../../core/event-feed.ts';
@@ -8,12 +9,13 @@ import { messageOf } from '../../core/is-error.ts';
 import { onAbort } from '../../core/on-abort.ts';
 import { sleep, waitFor } from '../../core/wait.ts';
 import { BackupLease, type HeldLease } from './backup-lease.ts';
-import { type BackupManifest, datedAhead } from './backup-manifest.ts';
+import { type BackupManifest, datedAhead, isSelected, newestFirst } from './backup-manifest.ts';
 import type { BackupEvent, BackupPlan, BackupSchedule, BackupScheduleOptions } from './backup-plan.ts';
-import { type BackupRetention, newestFirst } from './backup-retention.ts';
+import type { BackupRetention } from './backup-retention.ts';
+import { bySource, lacksMember } from './backup-sources.ts';
 import { nextDueMs } from './backup-times.ts';
-import { listReadableBackups } from './list-backups.ts';
-import { pruneBackups } from './prune-backups.ts';
+import { readInventory } from './list-backups.ts';
+import { pruneStore } from './prune-backups.ts';
 import { takeBackup } from './take-backup.ts';
 
 /** Longest sleep before the wall clock is looked at again: it may have jumped. */
@@ -35,6 +37,9 @@ export class RunningSchedule implements BackupSchedule {
   #turn: Promise<unknown> = Promise.resolve();
   /** The id of the cluster, once a node has told it. */
   #cluster: string | undefined;
+  /** The last backup that this process took, which is certainly of this source. */
+  #taken: BackupManifest | undefined;
+  readonly #reported = new Set<string>();
   #chance = { dueMs: Number.NaN, byMs: 0 };
 
   constructor(vault: VaultClient, plan: BackupPlan, options: BackupScheduleOptions) {
@@ -134,15 +139,32 @@ export class RunningSchedule implements BackupSchedule {
     expectRaftStorage(statuses, 'backup');
     this.#cluster =
       statuses.flatMap(({ status }) => status?.cluster_id ?? []).find(id => id !== '') ?? this.#cluster;
-    const listing = listReadableBackups(this.#plan.store, this.#cluster);
+    const listing = readInventory(this.#plan.store);
     const { backups, unreadable } = await waitFor(listing, { signal: this.#ended.signal, where: 'backup' });
     const nowMs = this.#vault.clock.nowMs();
     // Or a store that returns no manifest at all would get one backup after another. Pruning reports the error.
     const known = unreadable.flatMap(({ snapshot }) =>
       snapshot === this.newest?.snapshot ? this.newest : [],
     );
-    this.newest = newestFirst([...backups, ...known]).find(manifest => !datedAhead(manifest, nowMs));
+    const candidates = [...backups, ...known].filter(
+      manifest => isSelected(manifest, this.#cluster, this.#prefix) && !datedAhead(manifest, nowMs),
+    );
+    this.newest = await this.#newestOwn(newestFirst(candidates));
     return nextDueMs(this.#plan, this.newest && Date.parse(this.newest.takenAt));
+  }
+
+  /** A restored copy has the same cluster id. If its backups counted, this cluster might never get one. */
+  async #newestOwn(backups: readonly BackupManifest[]): Promise<BackupManifest | undefined> {
+    const own = bySource(backups).find(source => source.some(one => one.snapshot === this.#taken?.snapshot));
+    if (own !== undefined) return own[0];
+    if (backups.every(({ members }) => members === undefined)) return backups[0];
+    const views = await askForLeader(this.#vault, { signal: this.#ended.signal });
+    const address = views.map(({ leader }) => leader?.leader_cluster_address).find(Boolean);
+    return backups.find(manifest => address === undefined || !lacksMember(manifest, address));
+  }
+
+  get #prefix(): string {
+    return this.#plan.prefix ?? 'vault';
   }
 
   /** Another runner may have been quicker; what is in the store under the lease decides. */
@@ -180,6 +202,7 @@ export class RunningSchedule implements BackupSchedule {
         readBack,
       });
       this.newest = manifest;
+      this.#taken = manifest;
       this.#publish({ type: 'saved', manifest });
       await this.#prune(manifest, keep);
       return manifest;
@@ -192,13 +215,21 @@ export class RunningSchedule implements BackupSchedule {
   }
 
   /** The backup is good whatever happens to the old ones; that they could not be removed is told all the same. */
-  async #prune({ clusterId }: BackupManifest, keep: BackupRetention | undefined): Promise<void> {
+  async #prune(taken: BackupManifest, keep: BackupRetention | undefined): Promise<void> {
     try {
-      const names = await pruneBackups(this.#plan.store, keep, {
-        clusterId,
+      const leftAlone: string[] = [];
+      const options = {
+        clusterId: taken.clusterId,
+        prefix: this.#prefix,
         nowMs: this.#vault.clock.nowMs(),
-      });
-      if (names.length > 0) this.#publish({ type: 'removed', names });
+        onLeftAlone: (names: readonly string[]): void => {
+          for (const name of names) if (!this.#reported.has(name)) leftAlone.push(name);
+        },
+      };
+      const names = await pruneStore(this.#plan.store, keep, options, taken);
+      for (const name of leftAlone) this.#reported.add(name);
+      if (leftAlone.length > 0) this.#publish({ type: 'removed', names, leftAlone });
+      else if (names.length > 0) this.#publish({ type: 'removed', names });
     } catch (error) {
       const message = `old backups could not be removed: ${messageOf(error)}`;
       const code = isVaultError(error) ? error.code : 'UNKNOWN';
@@ -217,6 +248,8 @@ export class RunningSchedule implements BackupSchedule {
   }
 
   async #sleep(ms: number): Promise<void> {
-    await sleep(this.#vault.clock, ms, { signal: this.#ended.signal }).catch(() => {});
+    await sleep(this.#vault.clock, ms, { signal: this.#ended.signal }).catch((error: unknown) => {
+      if (!this.#ended.signal.aborted) throw error;
+    });
   }
 }

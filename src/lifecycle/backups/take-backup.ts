@@ -1,12 +1,18 @@
 import type { VaultClient } from '../../client.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
-import { InvalidInputError } from '../../core/errors.ts';
 import { waitFor } from '../../core/wait.ts';
 import { type BadSnapshot, SnapshotInvalidError } from '../../raft/archive/verdict.ts';
 import { type SaveSnapshotOptions, saveSnapshot } from '../snapshots/save-snapshot.ts';
 import type { SnapshotSink } from '../snapshots/snapshot-sink.ts';
-import { type BackupManifest, backupName, formatManifest, manifestName } from './backup-manifest.ts';
+import {
+  type BackupManifest,
+  backupName,
+  checkPrefix,
+  formatManifest,
+  manifestName,
+} from './backup-manifest.ts';
 import type { BackupStore } from './backup-store.ts';
+import { expectRequestError } from './store-errors.ts';
 import { verifyBackup } from './verify-backup.ts';
 
 export interface TakeBackupOptions extends SaveSnapshotOptions {
@@ -35,9 +41,7 @@ export async function takeBackup(
 ): Promise<BackupManifest> {
   const vault = clientOf(client);
   const { prefix = 'vault', readBack = true, fence, confirm, ...saving } = options;
-  if (!/^[a-z0-9][a-z0-9-]{0,63}$/.test(prefix)) {
-    throw new InvalidInputError('prefix', 'must be small letters, digits and dashes, 64 at most');
-  }
+  checkPrefix(prefix);
   const takenAtMs = vault.clock.nowMs();
   const stored = await waitFor(Promise.resolve(store.list()), {
     signal: options.signal,
@@ -62,7 +66,7 @@ export async function takeBackup(
     await confirm?.();
     await putBytes(store.put(manifestName(snapshot)), formatManifest(manifest), manifest);
   } catch (error) {
-    await store.delete(snapshot).catch(() => {});
+    await store.delete(snapshot).catch(expectRequestError);
     throw error;
   }
   return manifest;
@@ -91,7 +95,7 @@ async function putBytes(sink: SnapshotSink, bytes: Uint8Array, manifest: BackupM
     await writing.write(bytes);
     await writing.commit(manifest);
   } catch (error) {
-    await writing.discard(error).catch(() => {});
+    await writing.discard(error).catch(expectRequestError);
     throw error;
   }
 }

@@ -193,6 +193,7 @@ async function download(
     version,
     clusterId,
     leader: node,
+    members: meta.servers.map(({ id, address }) => `${id}@${address}`),
     ...(mark && { mark }),
   };
 }

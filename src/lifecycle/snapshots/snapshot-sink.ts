@@ -15,6 +15,8 @@ export interface SnapshotFacts {
   readonly clusterId: string | undefined;
   /** Address of the node that it came from. */
   readonly leader: string;
+  /** The raft members at that time, each as `id@address`. A restored copy has others. Missing in older manifests. */
+  readonly members?: readonly string[] | undefined;
   /** The seal and the generation of key shares that it needs. Missing when that is unknown, as in older manifests. */
   readonly mark?: KeyMark | undefined;
 }

@@ -1,8 +1,8 @@
 import { isVaultError } from '../../core/errors.ts';
 import type { BackupManifest } from '../backups/backup-manifest.ts';
 import type { BackupStore } from '../backups/backup-store.ts';
+import { findGoodBackup } from '../backups/find-good-backup.ts';
 import { takeBackup } from '../backups/take-backup.ts';
-import { findGoodBackup } from '../backups/verify-backup.ts';
 import type { UpgradeRun } from './upgrade-run.ts';
 
 /** Takes and verifies a backup that no schedule prunes. */

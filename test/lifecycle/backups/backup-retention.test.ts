@@ -1,11 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { BackupManifest } from '../../../src/lifecycle/backups/backup-manifest.ts';
-import {
-  type BackupRetention,
-  chooseBackups,
-  newestFirst,
-} from '../../../src/lifecycle/backups/backup-retention.ts';
+import { type BackupManifest, newestFirst } from '../../../src/lifecycle/backups/backup-manifest.ts';
+import { type BackupRetention, chooseBackups } from '../../../src/lifecycle/backups/backup-retention.ts';
 
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;

@@ -3,10 +3,11 @@ import { VaultError } from '../../../src/core/errors.ts';
 import { formatManifest, parseManifest } from '../../../src/lifecycle/backups/backup-manifest.ts';
 import type { BackupEvent, BackupPlan, BackupSchedule } from '../../../src/lifecycle/backups/backup-plan.ts';
 import { backupSchedule } from '../../../src/lifecycle/backups/backup-schedule.ts';
+import { findGoodBackup } from '../../../src/lifecycle/backups/find-good-backup.ts';
 import { listBackups } from '../../../src/lifecycle/backups/list-backups.ts';
 import { pruneBackups } from '../../../src/lifecycle/backups/prune-backups.ts';
 import { takeBackup } from '../../../src/lifecycle/backups/take-backup.ts';
-import { findGoodBackup, verifyBackup } from '../../../src/lifecycle/backups/verify-backup.ts';
+import { verifyBackup } from '../../../src/lifecycle/backups/verify-backup.ts';
 import { watchCluster } from '../../../src/lifecycle/watch/watch-cluster.ts';
 import { failure } from '../../failure.ts';
 import { VirtualClock } from '../../virtual-clock.ts';
@@ -193,6 +194,47 @@ describe('a schedule', () => {
     expect(one.types().filter(type => type === 'failed').length).toBeGreaterThan(10);
     expect(snapshots(store)).toHaveLength(4);
     expect(one.schedule.ageMs()).toBeGreaterThanOrEqual(12 * hourMs);
+  });
+
+  it('leaves the snapshots of another tool alone, and reports each once', async () => {
+    const clock = new VirtualClock(Date.UTC(2026, 2, 1));
+    const store = new MemoryStore();
+    const theirs = ['raft-20250101T000000Z.snap', 'vault-20250101T000000Z.snap'];
+    for (const name of theirs) store.files.set(name, archive);
+    const one = run(new ScriptedCluster('leader'), clock, { store, everyMs: hourMs, keep: { last: 1 } });
+    await clock.advanceUntil(() => saves(one) === 2, 2 * hourMs, hourMs);
+    store.files.set('notes.txt', archive);
+    await clock.advanceUntil(() => saves(one) === 4, 3 * hourMs, hourMs);
+    const reports = one.events.flatMap(event =>
+      event.type === 'removed' && event.leftAlone ? [event.leftAlone] : [],
+    );
+    expect(reports).toEqual([theirs, ['notes.txt']]);
+    expect(snapshots(store)).toEqual(expect.arrayContaining(theirs));
+  });
+
+  it('neither counts nor prunes the backups with another prefix', async () => {
+    const clock = new VirtualClock(Date.UTC(2026, 2, 1));
+    const store = new MemoryStore();
+    const cluster = new ScriptedCluster('leader');
+    for (const _ of [1, 2]) await takeBackup(cluster.client({ clock }), store, { prefix: 'staging' });
+    const one = run(cluster, clock, { store, everyMs: hourMs, keep: { last: 1 } });
+    await settled(clock, () => one.types().includes('planned'));
+    expect(one.types()).toEqual(['started', 'saved', 'planned']);
+  });
+
+  it('does not postpone its next backup for that of a restored copy', async () => {
+    const clock = new VirtualClock(Date.UTC(2026, 2, 1));
+    const store = new MemoryStore();
+    const cluster = new ScriptedCluster('leader');
+    const one = run(cluster, clock, { store, everyMs: hourMs });
+    await settled(clock, () => one.types().includes('planned'));
+    await clock.advance(hourMs / 2);
+    const ofCopy = {
+      ...(await takeBackup(cluster.client({ clock }), store)),
+      members: ['copy@sandbox:8201'],
+    };
+    store.files.set(`${ofCopy.snapshot}.json`, formatManifest(ofCopy));
+    await clock.advanceUntil(() => saves(one) === 2, hourMs / 2 + 60_000, 60_000);
   });
 
   it('tells a monitor how old the newest backup is', async () => {
@@ -560,11 +602,15 @@ describe('a manifest that the store does not return', () => {
       passedOver: [
         { snapshot: newest.snapshot, problem: 'its manifest cannot be read: its KMS key is gone' },
       ],
+      nextSteps: [expect.stringContaining('is not the newest snapshot')],
     };
     expect(await findGoodBackup(store, { clusterId: middle.clusterId })).toEqual(found);
     expect(await findGoodBackup(store)).toEqual({
       ...found,
-      nextSteps: [expect.stringContaining(`${oldest.snapshot} cannot be read and may be of another`)],
+      nextSteps: [
+        expect.stringContaining(`${oldest.snapshot} cannot be read and may be of another`),
+        ...found.nextSteps,
+      ],
     });
   });
 
@@ -628,7 +674,7 @@ describe('the list of backups', () => {
     expect(list.broken).toEqual(['vault-20230101T000000Z.snap.json', 'vault-20240101T000000Z.snap.json']);
 
     const removed = await pruneBackups(store, { last: 1 }, { nowMs: Date.UTC(2026, 0, 2) });
-    expect(removed).toEqual([other]);
+    expect(removed).toEqual([]);
     expect(store.files.has(manifest.snapshot)).toBe(true);
     expect(store.files.has('notes.txt') && store.files.has('holiday.json')).toBe(true);
   });
@@ -653,7 +699,7 @@ describe('the list of backups', () => {
     expect(store.files.size).toBe(1);
   });
 
-  it('removes the manifest before its snapshot, so that a cut-off leaves none that lies', async () => {
+  it('removes the manifest after its snapshot, so that the next run can finish one that was cut off', async () => {
     const store = new MemoryStore();
     const clock = new VirtualClock();
     const vault = new ScriptedCluster('leader').client({ clock });
@@ -668,10 +714,11 @@ describe('the list of backups', () => {
       if (order.length === 3) throw new Error('cut off');
     };
     await expect(pruneBackups(store, { last: 1 }, { nowMs: clock.nowMs() })).rejects.toThrow('cut off');
-    expect(order.map(name => name.endsWith('.json'))).toEqual([true, false, true]);
+    expect(order.map(name => name.endsWith('.json'))).toEqual([false, true, false]);
     const list = await listBackups(store);
-    expect(list).toMatchObject({ broken: [], unverified: [expect.any(String)] });
-    expect(list.backups).toHaveLength(1);
+    expect(list).toMatchObject({ broken: [expect.any(String)], unverified: [] });
+    expect(await pruneBackups(store, { last: 1 }, { nowMs: clock.nowMs() })).toEqual(list.broken);
+    expect(store.files.size).toBe(2);
   });
 
   it.each([

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
+import { findGoodBackup } from '../../../src/lifecycle/backups/find-good-backup.ts';
 import { takeBackup } from '../../../src/lifecycle/backups/take-backup.ts';
-import { findGoodBackup } from '../../../src/lifecycle/backups/verify-backup.ts';
 import { createFakeVault } from '../../../src/testing/index.ts';
 import { failure } from '../../failure.ts';
 import { VirtualClock } from '../../virtual-clock.ts';

@@ -38,6 +38,7 @@ describe('saving a snapshot', () => {
       version: '2.7.2',
       clusterId: '11111111-1111-1111-1111-111111111111',
       leader: 'http://10.0.0.2:8200',
+      members: ['node1@127.0.0.1:21731'],
       attempts: 1,
     });
     expect(Buffer.compare(store.files.get(name) as Uint8Array, archive)).toBe(0);

@@ -1,0 +1,40 @@
+import { type BackupManifest, newestFirst, prefixOf } from './backup-manifest.ts';
+
+/** Runs that begin this close together can reach the leader in either order. */
+const concurrentMs = 60_000;
+
+/**
+ * Groups backups by their source, each group the newest first. A source is one running cluster under one prefix. The
+ * cluster id alone does not identify it, because a restored copy has the id of the original.
+ */
+export function bySource(manifests: readonly BackupManifest[]): BackupManifest[][] {
+  const sources: [BackupManifest, ...BackupManifest[]][] = [];
+  for (const manifest of newestFirst(manifests).reverse()) {
+    // Raft only moves forward, so of several candidates the most advanced is the closest predecessor.
+    const [source] = sources
+      .filter(([newest]) => continues(manifest, newest))
+      .sort(([one], [other]) => other.term - one.term || other.index - one.index);
+    if (source === undefined) sources.push([manifest]);
+    else source.unshift(manifest);
+  }
+  return sources;
+}
+
+/** Returns whether two manifests show that `later` comes from the same source as `earlier`. */
+export function continues(later: BackupManifest, earlier: BackupManifest): boolean {
+  if (later.clusterId !== earlier.clusterId || prefixOf(later.snapshot) !== prefixOf(earlier.snapshot))
+    return false;
+  // Earlier releases recorded no members. They kept these backups as one series, and the leader links it to newer ones.
+  if (later.members === undefined && earlier.members === undefined) return true;
+  if (later.members === undefined || earlier.members === undefined) return later.leader === earlier.leader;
+  // A restore keeps the raft members of its target, and never lowers the target's term or index.
+  const sharesMember = later.members.some(member => earlier.members?.includes(member));
+  const advanced = later.term >= earlier.term && later.index >= earlier.index;
+  return sharesMember && (advanced || Date.parse(later.takenAt) - Date.parse(earlier.takenAt) < concurrentMs);
+}
+
+/** Returns whether the manifest rules out that the node at this cluster address was a member of its cluster. */
+export function lacksMember({ members }: BackupManifest, clusterAddress: string): boolean {
+  const address = clusterAddress.replace(/^\w+:\/\//, '');
+  return members !== undefined && !members.some(member => member.endsWith(`@${address}`));
+}

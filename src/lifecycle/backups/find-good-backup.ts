@@ -1,0 +1,142 @@
+import { VaultError } from '../../core/errors.ts';
+import { messageOf } from '../../core/is-error.ts';
+import { waitFor } from '../../core/wait.ts';
+import {
+  type BackupManifest,
+  checkPrefix,
+  datedAhead,
+  isSelected,
+  prefixOf,
+  snapshotOfManifest,
+  timeInName,
+} from './backup-manifest.ts';
+import type { BackupStore } from './backup-store.ts';
+import { type Inventory, readInventory } from './list-backups.ts';
+import { checkOtherClusters, checkOtherSources } from './other-clusters.ts';
+import { expectFileError } from './store-errors.ts';
+import { type VerifyBackupOptions, verifyBackup } from './verify-backup.ts';
+
+export interface FoundBackup {
+  readonly manifest: BackupManifest;
+  /** Newer snapshots that were not chosen, and why. */
+  readonly passedOver: readonly { readonly snapshot: string; readonly problem: string }[];
+  /**
+   * What to check before you restore it. Only there when something newer was passed over, or when the backup may be of
+   * another cluster, prefix or restored copy than you want.
+   */
+  readonly nextSteps?: readonly string[];
+}
+
+type PassedOver = FoundBackup['passedOver'][number];
+
+/**
+ * The newest backup that is still good: each is read and verified, the newest first, until one is. Those that a wrong
+ * clock has dated into the future come last. Do not restore it unseen if the result has `nextSteps`.
+ *
+ * @throws the error of the store during an outage, and when no backup is good but one could not be read.
+ * @throws {@link VaultError} `SNAPSHOT_INVALID` when there is none, with what is wrong with each.
+ * @throws {@link InvalidInputError} without `clusterId`, when the newest may be of an empty cluster that replaced another.
+ */
+export async function findGoodBackup(
+  store: BackupStore,
+  options: VerifyBackupOptions & {
+    readonly clusterId?: string | undefined;
+    /** Only backups with this prefix count. Default: those with any. */
+    readonly prefix?: string | undefined;
+  } = {},
+): Promise<FoundBackup> {
+  const { clusterId, prefix, signal } = options;
+  if (prefix !== undefined) checkPrefix(prefix);
+  const inventory = await waitFor(readInventory(store), { signal, where: 'findGoodBackup' });
+  const backups = inventory.backups.filter(manifest => isSelected(manifest, clusterId, prefix));
+  const hasPrefix = ({ snapshot }: { readonly snapshot: string }): boolean =>
+    prefix === undefined || prefixOf(snapshot) === prefix;
+  const unreadable = inventory.unreadable.filter(hasPrefix);
+  const unusable = unusableSnapshots(inventory, clusterId).filter(hasPrefix);
+  const readErrors = unreadable.map(({ error }) => error);
+  const rejected: PassedOver[] = [];
+
+  const nowMs = Date.now();
+  const ahead = backups.filter(manifest => datedAhead(manifest, nowMs));
+  for (const manifest of [...backups.filter(one => !ahead.includes(one)), ...ahead]) {
+    const problem = await verifyBackup(store, manifest, options).then(
+      verdict => (verdict.ok ? undefined : verdict.problems[0].message),
+      (error: unknown) => {
+        expectFileError(error);
+        readErrors.push(error);
+        return `it cannot be read: ${messageOf(error)}`;
+      },
+    );
+    if (problem !== undefined) {
+      rejected.push({ snapshot: manifest.snapshot, problem });
+      continue;
+    }
+    const postponed = (ahead.includes(manifest) ? [] : ahead).map(({ snapshot }) => ({
+      snapshot,
+      problem: 'it is dated into the future, by the clock of this machine',
+    }));
+    const newer = unusable.filter(({ snapshot }) => timeOf(snapshot) >= timeOf(manifest.snapshot));
+    const passedOver = [...postponed, ...rejected, ...newer];
+    // A key that opens the snapshot has chosen the cluster. It opens those of a restored copy too.
+    const nextSteps = [
+      ...(options.unsealKey === undefined ? checkOtherClusters(manifest, backups) : []),
+      ...checkOtherSources(
+        manifest,
+        backups.filter(one => ahead.includes(one) === ahead.includes(manifest)),
+      ),
+    ];
+    const unknown = unreadable.find(({ vanished }) => !vanished);
+    if (unknown !== undefined && (clusterId ?? options.unsealKey) === undefined)
+      nextSteps.push(
+        `this backup is of cluster ${manifest.clusterId}, and ${unknown.snapshot} cannot be read and may be of another. Check that it is the right cluster, or pass "clusterId"`,
+      );
+    if (passedOver.length > 0)
+      nextSteps.push(
+        `${manifest.snapshot} is not the newest snapshot, and a restore of it loses what was written since. Check what was passed over: ${describe(passedOver)}`,
+      );
+    return { manifest, passedOver, ...(nextSteps.length > 0 && { nextSteps }) };
+  }
+  // A backup that could not be read may well be good.
+  if (readErrors.length > 0) throw readErrors[0];
+  const summary = backups.length === 0 ? 'there is no verified backup in this store' : 'no backup is good';
+  const problems = describe([...rejected, ...unusable]);
+  throw new VaultError('SNAPSHOT_INVALID', `findGoodBackup: ${summary}${problems && `: ${problems}`}`);
+}
+
+/** Returns the snapshots that cannot be verified against a manifest, the newest first. Most are of an unknown cluster. */
+function unusableSnapshots(inventory: Inventory, clusterId: string | undefined): PassedOver[] {
+  const { names, unverified, broken, orphans, unreadable } = inventory;
+  const because = (problem: string, snapshots: readonly string[]): PassedOver[] =>
+    snapshots.map(snapshot => ({ snapshot, problem }));
+  const damaged = broken
+    .flatMap(name => snapshotOfManifest(name) ?? [])
+    .filter(snapshot => !orphans.some(orphan => orphan.snapshot === snapshot));
+  const missing = orphans.filter(orphan => isSelected(orphan, clusterId)).map(({ snapshot }) => snapshot);
+  return [
+    ...because('it has no manifest', unverified),
+    ...because('its manifest is damaged, or of a later release', damaged),
+    ...because('only its manifest is there', missing),
+    ...unreadable.map(({ snapshot, error }) => ({
+      snapshot,
+      problem: `its manifest cannot be read: ${messageOf(error)}`,
+    })),
+    ...because(
+      'an upgrade keeps it for a rollback',
+      names.filter(name => ofUpgrade.test(name) && timeOf(name) > 0),
+    ),
+  ].sort((one, other) => timeOf(other.snapshot) - timeOf(one.snapshot));
+}
+
+/** What `upgradeCluster` puts before the name of its backup. */
+const ofUpgrade = /^before-.+\.(?=vault-)/;
+
+function timeOf(snapshot: string): number {
+  return timeInName(snapshot.replace(ofUpgrade, '')) ?? 0;
+}
+
+/** A store can have years of another tool's snapshots, so the message names only the first few. */
+function describe(passedOver: readonly PassedOver[]): string {
+  const named = passedOver.slice(0, 10).map(({ snapshot, problem }) => `${snapshot}: ${problem}`);
+  const more = passedOver.length - named.length;
+  return [...named, ...(more > 0 ? [`and ${more} more`] : [])].join('; ');
+}

@@ -1,0 +1,31 @@
+import { isVaultError } from '../../core/errors.ts';
+
+/** Node's codes for a host or a network file system that is unreachable. */
+const unreachable = /^(?:ECONN|EHOST|ENET|ENOTCONN|ENOTFOUND|EAI_AGAIN|EPIPE|ESTALE|ETIMEDOUT|UND_ERR_)/;
+
+/**
+ * For a `catch` around the read of one file. Throws unless the error can concern that file alone, such as a bad sector or
+ * a deleted KMS key. An outage, rejected credentials, an abort and invalid input say nothing about the file.
+ */
+export function expectFileError(error: unknown): void {
+  if (isVaultError(error)) {
+    const concernsAll = [
+      'ABORTED',
+      'INVALID_INPUT',
+      'CREDENTIALS_REJECTED',
+      'NETWORK',
+      'TIMEOUT',
+      'PROTOCOL',
+    ];
+    if (error.retryable || concernsAll.includes(error.code)) throw error;
+    return;
+  }
+  // `fetch` reports the code in the cause of its error.
+  const { code, cause } = (error ?? {}) as { code?: unknown; cause?: { code?: unknown } };
+  if (unreachable.test(String(code ?? cause?.code))) throw error;
+}
+
+/** For a `catch` around a step that may fail at a store or a server without harm. Invalid input is a bug, and is thrown. */
+export function expectRequestError(error: unknown): void {
+  if (isVaultError(error, 'INVALID_INPUT')) throw error;
+}
