@@ -23,15 +23,13 @@ afterAll(() => server?.[Symbol.asyncDispose]());
 
 describeBucket('a bucket of MinIO', () => server, { pageSize: 1000, checksRegion: true, hasKms: true });
 
-/** Returns temporary keys with the rights of those rows of the manual's table. */
-async function keysFor({ bucket, endpoint, region, credentials }, rows: RegExp) {
+/** Returns temporary keys with those statements of the manual's IAM policy. */
+async function keysFor({ bucket, endpoint, region, credentials }, sids: RegExp) {
   const manual = readFileSync(new URL('../../docs/buckets.md', import.meta.url), 'utf8');
-  const lines = manual.split('\n').filter(line => rows.test(line.split('|')[1]?.trim() ?? ''));
-  const Action = [...lines.join().matchAll(/`(\w+)`/g)].map(([, name]) => `s3:${name}`);
-  const Resource = [`arn:aws:s3:::${bucket}`, `arn:aws:s3:::${bucket}/prod/*`];
+  const policy = JSON.parse(/```json\n(.*?)```/s.exec(manual)[1].replaceAll('example-backups', bucket));
   const Policy = JSON.stringify({
-    Version: '2012-10-17',
-    Statement: [{ Effect: 'Allow', Action, Resource }],
+    ...policy,
+    Statement: policy.Statement.filter(({ Sid }) => sids.test(Sid)),
   });
   const body = String(new URLSearchParams({ Action: 'AssumeRole', Version: '2011-06-15', Policy }));
   const plain = { host: new URL(endpoint).host, 'content-type': 'application/x-www-form-urlencoded' };
@@ -47,24 +45,24 @@ async function keysFor({ bucket, endpoint, region, credentials }, rows: RegExp) 
   };
 }
 
-it.each([false, true])('the rights in the manual are enough (Object Lock: %s)', async objectLock => {
+it.each([false, true])('the IAM policy in the manual is enough (Object Lock: %s)', async objectLock => {
   const options = { ...(await server.createBucket({ objectLock })), folder: 'prod' };
   const storeFor = async (tasks: string, more = {}) => {
-    const rows = new RegExp(`^(?:${tasks})${objectLock ? '' : '(?! with)'}`);
-    return backupBucket({ ...options, ...more, credentials: await keysFor(options, rows) });
+    const sids = new RegExp(`^(?:${tasks})${objectLock ? '' : '$'}`);
+    return backupBucket({ ...options, ...more, credentials: await keysFor(options, sids) });
   };
   const { vault } = runningVault();
   await takeBackup(vault, backupBucket(options));
   const writer = await storeFor(
-    'a restore|a backup',
+    'Restore|Backup',
     objectLock && { lock: { mode: 'GOVERNANCE', forMs: 3_600_000 } },
   );
   await takeBackup(vault, writer);
   const manifest = await takeBackup(vault, writer);
   const prune = store => pruneBackups(store, { last: 1 }, { nowMs: Date.now() });
   await expect(prune(writer)).rejects.toThrow('check that these keys have s3:DeleteObject');
-  expect(await prune(await storeFor('a restore|a backup|pruning'))).toHaveLength(objectLock ? 2 : 4);
-  const reader = await storeFor('a restore');
+  expect(await prune(await storeFor('Restore|Backup|Prune'))).toHaveLength(objectLock ? 2 : 4);
+  const reader = await storeFor('Restore');
   expect(await findGoodBackup(reader)).toEqual({ manifest, passedOver: [] });
   await expect(put(reader, 'a')).rejects.toThrow('check that these keys have s3:PutObject');
 });

@@ -1,6 +1,7 @@
 import { checkNumber } from '../../core/check-number.ts';
 import { VaultError } from '../../core/errors.ts';
 import { type BackupStore, checkStoredName, isStoredName } from '../../lifecycle/backups/backup-store.ts';
+import { expectRequestError } from '../../lifecycle/backups/store-errors.ts';
 import { silentMs } from '../files/partial-file.ts';
 import { BucketClient } from './bucket-client.ts';
 import { BucketObjects } from './bucket-objects.ts';
@@ -35,7 +36,7 @@ export function backupBucket(options: BackupBucketOptions): BackupStore {
     // Before any write: that would make SeaweedFS create a misspelt bucket.
     if (await objects.has(name)) throw nameTaken(client.placeOf(name));
     // Leftovers must not prevent a backup. `sweep` reports the failure.
-    await sweepUploads(client, silentMs).catch(() => {});
+    await sweepUploads(client, silentMs).catch(expectRequestError);
     probing ??= probeBucket(objects, options).catch((error: unknown) => {
       probing = undefined;
       throw error;
@@ -45,7 +46,7 @@ export function backupBucket(options: BackupBucketOptions): BackupStore {
   };
 
   return {
-    list: async () => (await objects.names()).filter(isStoredName),
+    list: async () => await objects.names(isStoredName),
     put(name) {
       checkStoredName(name);
       return { open: () => open(name) };

@@ -7,6 +7,7 @@ import {
   UnsupportedByServerError,
 } from '../../http/errors/error-from-response.ts';
 import type { BucketAddress } from './bucket-address.ts';
+import { denialCause, missingPermission } from './denial-cause.ts';
 import { textOf } from './xml.ts';
 
 export interface Refusal {
@@ -23,11 +24,11 @@ export interface Refusal {
 
 const allowedSkewMs = 900_000;
 const transient =
-  /^(?:BadDigest|XAmzContentSHA256Mismatch|IncompleteBody|RequestTimeout|ConditionalRequestConflict|OperationAborted)$/;
+  /^(?:BadDigest|XAmzContentSHA256Mismatch|IncompleteBody|RequestTimeout|ConditionalRequestConflict|OperationAborted|KMS\.ThrottlingException)$/;
 
-/** Returns the error for an answer of S3. Of its body only the code is shown: the rest can repeat a session token. */
+/** Returns the error for an answer of S3. Its message is never quoted, because it can repeat a session token. */
 export function bucketError(refusal: Refusal, address: BucketAddress): ResponseError {
-  const { route, attempts, right, status, header, xml } = refusal;
+  const { route, attempts, status, header, xml } = refusal;
   const code = wordIn(textOf(xml, 'Code')) ?? '';
   const errors = code === '' ? [] : [code];
   const requestId = header('x-amz-request-id');
@@ -35,10 +36,15 @@ export function bucketError(refusal: Refusal, address: BucketAddress): ResponseE
 
   const setting = wrongSetting(refusal, code, address);
   if (setting !== undefined) return new InvalidRequestError('INVALID_REQUEST', fields, setting);
-  const keys = wrongKeys(code);
+  const keys = wrongKeys(status, code);
   if (keys !== undefined) return new InvalidRequestError('CREDENTIALS_REJECTED', fields, keys);
+  const cause = denialCause(code, textOf(xml, 'Message') ?? '', refusal.right);
   if (status === 403)
-    return new PermissionDeniedError('PERMISSION_DENIED', fields, `check that these keys have ${right}`);
+    return new PermissionDeniedError(
+      'PERMISSION_DENIED',
+      fields,
+      cause ?? missingPermission(code, refusal.right),
+    );
   if (status === 404) return new NotFoundError('NOT_FOUND', fields, missing(code, address));
   if (status === 501) {
     const advice = 'the server lacks a feature; see "encryption", "lock" and "allowUnconditionalWrites"';
@@ -48,7 +54,7 @@ export function bucketError(refusal: Refusal, address: BucketAddress): ResponseE
     return new ServerError('SERVER_ERROR', fields, `${address.origin} failed; try again later`, {
       retryable: true,
     });
-  return new InvalidRequestError('INVALID_REQUEST', fields, `see the log of ${address.origin}`);
+  return new InvalidRequestError('INVALID_REQUEST', fields, cause ?? `see the log of ${address.origin}`);
 }
 
 /** Returns whether the server answered with one of these statuses or codes of S3. */
@@ -81,16 +87,18 @@ function wrongSetting(
     if (region === address.region) return 'the bucket is not served here; check "region" and "endpoint"';
     return `the bucket is in the region ${region}, not in ${address.region}; set "region"`;
   }
-  if (status < 500 && /^kms/i.test(code)) return 'the KMS refused its key; check "encryption.keyId"';
+  if (status < 500 && /^kms/i.test(code) && !transient.test(code))
+    return 'the KMS rejected its key; check "encryption.keyId", and that the key exists and is enabled';
   return undefined;
 }
 
-function wrongKeys(code: string): string | undefined {
+function wrongKeys(status: number, code: string): string | undefined {
   if (code === 'InvalidAccessKeyId')
     return 'the server does not know this access key; check it, and "endpoint"';
   if (code === 'SignatureDoesNotMatch') return 'the secret key is wrong, or a proxy changed the request';
   if (/^(?:Expired|Invalid)Token/.test(code))
     return 'the session token is wrong or has expired; get new keys';
+  if (status === 401) return 'the server rejected these keys; check them, and "endpoint"';
   return undefined;
 }
 

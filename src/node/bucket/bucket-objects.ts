@@ -2,13 +2,15 @@ import type { TransportResponse } from '../../http/transport.ts';
 import type { BucketClient } from './bucket-client.ts';
 import { answered, unlessAnswered } from './bucket-error.ts';
 import { entriesOf, listPages } from './list-pages.ts';
+import { idHeader } from './object-headers.ts';
 import { textOf } from './xml.ts';
 
 /**
  * Finds and deletes the objects of a folder.
  *
  * Object Lock protects versions, not names: anyone who may write can hide a locked object behind a delete marker or a
- * newer version. This store writes each name once. So in a bucket with Object Lock, a name means its oldest version.
+ * newer version. This store writes each name once. So in a bucket with Object Lock, a name that it wrote means its oldest
+ * version. Any other name means its current version, as it does for other tools.
  */
 export class BucketObjects {
   readonly client: BucketClient;
@@ -36,24 +38,30 @@ export class BucketObjects {
     return this.#hasLock;
   }
 
-  /** Returns the names that begin with `start`. */
-  async names(start = ''): Promise<string[]> {
-    const [kind, element] = (await this.askForLock())
-      ? (['versions', 'Version'] as const)
-      : (['objects', 'Contents'] as const);
-    return [
-      ...new Set(entriesOf(this.client, await this.#list(kind, start), element).map(({ name }) => name)),
-    ];
+  /** Returns the wanted names that can be read. */
+  async names(isWanted: (name: string) => boolean): Promise<string[]> {
+    const { names, deleted } = await this.#listNames('');
+    const readable: string[] = [];
+    for (const name of names.filter(isWanted)) {
+      // If the server will not say whose a deleted name is, it stays listed, so that reading it reports the reason.
+      const isGone =
+        deleted.has(name) &&
+        (await this.versionOf(name).then(id => id === undefined, unlessAnswered(400, 403)));
+      if (!isGone) readable.push(name);
+    }
+    return readable;
   }
 
-  /** Asks by a list, because a refused HEAD does not say why. */
+  /** Returns whether a name has any version. Asks by a list, because a refused HEAD does not say why. */
   async has(name: string): Promise<boolean> {
-    return (await this.names(name)).includes(name);
+    return (await this.#listNames(name)).names.includes(name);
   }
 
-  /** Returns the version that a name means, in a bucket with Object Lock. */
+  /** Returns the version that a name means, or `undefined` for the current one. */
   async versionOf(name: string): Promise<string | undefined> {
-    return (await this.#history(name))?.versions[0];
+    const { versions: [oldest, ...later] = [], markers = [] } = (await this.#history(name)) ?? {};
+    if (oldest === undefined || later.length + markers.length === 0) return oldest;
+    return (await this.head(name, oldest))?.header(idHeader) === undefined ? undefined : oldest;
   }
 
   async head(name: string, versionId?: string): Promise<TransportResponse | undefined> {
@@ -84,6 +92,20 @@ export class BucketObjects {
       } as const;
       await this.client.send(request).catch(unlessAnswered('NoSuchKey', 'NoSuchVersion'));
     }
+  }
+
+  /** Returns the names that begin with `start`, and those of them that a delete marker hides from other tools. */
+  async #listNames(start: string): Promise<{ names: string[]; deleted: Set<string> }> {
+    const hasLock = await this.askForLock();
+    const pages = await this.#list(hasLock ? 'versions' : 'objects', start);
+    const entries = entriesOf(this.client, pages, hasLock ? 'Version' : 'Contents');
+    const markers = entriesOf(this.client, pages, 'DeleteMarker').filter(
+      ({ xml }) => textOf(xml, 'IsLatest') === 'true',
+    );
+    return {
+      names: [...new Set(entries.map(({ name }) => name))],
+      deleted: new Set(markers.map(({ name }) => name)),
+    };
   }
 
   /** The ids of a name's versions and delete markers, the oldest first. Nothing without Object Lock. */

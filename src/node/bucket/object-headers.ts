@@ -1,5 +1,8 @@
 import type { BackupBucketOptions } from './bucket-options.ts';
 
+/** Marks an object as written by this store. Its value identifies the write, for when the last response was lost. */
+export const idHeader = 'x-amz-meta-write-id';
+
 /** Returns the headers that encrypt and lock a new object. */
 export function protectionHeaders(
   { encryption, lock }: BackupBucketOptions,

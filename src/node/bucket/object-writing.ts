@@ -1,17 +1,16 @@
 import { randomUUID } from 'node:crypto';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { abortedError } from '../../core/on-abort.ts';
+import { expectRequestError } from '../../lifecycle/backups/store-errors.ts';
 import type { SnapshotWriting } from '../../lifecycle/snapshots/snapshot-sink.ts';
 import { answered } from './bucket-error.ts';
 import type { BucketObjects } from './bucket-objects.ts';
 import type { BackupBucketOptions } from './bucket-options.ts';
 import { MultipartUpload, rightsToCreate } from './multipart-upload.ts';
-import { conditionHeaders, protectionHeaders } from './object-headers.ts';
+import { conditionHeaders, idHeader, protectionHeaders } from './object-headers.ts';
 
 /** One is filled while the others are sent. */
 const mostBuffers = 4;
-/** Tells our object from another of the same name, when the answer to the last request was lost. */
-const idHeader = 'x-amz-meta-write-id';
 
 /** Gathers pieces into parts, and makes the object at `commit`. What fits into one part is sent with one request. */
 export class ObjectWriting implements SnapshotWriting {
@@ -56,7 +55,7 @@ export class ObjectWriting implements SnapshotWriting {
     this.#publishing = this.#publish();
     await this.#publishing;
     // The object is there. A marker that stays is removed by a later run.
-    await this.#upload?.close().catch(() => {});
+    await this.#upload?.close().catch(expectRequestError);
     return this.#place;
   }
 

@@ -1,4 +1,5 @@
 import { VaultError } from '../../core/errors.ts';
+import { expectRequestError } from '../../lifecycle/backups/store-errors.ts';
 import { answered, unlessAnswered } from './bucket-error.ts';
 import type { BucketObjects } from './bucket-objects.ts';
 import type { BackupBucketOptions } from './bucket-options.ts';
@@ -37,7 +38,7 @@ export async function probeBucket(objects: BucketObjects, options: BackupBucketO
     );
   await probe.create();
   if (encryption && (await probe.encryption()) !== encryption.type) {
-    await objects.delete(probe.name).catch(() => {}); // or a server that was fixed would fail again
+    await objects.delete(probe.name).catch(expectRequestError); // or a server that was fixed would fail again
     throw unsupported('the server ignores "encryption"; set encryption up there, or leave the option out');
   }
   if (!allowUnconditionalWrites && (await probe.canOverwrite()))

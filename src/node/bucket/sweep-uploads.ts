@@ -13,17 +13,16 @@ interface Listed extends UnfinishedUpload {
 }
 
 /**
- * Removes the uploads of processes of this machine that have ended, and those that got no part for `silentMs`. Uploads
- * of other programs stay. Returns the names.
+ * Removes the uploads of processes of this machine that have ended, and those that got no part for `silentMs`. Only a
+ * marker proves that an upload is ours, so those of other programs stay, whatever their name. Returns the names.
  */
 export async function sweepUploads(client: BucketClient, silentMs: number): Promise<string[]> {
   const all = await listUploads(client);
   const removed: string[] = [];
-  for (const name of new Set(all.map(upload => upload.marker?.of ?? upload.name))) {
+  for (const name of new Set(all.flatMap(({ marker }) => marker?.of ?? []))) {
     const markers = all.filter(({ marker }) => marker?.of === name);
-    if (markers.length === 0 && timeInName(name) === undefined) continue;
     const uploads = [...all.filter(upload => upload.name === name), ...markers];
-    const ended = markers.length > 0 && markers.every(({ marker }) => marker?.ended);
+    const ended = markers.every(({ marker }) => marker?.ended);
     if (!ended && (await silenceMs(client, name, uploads)) < silentMs) continue;
     for (const upload of uploads) await abortUpload(client, upload);
     removed.push(name);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { InvalidInputError } from '../../core/errors.ts';
 import { type BackupStore, checkStoredName } from '../../lifecycle/backups/backup-store.ts';
 import { syncFolder, unlessMissing } from './disk-file.ts';
-import { removeLeftovers } from './partial-file.ts';
+import { readPartialName, removeLeftovers } from './partial-file.ts';
 import { shownPath, withoutPath } from './shown-path.ts';
 import { fileSink } from './snapshot-file.ts';
 
@@ -44,7 +44,7 @@ export function backupFolder(folder: string): BackupStore {
     async sweep(olderThanMs) {
       const removed: string[] = [];
       for (const name of (await readdir(folder).catch(unlessMissing)) ?? []) {
-        if (!/^\..+\.partial$/.test(name)) continue;
+        if (readPartialName(name) === undefined) continue;
         const found = await stat(join(folder, name)).catch(unlessMissing);
         if (found === undefined || Date.now() - found.mtimeMs < olderThanMs) continue;
         await unlink(join(folder, name)).catch(unlessMissing);

@@ -46,9 +46,13 @@ export interface PartialName {
   readonly ended: boolean | undefined;
 }
 
+/** The second form is that of 0.1.0. Both are matched exactly, because other tools also write `.partial` files. */
+const partialName =
+  /^\.(.+)\.([0-9a-f]{8}-\d+-\d+-[0-9a-f]{8}|[0-9a-z]{1,6}-[a-z][0-9a-z]{7}-[0-9a-z]{1,4})\.partial$/;
+
 /** Reads a name that {@link partialPath} made. */
 export function readPartialName(entry: string): PartialName | undefined {
-  const [, of, run = ''] = /^\.(.+)\.([0-9a-z]+(?:-[0-9a-z]+){2,3})\.partial$/.exec(entry) ?? [];
+  const [, of, run = ''] = partialName.exec(entry) ?? [];
   if (of === undefined) return undefined;
   const [where, pid, started, random] = run.split('-');
   const isHere = random !== undefined && where === machine();

@@ -14,7 +14,7 @@ import type { AwsCredentials } from '../../../src/node/logins/aws-credentials.ts
 import { failure } from '../../failure.ts';
 import { startHttpStandIn } from '../../logins/http-stand-in.ts';
 import { createCertificateAuthority } from '../../servers/certificate-authority.ts';
-import { responseOf, S3StandIn } from './s3-stand-in.ts';
+import { bytesOf, responseOf, S3StandIn } from './s3-stand-in.ts';
 import { refusal, standInPageSize } from './stand-in-bucket.ts';
 import { begin, byHand, facts, keysOf, large, put, runningVault, small, storeBehind } from './tools.ts';
 
@@ -161,11 +161,52 @@ it.each([
   );
 });
 
+// The wording is that of AWS, Cloudflare R2 and MinIO.
+it.each([
+  [
+    'allow kms:Decrypt',
+    403,
+    'AccessDenied',
+    'User: u is not authorized to perform: kms:Decrypt on resource: k',
+  ],
+  [
+    'allow kms:GenerateDataKey',
+    403,
+    'AccessDenied',
+    'is not authorized to perform: kms:GenerateDataKey on k',
+  ],
+  ['exists and is enabled', 400, 'KMS.DisabledException', 'k is disabled.'],
+  ['try again later', 400, 'KMS.ThrottlingException', 'Rate exceeded'],
+  ['archived, as in Glacier', 403, 'InvalidObjectState', ''],
+  ['a bucket lock protects', 403, 'ObjectLockedByBucketPolicy', ''],
+  ['Object Lock protects', 403, 'AccessDenied', 'Access Denied because object protected by object lock.'],
+  ['Object Lock protects', 400, 'InvalidRequest', 'Object is WORM protected and cannot be overwritten'],
+  [
+    'Deny in the resource-based policy',
+    403,
+    'AccessDenied',
+    'with an explicit deny in a resource-based policy',
+  ],
+  ['the VPC endpoint policy does not allow', 403, 'AccessDenied', 'because no VPC endpoint policy allows it'],
+  ['these keys have s3:GetObject', 403, 'AccessDenied', 'because no identity-based policy allows it'],
+  ['denied the request with AllAccessDisabled', 403, 'AllAccessDisabled', ''],
+  ['rejected these keys', 401, 'Unauthorized', ''],
+])('a denial says "%s" for %i %s, without quoting the server', async (words, status, code, message) => {
+  const store = storeBehind(newBucket().options, async (request, send) =>
+    request.path.endsWith('/a')
+      ? responseOf(refusal(status, code, element('Message', `${message} hunter2`)))
+      : await send(request),
+  );
+  const error = await failure(bytesOf(store.read('a')));
+  expect(error.message).toContain(words);
+  expect(inspect(error)).not.toContain('hunter2');
+});
+
 it('uploads of another machine are removed 15 minutes after their last part', async () => {
   const { options, pass } = newBucket();
   const names = Array.from({ length: standInPageSize + 1 }, (_, n) => `vault-2020010${n + 1}T000000Z.snap`);
   const [alive = ''] = names;
-  const markers = names.map(name => `.${name}.elsewhere-1-1-1.partial`);
+  const markers = names.map(name => `.${name}.aaaaaaaa-1-1-bbbbbbbb.partial`);
   let uploadId: string | undefined;
   for (const name of [...names, ...markers]) {
     const response = await byHand(options, { method: 'POST', name, query: { uploads: '' } });

@@ -149,7 +149,9 @@ function withLock(newBucket: NewBucket): void {
     );
     await expect(store.delete('a')).rejects.toThrow('is locked');
     const query = { versionId: header('x-amz-version-id') };
-    await expect(byHand(options, { method: 'DELETE', name: 'a', query })).rejects.toThrow(/: 40[03] /);
+    await expect(
+      byHand(options, { method: 'DELETE', name: 'a', query, right: 's3:DeleteObjectVersion' }),
+    ).rejects.toThrow(/: 40[03] .*Object Lock/);
     expect(await holds(store, 'a', bytes)).toBe(true);
   });
 
@@ -165,6 +167,18 @@ function withLock(newBucket: NewBucket): void {
     await put(backupBucket({ ...options, lock }), 'next');
     for (const name of names) await byHand(options, { method: 'PUT', name, body: 'rubbish' });
     expect(await findGoodBackup(store)).toEqual({ manifest, passedOver: [] });
+  });
+
+  it('reads a name that another tool wrote as its current version', async () => {
+    const options = await newBucket(true);
+    const store = backupBucket(options);
+    const name = 'vault-20260101T000000Z.snap';
+    for (const body of ['first', 'second', 'last']) await byHand(options, { method: 'PUT', name, body });
+    expect(String(await bytesOf(store.read(name)))).toBe('last');
+    await byHand(options, { method: 'DELETE', name });
+    expect(await store.list()).toEqual([]);
+    expect((await failure(bytesOf(store.read(name)))).code).toBe('NOT_FOUND');
+    await expect(put(store, name)).rejects.toThrow('there already');
   });
 
   it('prunes every version of a backup whose lock has ended, and nothing of one that is locked or held', async () => {
@@ -228,7 +242,12 @@ function withSettings(newBucket: NewBucket, { pageSize, checksRegion, hasKms }: 
 
   it('neither lists nor sweeps what belongs to others', async () => {
     const options = await newBucket();
-    const others = ['a/below/vault-20200101T000000Z.snap', 'a/video.mp4', 'ab/vault-20200101T000000Z.snap'];
+    const others = [
+      'a/below/vault-20200101T000000Z.snap',
+      'a/vault-20200101T000000Z.snap',
+      'a/video.mp4',
+      'ab/vault-20200101T000000Z.snap',
+    ];
     for (const name of others) await byHand(options, { method: 'POST', name, query: { uploads: '' } });
     for (const name of ['a/below/x', 'ab/x', 'x']) await byHand(options, { method: 'PUT', name, body: 'x' });
     const store = backupBucket({ ...options, folder: '/a/' });

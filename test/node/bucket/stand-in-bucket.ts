@@ -90,7 +90,10 @@ export class StandInBucket {
         versions,
         query['version-id-marker'],
         ['ListVersionsResult', 'NextVersionIdMarker'],
-        ({ id, body }) => [body ? 'Version' : 'DeleteMarker', element('VersionId', id)],
+        ({ key, id, body }) => [
+          body ? 'Version' : 'DeleteMarker',
+          element('VersionId', id) + element('IsLatest', String(this.#find(key)?.id === id)),
+        ],
       );
     const current = versions.filter(version => version.body && this.#find(version.key) === version);
     return page(current, query['continuation-token'], ['ListBucketResult', 'NextContinuationToken'], () => [
@@ -116,7 +119,8 @@ export class StandInBucket {
       Date.parse(found?.headers['x-amz-object-lock-retain-until-date'] ?? '') > this.#nowMs() ||
       found?.headers['x-amz-object-lock-legal-hold'] === 'ON';
     if (this.#objectLock && versionId === undefined) this.#store(this.#entry(request));
-    else if (isLocked && this.#ignores !== 'locks') return refusal(400, 'InvalidRequest');
+    else if (isLocked && this.#ignores !== 'locks')
+      return refusal(400, 'InvalidRequest', element('Message', 'Object is WORM protected'));
     else this.#versions = this.#versions.filter(version => version !== found);
     return { status: 204 };
   }

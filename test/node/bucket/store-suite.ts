@@ -21,6 +21,7 @@ import type { BackupBucketOptions } from '../../../src/node/bucket/bucket-option
 import { backupFolder } from '../../../src/node/files/backup-folder.ts';
 import { createFakeCluster } from '../../../src/testing/index.ts';
 import { waitUntil } from '../../servers/wait-until.ts';
+import { checkPruning } from './pruning-property.ts';
 import { bytesOf } from './s3-stand-in.ts';
 import { begin, finish, holds, keysOf, large, partBytes, put, runningVault, sizes, small } from './tools.ts';
 
@@ -113,6 +114,9 @@ export function describeStore(title: string, emptyPlace: () => Promise<string | 
       await expect(finish(writing)).rejects.toThrow();
       expect([await store.list(), await unfinished()]).toEqual([[], []]);
     });
+
+    it('loses no foreign file to pruning, nor the newest good backup of any source', () =>
+      checkPruning(emptyPlace));
 
     it('serves a schedule, which prunes', async () => {
       await using schedule = backupSchedule(runningVault().vault, {
