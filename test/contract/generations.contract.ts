@@ -36,7 +36,7 @@ describe('a cluster that is bootstrapped, backed up, rekeyed and restored', () =
   let backup: BackupManifest;
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'generations-'));
-    subject = await start();
+    subject = await start({ timing: 'restore' });
     vault = subject.connect({ clock: subject.clock });
     first = await keyFile(join(folder, 'first.json'));
     second = await keyFile(join(folder, 'second.json'));

@@ -1,19 +1,22 @@
-import { beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import { verifySnapshot } from '../../src/raft/archive/index.ts';
 import { fact } from './facts.ts';
 import { failure, refusal } from './refusal.ts';
-import { type ReadySubject, sharedCluster, startReady, unique } from './shared.ts';
+import { type ReadySubject, startReady, unique } from './shared.ts';
 import type { SubjectNode } from './target.ts';
 
 let subject: ReadySubject;
 let leader: VaultClient;
 let active: SubjectNode;
 beforeAll(async () => {
-  subject = await sharedCluster();
+  // Not the shared cluster: a restore leaves the standbys of OpenBao stale.
+  subject = await startReady({ nodes: 3, timing: 'restore' });
   active = await subject.active();
   leader = subject.root.withNode(active.address);
 });
+
+afterAll(async () => await subject.stop());
 
 async function bytesOf(stream: ReadableStream<Uint8Array>): Promise<Uint8Array> {
   return new Uint8Array(await new Response(stream).arrayBuffer());
@@ -147,7 +150,7 @@ describe('a restore', () => {
   it('of another cluster by force gives its data, under its keys', async () => {
     const [one, two] = [
       await startReady({ shares: 1, threshold: 1 }),
-      await startReady({ shares: 1, threshold: 1 }),
+      await startReady({ shares: 1, threshold: 1, timing: 'restore' }),
     ];
     try {
       await one.root.sys.mounts.enable('told', { type: 'kv' });

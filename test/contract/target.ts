@@ -32,6 +32,8 @@ export interface StartOptions {
   readonly allowApiAudit?: boolean;
   /** OpenBao: standbys forward reads. */
   readonly disableStandbyReads?: boolean;
+  /** Set it in tests that restore a snapshot, so that a real Vault does not deadlock. */
+  readonly timing?: 'restore';
   /** More HCL for a real server. */
   readonly extra?: string;
 }

@@ -170,7 +170,7 @@ describeOnServers('the archives of a server', flavor => {
   });
 
   it('are restored as written by us, and with their members reversed', { timeout }, async () => {
-    await using cluster = await startCluster({ flavor: flavor.id });
+    await using cluster = await startCluster({ flavor: flavor.id, timing: 'restore' });
     showLogsIfThisTestFails(cluster);
     const node = cluster.first;
     const { keysBase64, rootToken } = await initAndUnseal(cluster);
@@ -208,7 +208,7 @@ describeOnServers('the archives of a server', flavor => {
   });
 
   it('are refused by the server where they are refused here', { timeout }, async () => {
-    await using cluster = await startCluster({ flavor: flavor.id });
+    await using cluster = await startCluster({ flavor: flavor.id, timing: 'restore' });
     showLogsIfThisTestFails(cluster);
     const node = cluster.first;
     const { keysBase64, rootToken } = await initAndUnseal(cluster);

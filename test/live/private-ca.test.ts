@@ -61,6 +61,7 @@ describeOnServers('servers whose certificates are of a private CA', flavor => {
         const servers = await startCluster({
           flavor: flavor.id,
           nodes: 2,
+          timing: 'restore',
           tls: cluster.certificateAuthority,
         });
         return { nodes: nodesOf(servers), stop: () => servers.stop() };

@@ -10,7 +10,12 @@ import { machines, type Site } from './site.ts';
 
 /** Real servers on loopback. */
 export async function serverSite(flavor: Flavor, kms: TransitSeal): Promise<Site> {
-  const cluster = await startCluster({ flavor: flavor.id, nodes: machines.length, env: kms.env });
+  const cluster = await startCluster({
+    flavor: flavor.id,
+    nodes: machines.length,
+    env: kms.env,
+    timing: 'restore',
+  });
   const configs = new Map(cluster.nodes.map(node => [node.id, readFileSync(node.configPath, 'utf8')]));
   const newest = flavors[flavor.product === 'vault' ? 'vault-2.0.1' : 'openbao-2.7.2'];
   const install = (): void => {

@@ -130,7 +130,7 @@ for (const [from, to] of upgrades) {
         expect([gone('auth'), gone('secret'), gone('database')]).toEqual([auth, secret, []]);
 
         for (const flavor of [from, to]) {
-          await using empty = await startCluster({ flavor });
+          await using empty = await startCluster({ flavor, timing: 'restore' });
           const node = { id: 'node1', vault: clientOfAll(empty), restart: () => empty.first.restart() };
           await restoreDrill({
             source: () => (plan.backup as BackupStore).read(backup?.snapshot ?? ''),

@@ -25,8 +25,10 @@ export interface ConfigOptions {
   /**
    * `quick`, the default, is `performance_multiplier = 1`, which both products recommend for production, and an
    * autopilot that looks twice a second instead of every ten seconds. `product` leaves every raft setting alone.
+   * `restore` is for tests that restore a snapshot: like `quick`, but Vault's autopilot keeps its default pace. Vault
+   * deadlocks if a round of autopilot begins just as a restore stops it, and quick rounds make that likely.
    */
-  readonly timing?: 'quick' | 'product' | undefined;
+  readonly timing?: 'quick' | 'restore' | 'product' | undefined;
   readonly logLevel?: 'trace' | 'debug' | 'info' | 'warn' | 'error' | undefined;
   /** Top-level HCL, for example a `seal` stanza. */
   readonly extra?: ExtraConfig | undefined;
@@ -52,9 +54,9 @@ export function renderServerConfig(
     raft: [
       `path = "${node.folder}/data"`,
       `node_id = "${node.id}"`,
-      ...(timing === 'quick'
+      ...(timing === 'product' ? [] : ['performance_multiplier = 1']),
+      ...(timing === 'quick' || (timing === 'restore' && flavor.product !== 'vault')
         ? [
-            'performance_multiplier = 1',
             // Not 500 ms: a leader that stops waits that long, and then holds a lock that a running round of autopilot needs.
             'autopilot_reconcile_interval = "530ms"',
             'autopilot_update_interval = "530ms"',
