@@ -144,6 +144,7 @@ export class FakeNode {
 
   /** Called when it has become the active node. Applies its configuration. */
   activated(): void {
+    this.#dropStaleMemory();
     reloadUnsealKey(this);
     migrateKeys(this);
     // a rekey may have changed it; standbys still report the old one
@@ -160,6 +161,7 @@ export class FakeNode {
     state.unsealKey = undefined;
     state.rootKey = undefined;
     state.unknownRotation = undefined;
+    this.#dropStaleMemory();
     state.rekey = undefined;
     state.namespaceSeals = {};
     state.knows = undefined;
@@ -197,11 +199,17 @@ export class FakeNode {
     const { store, changes } = group;
     const write = appliedWrite(this);
     if (this.#copy?.write === write && this.#copy.writes === store.writes) return this.#copy.core;
-    const core = this.#coreOver(group, new PastStore(store, changes.before(write), state.memory));
+    const before = new Map([...changes.before(write), ...(state.staleMemory ?? [])]);
+    const core = this.#coreOver(group, new PastStore(store, before, state.memory));
     core.namespaces.closure = namespace => closureOf(this, namespace);
     core.audit.fails = (device, phase) => world.auditFails(this.id, device, phase);
     this.#copy = { write, writes: store.writes, core };
     return core;
+  }
+
+  #dropStaleMemory(): void {
+    this.state.staleMemory = undefined;
+    this.#copy = undefined;
   }
 
   /** Called when its storage was replaced. */

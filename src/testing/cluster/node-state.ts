@@ -47,6 +47,8 @@ export interface NodeState {
   readonly rateWindows: Record<string, RateWindow>;
   /** What it counts in memory instead of storage, by key: failed logins on a standby. */
   readonly memory: Map<string, Json>;
+  /** The mounts and policies that a standby still has from before a restore; `undefined` for one that it lacks. */
+  staleMemory: Map<string, Json | undefined> | undefined;
   /** Log levels by logger; `` for all loggers. They end with the process. */
   readonly logLevels: Record<string, string>;
   /** A join that waits for shares of the unseal key. */
@@ -123,6 +125,7 @@ export function freshState(flavor: FakeFlavor): NodeState {
     namespaceSeals: {},
     rateWindows: {},
     memory: new Map(),
+    staleMemory: undefined,
     logLevels: {},
     pendingJoin: undefined,
     retryJoin: undefined,

@@ -21,7 +21,10 @@ export function reloadKeys(node: FakeNode, keyring: Keyring | undefined): boolea
   const { state, group } = node;
   if (group === undefined) return false;
   const copies = keyring && copiesOfKeys(group.store, keyring);
-  const rootKey = copies?.rootKey ?? (state.unsealKey && openRootKey(group.store, state.unsealKey));
+  // Only a KMS is asked for the root key again. With a Shamir seal, a keyring that lacks the key of the copy is the end.
+  const rootKey =
+    copies?.rootKey ??
+    (node.unsealsItself ? state.unsealKey && openRootKey(group.store, state.unsealKey) : undefined);
   if (rootKey === undefined) return false;
   state.rootKey = rootKey;
   state.unknownRotation = undefined;

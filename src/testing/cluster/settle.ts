@@ -6,11 +6,12 @@ import type { FakeNode } from './fake-node.ts';
 import { tryRetryJoin } from './join.ts';
 import { shareNamespaceKeys } from './namespace-seals.ts';
 import { leaveBehind } from './own-disk.ts';
-import type { RaftGroup } from './raft-group.ts';
+import type { GroupState, RaftGroup } from './raft-group.ts';
 import { keyringOf, reloadKeys } from './reload-keys.ts';
 import { hasOtherSeal } from './seal-migration.ts';
 import { setBack } from './set-back.ts';
 import { openSealedEntries, putRestored } from './snapshot-entries.ts';
+import { keepingStandbyMemory } from './stale-memory.ts';
 import { statusChanged } from './status-changed.ts';
 import { unsealWith } from './unseal.ts';
 import { canLead, upgradeData } from './versions.ts';
@@ -147,6 +148,18 @@ function applyRestore(world: World, group: RaftGroup): void {
   const members = world.nodes.filter(
     node => node.group === group && !node.state.sealed && !node.state.oldRecords,
   );
+  keepingStandbyMemory(group.store, members, () => replaceStorage(world, group, members, restore));
+  const { activeId } = group.state;
+  if (activeId !== undefined) startActive(world, group, activeId, restore.atMs);
+  world.onEvent({ atMs: restore.atMs, kind: 'restored', node: activeId ?? '' });
+}
+
+function replaceStorage(
+  world: World,
+  group: RaftGroup,
+  members: readonly FakeNode[],
+  restore: NonNullable<GroupState['restore']>,
+): void {
   const keyring = members[0] && keyringOf(members[0]);
   putRestored(group.store, restore.entries);
   group.changes.spread();
@@ -165,7 +178,4 @@ function applyRestore(world: World, group: RaftGroup): void {
   const active = members.find(node => node.isActive);
   if (active && canLead(active)) upgradeData(active);
   else active?.sealNow(restore.atMs);
-  const { activeId } = group.state;
-  if (activeId !== undefined) startActive(world, group, activeId, restore.atMs);
-  world.onEvent({ atMs: restore.atMs, kind: 'restored', node: activeId ?? '' });
 }

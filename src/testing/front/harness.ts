@@ -163,8 +163,9 @@ export class Harness implements World {
   addGroup(group: RaftGroup): number {
     const { store, changes } = group;
     store.afterWrite = (key, before) => {
-      if (this.nodes.length > 1)
-        changes.add(store.writes, this.clock.now(), key, before, group.state.activeId);
+      if (this.nodes.length <= 1) return;
+      changes.add(store.writes, this.clock.now(), key, before, group.state.activeId);
+      for (const node of this.nodes) if (node.group === group) node.state.staleMemory?.delete(key);
     };
     return this.groups.push(group) - 1;
   }

@@ -89,7 +89,7 @@ export function asksFor307(node: FakeNode, wire: WireRequest, path: string): boo
 function readsHere(node: FakeNode, wire: WireRequest, path: string): boolean {
   if (!hasStandbyReads(node.world)) return false;
   const token = wire.headers['x-vault-token'] ?? wire.headers['authorization'];
-  if (token === undefined) return false;
+  if (token === undefined) return wire.method === 'GET' && path === 'sys/internal/ui/mounts';
   if (path.startsWith('sys/storage/raft/snapshot')) return true;
   if (!['GET', 'LIST', 'SCAN'].includes(wire.method) || wire.headers['x-vault-wrap-ttl'] !== undefined)
     return false;

@@ -1,0 +1,29 @@
+import type { Store } from '../storage/store.ts';
+import type { Json } from '../wire/json.ts';
+import type { FakeNode } from './fake-node.ts';
+import { hasStandbyReads } from './standby-reads.ts';
+
+const mounts = /^(ns\/[^/]+\/)?core\/mounts\//;
+/** A server loads a policy on first use, so it does find one that it has never seen. */
+const policies = /^(ns\/[^/]+\/)?sys\/policy\//;
+
+/**
+ * Runs a restore of the storage. Standbys of OpenBao keep their mounts and policies from before it, until they are sealed,
+ * become active, or the entry is written again.
+ */
+export function keepingStandbyMemory(store: Store, members: readonly FakeNode[], restore: () => void): void {
+  const standbys = members.filter(node => !node.isActive && hasStandbyReads(node.world));
+  const cached =
+    standbys.length > 0 ? [...store.entries()].filter(([key]) => mounts.test(key) || policies.test(key)) : [];
+  const earlier = standbys.map(({ state }) => [...(state.staleMemory ?? [])]);
+  restore();
+  for (const [at, { state }] of standbys.entries()) {
+    if (state.sealed) continue;
+    const restoredMounts = store.keys('').filter(key => mounts.test(key));
+    state.staleMemory = new Map<string, Json | undefined>([
+      ...restoredMounts.map(key => [key, undefined] as const),
+      ...cached,
+      ...(earlier[at] ?? []),
+    ]);
+  }
+}
