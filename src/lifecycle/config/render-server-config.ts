@@ -20,6 +20,7 @@ const settings: readonly (keyof ServerConfig)[] = [
   'dataDir',
   'tls',
   'listen',
+  'httpReadTimeout',
   'seal',
   'previousSeal',
   'auditFiles',
@@ -121,7 +122,7 @@ function storage(config: ServerConfig, others: readonly NodeEndpoints[]): string
 }
 
 function listener(
-  { product, tls, listen = {}, generateRootWithoutToken }: ServerConfig,
+  { product, tls, listen = {}, httpReadTimeout, generateRootWithoutToken }: ServerConfig,
   node: NodeEndpoints,
 ): string {
   checkKeys('listen', listen, ['api', 'cluster']);
@@ -137,6 +138,7 @@ function listener(
     tls_cert_file: checkLine('tls.certFile', tls.certFile),
     tls_key_file: checkLine('tls.keyFile', tls.keyFile),
     tls_min_version: checkChoice('tls.minVersion', tls.minVersion ?? 'tls13', ['tls12', 'tls13']),
+    http_read_timeout: httpReadTimeout === undefined ? undefined : ttl('httpReadTimeout', httpReadTimeout),
     ...(product === 'openbao' && {
       disable_unauthed_rekey_endpoints: true,
       disable_unauthed_generate_root_endpoints: !generateRootWithoutToken,

@@ -30,6 +30,11 @@ export interface ServerConfig {
   };
   /** Host and port of the two listeners. Default: all interfaces, with the ports of the node's addresses. */
   readonly listen?: { readonly api?: string | undefined; readonly cluster?: string | undefined } | undefined;
+  /**
+   * The listener's `http_read_timeout`: how long a client may take to send a request, which limits the upload of a restore.
+   * Default: the server's, 30 s.
+   */
+  readonly httpReadTimeout?: Duration | undefined;
   /** Default: Shamir. */
   readonly seal?: SealConfig | undefined;
   /** The seal that a migration leaves. Remove it when the migration is complete. */

@@ -41,6 +41,12 @@ describe('renderServerConfig', () => {
     );
   });
 
+  it('gives a slow restore more time only when asked', () => {
+    expect(render({})).not.toContain('http_read_timeout');
+    expect(render({ httpReadTimeout: '10m' })).toMatch(/listener "tcp" {[^}]*http_read_timeout = "600s"/);
+    expect(() => render({ httpReadTimeout: '0s' })).toThrow('httpReadTimeout');
+  });
+
   it('lets a node join all others, and not itself', () => {
     expect(render({}).match(/(?<=leader_api_addr = ).*/g)).toEqual([
       '"https://b.example:8200"',
