@@ -10,7 +10,9 @@ import { unlessMissing } from '../../secrets/unless-missing.ts';
 import { bytesOf } from '../opening/record-forms.ts';
 import { parseData, type StoredData, type StoredVersion } from '../opening/stored-kv.ts';
 import type { RecoveredSecret } from './recovery-types.ts';
+import { otherSettings, type Setting, settingOf, settings } from './settings.ts';
 import type { TargetEngine } from './target-engine.ts';
+import { untilVisible } from './until-visible.ts';
 
 export interface SecretJob extends TargetEngine {
   readonly original: StoredVersion & StoredData;
@@ -25,15 +27,6 @@ interface Present {
   readonly metadata?: Kv2Metadata | undefined;
   readonly secret?: AnyKvSecret | undefined;
 }
-
-const settings = [
-  'max_versions',
-  'cas_required',
-  'metadata_cas_required',
-  'delete_version_after',
-  'custom_metadata',
-] as const;
-type Setting = (typeof settings)[number];
 
 /**
  * Compares one secret with the target, writes it, and reads it back. It can be repeated after any step. Returns `conflict`
@@ -77,9 +70,16 @@ export async function recoverSecret(job: SecretJob): Promise<RecoveredSecret | '
     expires || lifetimeOf(original.metadata) === undefined ? ['delete_version_after'] : [];
   // A lower max_versions would drop versions of an existing secret with this write.
   const others = before.metadata ? [] : settings.filter(name => name !== 'delete_version_after');
-  if (setsMetadata) await writeSettings(job, before, [...lifetime, ...others]);
+  const wroteSettings = setsMetadata && (await writeSettings(job, before, [...lifetime, ...others]));
   if (found !== 'same') await writeData(job, before);
-  const { secret, metadata } = await readTarget(job);
+  const { secret, metadata } = await untilVisible(
+    job,
+    () => readTarget(job),
+    after =>
+      found === 'same'
+        ? !wroteSettings || !isSame(after.metadata, before.metadata)
+        : hasNewData(job, before, after),
+  );
   if (secret === undefined || !isSame(secret.data, data)) return 'conflict';
   if (setsMetadata) await writeSettings(job, { metadata }, settings);
 
@@ -115,34 +115,20 @@ async function readTarget({ kv, uuid, to, call }: SecretJob): Promise<Present> {
   return { metadata, secret: metadata && (await readLive(kv, to, call)) };
 }
 
+/** Whether anyone has written data since `before`. Only then does other data prove a conflict. */
+function hasNewData({ kv, clock }: SecretJob, before: Present, { secret, metadata }: Present): boolean {
+  if (!(kv instanceof Kv2)) return !isSame(secret?.data, before.secret?.data);
+  const previous = before.metadata?.current_version ?? 0;
+  if (metadata === undefined || metadata.current_version <= previous) return false;
+  // Behind a load balancer, the data may come from a node that is further behind than the one that sent the metadata.
+  if (secret !== undefined) return (secret.metadata?.version ?? 0) > previous;
+  const newest = metadata.versions[metadata.current_version];
+  return newest?.destroyed === true || Date.parse(newest?.deletion_time ?? '') <= clock.nowMs();
+}
+
 function stateOf({ secret, metadata }: Present, data: unknown): RecoveredSecret['found'] {
   if (secret !== undefined) return isSame(secret.data, data) ? 'same' : 'different';
   return metadata?.current_version ? 'deleted' : 'missing';
-}
-
-/** The value to compare and to send. Without metadata, the default. */
-function settingOf(metadata: Partial<Kv2Metadata> | undefined, name: Setting): unknown {
-  const defaults = {
-    max_versions: 0,
-    cas_required: false,
-    metadata_cas_required: false,
-    delete_version_after: '0s',
-    custom_metadata: {},
-  };
-  return metadata?.[name] ?? defaults[name];
-}
-
-/** Returns the settings of a secret or an engine that differ. One that the target's product lacks does not count. */
-export function otherSettings(
-  wanted: Partial<Kv2Metadata> | undefined,
-  present: Partial<Kv2Metadata> | undefined,
-): Setting[] {
-  if (wanted === undefined) return [];
-  return settings.filter(
-    name =>
-      (present === undefined || name in present) &&
-      !isSame(settingOf(wanted, name), settingOf(present, name)),
-  );
 }
 
 /** Whether an earlier run made this secret, and ended before its last step. */
@@ -174,20 +160,21 @@ function hasOtherDeleted({ original }: SecretJob, { metadata }: Present): boolea
   return newest?.destroyed === false && newest.created_time !== original.version?.created_time;
 }
 
-/** Sends only what differs, so that most secrets need no permission to write metadata. */
+/** Sends only what differs, so that most secrets need no permission to write metadata. Returns whether it wrote. */
 async function writeSettings(
   { kv, to, original, call }: SecretJob,
   { metadata }: Present,
   names: readonly Setting[],
-): Promise<void> {
+): Promise<boolean> {
   const changed = otherSettings(original.metadata, metadata).filter(name => names.includes(name));
-  if (!(kv instanceof Kv2) || changed.length === 0) return;
+  if (!(kv instanceof Kv2) || changed.length === 0) return false;
   const values = Object.fromEntries(changed.map(name => [name, settingOf(original.metadata, name)]));
   await kv.writeMetadata(
     to,
     { ...values, metadata_cas: metadata ? metadata.current_metadata_version : 0 },
     call,
   );
+  return true;
 }
 
 /** Sends the stored text, because parsing changes numbers. `body` only tells the client what to keep out of errors. */

@@ -13,7 +13,7 @@ import type { Reading } from '../opening/reading.ts';
 import type { SnapshotView } from '../opening/snapshot-types.ts';
 import { accessOf, byCodePoint, openKv } from '../opening/snapshot-view.ts';
 import type { StoredKv, StoredVersion } from '../opening/stored-kv.ts';
-import { otherSettings, recoverSecret } from './recover-secret.ts';
+import { recoverSecret } from './recover-secret.ts';
 import type {
   RecoveredSecret,
   RecoverSecretsOptions,
@@ -21,6 +21,7 @@ import type {
   RunOptions,
 } from './recovery-types.ts';
 import { checkPlan, type Paths, type Selection, selectSecrets, targetOf } from './select-secrets.ts';
+import { otherSettings } from './settings.ts';
 import { checkSamePlace, enableEngine, findEngine, type TargetEngine } from './target-engine.ts';
 
 /**
@@ -61,6 +62,7 @@ export async function recoverSecrets(
     const original = source.mount.info;
     const place = {
       vault: leader,
+      clock: clientOf(vault).clock,
       mount: paths.toMount,
       call: { signal: reading.signal, timeoutMs: wanted.timeoutMs },
     };

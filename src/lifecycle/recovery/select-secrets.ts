@@ -1,5 +1,5 @@
 import { checkInteger } from '../../core/check-number.ts';
-import { InvalidInputError, VaultError } from '../../core/errors.ts';
+import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { refuseMisspelt, refuseOptions } from '../../http/request/check-options.ts';
 import { asFolder } from '../../secrets/kv/walk-folders.ts';
 import { notFound } from '../opening/errors.ts';
@@ -79,7 +79,8 @@ export function targetOf({ from, to }: Paths, path: string): string {
   try {
     asFolder('path', target);
     return target;
-  } catch {
+  } catch (error) {
+    if (!isVaultError(error, 'INVALID_INPUT')) throw error;
     throw new InvalidInputError(
       'path',
       'has a name that the client does not send, such as one with an invisible character; recover it alone, with another name in "to.path"',

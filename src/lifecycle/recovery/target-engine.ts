@@ -1,3 +1,4 @@
+import type { Clock } from '../../core/clock.ts';
 import type { Envelope } from '../../core/envelope.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
@@ -7,9 +8,12 @@ import { Kv2 } from '../../secrets/kv/kv2.ts';
 import type { Kv2Config } from '../../secrets/routes.ts';
 import { MountsApi } from '../../sys/mounts.ts';
 import type { SnapshotMount } from '../opening/snapshot-types.ts';
+import { otherSettings } from './settings.ts';
+import { untilVisible } from './until-visible.ts';
 
 export interface TargetEngine {
   readonly vault: Requester;
+  readonly clock: Clock;
   readonly mount: string;
   readonly kv: Kv1 | Kv2;
   /** `undefined` if nothing is mounted there. */
@@ -19,7 +23,7 @@ export interface TargetEngine {
   readonly call: CallOptions;
 }
 
-type Place = Pick<TargetEngine, 'vault' | 'mount' | 'call'>;
+type Place = Pick<TargetEngine, 'vault' | 'clock' | 'mount' | 'call'>;
 
 /** @param isChosen - Whether the caller named the mount of the target. */
 export async function findEngine(
@@ -82,8 +86,20 @@ export async function enableEngine(
     { type: 'kv', description, options: options ?? undefined, local, seal_wrap },
     call,
   );
-  if (config !== undefined) await new Kv2(vault, mount).writeConfig(config, call);
-  return await findEngine(place, original, true);
+  // A standby rejects writes to an engine that it does not know yet.
+  const find = (): Promise<TargetEngine> => findEngine(place, original, true);
+  const enabled = await untilVisible(
+    place,
+    () => find().catch(unlessDenied),
+    found => found?.uuid !== undefined,
+  );
+  if (config === undefined) return enabled as TargetEngine;
+  await new Kv2(vault, mount).writeConfig(config, call);
+  return await untilVisible(place, find, found => hasSettings(found, config));
+}
+
+function hasSettings({ uuid, config }: TargetEngine, wanted: Kv2Config): boolean {
+  return uuid !== undefined && (config === undefined || otherSettings(wanted, config).length === 0);
 }
 
 function unlessDenied(error: unknown): undefined {

@@ -5,7 +5,9 @@ import { versionName } from '../../../src/lifecycle/opening/kv2-names.ts';
 import { openSnapshot } from '../../../src/lifecycle/opening/open-snapshot.ts';
 import { recoverSecrets } from '../../../src/lifecycle/recovery/recover-secrets.ts';
 import { unsealKeyOf } from '../../../src/lifecycle/snapshots/unseal-key.ts';
+import { createFakeCluster } from '../../../src/testing/index.ts';
 import { failure } from '../../failure.ts';
+import { movingClock } from '../../moving-clock.ts';
 import { editSnapshot } from './edit-snapshot.ts';
 import { fakeWithSecrets } from './fake-with-secrets.ts';
 import { snapshotOf } from './random-tree.ts';
@@ -200,4 +202,29 @@ it('a wrong plan is refused before any request', async () => {
   ];
   for (const [change, message] of plans)
     await expect(recoverSecrets(offline, backup, { ...db, ...change })).rejects.toThrow(message);
+});
+
+it('a write that reads never show is no conflict, and the error points to the standby', async () => {
+  const cluster = createFakeCluster({ flavor: 'openbao-2.6' });
+  const { keys: shares, rootToken: token } = cluster.initAndUnseal();
+  cluster.elect('node1');
+  const at = (id: string): VaultClient =>
+    new VaultClient({
+      address: cluster.node(id).url,
+      token,
+      transport: cluster.transport,
+      clock: movingClock(cluster),
+    });
+  const vault = at('node1');
+  await vault.sys.mounts.enable('secret', { type: 'kv' });
+  await vault.kv1('secret').write('app/db', { word: 'x' });
+  const backup = await openSnapshot(await snapshotOf(vault), { shares });
+  await vault.kv1('secret').delete('app/db');
+  cluster.heal();
+  cluster.lag('node2', Number.POSITIVE_INFINITY);
+  expect(await failure(recoverSecrets(at('node2'), backup, db))).toMatchObject({
+    left: [
+      { reason: 'failed', error: { message: expect.stringContaining('may be a standby that is behind') } },
+    ],
+  });
 });

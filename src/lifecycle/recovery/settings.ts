@@ -1,0 +1,36 @@
+import { isSame } from '../../secrets/kv/find-lost-write.ts';
+import type { Kv2Metadata } from '../../secrets/routes.ts';
+
+export const settings = [
+  'max_versions',
+  'cas_required',
+  'metadata_cas_required',
+  'delete_version_after',
+  'custom_metadata',
+] as const;
+export type Setting = (typeof settings)[number];
+
+/** The value to compare and to send. Without metadata, the default. */
+export function settingOf(metadata: Partial<Kv2Metadata> | undefined, name: Setting): unknown {
+  const defaults = {
+    max_versions: 0,
+    cas_required: false,
+    metadata_cas_required: false,
+    delete_version_after: '0s',
+    custom_metadata: {},
+  };
+  return metadata?.[name] ?? defaults[name];
+}
+
+/** Returns the settings of a secret or an engine that differ. One that the target's product lacks does not count. */
+export function otherSettings(
+  wanted: Partial<Kv2Metadata> | undefined,
+  present: Partial<Kv2Metadata> | undefined,
+): Setting[] {
+  if (wanted === undefined) return [];
+  return settings.filter(
+    name =>
+      (present === undefined || name in present) &&
+      !isSame(settingOf(wanted, name), settingOf(present, name)),
+  );
+}
