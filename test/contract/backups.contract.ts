@@ -63,7 +63,7 @@ describe('on a cluster of three', () => {
   let subject: ReadySubject;
   let other: ReadySubject;
   const start = async (): Promise<void> => {
-    subject = await startReady({ nodes: 3 });
+    subject = await startReady({ nodes: 3, timing: 'restore' });
     other = await startReady({ shares: 3, threshold: 2 });
   };
   const stop = async (): Promise<void> => {
@@ -179,7 +179,7 @@ describe('on a cluster of three', () => {
     const unsealKey = await unsealKeyOf(subject);
     const report = await whileTimePasses(
       subject,
-      restoreSnapshot(await standbyFirst(), snapshot, { probe, unsealKey }),
+      restoreSnapshot(await standbyFirst(), snapshot, { probe, unsealKey, shares: subject.unsealKeys }),
     );
     expect(report).toMatchObject({ state: 'applied', nextSteps: [], snapshot: { sealedSums: 'opened' } });
     expect(report.nodes.map(({ state }) => state)).toEqual(['applied', 'applied', 'applied']);
@@ -374,7 +374,7 @@ async function drill(
   plan: Omit<Parameters<typeof restoreDrill>[0], 'start'>,
   count = 1,
 ): Promise<Awaited<ReturnType<typeof restoreDrill>>> {
-  const sandbox = await start({ nodes: count });
+  const sandbox = await start({ nodes: count, timing: 'restore' });
   const nodes = sandbox.nodes.map((node): DrillNode => {
     return {
       id: node.id,

@@ -26,6 +26,7 @@ interface Facts {
   readonly sealOnStandby: string;
   readonly wrapOnStandby: string;
   readonly restoreOnStandby: { readonly standby: HealthState; readonly valueOnLeader: number };
+  readonly standbyAfterRestore: 'stale' | 'applied';
   readonly tooLarge: { readonly fields: number; readonly length: number };
   readonly impossibleUserName: readonly [status: number, error: string];
   readonly nameWithFinalDot: string;
@@ -147,6 +148,12 @@ const facts: Table = {
     'openbao-2.7': { standby: 'sealed', valueOnLeader: 2 },
     'openbao-2.6': { standby: 'sealed', valueOnLeader: 2 },
     'vault-1.21': { standby: 'standby', valueOnLeader: 1 },
+  },
+  standbyAfterRestore: {
+    why: 'a standby of OpenBao serves reads, and does not reload its policies and mounts after a restore',
+    'openbao-2.7': 'stale',
+    'openbao-2.6': 'stale',
+    'vault-1.21': 'applied',
   },
   tooLarge: {
     why: 'Vault 1.19.0 does not limit the number of fields, only the size of a request',

@@ -103,10 +103,17 @@ export class ScriptedCluster {
     if (path === 'sys/leader') return json(200, this.#leaderSeenBy(node));
     if (path === 'sys/storage/raft/snapshot' && method === 'GET') return streaming(node, request.signal);
     if (path.startsWith('sys/storage/raft/snapshot')) return await this.#upload(node, path, request);
+    if (path === 'sys/internal/ui/mounts') return this.#redirect(request);
     if (path.startsWith('cubbyhole/')) return this.#cubby(method, path);
     if (path.startsWith('kv/data/')) return this.#secret(method, path, request);
     const answer = this.answers.get(path.replace(/\/?\?.*|\/$/, ''));
     return answer === undefined ? json(404, { errors: [] }) : json(200, answer);
+  }
+
+  /** The standbys leave reads to the leader, as with `disable_standby_reads`. */
+  #redirect({ path }: TransportRequest): TransportResponse {
+    const leader = this.nodes.find(one => one.state === 'leader');
+    return { ...json(307), header: name => (name === 'location' ? `${leader?.address}${path}` : undefined) };
   }
 
   #leaderSeenBy(node: ScriptedNode): unknown {

@@ -46,7 +46,7 @@ describeOnServers('restoring a snapshot', flavor => {
   it('works through addresses that the servers do not know of, from a stream that comes once, and reaches a follower that was away', {
     timeout,
   }, async () => {
-    await using cluster = await startCluster({ flavor: flavor.id, nodes: 3 });
+    await using cluster = await startCluster({ flavor: flavor.id, nodes: 3, timing: 'restore' });
     showLogsIfThisTestFails(cluster);
     const { keysBase64, rootToken } = await initAndUnseal(cluster, { shares: 3, threshold: 2 });
     const shares = keysBase64.slice(0, 2);
@@ -74,8 +74,9 @@ describeOnServers('restoring a snapshot', flavor => {
     });
     await using spooled = await spool(once, { folder });
     const all = await restoreSnapshot(vault, spooled.open, { probe, unsealKey });
-    expect(all).toMatchObject({ state: 'applied', nextSteps: [], snapshot: { sealedSums: 'opened' } });
-    expect(all.nodes.map(({ state }) => state)).toEqual(['applied', 'applied', 'applied']);
+    const standby = flavor.product === 'openbao' ? 'stale' : 'applied';
+    expect(all.snapshot.sealedSums).toBe('opened');
+    expect(all.nodes.map(({ state }) => state).sort()).toEqual(['applied', standby, standby]);
     expect(readdirSync(folder).sort()).toEqual(['node.sock', 'raft.snap']);
 
     // Onto two, one being down; it catches up when it is back.
@@ -89,7 +90,7 @@ describeOnServers('restoring a snapshot', flavor => {
     await node.kill();
     const two = await restoreSnapshot(vault, fileSource(path), { probe });
     expect(two.nodes[away]).toEqual({ address: addresses[away], state: 'away' });
-    expect(two.nextSteps).toHaveLength(1);
+    expect(two.nextSteps[0]).toContain(`${addresses[away]} was sealed or away`);
     await node.start();
     await unsealWith(node, shares);
     await eventually('the follower has caught up', () => probe(vault.withNode(addresses[away] as string)));
@@ -104,7 +105,7 @@ describeOnServers('restoring a snapshot', flavor => {
   it('is applied though the leader dies over it, and reaches that one when it is unsealed', {
     timeout,
   }, async () => {
-    await using cluster = await startCluster({ flavor: flavor.id, nodes: 3 });
+    await using cluster = await startCluster({ flavor: flavor.id, nodes: 3, timing: 'restore' });
     showLogsIfThisTestFails(cluster);
     const { keysBase64, rootToken } = await initAndUnseal(cluster, { shares: 3, threshold: 2 });
     const vault = clientOf(
@@ -130,9 +131,9 @@ describeOnServers('restoring a snapshot', flavor => {
       },
     });
     expect(death).toBeDefined();
-    expect(report.state).toBe('applied');
-    expect(report.nodes.filter(({ state }) => state === 'applied')).toHaveLength(2);
-    expect(report.nextSteps).toEqual([expect.stringContaining(address)]);
+    const standby = flavor.product === 'openbao' ? 'stale' : 'applied';
+    expect(report.nodes.map(({ state }) => state).sort()).toEqual(['applied', 'away', standby].sort());
+    expect(report.nextSteps[0]).toContain(address);
     await dying.start();
     await unsealWith(dying, keysBase64.slice(0, 2));
     for (const node of cluster.nodes) {
@@ -143,7 +144,7 @@ describeOnServers('restoring a snapshot', flavor => {
   });
 
   it('can be called off while it uploads, and nothing is changed', { timeout }, async () => {
-    await using cluster = await startCluster({ flavor: flavor.id, nodes: 1 });
+    await using cluster = await startCluster({ flavor: flavor.id, nodes: 1, timing: 'restore' });
     showLogsIfThisTestFails(cluster);
     const { rootToken } = await initAndUnseal(cluster);
     const vault = clientOf([cluster.first.address], rootToken);
@@ -178,8 +179,30 @@ describeOnServers('restoring a snapshot', flavor => {
     expect(marks).toMatchObject({ code: 'NOT_FOUND' });
   });
 
+  it('names http_read_timeout when the upload takes longer, and changes nothing', { timeout }, async () => {
+    await using cluster = await startCluster({
+      flavor: flavor.id,
+      extraListener: 'http_read_timeout = "2s"',
+    });
+    const { rootToken } = await initAndUnseal(cluster);
+    const vault = clientOf([cluster.first.address], rootToken);
+    const bytes = new Uint8Array(await new Response(await vault.raft.snapshot()).arrayBuffer());
+    let opened = 0;
+    async function* slowly(): AsyncGenerator<Uint8Array> {
+      opened++;
+      yield bytes.subarray(0, 1000);
+      yield bytes.subarray(1000, 2000);
+      if (opened === 2) await new Promise(resolve => setTimeout(resolve, 3000));
+      yield bytes.subarray(2000);
+    }
+    await expect(restoreSnapshot(vault, slowly)).rejects.toMatchObject({
+      code: 'RESTORE_NOT_APPLIED',
+      message: expect.stringMatching(/nothing was changed.*raise http_read_timeout/),
+    });
+  });
+
   it('needs no mark: a batch token, which has no cubbyhole, may restore', { timeout }, async () => {
-    await using cluster = await startCluster({ flavor: flavor.id, nodes: 1 });
+    await using cluster = await startCluster({ flavor: flavor.id, nodes: 1, timing: 'restore' });
     showLogsIfThisTestFails(cluster);
     const { rootToken } = await initAndUnseal(cluster);
     const vault = clientOf([cluster.first.address], rootToken);

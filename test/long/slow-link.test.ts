@@ -80,7 +80,8 @@ describeOnServers('for a client with a round trip of 2 s', flavor => {
         readFileSync(file + kind),
         { timeoutMs: 60_000 },
       );
-      expect(report.nodes.map(({ state }) => state)).toEqual(['applied', 'applied', 'applied']);
+      const standby = flavor.product === 'openbao' ? 'stale' : 'applied';
+      expect(report.nodes.map(({ state }) => state).sort()).toEqual(['applied', standby, standby]);
       expect((await cluster.root.read('cubbyhole/a')).data).toEqual({ saved: true });
     },
   );

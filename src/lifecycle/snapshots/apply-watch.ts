@@ -1,9 +1,11 @@
 import type { VaultClient } from '../../client.ts';
-import { askNodes, eachNode, patientNodeTimeoutMs } from '../../cluster/ask-nodes.ts';
+import { askNodes, eachNode } from '../../cluster/ask-nodes.ts';
+import { leaderWentAway } from '../../cluster/find-leader.ts';
 import { askForLeader } from '../../cluster/leader-search.ts';
 import type { LeaderView } from '../../cluster/no-leader.ts';
 import { systemClock } from '../../core/clock.ts';
 import { isVaultError } from '../../core/errors.ts';
+import { optionalRequest, unknownIfRefused } from './optional-request.ts';
 
 /** What the nodes are found to be in one look. */
 export interface ApplyView {
@@ -45,16 +47,19 @@ export async function setSentinel(
     await leader.request('POST /cubbyhole/{+path}', { params: { path }, body, signal });
     return path;
   } catch (error) {
-    if (isVaultError(error, 'PERMISSION_DENIED') || isVaultError(error, 'INVALID_REQUEST')) return undefined;
-    throw error;
+    return unknownIfRefused(error);
   }
 }
 
 /** Takes the sentinel away after a restore that was refused. */
 export async function removeSentinel(leader: VaultClient, path: string | undefined): Promise<void> {
   if (path === undefined) return;
-  const call = { params: { path }, timeoutMs: patientNodeTimeoutMs, repeat: 'never' } as const;
-  await leader.request('DELETE /cubbyhole/{+path}', call).catch(() => {});
+  const params = { path };
+  await optionalRequest(
+    leader,
+    (node, call) => node.request('DELETE /cubbyhole/{+path}', { ...call, params }),
+    undefined,
+  );
 }
 
 /** Looks at all nodes at once, and briefly: the active node is mute while it applies. */
@@ -129,8 +134,8 @@ export class ApplyWatch {
       await this.#vault.withNode(active).request('GET /cubbyhole/{+path}', call);
       return 'old';
     } catch (error) {
-      if (isVaultError(error, 'ABORTED')) throw error;
-      return isVaultError(error, 'NOT_FOUND') || isVaultError(error, 'PERMISSION_DENIED') ? 'new' : undefined;
+      if (isVaultError(error, 'NOT_FOUND') || isVaultError(error, 'PERMISSION_DENIED')) return 'new';
+      return leaderWentAway(error) ? undefined : unknownIfRefused(error);
     }
   }
 }

@@ -1,46 +1,55 @@
 import type { VaultClient } from '../../client.ts';
-import { isVaultError, VaultError } from '../../core/errors.ts';
+import { VaultError } from '../../core/errors.ts';
 import { productOf } from '../../core/product.ts';
 import type { SnapshotOrigin } from '../../raft/archive/snapshot-origin.ts';
 import { compareVersions } from '../upgrade/versions.ts';
+import { optionalRequest, unknownIfRefused } from './optional-request.ts';
 import type { RestoreSnapshotOptions } from './restore-options.ts';
 
 const names = { openbao: 'OpenBao', vault: 'Vault' } as const;
 
+export interface VersionCheck {
+  /** The server's product. If the server does not tell, the snapshot's. */
+  readonly product: SnapshotOrigin['product'];
+  /** Set if another product or version wrote the snapshot. */
+  readonly difference?: 'product' | 'version';
+}
+
+export const otherProductWarning: string =
+  'the snapshot was written by the other product, which may store data that this server cannot read: check every auth method and secrets engine, and keep the original cluster and its backups until then';
+
 /**
- * Returns whether another product or version wrote the snapshot. A listener that hides its version cannot be compared.
+ * Compares the server that wrote the snapshot with the leader. A listener that hides its version cannot be compared.
  *
  * @throws {@link VaultError} `RESTORE_NOT_APPLIED` for the other product, or a newer major or minor version.
  */
 export async function checkVersion(
   leader: VaultClient,
   origin: SnapshotOrigin,
-  { signal, allowVersionMismatch }: RestoreSnapshotOptions,
-): Promise<'product' | 'version' | undefined> {
+  { signal, force, allowVersionMismatch }: RestoreSnapshotOptions,
+): Promise<VersionCheck> {
   const written = [...origin.versions].sort((one, other) => compareVersions(one, other, 3)).at(-1);
-  if (written === undefined) return undefined;
+  if (written === undefined) return { product: origin.product };
   const health = await leader.sys.health({ signal }).catch(unknownIfRefused);
-  if (!health?.version) return undefined;
+  if (!health?.version) return { product: origin.product };
   const product = productOf(health);
   const { product: writer = product } = origin;
   if (writer === product) {
-    if (compareVersions(written, health.version, 3) === 0) return undefined;
+    if (compareVersions(written, health.version, 3) === 0) return { product };
     if (compareVersions(written, health.version, 2) <= 0 || (await hasRun(leader, written, signal)))
-      return 'version';
+      return { product, difference: 'version' };
   }
-  if (allowVersionMismatch === true) return writer === product ? 'version' : 'product';
+  // OpenBao is a fork of Vault 1.x, and a forced restore is how clusters migrate to it.
+  const isMigration = writer === 'vault' && product === 'openbao' && written.startsWith('1.');
+  if (allowVersionMismatch === true || (isMigration && force === true))
+    return { product, difference: writer === product ? 'version' : 'product' };
   const needed = `${names[writer]} ${written}`;
   throw new VaultError(
     'RESTORE_NOT_APPLIED',
     `restoreSnapshot: the snapshot was written by ${needed}, but ${leader.nodes[0]} runs ${names[product]} ${health.version}. Nothing was changed. ` +
       'A server that cannot read the data never becomes active, and then no other snapshot can be restored. ' +
-      `Restore it on ${needed} or later, or choose a backup of this version. To try it anyway, set "allowVersionMismatch"`,
+      `Restore it on ${needed} or later, or choose a backup of this version. To try it anyway, set "${isMigration ? 'force' : 'allowVersionMismatch'}"`,
   );
-}
-
-/** For what a restore can do without: a cluster that answers with errors may be the reason for the restore. */
-export function unknownIfRefused(error: unknown): undefined {
-  if (!isVaultError(error) || ['ABORTED', 'NETWORK', 'TIMEOUT'].includes(error.code)) throw error;
 }
 
 /** After a downgrade that worked, the cluster's own backups still name the newer version. */
@@ -49,6 +58,10 @@ async function hasRun(
   version: string,
   signal: AbortSignal | undefined,
 ): Promise<boolean> {
-  const history = await leader.list('sys/version-history', { signal }).catch(unknownIfRefused);
+  const history = await optionalRequest(
+    leader,
+    (node, call) => node.list('sys/version-history', undefined, { signal: call.signal }),
+    signal,
+  );
   return history?.data.keys?.includes(version) === true;
 }

@@ -12,6 +12,7 @@ import type { KeyMark } from '../../seal/marks/key-mark.ts';
 import { rehearseShares } from '../../seal/shares/rehearse-shares.ts';
 import { unsealNode } from '../../seal/unseal-node.ts';
 import { joinNode } from '../members/join-node.ts';
+import { otherProductWarning } from './check-version.ts';
 import { DrillFailedError } from './drill-failed-error.ts';
 import { stepsAfterDrill } from './drill-next-steps.ts';
 import { initialize } from './initialize-drill-node.ts';
@@ -55,6 +56,7 @@ class Drill {
   readonly #options: RestoreDrillOptions;
   #unsealKey: Uint8Array | undefined;
   #mark: KeyMark | undefined;
+  #warnings: readonly string[] = [];
   readonly #steps: { step: DrillStep; ms: number }[] = [];
 
   constructor(plan: RestoreDrillPlan, options: RestoreDrillOptions) {
@@ -75,9 +77,10 @@ class Drill {
       const snapshot = await this.#bringUp(servers.nodes);
       const recoveryMs = this.#steps.reduce((sum, { ms }) => sum + ms, 0);
       await this.#step('stop', async () => await servers.stop());
-      const nextSteps = stepsAfterDrill(this.#mark, this.#plan.shares?.length ?? 0);
+      const nextSteps = [...this.#warnings, ...stepsAfterDrill(this.#mark, this.#plan.shares?.length ?? 0)];
       return { snapshot, nodes: servers.nodes.map(addressOf), steps: this.#steps, recoveryMs, nextSteps };
     } catch (error) {
+      // The caller's `stop` may fail in any way, and must not hide why the drill failed.
       await servers.stop().catch(() => {});
       throw error;
     }
@@ -104,7 +107,7 @@ class Drill {
     checkNodes(nodes);
     const [first, ...others] = nodes as [DrillNode, ...DrillNode[]];
     const root = await this.#step('initialize', () => initialize(nodes, signal));
-    const { snapshot, state } = await this.#step('restore', () =>
+    const { snapshot, state, differences } = await this.#step('restore', () =>
       restoreSnapshot(root, source, {
         force: true,
         allowVersionMismatch,
@@ -114,6 +117,7 @@ class Drill {
         timeoutMs,
       }),
     );
+    this.#warnings = differences?.includes('product') ? [otherProductWarning] : [];
     // Only a restart proves that the KMS opens the restored data.
     if (state === 'restart-needed' || this.#byKms) {
       await this.#step('restart', () => first.restart());

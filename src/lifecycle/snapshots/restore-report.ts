@@ -8,15 +8,16 @@ const where = 'restoreSnapshot';
 
 /**
  * `sealed`: it was sealed or restarted during the restore. `away`: it was sealed or did not answer before, or does not
- * answer any more, or is still behind. Both get the data from the leader when they are unsealed.
+ * answer any more, or is still behind. Both get the data from the leader when they are unsealed. `stale`: a standby of OpenBao
+ * that has the data, but serves policies and mounts from before the restore until it is restarted.
  */
 export interface RestoredNode {
   readonly address: string;
-  readonly state: 'applied' | 'sealed' | 'away';
+  readonly state: 'applied' | 'sealed' | 'away' | 'stale';
 }
 
 export interface RestoreReport {
-  /** `restart-needed`: the nodes have sealed themselves, or the data needs another seal. Follow `nextSteps`. */
+  /** `restart-needed`: nodes have sealed themselves or are stale, or the data needs another seal. Follow `nextSteps`. */
   readonly state: 'applied' | 'restart-needed';
   readonly leader: string;
   readonly snapshot: Pick<GoodSnapshot, 'sha256' | 'archiveBytes' | 'meta' | 'sealedSums'>;
@@ -42,8 +43,12 @@ export function stateOf(
   return outcome === 'unknown' ? 'applied' : 'away';
 }
 
-export function nextStepOf({ address, state }: RestoredNode, { valid, mark }: RestoredShares): string[] {
-  if (state === 'applied') return [];
+export function nextStepOf(
+  { address, state }: RestoredNode,
+  { valid, mark }: RestoredShares,
+  isOpenBao: boolean,
+): string[] {
+  if (state === 'applied' || state === 'stale') return [];
   if (valid !== 'same' && mark?.seal === 'shamir') {
     return [
       state === 'sealed'
@@ -51,30 +56,43 @@ export function nextStepOf({ address, state }: RestoredNode, { valid, mark }: Re
         : `${address} may have missed the restore: unseal it with the key shares that it had before. Once it has caught up, or has sealed itself again, restart it and use those of the snapshot's time`,
     ];
   }
+  // A node that missed the restore loads its old mounts when it is unsealed, before it receives the snapshot.
+  const restart = isOpenBao
+    ? ', then restart it: it keeps the policies and mounts that it loaded before that'
+    : '';
   return [
     state === 'sealed'
-      ? `${address} was sealed or restarted meanwhile: unseal it, and see that it catches up with the others`
-      : `${address} was sealed or away: when it is up and unsealed, see that it catches up with the others`,
+      ? `${address} was sealed or restarted meanwhile: unseal it, and see that it catches up with the others${restart}`
+      : `${address} was sealed or away: when it is up and unsealed, see that it catches up with the others${restart}`,
   ];
 }
 
-export function notApplied(
-  outcome: Exclude<ApplyOutcome, 'applied'>,
+/** For a snapshot that the server accepted, and that no leader was seen to have. */
+export function unconfirmed(
+  outcome: 'lost' | 'unknown',
   uploadedTo: string,
   { leader }: ApplyView,
 ): VaultError {
+  if (outcome === 'lost')
+    return new VaultError(
+      'RESTORE_NOT_APPLIED',
+      `${where}: ${uploadedTo} took the snapshot and became unreachable before the others had it. ${leader?.address} leads now, with the data from before; run this again`,
+    );
   const change =
     leader?.address === uploadedTo ? '' : ` and became unreachable, and ${leader?.address} leads now`;
-  const problem = {
-    sealed:
-      `${uploadedTo} sealed itself while it applied the snapshot; restart it and unseal it with the keys of the snapshot's time. ` +
-      'If it has the data from before then, run this again',
-    lost: `${uploadedTo} took the snapshot and became unreachable before the others had it. ${leader?.address} leads now, with the data from before; run this again`,
-    unknown:
-      `${uploadedTo} took the snapshot${change}. Whether it has the snapshot cannot be told, ` +
+  return new VaultError(
+    'NOT_CONVERGED',
+    `${where}: ${uploadedTo} took the snapshot${change}. Whether it has the snapshot cannot be told, ` +
       'since this token may not write to its cubbyhole: check the data, or pass a "probe"',
-  }[outcome];
-  return new VaultError('RESTORE_NOT_APPLIED', `${where}: ${problem}`);
+  );
+}
+
+/** For nodes that sealed themselves although the key shares are the same. They need no restart. */
+export function unsealSteps(nodes: readonly RestoredNode[]): string[] {
+  return [
+    `unseal ${nodes.map(({ address }) => address).join(', ')} with the same key shares as before: servers seal themselves when they lack the encryption key of a snapshot, as after a keyring rotation`,
+    'check the data: a server that could not apply the snapshot seals itself too, and then its log says why',
+  ];
 }
 
 export function restartSteps(nodes: readonly RestoredNode[], shares: RestoredShares): string[] {

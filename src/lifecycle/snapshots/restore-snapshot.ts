@@ -9,44 +9,48 @@ import { systemClock } from '../../core/clock.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { refuseOptions } from '../../http/request/check-options.ts';
 import type { GoodSnapshot } from '../../raft/archive/verdict.ts';
-import { readClusterMark } from '../../seal/marks/read-cluster-mark.ts';
+import { compareShares } from '../../seal/marks/key-mark.ts';
+import { readClusterKeys } from '../../seal/marks/read-cluster-mark.ts';
+import { withReusableShares } from '../../seal/shares/reusable-shares.ts';
 import { ApplyWatch, removeSentinel, setSentinel } from './apply-watch.ts';
-import { checkVersion, unknownIfRefused } from './check-version.ts';
+import { checkKeyring } from './check-keyring.ts';
+import { checkVersion, otherProductWarning } from './check-version.ts';
 import { changesSeal, checkKeyChange, type RestoredShares, shareSteps } from './key-change.ts';
+import { unknownIfRefused } from './optional-request.ts';
+import { proveShares } from './reload-standbys.ts';
 import { type RestoreSnapshotOptions, reportProgress } from './restore-options.ts';
-import {
-  nextStepOf,
-  notApplied,
-  type RestoredNode,
-  type RestoreReport,
-  restartSteps,
-  stateOf,
-} from './restore-report.ts';
+import type { RestoreReport } from './restore-report.ts';
+import { settle } from './settle-restore.ts';
 import { SnapshotContents } from './snapshot-contents.ts';
 import { openerOf, type SnapshotSource, verifySource } from './snapshot-source.ts';
-import { untilApplied } from './until-applied.ts';
-import { untilProbed } from './until-probed.ts';
-import { isRefusal, upload } from './upload-snapshot.ts';
+import { SnapshotTime } from './snapshot-time.ts';
+import { unlistedStandbySteps } from './stale-standbys.ts';
+import { upload } from './upload-snapshot.ts';
 
 const where = 'restoreSnapshot';
 
 /**
- * Restores a snapshot and returns when it is applied on every node. The server's own answer says only that it
+ * Restores a snapshot, and returns when every node serves it or the report says what is left to do. The server's own answer says only that it
  * took the bytes; for some seconds after it the active node does not answer. Before a byte is uploaded the whole snapshot
  * is read and verified, since a server may crash on a damaged one, and the leader is found, since a standby of
  * OpenBao takes a snapshot, restores nothing and seals itself. Should the source give other bytes the second time,
  * the upload is broken off before its end.
  *
  * The snapshot is also compared with the cluster first. Other unseal shares or another seal need `force`, and a newer server
- * or the other product `allowVersionMismatch`. The report says which shares count afterwards.
+ * or the other product `allowVersionMismatch`. The report says which shares count afterwards. A restore that is known to seal
+ * every node needs `force` too.
+ *
+ * Standbys of OpenBao keep serving the policies and mounts from before. With `shares` they are sealed and unsealed one at a
+ * time. Otherwise the report is `restart-needed`, and names them.
  *
  * Wire: `POST /sys/storage/raft/snapshot` or `snapshot-force` on the leader, sent once; `GET /sys/leader`,
  * `GET /sys/seal-status` on every node. Token: update, and read to compare the shares; it may not outlive the
- * restore. Retried: the upload never.
+ * restore. With `shares` it must, and also needs what `rehearseShares` needs, update and sudo on `sys/seal`, and read on
+ * `sys/ha-status` and `sys/storage/raft/configuration`. Retried: the upload never.
  *
  * @param client - knows all nodes of the cluster.
- * @throws {@link SnapshotInvalidError} before anything is sent; {@link VaultError} `RESTORE_NOT_APPLIED` with what
- *   was seen last, `CLUSTER_MISMATCH`, `NO_ACTIVE_NODE`, `ABORTED`. Aborting after the upload ends the wait,
+ * @throws {@link SnapshotInvalidError} before anything is sent; {@link VaultError} `RESTORE_NOT_APPLIED` if the
+ *   cluster has its data from before; `NOT_CONVERGED` if that is unknown, or the probe fails; `CLUSTER_MISMATCH`, `NO_ACTIVE_NODE`, `ABORTED`. Aborting after the upload ends the wait,
  *   not the restore.
  *
  * @example
@@ -72,27 +76,54 @@ export async function restoreSnapshot(
   const vault = clientOf(client);
   checkWaits(options, 'timeoutMs');
   refuseOptions(options, 'planOnly');
+  return await withReusableShares(options.shares, shares => restore(vault, source, { ...options, shares }));
+}
+
+async function restore(
+  vault: VaultClient,
+  source: SnapshotSource,
+  options: RestoreSnapshotOptions,
+): Promise<RestoreReport> {
   const { force = false, signal, unsealKey } = options;
   const open = openerOf(source);
   const contents = new SnapshotContents();
+  const time = new SnapshotTime();
   const onProgress = (bytes: number): void => reportProgress(options, 'verify', bytes);
-  const good = await verifySource(open, { signal, unsealKey, contents, onProgress });
+  const good = await verifySource(open, { signal, unsealKey, contents, time, onProgress });
 
   const target = await findTarget(vault, signal);
-  const server = await checkVersion(target.leader, contents.origin, options);
-  const present = await readClusterMark(target.leader, signal).catch(unknownIfRefused);
-  const shares = checkKeyChange(contents.mark(), present, force);
-  const differences = [
-    ...(shares.valid === 'snapshot' ? (['shares'] as const) : []),
-    ...(changesSeal(shares) ? (['seal'] as const) : []),
-    ...(server === undefined ? [] : [server]),
-  ];
+  const { leader } = target;
+  const { product, difference } = await checkVersion(leader, contents.origin, options);
+  const present = await readClusterKeys(leader, signal).catch(unknownIfRefused);
+  const shares = checkKeyChange(contents.mark(), present?.mark, force);
+  if (!force && shares.mark?.seal === 'shamir') {
+    const records = { snapshot: contents.keyRecords, cluster: present?.records };
+    await checkKeyring(leader, { ...records, takenAtMs: () => time.takenAtMs() }, signal);
+  }
+  const isOpenBao = product === 'openbao';
+  const unlisted = isOpenBao ? await unlistedStandbySteps(vault, leader, good.meta, signal) : [];
+  // Shares that are proven now are worth something afterwards only if the snapshot has the same ones.
+  const mayReload =
+    isOpenBao && vault.nodes.length > 1 && compareShares(shares.mark, shares.previousMark) === 'same';
+  const provenShares = mayReload ? options.shares : undefined;
+  if (provenShares !== undefined) await proveShares(vault, provenShares, signal);
+
   try {
     const watch = await send(target, open, good, options);
-    const { nextSteps, ...outcome } = await settle(target, watch, { good, shares }, options);
+    const restored = { ...target, good, shares, isOpenBao, unlisted, provenShares };
+    const { nextSteps, ...outcome } = await settle(restored, watch, options);
     const { sha256, archiveBytes, meta, sealedSums } = good;
-    const snapshot = { sha256, archiveBytes, meta, sealedSums };
-    return { ...outcome, snapshot, shares, differences, nextSteps: [...nextSteps, ...shareSteps(shares)] };
+    return {
+      ...outcome,
+      snapshot: { sha256, archiveBytes, meta, sealedSums },
+      shares,
+      differences: [
+        ...(shares.valid === 'snapshot' ? (['shares'] as const) : []),
+        ...(changesSeal(shares) ? (['seal'] as const) : []),
+        ...(difference === undefined ? [] : [difference]),
+      ],
+      nextSteps: [...nextSteps, ...(difference === 'product' ? [otherProductWarning] : [])],
+    };
   } catch (error) {
     throw withShareSteps(error, shares);
   }
@@ -150,56 +181,10 @@ async function send(
   });
 }
 
-/** Waits until it is certain what became of each node. */
-async function settle(
-  { vault, address, there }: Target,
-  watch: ApplyWatch,
-  { good, shares }: { readonly good: GoodSnapshot; readonly shares: RestoredShares },
-  options: RestoreSnapshotOptions,
-): Promise<Omit<RestoreReport, 'snapshot'>> {
-  const { force, signal, timeoutMs = 120_000, probe } = options;
-  const { outcome, view } = await untilApplied(watch, {
-    vault,
-    where,
-    there,
-    uploadedTo: address,
-    timeoutMs,
-    signal,
-    onLook: ({ applied }) => reportProgress(options, 'apply', good.archiveBytes, good.archiveBytes, applied),
-  });
-  const nodes = vault.nodes.map(
-    (node): RestoredNode => ({ address: node, state: stateOf(node, there, outcome, view) }),
-  );
-  const report = { leader: address, nodes };
-  const restart = { state: 'restart-needed', ...report, nextSteps: restartSteps(nodes, shares) } as const;
-  if (outcome === 'sealed' && force) return restart;
-  if (outcome !== 'applied' && (outcome !== 'unknown' || probe === undefined))
-    throw notApplied(outcome, address, view);
-  const unsealed = nodes.filter(({ state }) => state === 'applied').map(node => node.address);
-  if (probe !== undefined) for (const node of unsealed) await probeNode(vault.withNode(node), probe, options);
-  // Under the wrong seal, nodes serve secrets but answer `sys/seal-status` with 500.
-  if (changesSeal(shares)) return restart;
-  return { state: 'applied', ...report, nextSteps: nodes.flatMap(node => nextStepOf(node, shares)) };
-}
-
-/** A restore that fails or is aborted halfway may have changed the shares too. */
+/** A restore whose outcome is unknown, or that is aborted halfway, may have changed the shares too. */
 function withShareSteps(error: unknown, shares: RestoredShares): unknown {
-  if (!isVaultError(error, 'RESTORE_NOT_APPLIED') && !isVaultError(error, 'ABORTED')) return error;
-  if (shares.valid === 'same' || (isVaultError(error.cause) && isRefusal(error.cause))) return error;
+  if (!isVaultError(error, 'NOT_CONVERGED') && !isVaultError(error, 'ABORTED')) return error;
+  if (shares.valid === 'same') return error;
   const message = `${error.message}. If the snapshot was applied, ${shareSteps(shares).join('; ')}`;
   return new VaultError(error.code, message, { cause: error.cause });
-}
-
-async function probeNode(
-  node: VaultClient,
-  probe: (node: VaultClient) => Promise<boolean>,
-  { signal, timeoutMs = 120_000 }: RestoreSnapshotOptions,
-): Promise<void> {
-  try {
-    const missing = `the probe does not find on ${node.nodes[0]} what it looks for`;
-    await untilProbed(node, probe, { where, timeoutMs, signal, missing });
-  } catch (error) {
-    if (!isVaultError(error, 'NOT_CONVERGED')) throw error;
-    throw new VaultError('RESTORE_NOT_APPLIED', error.message, { cause: error });
-  }
 }

@@ -1,7 +1,7 @@
 import { noteOrigin, type SnapshotOrigin } from '../../raft/archive/snapshot-origin.ts';
 import { type StateReader, stateReader } from '../../raft/archive/state-entries.ts';
 import type { KeyMark } from '../../seal/marks/key-mark.ts';
-import { markOfRecords, markRecords } from '../../seal/marks/mark-records.ts';
+import { isKeyRecord, markOfRecords } from '../../seal/marks/mark-records.ts';
 
 /**
  * Collects what a snapshot tells without a key, while a verifier reads it. It reports no problem: the records are not a
@@ -9,15 +9,15 @@ import { markOfRecords, markRecords } from '../../seal/marks/mark-records.ts';
  */
 export class SnapshotContents implements StateReader {
   readonly origin: SnapshotOrigin = { product: undefined, versions: [] };
-  readonly #records = new Map<string, Uint8Array>();
+  readonly keyRecords: Map<string, Uint8Array> = new Map();
   /** Records are sorted by name, so the data of the secrets engines need not be parsed. */
   #pastCore = false;
   readonly #reader = stateReader({
-    wanted: key => markRecords.includes(key),
+    wanted: isKeyRecord,
     maxValueBytes: 1 << 20,
     onRecord: ({ key, value }) => {
       noteOrigin(this.origin, key);
-      if (value !== undefined) this.#records.set(key, value);
+      if (value !== undefined) this.keyRecords.set(key, value);
       this.#pastCore = key > 'core/' && !key.startsWith('core/');
     },
   });
@@ -29,6 +29,6 @@ export class SnapshotContents implements StateReader {
   end(): undefined {}
 
   mark(clusterId?: string): KeyMark | undefined {
-    return markOfRecords(this.#records, clusterId);
+    return markOfRecords(this.keyRecords, clusterId);
   }
 }

@@ -1,9 +1,11 @@
 import { nativeSums } from '#platform';
 import { InvalidInputError } from '../../core/errors.ts';
+import { piecesOf } from '../../raft/archive/byte-source.ts';
 import { archiveReader } from '../../raft/archive/snapshot-verifier.ts';
 import { type GoodSnapshot, SnapshotInvalidError } from '../../raft/archive/verdict.ts';
 import { readThrough } from '../../raft/archive/verify-snapshot.ts';
 import type { SnapshotContents } from './snapshot-contents.ts';
+import type { SnapshotTime } from './snapshot-time.ts';
 
 /**
  * A snapshot that can be read more than once: bytes, or a function that opens it anew. For a file there is
@@ -35,15 +37,17 @@ export async function verifySource(
     readonly unsealKey?: Uint8Array | undefined;
     /** Is filled on the way. */
     readonly contents?: SnapshotContents;
+    readonly time?: SnapshotTime;
     readonly onProgress?: (archiveBytes: number) => void;
   },
 ): Promise<GoodSnapshot> {
-  const { signal, unsealKey, contents, onProgress } = options;
+  const { signal, unsealKey, contents, time, onProgress } = options;
+  const where = 'verifySnapshot';
   const verdict = await readThrough(
-    open(),
+    time === undefined ? open() : time.observe(piecesOf(open(), { signal, where })),
     archiveReader({ ...nativeSums, unsealKey }, contents),
     { signal, onProgress: ({ archiveBytes }) => onProgress?.(archiveBytes) },
-    'verifySnapshot',
+    where,
   );
   if (!verdict.ok) throw new SnapshotInvalidError(verdict);
   return verdict;

@@ -28,7 +28,7 @@ export interface ApplyWait {
  * Waits until it is certain what became of a snapshot. Nodes that seal themselves or die meanwhile are not waited for
  * when the others have it: they get it from the leader.
  *
- * @throws {@link VaultError} `RESTORE_NOT_APPLIED` when the time is over and no leader was seen to have it.
+ * @throws {@link VaultError} `NOT_CONVERGED` when the time is over and no leader was seen to have it.
  */
 export async function untilApplied(
   watch: ApplyWatch,
@@ -63,8 +63,9 @@ export async function untilApplied(
     if (last?.leader?.data === 'new') return { outcome: 'applied', view: last };
     if (last?.leader?.data === 'unknown') return { outcome: 'unknown', view: last };
     throw new VaultError(
-      'RESTORE_NOT_APPLIED',
-      `${error.message}. The server took the snapshot; look at these nodes`,
+      'NOT_CONVERGED',
+      `${error.message}. The server took the snapshot and may still apply it; check the logs of these nodes. ` +
+        `If ${wait.uploadedTo} runs Vault and stays unresponsive, it has deadlocked: kill it with SIGKILL, start and unseal it, and check the data`,
       { cause: error },
     );
   }

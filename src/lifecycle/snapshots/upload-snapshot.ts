@@ -20,26 +20,47 @@ export async function upload(
   options: RestoreSnapshotOptions,
 ): Promise<void> {
   const { force = false, signal } = options;
-  const counted = (): AsyncIterable<Uint8Array> =>
-    sameBytes(open(), good, bytes => reportProgress(options, 'upload', bytes, good.archiveBytes));
+  let isComplete = false;
+  async function* counted(): AsyncGenerator<Uint8Array, void, undefined> {
+    const report = (bytes: number): void => reportProgress(options, 'upload', bytes, good.archiveBytes);
+    let bytes = 0;
+    for await (const piece of sameBytes(open(), good, report)) {
+      bytes += piece.length;
+      isComplete ||= bytes === good.archiveBytes;
+      yield piece;
+    }
+  }
   try {
     await leader.raft.restore(counted, { force, signal, timeoutMs: uploadIdleMs });
   } catch (error) {
     if (!isVaultError(error)) throw error;
     if (error.code === 'INVALID_INPUT' && isVaultError(error.cause)) throw error.cause;
     if (stands(error)) throw error;
-    const foreign = /could not verify hash file/.test(error.message);
-    const advice = foreign
-      ? 'it was made under other unseal keys than this cluster has now; nothing was changed. "force" restores it all the same, and then only the key shares and the seal of its time open this cluster. Make sure that you have them, and take a backup first. With auto-unseal it needs another KMS key, which recovery shares cannot replace'
-      : isRefusal(error)
-        ? 'the server refused it; nothing was changed'
-        : 'the connection broke in the middle; whether the server has the whole of it is unknown, look at its data before you go on';
-    throw new VaultError('RESTORE_NOT_APPLIED', `${where}: ${advice} (${error.message})`, { cause: error });
+    // A server restores nothing before it has verified the last byte.
+    const mayBeApplied = isComplete && !isRefusal(error);
+    const advice = mayBeApplied
+      ? 'the response to the upload was lost; whether the server has the whole of it is unknown, look at its data before you go on'
+      : adviceFor(error);
+    const code = mayBeApplied ? 'NOT_CONVERGED' : 'RESTORE_NOT_APPLIED';
+    throw new VaultError(code, `${where}: ${advice} (${error.message})`, { cause: error });
   }
 }
 
+/** Explains an upload that changed nothing. */
+function adviceFor(error: VaultError): string {
+  if (/could not verify hash file/.test(error.message))
+    return 'it was made under other unseal keys than this cluster has now; nothing was changed. "force" restores it all the same, and then only the key shares and the seal of its time open this cluster. Make sure that you have them, and take a backup first. With auto-unseal it needs another KMS key, which recovery shares cannot replace';
+  const remedy =
+    'Download the snapshot first and restore it from a machine near the leader, or raise http_read_timeout of the listener ("httpReadTimeout" of renderServerConfig) and restart the nodes';
+  if (!isRefusal(error))
+    return `the connection broke before the end of the upload; nothing was changed. Servers close it after http_read_timeout, 30 s by default, and proxies have limits of their own. ${remedy}`;
+  if (/i\/o timeout/.test(error.message))
+    return `the upload took longer than the server's http_read_timeout, 30 s by default; nothing was changed. ${remedy}`;
+  return 'the server refused it; nothing was changed';
+}
+
 /** The server's own word. A 5xx without words comes from a proxy that gave up waiting, while the server goes on. */
-export function isRefusal(error: VaultError): boolean {
+function isRefusal(error: VaultError): boolean {
   const { status = 0, errors = [] } = error as VaultError & Partial<ResponseErrorFields>;
   return errors.length > 0 || (status >= 400 && status < 500);
 }

@@ -14,6 +14,14 @@ const rootKey = 'core/hsm/barrier-unseal-keys';
 /** The records of a snapshot that {@link markOfRecords} reads. */
 export const markRecords: readonly string[] = [rootKey, recoveryConfig, recoveryKey, sealConfig, unsealKey];
 
+/** The names under which OpenBao and Vault keep a copy of the root key, encrypted with the newest key of the keyring. */
+export const rootKeyCopies: readonly string[] = ['core/root-key', 'core/master'];
+
+/** Returns whether a record tells something about the key shares or the keyring. */
+export function isKeyRecord(key: string): boolean {
+  return markRecords.includes(key) || rootKeyCopies.includes(key) || key.startsWith('core/upgrade/');
+}
+
 /** Returns the mark of a snapshot, or `undefined` if its records have an unknown form. */
 export function markOfRecords(
   records: ReadonlyMap<string, Uint8Array>,

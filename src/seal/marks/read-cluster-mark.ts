@@ -2,7 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { snapshotEntries } from '../../raft/archive/snapshot-entries.ts';
 import type { KeyMark } from './key-mark.ts';
-import { markOfRecords, markRecords } from './mark-records.ts';
+import { isKeyRecord, markOfRecords } from './mark-records.ts';
 
 /**
  * Returns the mark that a cluster has now. It has no `generation` if no snapshot can be read.
@@ -10,9 +10,18 @@ import { markOfRecords, markRecords } from './mark-records.ts';
  * @param leader - A client of the active node.
  */
 export async function readClusterMark(leader: VaultClient, signal?: AbortSignal): Promise<KeyMark> {
+  return (await readClusterKeys(leader, signal)).mark;
+}
+
+/** Returns the mark together with the records that it was made from. */
+export async function readClusterKeys(
+  leader: VaultClient,
+  signal: AbortSignal | undefined,
+): Promise<{ readonly mark: KeyMark; readonly records: ReadonlyMap<string, Uint8Array> | undefined }> {
   const { cluster_id: clusterId, type, n, t, storage_type } = await leader.sys.sealStatus({ signal });
   const records = storage_type === 'raft' ? await readCoreRecords(leader, signal) : undefined;
-  return (records && markOfRecords(records, clusterId)) ?? { clusterId, seal: type, shares: n, threshold: t };
+  const mark = records && markOfRecords(records, clusterId);
+  return { mark: mark ?? { clusterId, seal: type, shares: n, threshold: t }, records };
 }
 
 /**
@@ -26,12 +35,12 @@ export async function readCoreRecords(
   const records = new Map<string, Uint8Array>();
   try {
     for await (const { key, value } of snapshotEntries(await leader.raft.snapshot({ signal }), { signal })) {
-      if (markRecords.includes(key) || key.startsWith('core/upgrade/')) records.set(key, value);
+      if (isKeyRecord(key)) records.set(key, value);
       else if (key > 'core/' && !key.startsWith('core/')) break;
     }
     return records;
   } catch (error) {
-    if (!isVaultError(error) || error.code === 'ABORTED') throw error;
+    if (!isVaultError(error) || error.code === 'ABORTED' || error.code === 'INVALID_INPUT') throw error;
     return undefined;
   }
 }

@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { InvalidInputError, VaultError } from '../../../src/core/errors.ts';
+import { optionalRequest, unknownIfRefused } from '../../../src/lifecycle/snapshots/optional-request.ts';
 import { restoreSnapshot } from '../../../src/lifecycle/snapshots/restore-snapshot.ts';
 import { failure } from '../../failure.ts';
 import { fixture } from '../../raft/archive/archives.ts';
@@ -42,8 +44,28 @@ describe('a snapshot of OpenBao 2.7.2', () => {
   it('is restored on an older version that already runs on data of 2.7.2', async () => {
     const cluster = running('2.6.2');
     cluster.answers.set('sys/version-history', { request_id: 'a', data: { keys: ['2.6.2', '2.7.2'] } });
-    expect((await restoreSnapshot(cluster.client(), archive)).state).toBe('applied');
+    const { signal } = new AbortController();
+    expect((await restoreSnapshot(cluster.client(), archive, { signal })).state).toBe('applied');
   });
+});
+
+it('a snapshot of Vault 1.x restores into OpenBao with force, and the report warns of it', async () => {
+  const cluster = new ScriptedCluster('leader');
+  cluster.answers.set('sys/health', { initialized: true, sealed: false, standby: false, version: '2.7.2' });
+  const { bytes } = fixture('vault-1.21');
+  const error = await failure(restoreSnapshot(cluster.client(), bytes));
+  expect(error.message).toMatch(/written by Vault 1\.21.* set "force"$/);
+  const { differences, nextSteps } = await restoreSnapshot(cluster.client(), bytes, { force: true });
+  expect(differences).toContain('product');
+  expect(nextSteps.at(-1)).toContain('written by the other product');
+});
+
+it("a refusal counts as unknown, and this package's own INVALID_INPUT does not", async () => {
+  const mistake = new InvalidInputError('query', 'is wrong');
+  expect(unknownIfRefused(new VaultError('PERMISSION_DENIED', 'denied'))).toBeUndefined();
+  expect(() => unknownIfRefused(mistake)).toThrow(mistake);
+  const node = new ScriptedCluster('leader').client();
+  await expect(optionalRequest(node, () => Promise.reject(mistake), undefined)).rejects.toBe(mistake);
 });
 
 describe('a snapshot of other shares', () => {

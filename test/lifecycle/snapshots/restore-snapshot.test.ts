@@ -94,8 +94,8 @@ describe('restoring a snapshot', () => {
     const report = await restoreSnapshot(cluster.client(), archive);
     expect(report.nodes.map(({ state }) => state)).toEqual(['applied', 'away', 'away']);
     expect(report.nextSteps).toEqual([
-      'http://10.0.0.2:8200 was sealed or away: when it is up and unsealed, see that it catches up with the others',
-      'http://10.0.0.3:8200 was sealed or away: when it is up and unsealed, see that it catches up with the others',
+      'http://10.0.0.2:8200 was sealed or away: when it is up and unsealed, see that it catches up with the others, then restart it: it keeps the policies and mounts that it loaded before that',
+      'http://10.0.0.3:8200 was sealed or away: when it is up and unsealed, see that it catches up with the others, then restart it: it keeps the policies and mounts that it loaded before that',
     ]);
   });
 
@@ -126,8 +126,10 @@ describe('restoring a snapshot', () => {
     );
     await clock.advance(15_000);
     const error = await failing;
-    expect(error.code).toBe('RESTORE_NOT_APPLIED');
-    expect(error.message).toContain('the probe does not find on http://10.0.0.2:8200 what it looks for');
+    expect(error.code).toBe('NOT_CONVERGED');
+    expect(error.message).toContain(
+      'the snapshot was applied, but the probe does not find on http://10.0.0.2:8200 what it looks for',
+    );
   });
 
   it('goes by the silence of the active node when the token may not leave a mark', async () => {
@@ -253,15 +255,28 @@ describe('an upload', () => {
     expect(cluster.cubbyhole.size).toBe(0);
   });
 
-  it('that broke in the middle is said to be of unknown outcome', async () => {
+  it('whose response was lost is said to be of unknown outcome', async () => {
     const cluster = new ScriptedCluster('leader');
     cluster.node(0).restore = () => {
       throw broken();
     };
     const error = await failure(restoreSnapshot(cluster.client(), archive));
-    expect(error.code).toBe('RESTORE_NOT_APPLIED');
+    expect(error.code).toBe('NOT_CONVERGED');
     expect(error.message).toContain('whether the server has the whole of it is unknown');
     expect(cluster.uploads).toHaveLength(1);
+  });
+
+  it('that breaks before its end has changed nothing, and names the limit of the listener', async () => {
+    const cluster = new ScriptedCluster('leader');
+    const transport: Transport = async request => {
+      if (typeof request.body !== 'object' || request.body instanceof Uint8Array)
+        return await cluster.transport(request);
+      await request.body[Symbol.asyncIterator]().next();
+      throw broken();
+    };
+    const error = await failure(restoreSnapshot(cluster.client({ transport }), source().open));
+    expect(error.code).toBe('RESTORE_NOT_APPLIED');
+    expect(error.message).toMatch(/nothing was changed.*http_read_timeout/);
   });
 
   it('that a proxy gave up waiting for is of unknown outcome too', async () => {
@@ -269,7 +284,7 @@ describe('an upload', () => {
       const cluster = new ScriptedCluster('leader');
       cluster.node(0).restore = () => ({ status });
       const error = await failure(restoreSnapshot(cluster.client(), archive));
-      expect(error.code).toBe('RESTORE_NOT_APPLIED');
+      expect(error.code).toBe('NOT_CONVERGED');
       expect(error.message).toContain('whether the server has the whole of it is unknown');
       expect(error.message).not.toContain('nothing was changed');
     }
@@ -322,9 +337,9 @@ describe('by force', () => {
       }
       return { status: 204 };
     };
-    const { unsealKey } = fixture('openbao-2.7');
+    const { bytes, unsealKey } = fixture('openbao-2.6');
     let done = false;
-    const restoring = restoreSnapshot(cluster.client({ clock }), archive, { force: true, unsealKey }).finally(
+    const restoring = restoreSnapshot(cluster.client({ clock }), bytes, { force: true, unsealKey }).finally(
       () => {
         done = true;
       },
@@ -343,7 +358,7 @@ describe('by force', () => {
     expect(report.nextSteps[2]).toBe(
       "unseal each with the key shares that the snapshot's cluster had when it was taken",
     );
-    expect(report.nextSteps).toHaveLength(5);
+    expect(report.nextSteps).toHaveLength(8);
   });
 
   it('a foreign snapshot is restored also when the leader dies over it', async () => {
@@ -364,15 +379,15 @@ describe('by force', () => {
     expect(report.nodes.map(({ state }) => state)).toEqual(['away', 'sealed', 'sealed']);
   });
 
-  it('without force a node that seals itself is a failure, with what to do', async () => {
+  it('without force a node that seals itself is reported, and needs only the same shares', async () => {
     const cluster = new ScriptedCluster('leader');
     cluster.node(0).restore = () => {
       cluster.node(0).state = 'sealed';
       return { status: 204 };
     };
-    const error = await failure(restoreSnapshot(cluster.client(), archive));
-    expect(error.code).toBe('RESTORE_NOT_APPLIED');
-    expect(error.message).toContain('sealed itself while it applied the snapshot; restart it and unseal it');
+    const { state, nextSteps } = await restoreSnapshot(cluster.client(), archive);
+    expect(state).toBe('restart-needed');
+    expect(nextSteps[0]).toContain('unseal http://10.0.0.1:8200 with the same key shares as before');
   });
 });
 
@@ -428,7 +443,7 @@ describe('a restore whose leader goes away right after it', () => {
         return { ...answer, status: 403, text: async () => '{"errors":["permission denied"]}' };
       };
     const error = await failure(restored('dead', 'the others', {}, markless));
-    expect(error.code).toBe('RESTORE_NOT_APPLIED');
+    expect(error.code).toBe('NOT_CONVERGED');
     expect(error.message).toContain('check the data, or pass a "probe"');
     const probed: string[] = [];
     const probe = async (node: VaultClient) => probed.push(node.nodes[0] as string) > 0;
@@ -444,8 +459,8 @@ it('a restore that never shows is given up with what was seen last', async () =>
   const failing = failure(restoreSnapshot(cluster.client({ clock }), archive, { timeoutMs: 20_000 }));
   await clock.advance(25_000);
   const error = await failing;
-  expect(error.code).toBe('RESTORE_NOT_APPLIED');
+  expect(error.code).toBe('NOT_CONVERGED');
   expect(error.message).toBe(
-    'restoreSnapshot: not reached within 20 s: applied on no node of http://10.0.0.1:8200, http://10.0.0.2:8200. The server took the snapshot; look at these nodes',
+    'restoreSnapshot: not reached within 20 s: applied on no node of http://10.0.0.1:8200, http://10.0.0.2:8200. The server took the snapshot and may still apply it; check the logs of these nodes. If http://10.0.0.1:8200 runs Vault and stays unresponsive, it has deadlocked: kill it with SIGKILL, start and unseal it, and check the data',
   );
 });

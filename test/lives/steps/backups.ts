@@ -54,11 +54,13 @@ async function restore(life: Life, backup: Backup, force: boolean, kill?: Kill):
     replaceValid(life, backup.set);
   noteGeneration(life.valid, shares?.mark);
   if (wasTold(life, new RegExp(`configure the seal "${backup.seal}"`))) life.seal = backup.seal;
-  const sealed = (id: string): boolean =>
-    nodes.some(node => node.address === life.site.address(id) && node.state === 'sealed');
+  const named = (id: string): boolean =>
+    nodes.some(
+      ({ address, state }) => address === life.site.address(id) && ['sealed', 'stale'].includes(state),
+    );
   await restartAndUnseal(
     life,
-    running(life).filter(id => wasTold(life, /restart every node/) || sealed(id)),
+    running(life).filter(id => wasTold(life, /restart every node/) || named(id)),
   );
 }
 

@@ -1,0 +1,36 @@
+import type { VaultClient } from '../../client.ts';
+import { askNode, type NodeCall, patientNodeTimeoutMs } from '../../cluster/ask-nodes.ts';
+import { isVaultError, type VaultErrorCode } from '../../core/errors.ts';
+
+/** How a server, a gateway or a mock rejects a request. */
+const refusals: readonly VaultErrorCode[] = [
+  'APPROVAL_PENDING',
+  'INVALID_REQUEST',
+  'NO_ACTIVE_NODE',
+  'NOT_FOUND',
+  'PERMISSION_DENIED',
+  'PROTOCOL',
+  'RATE_LIMITED',
+  'REDIRECT_REFUSED',
+  'SEALED',
+  'SERVER_ERROR',
+  'STALE_INDEX',
+  'UNSUPPORTED_BY_FAKE',
+  'UNSUPPORTED_BY_SERVER',
+];
+
+/** For requests that a restore can do without: a cluster that responds with errors may be the reason for the restore. */
+export function unknownIfRefused(error: unknown): undefined {
+  if (!isVaultError(error) || !refusals.includes(error.code)) throw error;
+}
+
+/** Sends a request to one node, once. Returns `undefined` if it fails, unless the mistake is this package's own. */
+export async function optionalRequest<Response>(
+  node: VaultClient,
+  request: (node: VaultClient, call: NodeCall) => Promise<Response>,
+  signal: AbortSignal | undefined,
+): Promise<Response | undefined> {
+  const { answer, error } = await askNode(node, request, { signal, nodeTimeoutMs: patientNodeTimeoutMs });
+  if (error?.code === 'INVALID_INPUT') throw error;
+  return answer;
+}

@@ -1,0 +1,148 @@
+import type { VaultClient } from '../../client.ts';
+import { askNodes, patientNodeTimeoutMs } from '../../cluster/ask-nodes.ts';
+import { findLeader } from '../../cluster/find-leader.ts';
+import { isVaultError, VaultError } from '../../core/errors.ts';
+import { type PollOptions, pollUntil } from '../../core/poll.ts';
+import { SharesRejectedError } from '../../seal/errors.ts';
+import { rehearseShares } from '../../seal/shares/rehearse-shares.ts';
+import type { ShareSource } from '../../seal/shares/share-source.ts';
+import { unsealNode } from '../../seal/unseal-node.ts';
+import { bare } from '../survey/match-members.ts';
+
+const where = 'restoreSnapshot';
+
+/** A new leader hears from each standby within five seconds, and a healthy one applies a write within one. */
+const settleMs = 20_000;
+
+export interface Reloaded {
+  /** The nodes that serve the restored data now. */
+  readonly done: readonly string[];
+  /** The node that was sealed and could not be unsealed. */
+  readonly sealed?: string | undefined;
+  /** Why the others were left alone. */
+  readonly problem?: string | undefined;
+}
+
+/** Proves that the shares would unseal a node again. @throws {@link SharesRejectedError} if not. */
+export async function proveShares(
+  vault: VaultClient,
+  shares: ShareSource,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const { proven } = await rehearseShares(vault, shares, { signal });
+  if (proven.length > 0) return;
+  const message = `${where}: "shares" are not the key shares of this cluster; nothing was changed`;
+  throw new SharesRejectedError(vault.nodes[0] as string, message);
+}
+
+/**
+ * Seals and unseals standbys one at a time, which makes each load its state from the restored storage. The leader serves
+ * throughout. It stops at the first problem, so that at most one node is sealed.
+ *
+ * A step-down would need no shares, but it reloads only the node that wins the election, and two nodes can pass the
+ * leadership back and forth without ever reaching the third.
+ */
+export async function reloadStandbys(
+  vault: VaultClient,
+  standbys: readonly string[],
+  shares: ShareSource,
+  signal: AbortSignal | undefined,
+): Promise<Reloaded> {
+  const done: string[] = [];
+  let sealed: string | undefined;
+  try {
+    for (const address of standbys) {
+      const leader = await untilReplicated(vault, signal);
+      // A standby that has won an election meanwhile has reloaded by itself.
+      if (leader.nodes[0] !== address) {
+        const node = vault.withNode(address);
+        await expectSafeToSeal(vault, leader, node, signal);
+        // From here on the signal is ignored, since an abort must not leave the node sealed.
+        const failure = await seal(node);
+        if (!isVaultError(failure, 'PERMISSION_DENIED')) sealed = address;
+        await unsealNode(node, shares);
+        sealed = undefined;
+        if (failure !== undefined) throw failure;
+      }
+      done.push(address);
+    }
+    await untilReplicated(vault, signal);
+    return { done };
+  } catch (error) {
+    if (!isVaultError(error) || error.code === 'ABORTED' || error.code === 'INVALID_INPUT') throw error;
+    return { done, sealed, problem: error.message };
+  }
+}
+
+/** Returns a failure instead of throwing it: a node whose response was lost may be sealed, and has to be unsealed. */
+async function seal(node: VaultClient): Promise<VaultError | undefined> {
+  try {
+    await node.sys.seal();
+    return undefined;
+  } catch (error) {
+    if (!isVaultError(error) || error.code === 'INVALID_INPUT') throw error;
+    return error;
+  }
+}
+
+/**
+ * Waits until every node has applied a new write, and returns the leader. Autopilot would call a stopped node healthy for
+ * ten seconds, and in an idle cluster a node that is cut off has the leader's index too.
+ */
+async function untilReplicated(vault: VaultClient, signal: AbortSignal | undefined): Promise<VaultClient> {
+  const leader = await findLeader(vault, { signal, timeoutMs: settleMs });
+  await leader.sys.wrapping.wrap({ probe: where }, { ttl: '1s', signal });
+  const goal = BigInt((await leader.sys.leader({ signal })).raft_committed_index ?? 0);
+  const behind = async (): Promise<readonly string[]> => {
+    const limits = { signal, nodeTimeoutMs: patientNodeTimeoutMs };
+    const views = await askNodes(vault, (node, call) => node.sys.leader(call), limits);
+    return views
+      .filter(({ answer }) => BigInt(answer?.raft_applied_index ?? -1) < goal)
+      .map(({ address }) => address);
+  };
+  await pollUntil(behind, nodes => nodes.length === 0, {
+    ...polling(vault, signal),
+    missing: nodes => `${nodes?.join(', ') ?? 'a node'} is down or does not follow the leader`,
+  });
+  return leader;
+}
+
+async function expectSafeToSeal(
+  vault: VaultClient,
+  leader: VaultClient,
+  node: VaultClient,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const { servers } = await leader.raft.configuration({ signal });
+  if (servers.filter(({ voter }) => voter).length < 3)
+    throw new VaultError('QUORUM_AT_RISK', 'a cluster of fewer than three voters cannot spare a node');
+
+  // Behind a load balancer, one node could be sealed and another asked to unseal.
+  const own = vault.nodes.map(bare);
+  const hasEveryMember = async (): Promise<boolean> => {
+    const members = new Set((await leader.sys.haStatus({ signal })).map(one => bare(one.api_address)));
+    return own.length === servers.length && own.every(address => members.delete(address));
+  };
+  await pollUntil(hasEveryMember, Boolean, {
+    ...polling(vault, signal),
+    missing: () => 'the client must have the api_addr of every member, and no other address',
+  });
+
+  const scheme = async (one: VaultClient): Promise<string> => {
+    const { t, n } = await one.sys.sealStatus({ signal });
+    return `${t} of ${n}`;
+  };
+  const [wanted, found] = await Promise.all([scheme(leader), scheme(node)]);
+  if (found !== wanted)
+    throw new VaultError(
+      'NOT_CONVERGED',
+      `${node.nodes[0]} still expects ${found} key shares from before a rekey, not ${wanted}`,
+    );
+}
+
+function polling(
+  { clock }: VaultClient,
+  signal: AbortSignal | undefined,
+): Omit<PollOptions<unknown>, 'missing'> {
+  return { clock, where, signal, timeoutMs: settleMs, intervalMs: 250 };
+}

@@ -1,0 +1,119 @@
+import type { VaultClient } from '../../client.ts';
+import type { GoodSnapshot } from '../../raft/archive/verdict.ts';
+import type { ShareSource } from '../../seal/shares/share-source.ts';
+import type { ApplyWatch } from './apply-watch.ts';
+import { changesSeal, type RestoredShares, shareSteps } from './key-change.ts';
+import { reloadStandbys } from './reload-standbys.ts';
+import { type RestoreSnapshotOptions, reportProgress } from './restore-options.ts';
+import {
+  nextStepOf,
+  type RestoredNode,
+  type RestoreReport,
+  restartSteps,
+  stateOf,
+  unconfirmed,
+  unsealSteps,
+} from './restore-report.ts';
+import { staleStandbys, staleSteps } from './stale-standbys.ts';
+import { untilApplied } from './until-applied.ts';
+import { untilProbed } from './until-probed.ts';
+
+const where = 'restoreSnapshot';
+
+/** What was known when the snapshot was uploaded. */
+export interface Uploaded {
+  readonly vault: VaultClient;
+  /** Of the leader that received it. */
+  readonly address: string;
+  /** The nodes that were up and unsealed. */
+  readonly there: readonly string[];
+  readonly good: GoodSnapshot;
+  readonly shares: RestoredShares;
+  readonly isOpenBao: boolean;
+  /** The next steps for members that the client has no address of. */
+  readonly unlisted: readonly string[];
+  /** The caller's key shares, if they are known to unseal the restored cluster. */
+  readonly provenShares: ShareSource | undefined;
+}
+
+/** Waits until it is certain what became of each node, and says what is left to do. */
+export async function settle(
+  uploaded: Uploaded,
+  watch: ApplyWatch,
+  options: RestoreSnapshotOptions,
+): Promise<Pick<RestoreReport, 'state' | 'leader' | 'nodes' | 'nextSteps'>> {
+  const { vault, address: leader, there, good, shares, isOpenBao, unlisted } = uploaded;
+  const { signal, timeoutMs = 120_000, probe } = options;
+  const { outcome, view } = await untilApplied(watch, {
+    vault,
+    where,
+    there,
+    uploadedTo: leader,
+    timeoutMs,
+    signal,
+    onLook: ({ applied }) => reportProgress(options, 'apply', good.archiveBytes, good.archiveBytes, applied),
+  });
+  if (outcome === 'lost' || (outcome === 'unknown' && probe === undefined))
+    throw unconfirmed(outcome, leader, view);
+  const seen = vault.nodes.map(
+    (address): RestoredNode => ({ address, state: stateOf(address, there, outcome, view) }),
+  );
+  if (outcome === 'sealed') {
+    const hasSameShares = shares.valid === 'same' && shares.mark?.seal === 'shamir';
+    const steps = hasSameShares ? unsealSteps(seen) : restartSteps(seen, shares);
+    return { state: 'restart-needed', leader, nodes: seen, nextSteps: [...steps, ...shareSteps(shares)] };
+  }
+
+  // A node loads its state anew when it applies a snapshot as the leader, and when it becomes the leader.
+  const standbys = having('applied', seen).filter(node => node !== leader && node !== view.leader?.address);
+  const { nodes, problems } = await checkStandbys(uploaded, seen, isOpenBao ? standbys : [], signal);
+  for (const node of having('applied', nodes)) {
+    const missing = `${outcome === 'applied' ? 'the snapshot was applied, but ' : ''}the probe does not find on ${node} what it looks for`;
+    if (probe !== undefined)
+      await untilProbed(vault.withNode(node), probe, { where, timeoutMs, signal, missing });
+  }
+  // Under the wrong seal, nodes serve secrets but answer `sys/seal-status` with 500.
+  if (changesSeal(shares)) {
+    const nextSteps = [...restartSteps(nodes, shares), ...shareSteps(shares)];
+    return { state: 'restart-needed', leader, nodes, nextSteps };
+  }
+  const restarts = [...staleSteps(having('stale', nodes)), ...unlisted];
+  return {
+    state: restarts.length > 0 || problems.length > 0 ? 'restart-needed' : 'applied',
+    leader,
+    nodes,
+    // The restarts come last, because they need the absent nodes back and the shares proven.
+    nextSteps: [
+      ...problems,
+      ...nodes.flatMap(node => nextStepOf(node, shares, isOpenBao)),
+      ...shareSteps(shares),
+      ...restarts,
+    ],
+  };
+}
+
+/** Finds the standbys that serve old state, and reloads them if the caller's shares allow it. */
+async function checkStandbys(
+  { vault, provenShares }: Uploaded,
+  nodes: readonly RestoredNode[],
+  standbys: readonly string[],
+  signal: AbortSignal | undefined,
+): Promise<{ readonly nodes: readonly RestoredNode[]; readonly problems: readonly string[] }> {
+  const stale = await staleStandbys(vault, standbys, signal);
+  const reloaded =
+    provenShares !== undefined && stale.length > 0
+      ? await reloadStandbys(vault, stale, provenShares, signal)
+      : undefined;
+  return {
+    nodes: nodes.map(({ address, state }): RestoredNode => {
+      if (address === reloaded?.sealed) return { address, state: 'sealed' };
+      const isStale = stale.includes(address) && !reloaded?.done.includes(address);
+      return { address, state: isStale ? 'stale' : state };
+    }),
+    problems: reloaded?.problem ? [`check why reloading the standbys stopped: ${reloaded.problem}`] : [],
+  };
+}
+
+function having(state: RestoredNode['state'], nodes: readonly RestoredNode[]): readonly string[] {
+  return nodes.filter(node => node.state === state).map(({ address }) => address);
+}

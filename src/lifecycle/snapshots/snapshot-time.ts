@@ -1,0 +1,27 @@
+import { concatBytes } from '../../core/bytes.ts';
+import { gzipReader } from '../../raft/archive/gzip-reader.ts';
+
+/** Enough for the longest gzip header that is accepted, and for the first tar header after it. */
+const headBytes = 8192;
+
+/** Finds out when a snapshot was taken, which only its tar headers tell, without opening the source another time. */
+export class SnapshotTime {
+  #head: Uint8Array = new Uint8Array(0);
+
+  /** Passes an archive on unchanged, and keeps its beginning. */
+  async *observe(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
+    for await (const piece of pieces) {
+      if (this.#head.length < headBytes)
+        this.#head = concatBytes([this.#head, piece.subarray(0, headBytes - this.#head.length)]);
+      yield piece;
+    }
+  }
+
+  /** By the server's clock, in whole seconds. Call it only after the archive was verified. */
+  takenAtMs(): number | undefined {
+    const unpacked: Uint8Array[] = [];
+    gzipReader({ emit: bytes => void unpacked.push(bytes.slice()), report: () => {} }).push(this.#head);
+    const mtime = new TextDecoder().decode(concatBytes(unpacked).subarray(136, 148));
+    return Number.parseInt(mtime, 8) * 1000 || undefined;
+  }
+}

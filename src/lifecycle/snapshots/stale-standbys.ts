@@ -1,0 +1,71 @@
+import type { VaultClient } from '../../client.ts';
+import { isVaultError } from '../../core/errors.ts';
+import type { SnapshotMeta } from '../../raft/archive/snapshot-meta.ts';
+import { optionalRequest } from './optional-request.ts';
+
+const why =
+  'OpenBao standbys keep the policies, mounts and identities from before a restore in memory, so until then they can grant permissions that the snapshot does not';
+
+/**
+ * Returns the standbys that serve reads themselves. OpenBao does not reload their caches after a restore, and no response
+ * shows what those hold. So a standby counts as stale unless it is seen to leave reads to the leader.
+ */
+export async function staleStandbys(
+  vault: VaultClient,
+  standbys: readonly string[],
+  signal: AbortSignal | undefined,
+): Promise<readonly string[]> {
+  const forwards = await Promise.all(standbys.map(address => forwardsReads(vault, address, signal)));
+  return standbys.filter((_, at) => forwards[at] !== true);
+}
+
+/** A standby with `disable_standby_reads`, or of a version before 2.5, redirects a read that it may not forward. */
+function forwardsReads(
+  vault: VaultClient,
+  address: string,
+  signal: AbortSignal | undefined,
+): Promise<boolean | undefined> {
+  // This client follows no redirect to another node. It has no token, since every standby redirects one that it does not know.
+  const standby = vault.withNodes([address]).withToken(undefined).withReads('any');
+  return optionalRequest(
+    standby,
+    async (node, call) => {
+      const headers = { 'X-Vault-No-Request-Forwarding': 'true' };
+      try {
+        await node.send({ ...call, route: 'GET /sys/internal/ui/mounts', headers });
+        return false;
+      } catch (error) {
+        if (!isVaultError(error, 'REDIRECT_REFUSED')) throw error;
+        // A gateway may redirect too, for example to its login page.
+        const { leader_address: leader = '' } = await node.sys.leader(call);
+        return URL.canParse(leader) && error.message.includes(new URL(leader).origin);
+      }
+    },
+    signal,
+  );
+}
+
+export function staleSteps(stale: readonly string[]): string[] {
+  if (stale.length === 0) return [];
+  return [
+    `restart and unseal ${stale.join(', ')}, one at a time and only while the other voters are up: ${why}`,
+  ];
+}
+
+/** Returns a step for the members that the client has no address of. Call it before the upload, while the token is valid. */
+export async function unlistedStandbySteps(
+  vault: VaultClient,
+  leader: VaultClient,
+  snapshot: SnapshotMeta,
+  signal: AbortSignal | undefined,
+): Promise<string[]> {
+  const configuration = await optionalRequest(leader, (node, call) => node.raft.configuration(call), signal);
+  const known = vault.nodes.length;
+  const members = configuration?.servers;
+  if ((members ?? snapshot.servers).length <= known) return [];
+  const which =
+    members === undefined
+      ? `the snapshot lists ${snapshot.servers.length} nodes and the client has ${known}: if the cluster has other standbys,`
+      : `the cluster has ${members.length} nodes (${members.map(({ node_id }) => node_id).join(', ')}) and the client has ${known}: find the other standbys, and`;
+  return [`${which} restart and unseal them one at a time: ${why}`];
+}

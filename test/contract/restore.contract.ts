@@ -1,0 +1,157 @@
+import { afterEach, expect, it } from 'vitest';
+import type { VaultClient } from '../../src/client.ts';
+import { isVaultError } from '../../src/core/errors.ts';
+import { findLeader, openSnapshot, recoverSecrets, restoreSnapshot } from '../../src/lifecycle/index.ts';
+import { fact } from './facts.ts';
+import { failure } from './refusal.ts';
+import { type ReadyOptions, type ReadySubject, startReady } from './shared.ts';
+
+let subject: ReadySubject;
+afterEach(async () => await subject.stop());
+
+/** Starts three nodes, and returns a root client that waits by their clock. */
+async function startThree(options: ReadyOptions = {}): Promise<VaultClient> {
+  subject = await startReady({ nodes: 3, ...options });
+  return subject.connect({ token: subject.rootToken, clock: subject.clock });
+}
+
+/** The leader does not respond while it restores, so the fake's time has to pass during a request too. */
+async function whileTimePasses<Result>(work: Promise<Result>): Promise<Result> {
+  const hurry = setInterval(() => subject.fake?.clock.advance(100), 1);
+  return await work.finally(() => clearInterval(hurry));
+}
+
+async function snapshotOf(vault: VaultClient): Promise<Uint8Array> {
+  const leader = await findLeader(vault, { timeoutMs: 30_000 });
+  return new Uint8Array(await new Response(await leader.raft.snapshot()).arrayBuffer());
+}
+
+const restored = { payroll: 403, team: 200 };
+const mistaken = { payroll: 200, team: 404 };
+
+/** Takes a snapshot, then widens a policy and disables an engine. `served` reads through each node with an ordinary token. */
+async function makeMistakes(
+  vault: VaultClient,
+): Promise<{ readonly snapshot: Uint8Array; served(): Promise<unknown[]> }> {
+  const allow = (...paths: string[]): Promise<void> =>
+    vault.sys.policies.write(
+      'app',
+      paths.map(path => `path "${path}/*" { capabilities = ["read"] }`).join('\n'),
+    );
+  for (const mount of ['payroll', 'team']) {
+    await vault.sys.mounts.enable(mount, { type: 'kv' });
+    await vault.kv1(mount).write('db', { word: 'x' });
+  }
+  await allow('team');
+  const { client_token: token } = await vault.auth.token.create({ policies: ['app'] });
+  const snapshot = await snapshotOf(vault);
+  await allow('team', 'payroll');
+  await vault.sys.mounts.disable('team');
+
+  const read = (address: string, mount: string): Promise<unknown> =>
+    subject
+      .connect({ token })
+      .withNode(address)
+      .read(`${mount}/db`)
+      .then(
+        () => 200,
+        (error: unknown) => (isVaultError(error) && 'status' in error ? error.status : error),
+      );
+  const served = (): Promise<unknown[]> =>
+    Promise.all(
+      vault.nodes.map(async node => ({
+        payroll: await read(node, 'payroll'),
+        team: await read(node, 'team'),
+      })),
+    );
+  await subject.eventually('every node serves the mistakes', async () =>
+    (await served()).every(one => JSON.stringify(one) === JSON.stringify(mistaken)),
+  );
+  return { snapshot, served };
+}
+
+it('a restore names the nodes that serve old policies and mounts, and with the key shares leaves none', async () => {
+  const vault = await startThree({ timing: 'restore' });
+  const { snapshot, served } = await makeMistakes(vault);
+  const standby = fact('standbyAfterRestore');
+
+  const plain = await whileTimePasses(restoreSnapshot(vault, snapshot));
+  expect(plain.nodes.map(({ state }) => state).sort()).toEqual(['applied', standby, standby]);
+  expect(await served()).toEqual(plain.nodes.map(({ state }) => (state === 'stale' ? mistaken : restored)));
+  expect(plain.state).toBe(standby === 'stale' ? 'restart-needed' : 'applied');
+  for (const { address, state } of plain.nodes)
+    expect(plain.nextSteps.join().includes(address)).toBe(state === 'stale');
+
+  const complete = await whileTimePasses(restoreSnapshot(vault, snapshot, { shares: subject.unsealKeys }));
+  expect(complete).toMatchObject({ state: 'applied', leader: plain.leader, nextSteps: [] });
+  expect(await served()).toEqual([restored, restored, restored]);
+});
+
+it('standbys that forward reads serve the restored data without a restart', async () => {
+  const vault = await startThree({ timing: 'restore', disableStandbyReads: true });
+  const { snapshot, served } = await makeMistakes(vault);
+  const report = await whileTimePasses(restoreSnapshot(vault, snapshot));
+  expect(report).toMatchObject({ state: 'applied', nextSteps: [] });
+  expect(await served()).toEqual([restored, restored, restored]);
+});
+
+it('a restore that will seal every node needs force, and then the same shares unseal them', async () => {
+  const vault = await startThree({ timing: 'restore' });
+  const older = await snapshotOf(vault);
+  await vault.request('POST /sys/rotate');
+  const { snapshot, served } = await makeMistakes(vault);
+  await whileTimePasses(restoreSnapshot(vault, older));
+  // This key has the same term as that of the snapshot.
+  await (await findLeader(vault)).request('POST /sys/rotate');
+
+  // A standby of Vault polls for a new key every ten seconds.
+  await subject.passTime(11_000);
+
+  const refused = await failure(restoreSnapshot(vault, snapshot));
+  expect(refused.code).toBe('RESTORE_NOT_APPLIED');
+  expect(refused.message).toContain('this restore would seal every node; nothing was changed');
+
+  const report = await whileTimePasses(restoreSnapshot(vault, snapshot, { force: true }));
+  expect(report.state).toBe('restart-needed');
+  expect(report.nodes.map(({ state }) => state)).toEqual(['sealed', 'sealed', 'sealed']);
+  expect(report.nextSteps[0]).toContain('with the same key shares as before');
+  for (const node of subject.nodes) await subject.unseal(node);
+  await subject.eventually('every node serves the snapshot', async () =>
+    (await served()).every(one => JSON.stringify(one) === JSON.stringify(restored)),
+  );
+});
+
+it('recoverSecrets finds no conflict when its only address is that of a standby', async () => {
+  const vault = await startThree();
+  const names = Array.from({ length: 12 }, (_, at) => `app/s${at}`);
+  const mounts = { one: '1', two: '2', gone: '2' };
+  for (const [mount, version] of Object.entries(mounts)) {
+    await vault.sys.mounts.enable(mount, { type: 'kv', options: { version } });
+    for (const name of names)
+      await (version === '1' ? vault.kv1(mount) : vault.kv(mount)).write(name, { name });
+  }
+  await vault.kv('gone').writeConfig({ max_versions: 3 });
+  await vault.kv('two').writeMetadata('app/s0', { custom_metadata: { a: 'b' }, delete_version_after: '1h' });
+  await using backup = await openSnapshot(await snapshotOf(vault), { shares: subject.unsealKeys });
+  for (const name of names) {
+    await vault.kv1('one').delete(name);
+    await vault.kv('two').deleteMetadata(name);
+  }
+  await vault.sys.mounts.disable('gone');
+  const [address] = (await subject.standbys()).map(node => node.address) as [string];
+  const standby = subject.connect({ address, nodes: [], token: subject.rootToken, clock: subject.clock });
+  await subject.eventually(
+    'the standby has the deletions',
+    async () => !('gone/' in (await standby.sys.mounts.list())),
+  );
+
+  for (const mount of Object.keys(mounts)) {
+    const { secrets, nextSteps } = await recoverSecrets(standby, backup, { mount, path: 'app/' });
+    expect(secrets.map(({ action }) => action)).toEqual(names.map(() => 'write'));
+    expect(nextSteps).toEqual([]);
+  }
+  const leader = await findLeader(vault);
+  expect(await leader.kv1('one').read('app/s11')).toEqual({ name: 'app/s11' });
+  expect((await leader.kv('gone').get('app/s11')).data).toEqual({ name: 'app/s11' });
+  expect(await leader.kv('two').readMetadata('app/s0')).toMatchObject({ delete_version_after: '1h0m0s' });
+});
