@@ -76,11 +76,15 @@ it('a restore names the nodes that serve old policies and mounts, and with the k
   const standby = fact('standbyAfterRestore');
 
   const plain = await whileTimePasses(restoreSnapshot(vault, snapshot));
-  expect(plain.nodes.map(({ state }) => state).sort()).toEqual(['applied', standby, standby]);
-  expect(await served()).toEqual(plain.nodes.map(({ state }) => (state === 'stale' ? mistaken : restored)));
+  expect(plain.nodes.map(({ state, stale }) => (stale ? 'stale' : state)).sort()).toEqual([
+    'applied',
+    standby,
+    standby,
+  ]);
+  expect(await served()).toEqual(plain.nodes.map(({ stale }) => (stale ? mistaken : restored)));
   expect(plain.state).toBe(standby === 'stale' ? 'restart-needed' : 'applied');
-  for (const { address, state } of plain.nodes)
-    expect(plain.nextSteps.join().includes(address)).toBe(state === 'stale');
+  for (const { address, stale } of plain.nodes)
+    expect(plain.nextSteps.join().includes(address)).toBe(stale === true);
 
   const complete = await whileTimePasses(restoreSnapshot(vault, snapshot, { shares: subject.unsealKeys }));
   expect(complete).toMatchObject({ state: 'applied', leader: plain.leader, nextSteps: [] });
@@ -113,7 +117,11 @@ it('a restore that will seal every node needs force, and then the same shares un
 
   const report = await whileTimePasses(restoreSnapshot(vault, snapshot, { force: true }));
   expect(report.state).toBe('restart-needed');
-  expect(report.nodes.map(({ state }) => state)).toEqual(['sealed', 'sealed', 'sealed']);
+  expect(report.nodes.map(({ state, stale }) => (stale ? 'stale' : state))).toEqual([
+    'sealed',
+    'sealed',
+    'sealed',
+  ]);
   expect(report.nextSteps[0]).toContain('with the same key shares as before');
   for (const node of subject.nodes) await subject.unseal(node);
   await subject.eventually('every node serves the snapshot', async () =>

@@ -76,7 +76,11 @@ describeOnServers('restoring a snapshot', flavor => {
     const all = await restoreSnapshot(vault, spooled.open, { probe, unsealKey });
     const standby = flavor.product === 'openbao' ? 'stale' : 'applied';
     expect(all.snapshot.sealedSums).toBe('opened');
-    expect(all.nodes.map(({ state }) => state).sort()).toEqual(['applied', standby, standby]);
+    expect(all.nodes.map(({ state, stale }) => (stale ? 'stale' : state)).sort()).toEqual([
+      'applied',
+      standby,
+      standby,
+    ]);
     expect(readdirSync(folder).sort()).toEqual(['node.sock', 'raft.snap']);
 
     // Onto two, one being down; it catches up when it is back.
@@ -132,7 +136,9 @@ describeOnServers('restoring a snapshot', flavor => {
     });
     expect(death).toBeDefined();
     const standby = flavor.product === 'openbao' ? 'stale' : 'applied';
-    expect(report.nodes.map(({ state }) => state).sort()).toEqual(['applied', 'away', standby].sort());
+    expect(report.nodes.map(({ state, stale }) => (stale ? 'stale' : state)).sort()).toEqual(
+      ['applied', 'away', standby].sort(),
+    );
     expect(report.nextSteps[0]).toContain(address);
     await dying.start();
     await unsealWith(dying, keysBase64.slice(0, 2));

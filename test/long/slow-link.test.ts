@@ -81,7 +81,11 @@ describeOnServers('for a client with a round trip of 2 s', flavor => {
         { timeoutMs: 60_000 },
       );
       const standby = flavor.product === 'openbao' ? 'stale' : 'applied';
-      expect(report.nodes.map(({ state }) => state).sort()).toEqual(['applied', standby, standby]);
+      expect(report.nodes.map(({ state, stale }) => (stale ? 'stale' : state)).sort()).toEqual([
+        'applied',
+        standby,
+        standby,
+      ]);
       expect((await cluster.root.read('cubbyhole/a')).data).toEqual({ saved: true });
     },
   );

@@ -8,12 +8,16 @@ const where = 'restoreSnapshot';
 
 /**
  * `sealed`: it was sealed or restarted during the restore. `away`: it was sealed or did not answer before, or does not
- * answer any more, or is still behind. Both get the data from the leader when they are unsealed. `stale`: a standby of OpenBao
- * that has the data, but serves policies and mounts from before the restore until it is restarted.
+ * answer any more, or is still behind. Both get the data from the leader when they are unsealed.
  */
 export interface RestoredNode {
   readonly address: string;
-  readonly state: 'applied' | 'sealed' | 'away' | 'stale';
+  readonly state: 'applied' | 'sealed' | 'away';
+  /**
+   * Set on a standby of OpenBao that has the data, but serves policies and mounts from before the restore until it is
+   * restarted. Its `state` is `away`, as for any node that is behind.
+   */
+  readonly stale?: true;
 }
 
 export interface RestoreReport {
@@ -44,11 +48,11 @@ export function stateOf(
 }
 
 export function nextStepOf(
-  { address, state }: RestoredNode,
+  { address, state, stale }: RestoredNode,
   { valid, mark }: RestoredShares,
   isOpenBao: boolean,
 ): string[] {
-  if (state === 'applied' || state === 'stale') return [];
+  if (state === 'applied' || stale) return [];
   if (valid !== 'same' && mark?.seal === 'shamir') {
     return [
       state === 'sealed'
@@ -113,7 +117,7 @@ export function restartSteps(nodes: readonly RestoredNode[], shares: RestoredSha
       `${restart}: until then each refuses every key share, the right ones too`,
       "unseal each with the key shares that the snapshot's cluster had when it was taken",
     );
-  for (const { address } of nodes.filter(({ state }) => state === 'away'))
+  for (const { address } of nodes.filter(({ state, stale }) => state === 'away' && !stale))
     steps.push(
       `${address} may have missed the restore: it then needs the seal and the key shares that it had before, until it has caught up`,
     );

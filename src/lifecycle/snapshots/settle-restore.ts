@@ -77,7 +77,10 @@ export async function settle(
     const nextSteps = [...restartSteps(nodes, shares), ...shareSteps(shares)];
     return { state: 'restart-needed', leader, nodes, nextSteps };
   }
-  const restarts = [...staleSteps(having('stale', nodes)), ...unlisted];
+  const restarts = [
+    ...staleSteps(nodes.filter(({ stale }) => stale).map(({ address }) => address)),
+    ...unlisted,
+  ];
   return {
     state: restarts.length > 0 || problems.length > 0 ? 'restart-needed' : 'applied',
     leader,
@@ -108,7 +111,7 @@ async function checkStandbys(
     nodes: nodes.map(({ address, state }): RestoredNode => {
       if (address === reloaded?.sealed) return { address, state: 'sealed' };
       const isStale = stale.includes(address) && !reloaded?.done.includes(address);
-      return { address, state: isStale ? 'stale' : state };
+      return isStale ? { address, state: 'away', stale: true } : { address, state };
     }),
     problems: reloaded?.problem ? [`check why reloading the standbys stopped: ${reloaded.problem}`] : [],
   };

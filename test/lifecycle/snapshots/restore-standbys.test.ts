@@ -51,7 +51,8 @@ function response(status: number, location?: string): TransportResponse {
   };
 }
 
-const states = ({ nodes }: RestoreReport): string[] => nodes.map(({ state }) => state);
+const states = ({ nodes }: RestoreReport): string[] =>
+  nodes.map(({ state, stale }) => (stale ? 'stale' : state));
 
 describe('a restore does not call standbys of OpenBao done', () => {
   it.each([
@@ -63,6 +64,12 @@ describe('a restore does not call standbys of OpenBao done', () => {
       /ui\/mounts|raft\/configuration|health/.test(path) ? blocked : undefined,
     );
     expect(states(await restoreSnapshot(vault, snapshot))).toEqual(['applied', 'stale', 'stale']);
+  });
+
+  it('in the state that released programs read', async () => {
+    const { vault, snapshot } = await backedUp();
+    const { nodes } = await restoreSnapshot(vault, snapshot);
+    expect(nodes.map(({ state }) => state)).toEqual(['applied', 'away', 'away']);
   });
 
   it('when the client has only the address of the leader', async () => {

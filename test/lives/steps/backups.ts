@@ -56,7 +56,7 @@ async function restore(life: Life, backup: Backup, force: boolean, kill?: Kill):
   if (wasTold(life, new RegExp(`configure the seal "${backup.seal}"`))) life.seal = backup.seal;
   const named = (id: string): boolean =>
     nodes.some(
-      ({ address, state }) => address === life.site.address(id) && ['sealed', 'stale'].includes(state),
+      ({ address, state, stale }) => address === life.site.address(id) && (state === 'sealed' || stale),
     );
   await restartAndUnseal(
     life,
