@@ -44,6 +44,7 @@ export async function execute(context: Context, call: Call, sender: Sender): Pro
       if (step.do !== 'throw') {
         const { delayMs } = step;
         emit(options, { type: 'retry', route, attempt: count, delayMs, code: outcome.error.code });
+        if (step.do === 'back-off' && outcome.cause === 'unreachable') call.onUnreachable?.(outcome.error);
         if (delayMs > 0) await sleep(options.clock, delayMs, { signal, where: describeRequest(call) });
       }
       const body = step.verify ? await findLostResponse(call, history) : undefined;

@@ -25,7 +25,6 @@ async function inOutage(outage: ScriptedAnswer | Error | Promise<never>, signal?
 
 describe('a read with a fallback', () => {
   it.each([
-    ['refuses connections', refused],
     ['hangs', new Promise<never>(() => {})],
     ['has no leader', leaderless],
     ['is gone behind its proxy', { status: 502 }],
@@ -39,6 +38,23 @@ describe('a read with a fallback', () => {
       expect((await cache.kv1('old').get('other', grey)).from).toBe('fallback');
       await clock.advance(20_000);
     }
+    cache.close();
+  });
+
+  it('does not wait while every address refuses connections', async () => {
+    const { clock, cache, kv } = await inOutage(refused);
+    const reads = [kv.get('app', grey), kv.get('app', grey), cache.kv1('old').get('other', grey)];
+    expect((await Promise.all(reads)).map(({ from }) => from)).toEqual(['fallback', 'fallback', 'fallback']);
+    expect(clock.monotonicMs()).toBe(0);
+    cache.close();
+  });
+
+  it('gets the secret from the next node when only one refuses connections', async () => {
+    const transport = scriptedTransport(refused, secret);
+    const cache = secretCache(
+      new VaultClient({ address: 'http://node1:8200', nodes: ['http://node2:8200'], transport }),
+    );
+    expect((await cache.kv('secret').get('app', grey)).from).toBe('server');
     cache.close();
   });
 

@@ -76,6 +76,8 @@ export interface Call {
   readonly findLost?: ((failure?: VaultError) => Promise<unknown>) | undefined;
   /** @internal Reads at the active node, whatever the client's `reads` and `withNode` say. */
   readonly fromLeader?: boolean | undefined;
+  /** @internal Is called before a backoff when none of the addresses accepts connections. */
+  readonly onUnreachable?: ((error: VaultError) => void) | undefined;
   /** If false, the request is retried only on another node, without waiting. */
   readonly retryWaits?: boolean | undefined;
   /** Fields that a successful answer must have, for example `data.keys`. */

@@ -41,6 +41,19 @@ export interface RunningRead {
   readonly done: Promise<unknown>;
   /** When it began, or when the server last responded to a request that it depends on. */
   progressMs: number;
+  /** Resolves when no address of the server accepts connections. The read goes on retrying. */
+  readonly unreachable: Promise<VaultError>;
+}
+
+/** Returns the `unreachable` of a read, and the option of its requests that resolves it. */
+export function watchReachability(): Pick<RunningRead, 'unreachable'> & {
+  onUnreachable(error: VaultError): void;
+} {
+  let onUnreachable: (error: VaultError) => void = () => {};
+  const unreachable = new Promise<VaultError>(resolve => {
+    onUnreachable = resolve;
+  });
+  return { unreachable, onUnreachable };
 }
 
 /** The part of a session that tells about its logins. A program's stand-in for a session may have neither method. */
@@ -78,6 +91,7 @@ export class Outage {
     let stopListening: (() => void) | undefined;
     const ended = new Promise<VaultError | undefined>((resolve, reject) => {
       read.done.then(() => resolve(undefined), reject);
+      void read.unreachable.then(resolve);
       stopListening = this.#followLogin(read, resolve);
     });
     ended.catch(() => {}); // The caller handles a failure that comes after the wait.

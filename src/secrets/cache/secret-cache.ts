@@ -21,7 +21,7 @@ import { CachedKv1, CachedKv2, trim } from './cached-kv.ts';
 import type { CachedRequest, CachedSecret, CacheStore } from './cached-secret.ts';
 import { KeptSecrets } from './kept-secrets.ts';
 import { NewestVersions } from './newest-versions.ts';
-import { isOutage, Outage, type RunningRead } from './outage.ts';
+import { isOutage, Outage, type RunningRead, watchReachability } from './outage.ts';
 
 /**
  * Returns a cache for secrets of the KV engine. Reads come from memory for `ttlMs`, and many reads of one secret at a
@@ -242,6 +242,7 @@ export class SecretCache {
         inBackground: false,
         progressMs: this.#clock.monotonicMs(),
         done: undefined as never,
+        ...watchReachability(),
       };
       flight.done = this.#load(key, request, flight);
       this.#flights.set(key, flight);
@@ -253,10 +254,9 @@ export class SecretCache {
     const entry = new CacheEntry(this.#clock, this.#keep, request);
     const identity = this.#identity;
     try {
-      const { data, metadata } = await request.load({
-        timeoutMs: request.options?.timeoutMs,
-        signal: this.#closed.signal,
-      });
+      const { onUnreachable } = flight;
+      const call = { timeoutMs: request.options?.timeoutMs, signal: this.#closed.signal, onUnreachable };
+      const { data, metadata } = await request.load(call);
       this.#outage.ended(flight);
       // The session logged in as someone else meanwhile: the answer may belong to either.
       if (this.#identity !== identity) flight.keeps = false;
@@ -306,4 +306,5 @@ interface Flight extends RunningRead {
   keeps: boolean;
   inBackground: boolean;
   done: Promise<CachedSecret>;
+  readonly onUnreachable: (error: VaultError) => void;
 }

@@ -1,5 +1,6 @@
-import { InvalidInputError, isVaultError } from '../../core/errors.ts';
+import { InvalidInputError } from '../../core/errors.ts';
 import { NotFoundError, PermissionDeniedError } from '../../http/errors/error-from-response.ts';
+import { isBlocked } from '../../http/errors/intermediary.ts';
 import { buildPath } from '../../http/request/build-url.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import { parseRoute } from '../../http/request/route.ts';
@@ -18,7 +19,6 @@ interface Reading {
 }
 
 const route = 'GET /sys/internal/ui/mounts/{+from}';
-const untold: readonly string[] = ['PERMISSION_DENIED', 'NOT_FOUND', 'UNSUPPORTED_BY_SERVER'];
 
 /** `onMountFound` is called when the mount lookup of a secret has got its response, before the secret is read. */
 type Read<Result> = (onMountFound?: () => void) => Promise<Result>;
@@ -77,7 +77,7 @@ async function splitAtMount(
     found = (body as { readonly data?: typeof found } | undefined)?.data;
   } catch (error) {
     // The read that follows gives a better reason.
-    if (!isVaultError(error) || !untold.includes(error.code)) throw error;
+    if (!isBlocked(error)) throw error;
   }
   const { type = 'kv', path: name = secret.slice(0, secret.indexOf('/') + 1) } = found ?? {};
   // Each poll of `database/creds/app` would create a user.
@@ -94,7 +94,7 @@ function notASecret(where: string): InvalidInputError {
   return new InvalidInputError(where, 'must be a mount and the path of a secret, such as "secret/orders"');
 }
 
-/** The errors of requests name only their route. */
+/** Names the secret as `from` spells it. */
 function naming(secret: string, error: unknown): unknown {
   if (error instanceof PermissionDeniedError)
     return new PermissionDeniedError(error.code, error, `loadConfig needs a token that may read ${secret}`);

@@ -4,7 +4,7 @@ import { stringifyJson } from '../../core/json.ts';
 import { onAbort } from '../../core/on-abort.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import { waitFor } from '../../core/wait.ts';
-import { Outage, type RunningRead } from '../cache/outage.ts';
+import { Outage, type RunningRead, watchReachability } from '../cache/outage.ts';
 import { Poller } from '../watch/poller.ts';
 import type { PollOptions, WatchHandle, WatchSource } from '../watch/watch-types.ts';
 import { readFallback, reasonToFallBack } from './config-fallback.ts';
@@ -82,7 +82,9 @@ export async function loadConfig<Config>(
   const poller = new Poller('loadConfig', source, all);
   checkOptions(all);
   const { from, schema, fallback, watch = false, onChange } = all;
-  const { vault, call, report } = poller;
+  const { vault, report } = poller;
+  const { unreachable, onUnreachable } = watchReachability();
+  const call = { ...poller.call, onUnreachable };
   const read = configSecrets([from ?? []].flat(), { vault, call, dataOnly: !watch });
   const { clock } = poller.client;
 
@@ -97,7 +99,7 @@ export async function loadConfig<Config>(
     const reading = read(() => {
       running.progressMs = clock.monotonicMs();
     });
-    const running: RunningRead = { done: reading, progressMs: clock.monotonicMs() };
+    const running: RunningRead = { done: reading, progressMs: clock.monotonicMs(), unreachable };
     const outage =
       fallback && (await reasonToFallBack(new Outage(clock, 'loadConfig', sessionOf(source)), running));
     if (outage) {

@@ -1,5 +1,6 @@
 import type { VaultClient } from '../../../client.ts';
 import { InvalidInputError, isVaultError } from '../../../core/errors.ts';
+import { isBlocked } from '../../../http/errors/intermediary.ts';
 import { Grants } from '../../../policy/grants.ts';
 import { readPolicy } from '../../../policy/read-policy.ts';
 import type { BootstrapRun } from '../bootstrap-run.ts';
@@ -31,7 +32,7 @@ export async function findLockout({ ledger, call }: BootstrapRun, vault: VaultCl
     if (await writesPolicies([...next, ...inherited], future)) return [];
   } catch (error) {
     // A login that may not read its policies, or a policy that has its own note.
-    if (isVaultError(error, 'PERMISSION_DENIED')) return [];
+    if (isBlocked(error)) return [];
     if (error instanceof InvalidInputError && error.where === 'policy') return [];
     throw error;
   }
