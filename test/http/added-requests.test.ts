@@ -176,3 +176,15 @@ test('a request without a mock fails over, and is not retried beyond that', asyn
   await expect(vault.read('kv/a')).rejects.toThrow('no mock matches this request');
   expect(sent.map(({ origin }) => origin)).toEqual([address, other]);
 });
+
+test('a list under a page limit is complete after a transport has thrown plain errors', async () => {
+  const page = (...keys: string[]) => ({ body: { request_id: 'id', data: { keys } } });
+  const transport = scriptedTransport(
+    new Error('socket closed'),
+    page('a', 'b'),
+    page('a', 'b', 'c'),
+    page('c'),
+  );
+  const vault = new VaultClient({ address, transport, retry: { attempts: 1 } });
+  expect((await vault.list('kv')).data.keys).toEqual(['a', 'b', 'c']);
+});

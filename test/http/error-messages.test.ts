@@ -78,7 +78,9 @@ describe('a credential in a path never shows', () => {
   const echo: Step = ({ path }) => ({
     status: 404,
     body: {
-      errors: [`no handler for route "${path.slice('/v1/'.length).split('?')[0]}". route entry not found.`],
+      errors: [
+        `no handler for route "${decodeURIComponent(path.slice('/v1/'.length).split('?')[0]!)}". route entry not found.`,
+      ],
     },
   });
   const paths = [
@@ -106,6 +108,8 @@ describe('a credential in a path never shows', () => {
       'in a parameter of that name',
       vault => vault.send({ route: 'GET /own/{api_token}', params: { api_token: 'CANARY' } }),
     ],
+    ['in a query inside the path', vault => vault.read('auth/oidc/oidc/callback?code=CANARY')],
+    ['at the end of a long path', vault => vault.read(`${'auth/verify/'.repeat(5000)}CANARY`)],
     ['in a query', vault => vault.read('auth/oidc/oidc/callback', { code: 'CANARY' })],
     [
       'in an operation',

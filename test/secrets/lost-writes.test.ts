@@ -132,6 +132,14 @@ describe('the age of a version', () => {
     },
   );
 
+  it("is not taken from a gateway's Date alone when a newer version hides the write", async () => {
+    for (const options of [{}, { cas: 0 }]) {
+      const { fake, kv, client } = interrupted('after-commit', () => kv.write('app', { colour: 'green' }));
+      const writing = client({}, gateway(fake, 5000, false)).write('app', { colour: 'red' }, options);
+      expect(await writing).toMatchObject({ version: 1 });
+    }
+  });
+
   it('is right after the machine slept during the call', async () => {
     const { fake, client } = interrupted('after-commit', async () => fake.clock.advance('1h'));
     const clock = { ...movingClock(fake), monotonicMs: () => 0, nowMs: () => fake.clock.now() + 5000 };
@@ -233,6 +241,38 @@ describe('a KV write whose answer is lost', () => {
     loseAnswer('POST');
     expect(await kv.write('app', { colour: 'blue' })).toMatchObject({ version: 1 });
   });
+
+  it('is found although the caller has changed its object since', async () => {
+    const data = { count: 1 };
+    const { client } = interrupted('after-commit', async () => data.count++);
+    expect(await client().write('app', data)).toMatchObject({ version: 1 });
+  });
+
+  it.each(['429,307,served', '307,429,307,served'])(
+    'is not looked for after a redirect to a live leader: %s',
+    async steps => {
+      const { fake, kv } = setUp();
+      const [address, leader] = ['http://standby:8200', fake.url];
+      const left = steps.split(',');
+      const transport: Transport = async request => {
+        const step = request.method === 'POST' ? left.shift() : 'read';
+        if (step === 'served') await kv.write('job', { taken: true }, { cas: 0 });
+        if (step === 'served' || step === 'read') return await fake.transport({ ...request, origin: leader });
+        const response = { status: Number(step), headers: { location: leader + request.path } };
+        return await scriptedTransport(response)(request);
+      };
+      const vault = new VaultClient({
+        address,
+        nodes: [leader],
+        transport,
+        token: fake.keys.root,
+        reads: 'any',
+        random: () => 0,
+      });
+      const claim = vault.kv('secret').write('job', { taken: true }, { cas: 0 });
+      await expect(claim).rejects.toMatchObject({ code: 'CHECK_AND_SET_FAILED' });
+    },
+  );
 
   it('is found by the fields that a patch changed', async () => {
     const { kv, loseAnswer } = setUp();

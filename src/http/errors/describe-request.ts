@@ -13,22 +13,34 @@ export interface Exchange extends RequestName {
 
 const credentialParameter = /token|secret_?id|password|accessor|nonce|lease_?id|^(?:code|otp)$/i;
 
-/** Endpoints whose last segment is a token, an accessor, a lease id, a secret ID or a nonce. */
+/** Below these endpoints, the last segment is a token, an accessor or a lease id. */
 const credentialEndpoint =
-  /((?:auth\/token\/(?:lookup|renew|revoke)[\w-]*|sys\/(?:leases\/|wrapping\/)?(?:lookup|renew|revoke|unwrap|rewrap)|auth\/\S+\/(?:secret-id[\w-]*|verify|map\/user-id))\/(?:[^\s"]*\/)?)(?!(?:lookup|destroy)(?![^\s"]))[^\s"/{}]+(?![^\s"])/g;
+  /auth\/token\/(?:lookup|renew|revoke)[\w-]{0,9}\/|sys\/(?:leases\/|wrapping\/)?(?:lookup|renew|revoke|unwrap|rewrap)\//;
 
-/** A prefix of leases can be a whole lease id. */
-const leaseAsPrefix = /(revoke-(?:prefix|force)\/[^\s"]*\/)[\w.-]{24,}(?![^\s"])/g;
+/** Below these endpoints of an auth method, it is a secret ID or a nonce. */
+const credentialOfLogin = /\/(?:secret-id[\w-]{0,9}|verify|map\/user-id)\//;
 
 /** Tokens of Vault and OpenBao, and JWTs, wherever they stand. */
-const tokenFormat = /(?<![^\W_]|\.)(?:hv[sbr]\.|[sbr]\.[\w-]{24}|eyJ[\w-]+\.)[\w.-]*/g;
+const tokenFormat = /(?<![^\W_]|\.)(?:hv[sbr]\.|[sbr]\.[\w-]{24}|eyJ[\w-]{1,2000}\.)[\w.-]*/g;
 
 /** Replaces the credentials in a path, or in a message that quotes one. */
 export function hideCredentials(text: string): string {
-  return text
-    .replace(credentialEndpoint, '$1[not shown]')
-    .replace(leaseAsPrefix, '$1[not shown]')
-    .replace(tokenFormat, '[not shown]');
+  return text.replace(/[^\s"]+/g, hideInPath).replace(tokenFormat, '[not shown]');
+}
+
+function hideInPath(path: string): string {
+  // Users paste paths with their query, which can hold a one-time code.
+  const query = path.indexOf('?');
+  if (query >= 0 && path.includes('=', query)) return `${hideInPath(path.slice(0, query))}?[not shown]`;
+  const parent = path.slice(0, path.lastIndexOf('/') + 1);
+  const last = path.slice(parent.length);
+  if (/^(?:lookup|destroy|)$|[{[]/.test(last)) return path;
+  const isCredential =
+    credentialEndpoint.test(parent) ||
+    (parent.includes('auth/') && credentialOfLogin.test(parent)) ||
+    // A prefix of leases can be a whole lease id.
+    (/revoke-(?:prefix|force)\//.test(parent) && last.length >= 24);
+  return isCredential ? `${parent}[not shown]` : path;
 }
 
 /** Returns the values of the parameters whose names say that they are credentials. */

@@ -2,7 +2,7 @@ import type { Envelope } from '../../core/envelope.ts';
 import { isVaultError, type VaultError } from '../../core/errors.ts';
 import { amendError } from '../errors/amend-error.ts';
 import type { ResponseError } from '../errors/error-from-response.ts';
-import { isBlocked, mayBeFromMock } from '../errors/intermediary.ts';
+import { isBlocked, isUnmocked, mayBeFromMock } from '../errors/intermediary.ts';
 
 export type ListResponse = Envelope<{ readonly keys?: readonly string[]; readonly key_info?: object } | null>;
 
@@ -65,7 +65,7 @@ export async function paginate(
     // This mock expected the first request, and its response to that one counts.
     throw rejection !== undefined && mayBeFromMock(error) ? rejection : error;
   });
-  if (mayBeFromMock(rejection)) return first;
+  if (rejection !== undefined && isUnmocked(rejection)) return first;
   if (sorted && rejection?.code === 'PERMISSION_DENIED') support.isLimited = true;
   const whole = first?.wrap_info
     ? undefined
@@ -92,7 +92,7 @@ async function complete(
   const longer = await probe(length + 1);
   if (longer !== undefined)
     return keysOf(longer).length <= length ? longer : await joinPages(read, longer, options);
-  // If even as many names as were sent are rejected, the parameter itself is blocked, and nothing limits the list.
+  // If even as many names as were sent are rejected, the parameter itself is blocked, and no limit can be detected.
   return (await probe(length)) === undefined ? first : await joinPages(read, first, options);
 }
 

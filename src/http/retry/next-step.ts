@@ -58,7 +58,7 @@ export function nextStep(
   const failovers = retries.slice(retries.findLastIndex(({ step }) => step === 'back-off') + 1);
   const sealed = [...failovers, attempt].find(one => one.cause === 'sealed');
   const all = [...retries, attempt];
-  const verify = policy.canVerify && all.some(({ applied }) => applied !== 'no');
+  const verify = policy.canVerify && all.some(mayHaveLostResponse);
   const giveUp = (last: Attempt): Step => ({ do: 'throw', error: last.error, verify: false });
 
   // A test that mocks "sealed" once does not expect the attempts that are meant for a balancer.
@@ -84,6 +84,11 @@ export function nextStep(
   if (cause === 'sealed' || !policy.backsOff || !(mayRetry || cause === 'stale')) return giveUp(attempt);
   const delayMs = backoffMs(retries, attempt, policy, nowMs);
   return delayMs === undefined ? giveUp(attempt) : { do: 'back-off', delayMs, verify };
+}
+
+/** A leader that responds to a redirected request has judged it, and a lookup could only find a rival's equal data. */
+function mayHaveLostResponse({ applied, cause }: Attempt): boolean {
+  return applied === 'maybe' || (applied === 'unlikely' && (cause === 'election' || cause === 'sealed'));
 }
 
 /** Returns the wait before the next attempt, or `undefined` if the retries are used up. */

@@ -26,9 +26,12 @@ export class CallTimer {
     this.#monotonicStartMs = clock.monotonicMs();
   }
 
-  /** Returns whether the `Date` header of a recent response shows that `time` is before the call. Sends nothing. */
-  isClearlyOlder(time: string, date: string | undefined): boolean {
-    return Date.parse(time) < (parseDate(date) ?? this.#clock.nowMs() - nodeSkewMs) - this.#elapsedMs();
+  /** Returns whether `time` is before the call. If in doubt it is not; that costs less than {@link ageOf}. */
+  async isOlder(time: string, date: string | undefined): Promise<boolean> {
+    const timeMs = Date.parse(time);
+    if (!(this.#latestMs(timeMs) < (parseDate(date) ?? this.#clock.nowMs() - nodeSkewMs))) return false;
+    // The header may come from a gateway whose clock is ahead.
+    return timeMs < this.#startMs || (await this.ageOf(time, date)) === 'before-call';
   }
 
   /** `unknown`: too shortly before the call to rule out that two nodes differ, or no server tells its time. */

@@ -1,5 +1,5 @@
 import { VaultError } from '../../core/errors.ts';
-import { parseJson, stringifyJson } from '../../core/json.ts';
+import { parseJson } from '../../core/json.ts';
 import { isBlocked } from '../../http/errors/intermediary.ts';
 import type { Kv2Secret, Kv2VersionInfo, SecretInput } from '../routes.ts';
 import type { CallTimer } from './call-timer.ts';
@@ -24,6 +24,8 @@ export interface ReadVersion {
 export interface Evidence {
   /** Reads a version at the active node, by default the newest. Returns `undefined` if there is no such version. */
   read(version?: number): Promise<ReadVersion | undefined>;
+  /** The data as it was sent. The caller may change its object afterwards. */
+  readonly json: string;
   readonly timer: CallTimer;
   /** The last version that this client had written when the call began. */
   readonly before: Kv2VersionInfo | undefined;
@@ -59,7 +61,7 @@ export async function findLostWrite(
     }
     // Newer versions of other clients may hide ours. With `cas` it can have only one number.
     const next = cas === undefined ? version - 1 : cas + 1;
-    if (next === 0 || next === version || timer.isClearlyOlder(metadata.created_time, found.date))
+    if (next === 0 || next === version || (await timer.isOlder(metadata.created_time, found.date)))
       return undefined;
     found = await read(next);
     if (found === undefined) throw undecided(next);
@@ -70,12 +72,11 @@ export async function findLostWrite(
 }
 
 async function hasOurData(
-  { data, kind }: LostWrite,
+  { kind }: LostWrite,
   stored: Kv2Secret<object>,
-  { read }: Evidence,
+  { read, json }: Evidence,
 ): Promise<boolean> {
-  // As it was sent: without undefined fields, and with the content of each `Secret`.
-  const sent = parseJson(stringifyJson(data));
+  const sent = parseJson(json);
   if (kind === 'write') return isSame(sent, stored.data);
   if (!isPatched(stored.data, sent, stored.data)) return false;
   // Another client's patch of other fields keeps ours too. Only the version before shows which patch this was.

@@ -1,6 +1,7 @@
 import { checkInteger } from '../../core/check-number.ts';
 import type { Envelope } from '../../core/envelope.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
+import { stringifyJson } from '../../core/json.ts';
 import { describeRequest, hideCredentials, type RequestName } from '../../http/errors/describe-request.ts';
 import {
   errorFromResponse,
@@ -296,6 +297,7 @@ export class Kv2 {
         const found = await unlessMissing(this.#load<object>(path, { ...rest, version, fromLeader }));
         return found && { secret: found.secret, date: found.reply.header('date') };
       },
+      json: stringifyJson(data),
       timer: new CallTimer(this.#requester, known.clock, rest.signal),
       before: known.written?.get(path),
       latest: () => known.written?.get(path),
