@@ -88,16 +88,20 @@ function checkKvShape(given: unknown): void {
 function keyFor(given: unknown, name: string): string | undefined {
   if (isSet(given, name)) return name;
   if (typeof given !== 'object') return undefined;
-  for (const key in given) {
-    // The first test spares the keys of an ordinary request the cost of the second.
-    if (
-      /^[_-]*[cdpvw]/i.test(key) &&
-      spellings.get(key.toLowerCase().replace(/[_-]/g, '')) === name &&
-      isSet(given, key)
-    )
-      return key;
-  }
+  for (const key in given) if (optionMeantBy(key) === name && isSet(given, key)) return key;
   return undefined;
+}
+
+/** Every request passes the same few keys, so each is normalized once. `''` stands for no protective option. */
+const meanings = new Map<string, string>();
+
+function optionMeantBy(key: string): string {
+  let name = meanings.get(key);
+  if (name === undefined) {
+    name = spellings.get(key.toLowerCase().replace(/[_-]/g, '')) ?? '';
+    if (meanings.size < 1000) meanings.set(key, name);
+  }
+  return name;
 }
 
 function isSet(given: unknown, key: string): boolean {
