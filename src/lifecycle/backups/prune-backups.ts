@@ -102,7 +102,11 @@ async function expiredOf(
 ): Promise<readonly BackupManifest[]> {
   const { remove } = chooseBackups(source, retention);
   if (remove.length === 0) return [];
-  for (const manifest of source) if (await isGood(manifest)) return remove.filter(one => one !== manifest);
+  // The clocks of two runners can differ, so raft tells which data is newest. Older releases mixed restored clusters in.
+  const byRaft = source.every(({ members }) => members !== undefined)
+    ? [...source].sort((one, other) => other.term - one.term || other.index - one.index)
+    : source;
+  for (const manifest of byRaft) if (await isGood(manifest)) return remove.filter(one => one !== manifest);
   return remove;
 }
 

@@ -52,17 +52,22 @@ export async function reloadStandbys(
   let sealed: string | undefined;
   try {
     for (const address of standbys) {
+      const node = vault.withNode(address);
+      await expectSafeToSeal(vault, await untilReplicated(vault, signal), node, signal);
+      // Those checks can take a while, and a voter may have failed meanwhile.
       const leader = await untilReplicated(vault, signal);
-      // A standby that has won an election meanwhile has reloaded by itself.
+      // A standby that has won an election has reloaded by itself.
       if (leader.nodes[0] !== address) {
-        const node = vault.withNode(address);
-        await expectSafeToSeal(vault, leader, node, signal);
         // From here on the signal is ignored, since an abort must not leave the node sealed.
         const failure = await seal(node);
         if (!isVaultError(failure, 'PERMISSION_DENIED')) sealed = address;
         await unsealNode(node, shares);
         sealed = undefined;
-        if (failure !== undefined) throw failure;
+        if (isVaultError(failure, 'PERMISSION_DENIED')) throw failure;
+        if (failure !== undefined) {
+          const message = `${failure.message}; ${address} may still seal itself, so check it before you restart any node`;
+          throw new VaultError(failure.code, message, { cause: failure });
+        }
       }
       done.push(address);
     }

@@ -100,7 +100,8 @@ async function restore(
     const records = { snapshot: contents.keyRecords, cluster: present?.records };
     await checkKeyring(leader, { ...records, takenAtMs: () => time.takenAtMs() }, signal);
   }
-  const isOpenBao = product === 'openbao';
+  // If the server hides its version, `product` is that of the snapshot. Only OpenBao stores this record.
+  const isOpenBao = product === 'openbao' || present?.records?.has('core/root-key') === true;
   const unlisted = isOpenBao ? await unlistedStandbySteps(vault, leader, good.meta, signal) : [];
   // Shares that are proven now are worth something afterwards only if the snapshot has the same ones.
   const mayReload =

@@ -67,8 +67,15 @@ export async function settle(
   // A node loads its state anew when it applies a snapshot as the leader, and when it becomes the leader.
   const standbys = having('applied', seen).filter(node => node !== leader && node !== view.leader?.address);
   const { nodes, problems } = await checkStandbys(uploaded, seen, isOpenBao ? standbys : [], signal);
+  const restarts = [
+    ...staleSteps(nodes.filter(({ stale }) => stale).map(({ address }) => address)),
+    ...unlisted,
+  ];
+  const ofNodes = [...problems, ...nodes.flatMap(node => nextStepOf(node, shares, isOpenBao))];
   for (const node of having('applied', nodes)) {
-    const missing = `${outcome === 'applied' ? 'the snapshot was applied, but ' : ''}the probe does not find on ${node} what it looks for`;
+    const notFound = `${outcome === 'applied' ? 'the snapshot was applied, but ' : ''}the probe does not find on ${node} what it looks for`;
+    // The error replaces the report, so it has to name the nodes that are sealed or stale.
+    const missing = [notFound, ...ofNodes, ...restarts].join('; ');
     if (probe !== undefined)
       await untilProbed(vault.withNode(node), probe, { where, timeoutMs, signal, missing });
   }
@@ -77,21 +84,12 @@ export async function settle(
     const nextSteps = [...restartSteps(nodes, shares), ...shareSteps(shares)];
     return { state: 'restart-needed', leader, nodes, nextSteps };
   }
-  const restarts = [
-    ...staleSteps(nodes.filter(({ stale }) => stale).map(({ address }) => address)),
-    ...unlisted,
-  ];
   return {
     state: restarts.length > 0 || problems.length > 0 ? 'restart-needed' : 'applied',
     leader,
     nodes,
     // The restarts come last, because they need the absent nodes back and the shares proven.
-    nextSteps: [
-      ...problems,
-      ...nodes.flatMap(node => nextStepOf(node, shares, isOpenBao)),
-      ...shareSteps(shares),
-      ...restarts,
-    ],
+    nextSteps: [...ofNodes, ...shareSteps(shares), ...restarts],
   };
 }
 

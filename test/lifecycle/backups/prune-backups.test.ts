@@ -59,3 +59,13 @@ it.each([{ dryRun: true }, { planOnly: 'false' }, { prefix: 'Vault' }])('%j is r
   const error = await failure(pruneBackups(store, { last: 1 }, { nowMs, ...(bad as object) }));
   expect([error.code, store.files.size]).toEqual(['INVALID_INPUT', 6]);
 });
+
+it('the backup with the newest data stays when a fast clock has dated an older one after it', async () => {
+  const [store, , middle, last] = await threeBackups();
+  const manifestOf = (name: string) => JSON.parse(new TextDecoder().decode(store.files.get(`${name}.json`)));
+  const { takenAt, index } = manifestOf(last);
+  const ahead = { ...manifestOf(middle), index: index + 1, takenAt: new Date(Date.parse(takenAt) - 30_000) };
+  store.files.set(`${middle}.json`, new TextEncoder().encode(JSON.stringify(ahead)));
+  await pruneBackups(store, { last: 1 }, { nowMs });
+  expect([store.files.has(middle), store.files.size]).toEqual([true, 4]);
+});

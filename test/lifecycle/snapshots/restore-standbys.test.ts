@@ -265,3 +265,44 @@ it("the fake's stale standby reloads a policy that is written again, and everyth
   cluster.elect('node1');
   expect(await node2.sys.mounts.list()).not.toHaveProperty(['later/']);
 });
+
+describe('the caller learns of every node that needs attention', () => {
+  it('after a snapshot of Vault, when the server does not tell its product', async () => {
+    const { snapshot } = await backedUp({ flavor: 'vault-1.21' });
+    const vault = (await backedUp()).connect(({ path }) =>
+      path.includes('health') ? response(403) : undefined,
+    );
+    expect(states(await restoreSnapshot(vault, snapshot, { force: true }))).toEqual([
+      'applied',
+      'stale',
+      'stale',
+    ]);
+  });
+
+  it('when the probe fails', async () => {
+    const { connect, snapshot, shares, urls } = await backedUp();
+    const vault = connect(({ path }) => (path.endsWith('sys/unseal') ? response(403) : undefined));
+    const options = { shares, timeoutMs: 20_000, probe: async () => false };
+    const { code, message } = await failure(restoreSnapshot(vault, snapshot, options));
+    expect(code).toBe('NOT_CONVERGED');
+    expect(message).toContain(`${urls[1]} was sealed`);
+    expect(message).toContain(`restart and unseal ${urls[2]}`);
+  });
+
+  it('when a request to seal may still be running', async () => {
+    const { connect, snapshot, shares, urls } = await backedUp();
+    const vault = connect(({ path }) => (path.endsWith('sys/seal') ? response(504) : undefined));
+    const { nextSteps } = await restoreSnapshot(vault, snapshot, { shares });
+    expect(nextSteps[0]).toContain(`${urls[1]} may still seal itself`);
+  });
+});
+
+it('no standby is sealed if another voter is lost during the checks', async () => {
+  const { cluster, connect, snapshot, shares, count } = await backedUp();
+  const vault = connect(({ path }) => {
+    if (path.endsWith('ha-status')) cluster.lag('node3', Number.POSITIVE_INFINITY);
+    return undefined;
+  });
+  await restoreSnapshot(vault, snapshot, { shares });
+  expect(count('sys/seal')).toBe(0);
+});
