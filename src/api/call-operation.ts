@@ -1,5 +1,6 @@
 import type { Envelope } from '../core/envelope.ts';
 import { InvalidInputError } from '../core/errors.ts';
+import { checkOptions } from '../http/request/check-options.ts';
 import type { CallOptions, RequestOptions } from '../http/request/route.ts';
 import { isEmptyList, type ListResponse, paginate } from '../http/response/paginate.ts';
 import type { Requester } from '../routes.ts';
@@ -45,6 +46,8 @@ export async function callOperation(vault: Requester, call: OperationCall): Prom
     return stream ?? inEnvelope(body);
   };
   if (place === 'body') refuseLooseCas(call);
+  // Servers ignore these in the query, and delete all the same.
+  if (verb === 'delete') checkOptions(fields, { rejects: ['planOnly', 'cas'] });
   try {
     if (!wantsAllNames(call)) return await send(fields);
     return await paginate(page => send({ ...fields, limit: undefined, ...page }) as Promise<ListResponse>);

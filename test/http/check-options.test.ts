@@ -20,7 +20,7 @@ const calls: [Call, string[]][] = [
   [(vault, options) => vault.kv('secret').delete('app', options), ['Versions', 'VERSION']],
   [(vault, options) => vault.read('secret/data/app', {}, options), ['WrapTTL', 'WRAP_TTL']],
   [(vault, fields) => vault.read('secret/data/app', fields), ['wrap-ttl']],
-  [(vault, fields) => vault.delete('secret/metadata/app', fields), ['planOnly']],
+  [(vault, fields) => vault.delete('secret/metadata/app', fields), ['planOnly', 'dry_run', 'cas']],
   [(vault, options) => removeNode(vault, 'node2', options), ['dry_run', 'PlanOnly']],
 ];
 
@@ -49,6 +49,6 @@ it('other keys, options that are off, and the fields of a request stay harmless'
     .kv('secret')
     .write('app', { dry_run: true }, { requestId: 7, cases: 1, dry_run: false } as never);
   await vault.write('plugin/sync', { dry_run: true, wrap_ttl: '1m' });
-  await vault.delete('plugin/sync', { dry_run: true });
+  await vault.send({ route: 'DELETE /plugin/sync', query: { dry_run: true } });
   expect(sent.map(({ method }) => method)).toEqual(['GET', 'POST', 'POST', 'DELETE']);
 });

@@ -99,7 +99,6 @@ const rules = {
   read: { obeys: ['wrapTtl'] },
   write: { obeys: ['wrapTtl'], rejects: ['cas', 'planOnly'] },
   query: { argument: 'query', misplaced: ['wrapTtl'] },
-  queryOfWrite: { argument: 'query', misplaced: ['planOnly'], exactSpelling: true },
   body: { argument: 'body', misplaced: ['wrapTtl', 'planOnly'], exactSpelling: true },
 } as const satisfies Readonly<Record<string, OptionRules>>;
 
@@ -108,7 +107,6 @@ function checkCall(call: Call, writes: boolean): void {
   if (headers !== undefined) checkCallHeaders(headers);
   checkOptions(call, writes ? rules.write : rules.read);
   checkOptions(call.query, rules.query);
-  if (writes) checkOptions(call.query, rules.queryOfWrite);
   if (writes && !storesBody(call)) checkOptions(call.body, rules.body);
   if (wrapTtl !== undefined) {
     if (call.needs?.some(field => /^(?:data|auth)\b/.test(field)))
