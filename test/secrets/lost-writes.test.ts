@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type Transport, TransportTimeout } from '../../src/http/transport.ts';
 import { type Kv2, VaultClient, type VaultClientOptions } from '../../src/index.ts';
-import { createFakeVault } from '../../src/testing/index.ts';
+import { createFakeCluster, createFakeVault } from '../../src/testing/index.ts';
 import { manualClock } from '../http/manual-clock.ts';
 import { networkError, scriptedTransport } from '../http/scripted-transport.ts';
 import { movingClock } from '../moving-clock.ts';
@@ -404,4 +404,18 @@ describe.each([
     const kv = await redirectedOnce({ policy: 'path "*" { capabilities = ["update"] }' });
     expect(await kv.write('app', { colour: 'red' })).toMatchObject({ version: 2 });
   });
+});
+
+it("a client's first write is found although its only address is a standby that lags", async () => {
+  const cluster = createFakeCluster({ seed: 7 });
+  const { rootToken: token } = cluster.initAndUnseal();
+  cluster.elect('node1');
+  const options = { token, transport: cluster.transport, clock: movingClock(cluster) };
+  const root = new VaultClient({ ...options, address: cluster.node('node1').url });
+  await root.sys.mounts.enable('secret', { type: 'kv', options: { version: '2' } });
+  cluster.clock.advance('5s');
+  cluster.lag('node2', '1m');
+  cluster.faults.on({ method: 'POST', path: 'secret/data/app' }).reset('after-commit').times(1);
+  const vault = new VaultClient({ ...options, address: cluster.node('node2').url });
+  expect(await vault.kv('secret').write('app', { colour: 'red' })).toMatchObject({ version: 1 });
 });
