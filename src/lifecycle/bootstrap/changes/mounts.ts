@@ -130,8 +130,10 @@ export async function isUpgraded(vault: VaultClient, mount: string, options: Cal
     await vault.kv(mount).readConfig(options);
     return true;
   } catch (error) {
-    const { message } = error as Error;
-    if (isVaultError(error) && /[Uu]pgrad(?:ing|e from)|no handler for route/.test(message)) return false;
+    const { errors = [] } = error as { readonly errors?: readonly string[] };
+    if (errors.some(text => /[Uu]pgrad(?:ing|e from)|no handler for route/.test(text))) return false;
+    // These are the server's own word that no engine of version 2 is there.
+    if (isVaultError(error, 'UNSUPPORTED_BY_SERVER') || isVaultError(error, 'NOT_FOUND')) throw error;
     // An administrator need not have access to secrets. The client repeats what a new engine refuses.
     if (isBlocked(error)) return true;
     throw error;
