@@ -81,3 +81,8 @@ const blockedCodes: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
 export function isBlocked(error: unknown): boolean {
   return isVaultError(error) && (blockedCodes.has(error.code) || isUnmocked(error));
 }
+
+/** For the `catch` of a request that a call can do without. */
+export function unlessBlocked(error: unknown): undefined {
+  if (!isBlocked(error)) throw error;
+}

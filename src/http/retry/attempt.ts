@@ -44,8 +44,8 @@ export type Cause =
   /** A retry would fail in the same way. */
   | 'final';
 
-/** What the attempt went through before it failed. */
-export interface Journey {
+/** What shows whether a standby may have forwarded the attempt. */
+export interface Forwarding {
   /** False if the request told standbys not to forward it. */
   readonly mayBeForwarded: boolean;
   /** True after a 307, which is how a standby redirects. */
@@ -63,12 +63,16 @@ const inconclusive: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
   'SEALED',
 ]);
 
-/** @param journey - Missing if the attempt failed before it was sent. */
-export function classifyAttempt(error: AttemptError, journey?: Journey): Attempt {
-  return { applied: journey === undefined ? 'no' : wasApplied(error, journey), cause: causeOf(error), error };
+/** @param forwarding - Missing if the attempt failed before it was sent. */
+export function classifyAttempt(error: AttemptError, forwarding?: Forwarding): Attempt {
+  return {
+    applied: forwarding === undefined ? 'no' : wasApplied(error, forwarding),
+    cause: causeOf(error),
+    error,
+  };
 }
 
-function wasApplied(error: AttemptError, { mayBeForwarded, wasRedirected }: Journey): Attempt['applied'] {
+function wasApplied(error: AttemptError, { mayBeForwarded, wasRedirected }: Forwarding): Attempt['applied'] {
   // A node that is sealed in the middle of a request responds with another status than 503.
   const wasSealedBefore = error.code === 'SEALED' && error.status === 503;
   if (inconclusive.has(error.code) && error.unsent !== true && !wasSealedBefore) return 'maybe';

@@ -1,5 +1,5 @@
 import { InvalidInputError } from '../../core/errors.ts';
-import { isBlocked } from '../../http/errors/intermediary.ts';
+import { unlessBlocked } from '../../http/errors/intermediary.ts';
 import { readLive } from './open-folder.ts';
 import type { Transfer } from './transfer-secret.ts';
 
@@ -8,6 +8,7 @@ import type { Transfer } from './transfer-secret.ts';
  * empty too.
  */
 export async function explainEmptySource({ from, to, source, call }: Transfer): Promise<string> {
+  // A transfer does not need permission for these two requests.
   if (from.path !== '') {
     if (await readLive(from.kv, from.path.slice(0, -1), call).catch(unlessBlocked))
       throw new InvalidInputError(
@@ -21,9 +22,4 @@ export async function explainEmptySource({ from, to, source, call }: Transfer): 
       );
   }
   return `${from.path || '/'}: holds no secret, so nothing was done; check the path, unless an earlier run moved it`;
-}
-
-/** A transfer does not need permission for these questions. */
-function unlessBlocked(error: unknown): undefined {
-  if (!isBlocked(error)) throw error;
 }

@@ -1,6 +1,6 @@
 import { VaultError } from '../../core/errors.ts';
 import { parseJson } from '../../core/json.ts';
-import { isBlocked } from '../../http/errors/intermediary.ts';
+import { unlessBlocked } from '../../http/errors/intermediary.ts';
 import type { Kv2Secret, Kv2VersionInfo, SecretInput } from '../routes.ts';
 import type { CallTimer } from './call-timer.ts';
 import { isPatched, isSame } from './compare-data.ts';
@@ -83,11 +83,6 @@ async function hasOurData(
   const { version } = stored.metadata;
   const previous = version > 1 ? await read(version - 1).catch(unlessBlocked) : undefined;
   return isPatched(previous?.secret.data ?? stored.data, sent, stored.data);
-}
-
-function unlessBlocked(error: unknown): undefined {
-  if (isBlocked(error)) return undefined;
-  throw error;
 }
 
 /** The time is compared too, because the numbers begin again after a secret was deleted with its metadata. */
