@@ -5,3 +5,6 @@ import { setFlagsFromString } from 'node:v8';
  * 215 s of a run differed by 532 KiB, of which four were objects. So it does not, in a program that imports this.
  */
 for (const flag of ['--no-opt', '--no-maglev', '--no-sparkplug']) setFlagsFromString(flag);
+
+// Nor is the source map that Node decodes and keeps when a stack trace first passes through a module.
+process.setSourceMapsEnabled(false);
