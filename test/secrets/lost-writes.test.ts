@@ -44,7 +44,7 @@ function interrupted(phase: 'before' | 'after-commit', meanwhile?: () => Promise
   return { fake, kv, client };
 }
 
-describe.each([0, 30, 400, 5000, 3_600_000, -5000, -3_600_000])(
+describe.each([0, 30, 400, 5000, 3_600_000, -150, -400, -950, -5000, -3_600_000])(
   "a KV write whose response is lost, when the client's clock is %i ms ahead",
   aheadMs => {
     const skewed = (fake: Fake) => ({

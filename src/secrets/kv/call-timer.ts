@@ -38,8 +38,9 @@ export class CallTimer {
   async ageOf(time: string, date: string | undefined): Promise<'before-call' | 'during-call' | 'unknown'> {
     const timeMs = Date.parse(time);
     const dateMs = parseDate(date);
-    const isServerAhead = Math.max(timeMs, dateMs ?? 0) > this.#clock.nowMs();
-    if (!isServerAhead && !(timeMs < this.#startMs)) return 'during-call';
+    // Only a mock sends no date or no timestamp, and it does not expect a request for the server's time.
+    const fitsOurClock = timeMs >= this.#startMs && timeMs <= this.#clock.nowMs();
+    if (Number.isNaN(timeMs) || (dateMs === undefined && fitsOurClock)) return 'during-call';
 
     const leadByDateMs = dateMs === undefined ? undefined : dateMs - this.#latestMs(timeMs);
     const bothClocksSayBefore = timeMs < this.#startMs - nodeSkewMs && (leadByDateMs ?? 0) > nodeSkewMs;
