@@ -1,4 +1,5 @@
-import { isVaultError, VaultError } from '../core/errors.ts';
+import { VaultError } from '../core/errors.ts';
+import { isBlocked } from '../http/errors/intermediary.ts';
 import type { CallOptions } from '../routes.ts';
 
 /** Two families of routes for one job: OpenBao's needs a token, Vault's does not. */
@@ -20,6 +21,8 @@ export interface OfferedRoutes<Api> {
   readonly keptByNode: boolean;
 }
 
+const serverCodes: ReadonlySet<string> = new Set(['PERMISSION_DENIED', 'UNSUPPORTED_BY_SERVER', 'NOT_FOUND']);
+
 /**
  * Chooses the routes that this server offers to this client, by asking it.
  *
@@ -35,6 +38,9 @@ export async function offeredRoutes<Api extends { status(options?: CallOptions):
   if (refused === undefined) return { api: withToken, keptByNode: true };
   const refusedToo = await refusalOf(withoutToken, options);
   if (refusedToo === undefined) return { api: withoutToken, keptByNode: false };
+  // A gateway's rejection says nothing about the token or the server's configuration.
+  const byGateway = [refused, refusedToo].find(({ code }) => !serverCodes.has(code));
+  if (byGateway !== undefined) throw byGateway;
   const onOpenBao = refusedToo.code !== 'PERMISSION_DENIED';
   const token = `give the client a token that may create, read, update and delete ${onOpenBao ? policyPath : vaultPolicyPath}`;
   const option = onOpenBao
@@ -58,8 +64,7 @@ async function refusalOf(
     await api.status(options);
     return undefined;
   } catch (error) {
-    const codes = ['PERMISSION_DENIED', 'UNSUPPORTED_BY_SERVER', 'NOT_FOUND'] as const;
-    if (isVaultError(error) && codes.some(code => error.code === code)) return error;
+    if (isBlocked(error)) return error as VaultError;
     throw error;
   }
 }

@@ -3,6 +3,7 @@ import type { Envelope } from '../../core/envelope.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { Secret } from '../../core/secret.ts';
 import { describeRequest } from '../../http/errors/describe-request.ts';
+import { isBlocked } from '../../http/errors/intermediary.ts';
 import { uncached } from '../../http/request/uncached.ts';
 import type { ElapsedTime } from '../../renewal/elapsed-time.ts';
 import type { CertificateVersion } from './certificate-types.ts';
@@ -80,9 +81,8 @@ async function sendWithinIssuer(vault: VaultClient, call: IssueCall): ReturnType
     const leftMs = Date.parse(not_after ?? '') - vault.clock.nowMs();
     if (!(leftMs > 0)) throw error;
     return await send({ ttl: undefined, not_after }).catch((second: unknown) => {
-      if (!isVaultError(second, 'INVALID_REQUEST') && !isVaultError(second, 'PERMISSION_DENIED'))
-        throw second;
-      // A role or a policy can forbid `not_after`. A TTL needs room for the difference of the clocks.
+      if (!isVaultError(second, 'INVALID_REQUEST') && !isBlocked(second)) throw second;
+      // A role, a policy or a gateway can forbid `not_after`. A TTL needs room for the difference of the clocks.
       return send({ ttl: Math.ceil((leftMs * 0.9) / 1000) });
     });
   }
