@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
+import { formatManifest } from '../../src/lifecycle/backups/backup-manifest.ts';
 import {
   type BackupEvent,
   backupSchedule,
@@ -63,6 +64,10 @@ it('a restored copy that runs the same schedule does not count or delete the bac
   const { nextSteps } = await findGoodBackup(store, { clusterId: newer.clusterId, prefix: 'vault' });
   expect(nextSteps?.join()).toMatch(/restored copy/);
   expect(nextSteps?.join()).toContain(newer.snapshot);
+
+  // An earlier release recorded no members, and its leader may have been another one.
+  const legacy = formatManifest({ ...older, members: undefined, leader: 'http://former-leader:8200' });
+  store.files.set(`${older.snapshot}.json`, legacy);
   const nowMs = Math.max(...backups.map(({ takenAt }) => Date.parse(takenAt)));
   expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([
     `${older.snapshot}.json`,

@@ -3,6 +3,21 @@ import { type BackupManifest, newestFirst, prefixOf } from './backup-manifest.ts
 /** Runs that begin this close together can reach the leader in either order. */
 const concurrentMs = 60_000;
 
+/** Kept beside the manifests, because `members` also tells which release wrote one. */
+const recoveredMembers = new WeakMap<BackupManifest, readonly string[]>();
+
+/** Returns a copy of a manifest without `members` that is compared as if it had these. */
+export function withMembers(manifest: BackupManifest, members: readonly string[]): BackupManifest {
+  const copy = { ...manifest };
+  recoveredMembers.set(copy, members);
+  return copy;
+}
+
+/** Returns the raft members of a backup, whether its manifest records them or they were recovered. */
+export function membersOf(manifest: BackupManifest): readonly string[] | undefined {
+  return manifest.members ?? recoveredMembers.get(manifest);
+}
+
 /**
  * Groups backups by their source, each group the newest first. A source is one running cluster under one prefix. The
  * cluster id alone does not identify it, because a restored copy has the id of the original.
@@ -24,11 +39,13 @@ export function bySource(manifests: readonly BackupManifest[]): BackupManifest[]
 export function continues(later: BackupManifest, earlier: BackupManifest): boolean {
   if (later.clusterId !== earlier.clusterId || prefixOf(later.snapshot) !== prefixOf(earlier.snapshot))
     return false;
-  // Earlier releases recorded no members. They kept these backups as one series, and the leader links it to newer ones.
+  // Earlier releases recorded no members. They kept these backups as one series.
   if (later.members === undefined && earlier.members === undefined) return true;
-  if (later.members === undefined || earlier.members === undefined) return later.leader === earlier.leader;
+  const [laterMembers, earlierMembers] = [membersOf(later), membersOf(earlier)];
+  // Without the snapshot of the old backup, only the leader can link that series to a newer one.
+  if (laterMembers === undefined || earlierMembers === undefined) return later.leader === earlier.leader;
   // A restore keeps the raft members of its target, and never lowers the target's term or index.
-  const sharesMember = later.members.some(member => earlier.members?.includes(member));
+  const sharesMember = laterMembers.some(member => earlierMembers.includes(member));
   const advanced = later.term >= earlier.term && later.index >= earlier.index;
   return sharesMember && (advanced || Date.parse(later.takenAt) - Date.parse(earlier.takenAt) < concurrentMs);
 }

@@ -13,6 +13,7 @@ import {
 import type { BackupStore } from './backup-store.ts';
 import { type Inventory, readInventory } from './list-backups.ts';
 import { checkOtherClusters, checkOtherSources } from './other-clusters.ts';
+import { recoverMembers } from './recover-members.ts';
 import { expectFileError } from './store-errors.ts';
 import { type VerifyBackupOptions, verifyBackup } from './verify-backup.ts';
 
@@ -77,12 +78,15 @@ export async function findGoodBackup(
     }));
     const newer = unusable.filter(({ snapshot }) => timeOf(snapshot) >= timeOf(manifest.snapshot));
     const passedOver = [...postponed, ...rejected, ...newer];
+    const related = backups.filter(
+      one => one.clusterId === manifest.clusterId && ahead.includes(one) === ahead.includes(manifest),
+    );
     // A key that opens the snapshot has chosen the cluster. It opens those of a restored copy too.
     const nextSteps = [
       ...(options.unsealKey === undefined ? checkOtherClusters(manifest, backups) : []),
       ...checkOtherSources(
         manifest,
-        backups.filter(one => ahead.includes(one) === ahead.includes(manifest)),
+        await recoverMembers(store, related, { signal, where: 'findGoodBackup' }),
       ),
     ];
     const unknown = unreadable.find(({ vanished }) => !vanished);

@@ -32,10 +32,14 @@ export function checkOtherClusters(chosen: BackupManifest, backups: readonly Bac
   );
 }
 
-/** Returns what to tell a caller when the id of the chosen cluster also appears under another prefix, or on other nodes. */
+/**
+ * Returns what to tell a caller when the id of the chosen cluster also appears under another prefix, or on other nodes.
+ *
+ * @param backups - those with the cluster id of `chosen`.
+ */
 export function checkOtherSources(chosen: BackupManifest, backups: readonly BackupManifest[]): string[] {
-  const others = bySource(backups.filter(({ clusterId }) => clusterId === chosen.clusterId))
-    .filter(source => !source.includes(chosen))
+  const others = bySource(backups)
+    .filter(source => !source.some(({ snapshot }) => snapshot === chosen.snapshot))
     .map(([newest]) => newest as BackupManifest);
   if (others.length === 0) return [];
   const origin = ({ snapshot, leader }: BackupManifest): string => `${snapshot} (from ${leader})`;

@@ -4,9 +4,10 @@ import { notify } from '../../core/notify.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import { type BackupManifest, checkPrefix, datedAhead, isSelected, manifestName } from './backup-manifest.ts';
 import { type BackupRetention, checkRetention, chooseBackups } from './backup-retention.ts';
-import { bySource } from './backup-sources.ts';
+import { bySource, membersOf, withMembers } from './backup-sources.ts';
 import type { BackupStore } from './backup-store.ts';
 import { expectReadable, type Inventory, readInventory } from './list-backups.ts';
+import { recoverMembers } from './recover-members.ts';
 import { verifyBackup } from './verify-backup.ts';
 
 export interface PruneOptions {
@@ -61,7 +62,9 @@ export async function pruneStore(
   const isCandidate = (manifest: BackupManifest): boolean =>
     isSelected(manifest, clusterId, prefix) && !datedAhead(manifest, nowMs);
   const isTaken = ({ snapshot }: BackupManifest): boolean => snapshot === taken?.snapshot;
-  const sources = bySource(inventory.backups.filter(isCandidate));
+  const sources = bySource(
+    await recoverMembers(store, inventory.backups.filter(isCandidate), { where: 'pruneBackups' }),
+  );
   const own = sources.filter(source => taken === undefined || source.some(isTaken));
 
   const ofCopies = sources.flatMap(source => (own.includes(source) ? [] : source.flatMap(namesOf)));
@@ -80,10 +83,8 @@ export async function pruneStore(
   if (retention !== undefined) {
     // A manifest without its snapshot is what a killed pruning leaves, but only where the rules would have removed it.
     for (const orphan of inventory.orphans.filter(isCandidate)) {
-      const expired = own.some(source =>
-        chooseBackups([...source, orphan], retention).remove.includes(orphan),
-      );
-      if (expired) await remove(manifestName(orphan.snapshot));
+      if (own.some(source => wouldExpire(orphan, source, retention)))
+        await remove(manifestName(orphan.snapshot));
     }
     // The oldest go first, so that a lock on a newer backup does not hold them up.
     for (const source of own)
@@ -92,6 +93,22 @@ export async function pruneStore(
   }
   if (!planOnly) removed.push(...((await store.sweep?.(unfinishedMs)) ?? []));
   return removed;
+}
+
+/** Returns whether the rules would remove the backup of a manifest whose snapshot is gone, as one of this source. */
+function wouldExpire(
+  orphan: BackupManifest,
+  source: readonly BackupManifest[],
+  retention: BackupRetention,
+): boolean {
+  // The members of an old backup went with its snapshot. No data is left to lose, so it is taken for one of this source.
+  const members = source
+    .map(membersOf)
+    .filter(known => known !== undefined)
+    .at(-1);
+  const judged =
+    orphan.members === undefined && members !== undefined ? withMembers(orphan, members) : orphan;
+  return chooseBackups([...source, judged], retention).remove.includes(judged);
 }
 
 /** Returns the backups of one source that no rule keeps, except for the newest good one. */

@@ -16,6 +16,7 @@ import { entriesOf, listPages } from '../../../src/node/bucket/list-pages.ts';
 import { abortUpload } from '../../../src/node/bucket/multipart-upload.ts';
 import { textOf } from '../../../src/node/bucket/xml.ts';
 import { backupFolder } from '../../../src/node/files/backup-folder.ts';
+import { type SnapshotMeta, verifySnapshot } from '../../../src/raft/archive/index.ts';
 import { archive } from '../../lifecycle/scripted-cluster.ts';
 import { put } from './tools.ts';
 
@@ -27,6 +28,17 @@ const numRuns = Number(process.env['VAULT_LIFECYCLE_STORES'] ?? 20);
 const startMs = Date.UTC(2026, 0, 1);
 const stepMs = 9 * 3_600_000;
 const sha256 = createHash('sha256').update(archive).digest('hex');
+const meta = (await verifySnapshot(archive)).meta as SnapshotMeta;
+
+/** Its backups before `upgradedAt` have no members in their manifests, and came from another leader. */
+const upgraded = {
+  clusterId: 'prod',
+  prefix: 'upgraded',
+  members: meta.servers.map(({ id, address }) => `${id}@${address}`),
+  index: meta.index,
+  term: meta.term,
+} as const;
+const formerLeader = 'http://127.0.0.1:8300';
 
 const sources = [
   { clusterId: 'prod', prefix: 'vault', members: ['a@prod:8201'] },
@@ -36,10 +48,13 @@ const sources = [
   { clusterId: 'other', prefix: 'vault', members: ['a@prod:8201'] },
   // An earlier release recorded no members.
   { clusterId: 'prod', prefix: 'old' },
+  upgraded,
+  // A restored copy of it, which is reached at the address of the former leader.
+  { ...upgraded, members: ['a@sandbox:8201'], leader: formerLeader },
 ] as const;
 
 const entry = fc.record({
-  source: fc.constantFrom(sources[0], sources[0], ...sources),
+  source: fc.constantFrom(sources[0], sources[0], upgraded, upgraded, ...sources),
   kind: fc.oneof(
     { weight: 3, arbitrary: fc.constant('good') },
     { weight: 1, arbitrary: fc.constant('damaged snapshot') },
@@ -63,18 +78,21 @@ const scenario = fc.record({
   keep: fc.constantFrom({ last: 1 }, { last: 1 }, { last: 2 }, { daily: 2 }, undefined),
   scope: fc.record({ clusterId: fc.constant('prod'), prefix: fc.constant('vault') }, { requiredKeys: [] }),
   killedAtDelete: fc.nat(3),
+  upgradedAt: fc.integer({ min: 2, max: 10 }),
 });
 
 /** Fills stores with any mix of files, and prunes each three times: as a dry run, killed halfway, and to the end. */
 export async function checkPruning(emptyPlace: () => Promise<Place>): Promise<void> {
   let removedInAll = 0;
   const aborts: Abort[] = [];
-  const property = fc.asyncProperty(scenario, async ({ entries, keep, scope, killedAtDelete }) => {
+  const property = fc.asyncProperty(scenario, async drawn => {
+    const { entries, keep, scope, killedAtDelete, upgradedAt } = drawn;
     const place = await emptyPlace();
     const store = typeof place === 'string' ? backupFolder(place) : backupBucket(place);
     const files = entries.map((one, at) => ({
       ...one,
       at,
+      legacy: one.source === upgraded && at < upgradedAt,
       name: backupName(one.source.prefix, startMs + at * stepMs, new Set()),
     }));
     // Unfinished writes come last, because each put of the store removes those of killed runs.
@@ -115,7 +133,10 @@ export async function checkPruning(emptyPlace: () => Promise<Place>): Promise<vo
         ...own.filter(file => file !== newestGood).flatMap(({ name }) => [name, `${name}.json`]),
       );
       const left = own.filter(file => file !== newestGood && after.includes(file.name));
-      expect(left.length).toBeLessThanOrEqual(keep.last ?? keep.daily);
+      // The last old backup may stay as the link to an older one that a rule keeps.
+      const links = source === upgraded && keep.daily !== undefined ? 1 : 0;
+      expect(left.length).toBeLessThanOrEqual((keep.last ?? keep.daily) + links);
+      if (keep.last === 1 && newestGood === own.at(-1)) expect(left).toEqual([]);
     }
     expect(planned.filter(name => !deletable.includes(name))).toEqual([]);
     removedInAll += planned.length;
@@ -130,11 +151,11 @@ export async function checkPruning(emptyPlace: () => Promise<Place>): Promise<vo
 
 async function addComplete(
   store: BackupStore,
-  { source, kind, name, at }: Entry & { name: string; at: number },
+  { source, kind, name, at, legacy }: Entry & { name: string; at: number; legacy: boolean },
 ): Promise<void> {
   if (kind === 'foreign upload' || kind === 'killed upload') return;
   if (kind === 'foreign name') return void (await put(store, `${name}.gz`, archive));
-  await put(store, name, kind === 'damaged snapshot' ? archive.subarray(0, 500) : archive);
+  await put(store, name, kind === 'damaged snapshot' ? archive.subarray(0, -500) : archive);
   if (kind === 'no manifest') return;
   const { prefix: _, ...identity } = source;
   const manifest: BackupManifest = {
@@ -148,6 +169,7 @@ async function addComplete(
     version: '2.7.2',
     leader: 'http://127.0.0.1:8200',
     ...identity,
+    ...(legacy && { members: undefined, leader: formerLeader }),
   };
   const bytes =
     kind === 'foreign manifest' ? Buffer.from(JSON.stringify({ snapshot: name })) : formatManifest(manifest);
