@@ -27,6 +27,7 @@ const entries: Readonly<Record<string, readonly string[]>> = {
   'src/shamir/index.ts': core,
   'src/session/methods/index.ts': client,
   'src/raft/archive/index.ts': core,
+  'src/node/archive.ts': core,
   'src/node/index.ts': client,
   'src/testing/index.ts': fake,
   'src/testing/msw/index.ts': core,

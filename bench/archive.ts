@@ -197,7 +197,15 @@ async function measure(sizes: readonly number[]): Promise<void> {
     console.log(
       `whole subpath: ${small.length} bytes minified, ${zlib.gzipSync(small, { level: 9 }).length} gzipped`,
     );
-    buildSync({ entryPoints, bundle: true, format: 'esm', platform: 'node', target: 'es2022', outfile });
+    const onNode = [fileURLToPath(new URL('../src/node/archive.ts', import.meta.url))];
+    buildSync({
+      entryPoints: onNode,
+      bundle: true,
+      format: 'esm',
+      platform: 'node',
+      target: 'es2022',
+      outfile,
+    });
     for (const mebibytes of sizes) {
       for (const flavor of flavors) await measureFile(folder, outfile, flavor, mebibytes);
     }

@@ -1,6 +1,6 @@
 // One command of snapshot-cli.ts, as a user of the built package writes it: verify|inspect FILE [READ_BYTES], or save FILE.
 import { createReadStream } from 'node:fs';
-import { inspectSnapshot, verifySnapshot } from '../dist/raft/archive/index.js';
+import { inspectSnapshot, verifySnapshot } from '../dist/node/archive.js';
 
 const [, , command, file, readBytes = 1 << 20] = process.argv;
 if (command === 'save') {

@@ -88,7 +88,7 @@ async function ours() {
     import('../src/index.ts'),
     import('../src/lifecycle/index.ts'),
     import('../src/node/index.ts'),
-    import('../src/raft/archive/index.ts'),
+    import('../src/node/archive.ts'),
     import('../src/node/platform.ts'),
   ]);
   return { ...client, ...lifecycle, ...node, ...archive, ...transport };

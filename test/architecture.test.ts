@@ -15,7 +15,7 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 const arrows: Readonly<Record<string, readonly string[]>> = {
   core: [],
   shamir: ['core'],
-  'raft/archive': ['core', '#platform'],
+  'raft/archive': ['core'],
   hcl: [],
   http: ['core'],
   'routes.ts': [],
@@ -27,10 +27,22 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
   session: ['core', 'http', 'renewal', 'auth', '#platform'],
   secrets: ['core', 'http', 'renewal', '#platform'],
   engines: ['core', 'http', 'renewal', 'sys', 'session', 'secrets'],
-  audit: ['core', 'raft/archive', 'hcl', 'http'],
+  audit: ['core', 'raft/archive', 'hcl', 'http', '#platform'],
   policy: ['core', 'audit', 'hcl', 'http'],
   cluster: ['core', 'http', 'sys'],
-  seal: ['core', 'shamir', 'raft/archive', 'cluster', 'http', 'sys', 'raft', 'auth', 'session', 'secrets'],
+  seal: [
+    'core',
+    'shamir',
+    'raft/archive',
+    'cluster',
+    'http',
+    'sys',
+    'raft',
+    'auth',
+    'session',
+    'secrets',
+    '#platform',
+  ],
   lifecycle: [
     'core',
     'shamir',
@@ -51,7 +63,7 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
   'client.ts': ['client-options.ts', 'api', 'core', 'http', 'sys', 'raft', 'auth', 'secrets'],
   'is-vault-error.ts': ['core'],
   'index.ts': ['client.ts', 'is-vault-error.ts', 'core', 'http', 'sys', 'raft', 'auth', 'session', 'secrets'],
-  node: ['core', 'audit', 'http', 'auth', 'session', 'seal', 'lifecycle', 'node:'],
+  node: ['core', 'raft/archive', 'audit', 'http', 'auth', 'session', 'seal', 'lifecycle', 'node:'],
   testing: ['core', 'hcl', 'shamir', 'raft/archive', 'node:'],
 };
 

@@ -76,9 +76,40 @@ describe('the packed package, installed into an empty project', () => {
       expect(manifest.scripts?.[hook]).toBeUndefined();
   });
 
-  it('has exactly types and default for each subpath', () => {
+  it('has exactly types and default for each subpath, and a Node entry for ./raft/archive', () => {
     for (const subpath of subpaths)
-      expect(Object.keys(manifest.exports[subpath] as object)).toEqual(['types', 'default']);
+      expect(Object.keys(manifest.exports[subpath] as object)).toEqual(
+        subpath === './raft/archive' ? ['types', 'node', 'default'] : ['types', 'default'],
+      );
+  });
+
+  it('has a ./raft/archive that a browser loads without a bundler or an import map', async () => {
+    const { metafile } = await build({
+      entryPoints: [join(installed, 'dist/raft/archive/index.js')],
+      bundle: true,
+      write: false,
+      metafile: true,
+      format: 'esm',
+      external: ['#*', 'node:*'],
+      logLevel: 'silent',
+    });
+    const imports = Object.values(metafile.inputs).flatMap(input => input.imports);
+    expect(imports.map(({ original, path }) => original ?? path).filter(to => !to.startsWith('.'))).toEqual(
+      [],
+    );
+  });
+
+  it("has a ./raft/archive with Node's checksums on Node, and one copy of its error class", async () => {
+    const program = `
+      import crypto from 'node:crypto';
+      import { mock } from 'node:test';
+      import * as archive from '@org/vault-lifecycle/raft/archive';
+      import * as portable from './node_modules/@org/vault-lifecycle/dist/raft/archive/index.js';
+      const createHash = mock.method(crypto, 'createHash');
+      await archive.verifySnapshot(new Uint8Array(1));
+      console.log(createHash.mock.callCount() > 0, archive.SnapshotInvalidError === portable.SnapshotInvalidError);`;
+    const { stdout } = await run(process.execPath, ['--input-type=module', '-e', program], { cwd: project });
+    expect(stdout).toBe('true true\n');
   });
 
   it('is imported by every subpath', async () => {

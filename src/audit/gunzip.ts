@@ -1,3 +1,4 @@
+import { nativeSums } from '#platform';
 import { InvalidInputError } from '../core/errors.ts';
 import { type GzipReader, gzipReader } from '../raft/archive/gzip-reader.ts';
 import { Damaged } from '../raft/archive/problem.ts';
@@ -53,6 +54,7 @@ class GzipMembers {
 
   #newReader(): GzipReader {
     return gzipReader({
+      crc32: nativeSums.crc32,
       emit: bytes => this.unpacked.push(new Uint8Array(bytes)),
       report(problem) {
         if (problem.code !== 'gzip-header') throw new Damaged(problem);

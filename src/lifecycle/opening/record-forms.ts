@@ -1,3 +1,4 @@
+import { nativeSums } from '#platform';
 import { concatBytes, fromBase64 } from '../../core/bytes.ts';
 import { gzipReader } from '../../raft/archive/gzip-reader.ts';
 import { Damaged } from '../../raft/archive/problem.ts';
@@ -49,6 +50,7 @@ export function gunzip(record: string, bytes: Uint8Array): Uint8Array {
   const parts: Uint8Array[] = [];
   let length = 0;
   const reader = gzipReader({
+    crc32: nativeSums.crc32,
     emit(part) {
       length += part.length;
       if (length > mostUnpackedMiB << 20)

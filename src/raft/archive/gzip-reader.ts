@@ -1,6 +1,5 @@
 import { concatBytes } from '../../core/index.ts';
 import { type Crc32, crc32 as ownCrc32 } from './crc32.ts';
-import { defaultCrc32 } from './default-checksums.ts';
 import { InflateError, inflateRaw } from './inflate.ts';
 import { Damaged, problem, type SnapshotProblem, type TruncatedWithin } from './problem.ts';
 
@@ -24,7 +23,7 @@ export function gzipReader(options: {
   readonly report: (problem: SnapshotProblem) => void;
   readonly crc32?: Crc32 | undefined;
 }): GzipReader {
-  const { emit, report, crc32 = defaultCrc32() } = options;
+  const { emit, report, crc32 = ownCrc32 } = options;
   let part: (typeof Part)[keyof typeof Part] = Part.header;
   let offset = 0;
   let held: Uint8Array = new Uint8Array(0);

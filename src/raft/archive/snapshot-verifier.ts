@@ -1,10 +1,9 @@
 import { concatBytes, InvalidInputError, toHex } from '../../core/index.ts';
 import type { Crc32 } from './crc32.ts';
-import { defaultSha256 } from './default-checksums.ts';
 import { gzipReader } from './gzip-reader.ts';
 import { Damaged, problem, type SnapshotMemberName, type SnapshotProblem } from './problem.ts';
 import { importUnsealKey, openSealedSums } from './sealed-sums.ts';
-import type { Sha256 } from './sha256.ts';
+import { sha256 as ownSha256, type Sha256 } from './sha256.ts';
 import { parseSha256Sums, type SummedMember, sameSums } from './sha256sums.ts';
 import { parseSnapshotMeta, type SnapshotMeta } from './snapshot-meta.ts';
 import type { StateReader } from './state-entries.ts';
@@ -76,7 +75,7 @@ export function archiveReader(
   state?: StateReader,
   onFile?: (member: TarMember, content: Uint8Array) => void,
 ): SnapshotVerifier {
-  const { hasher = defaultSha256, maxSmallMemberBytes = 8192 } = options;
+  const { hasher = ownSha256, maxSmallMemberBytes = 8192 } = options;
   const { maxArchiveBytes = Number.POSITIVE_INFINITY, maxUnpackedBytes = Number.POSITIVE_INFINITY } = options;
   const expectedSha256 = options.expectedSha256?.toLowerCase();
   if (expectedSha256 !== undefined && !/^[0-9a-f]{64}$/.test(expectedSha256)) {

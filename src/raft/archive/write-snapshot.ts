@@ -1,8 +1,8 @@
 import { checkNumber } from '../../core/check-number.ts';
 import { InvalidInputError, toHex } from '../../core/index.ts';
-import { defaultSha256 } from './default-checksums.ts';
 import { type GzipCompression, gzipPieces } from './gzip-writer.ts';
 import { checkSeal, sealSums } from './sealed-sums.ts';
+import { type Sha256, sha256 } from './sha256.ts';
 import { formatSha256Sums, type SummedMember } from './sha256sums.ts';
 import { formatSnapshotMeta, type SnapshotMeta } from './snapshot-meta.ts';
 import { formatStateEntry, type SnapshotEntry } from './state-entries.ts';
@@ -37,13 +37,21 @@ const compressionOf: Readonly<Record<SnapshotFlavor, GzipCompression>> = {
  * @throws {@link InvalidInputError} when entries can be walked only once, or the key or nonce cannot be one.
  */
 export function writeSnapshot(options: WriteSnapshotOptions): ReadableStream<Uint8Array> {
+  return writeArchive(options);
+}
+
+/** {@link writeSnapshot} with a choice of SHA-256. */
+export function writeArchive(
+  options: WriteSnapshotOptions,
+  hasher: () => Sha256 = sha256,
+): ReadableStream<Uint8Array> {
   const { entries, unsealKey, nonce } = options;
   checkSeal(unsealKey, nonce);
   checkNumber('modifiedAtMs', options.modifiedAtMs ?? 0, { min: 0, unit: 'milliseconds' });
   if ((entries[Symbol.iterator]() as unknown) === entries) {
     throw new InvalidInputError('entries', 'can be walked only once; pass a list');
   }
-  const pieces = gzipPieces(tarPieces(options), compressionOf[options.flavor]);
+  const pieces = gzipPieces(tarPieces(options, hasher), compressionOf[options.flavor]);
   return new ReadableStream<Uint8Array>({
     async pull(controller) {
       const { done, value } = await pieces.next();
@@ -56,7 +64,10 @@ export function writeSnapshot(options: WriteSnapshotOptions): ReadableStream<Uin
   });
 }
 
-async function* tarPieces(options: WriteSnapshotOptions): AsyncGenerator<Uint8Array, void, undefined> {
+async function* tarPieces(
+  options: WriteSnapshotOptions,
+  hasher: () => Sha256,
+): AsyncGenerator<Uint8Array, void, undefined> {
   const { flavor, entries, unsealKey, nonce } = options;
   const modifiedAt = Math.floor(options.modifiedAtMs / 1000);
   const encoder = new TextEncoder();
@@ -67,11 +78,11 @@ async function* tarPieces(options: WriteSnapshotOptions): AsyncGenerator<Uint8Ar
   yield tarHeader({ name: 'meta.json', bytes: meta.length, modifiedAt });
   yield meta;
   yield tarPadding(meta.length);
-  const metaSum = defaultSha256();
+  const metaSum = hasher();
   metaSum.update(meta);
 
   yield tarHeader({ name: 'state.bin', bytes: size, modifiedAt });
-  const stateSum = defaultSha256();
+  const stateSum = hasher();
   let written = 0;
   for (const entry of entries) {
     const record = formatStateEntry(entry);

@@ -1,3 +1,4 @@
+import { nativeSums } from '#platform';
 import type { VaultClient } from '../../client.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { snapshotEntries } from '../../raft/archive/snapshot-entries.ts';
@@ -34,7 +35,8 @@ export async function readCoreRecords(
 ): Promise<ReadonlyMap<string, Uint8Array> | undefined> {
   const records = new Map<string, Uint8Array>();
   try {
-    for await (const { key, value } of snapshotEntries(await leader.raft.snapshot({ signal }), { signal })) {
+    const snapshot = await leader.raft.snapshot({ signal });
+    for await (const { key, value } of snapshotEntries(snapshot, { ...nativeSums, signal })) {
       if (isKeyRecord(key)) records.set(key, value);
       else if (key > 'core/' && !key.startsWith('core/')) break;
     }

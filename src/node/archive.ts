@@ -1,0 +1,36 @@
+/**
+ * What `./raft/archive` is on Node: the same exports, with Node's checksums as the default. The portable entry cannot get
+ * them from `#platform`, because a browser that loads it without a bundler cannot resolve that import.
+ */
+import * as portable from '../raft/archive/index.ts';
+import { writeArchive } from '../raft/archive/write-snapshot.ts';
+import { nativeSums } from './platform.ts';
+
+// The functions below take the place of those with the same name.
+export * from '../raft/archive/index.ts';
+
+export const verifySnapshot: typeof portable.verifySnapshot = async (source, options = {}) =>
+  await portable.verifySnapshot(source, withNativeSums(options));
+
+export const inspectSnapshot: typeof portable.inspectSnapshot = async (source, options = {}) =>
+  await portable.inspectSnapshot(source, withNativeSums(options));
+
+export const snapshotEntries: typeof portable.snapshotEntries = (source, options = {}) =>
+  portable.snapshotEntries(source, withNativeSums(options));
+
+export const snapshotVerifier: typeof portable.snapshotVerifier = (options = {}) =>
+  portable.snapshotVerifier(withNativeSums(options));
+
+export const verifyThrough: typeof portable.verifyThrough = (options = {}) =>
+  portable.verifyThrough(withNativeSums(options));
+
+export const writeSnapshot: typeof portable.writeSnapshot = options =>
+  writeArchive(options, nativeSums.hasher);
+
+function withNativeSums<Options extends portable.SnapshotReadOptions>(options: Options): Options {
+  const { hasher = nativeSums.hasher, crc32 = nativeSums.crc32 } = options;
+  // A spread would drop inherited options, such as an `expectedSha256` that is a getter of a class.
+  return new Proxy({} as Options, {
+    get: (_, name) => (name === 'hasher' ? hasher : name === 'crc32' ? crc32 : Reflect.get(options, name)),
+  });
+}
