@@ -40,7 +40,7 @@ const folder = fileURLToPath(new URL('../.servers/bench-snapshots', import.meta.
 export async function benchFile(shape: Shape): Promise<BenchFile> {
   const file = join(folder, `${shape.flavor}-${shape.secrets}x${shape.valueBytes}.snap`);
   if (existsSync(`${file}.json`)) return { file, ...JSON.parse(readFileSync(`${file}.json`, 'utf8')) };
-  await using server = await startCluster({ flavor: shape.flavor });
+  await using server = await startCluster({ flavor: shape.flavor, timing: 'restore' });
   const { keys: shares, rootToken: token } = await initAndUnseal(server);
   const vault = new VaultClient({ address: server.first.address, token, timeoutMs: 600_000 });
   const snapshot = async () => new Uint8Array(await new Response(await vault.raft.snapshot()).arrayBuffer());

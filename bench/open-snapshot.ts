@@ -52,7 +52,7 @@ async function drillMs({ file, shares, token, path }: BenchFile): Promise<number
     login: node => node.withToken(token),
     canary: async node => (await node.kv('secret').get(path)).data['path'] === path,
     async start() {
-      const server = await startCluster({ flavor });
+      const server = await startCluster({ flavor, timing: 'restore' });
       const { id, address } = server.first;
       return {
         nodes: [{ id, vault: new VaultClient({ address }), restart: () => server.first.restart() }],

@@ -55,7 +55,7 @@ for (const size of sizes.length > 0 ? sizes : ['155000x200', '14000x8000']) {
 }
 
 async function compareSaving({ file, shares, token }: BenchFile): Promise<void> {
-  await using server = await startCluster({ flavor });
+  await using server = await startCluster({ flavor, timing: 'restore' });
   const { address } = server.first;
   const vault = new VaultClient({ address, token: (await initAndUnseal(server)).rootToken });
   await restoreSnapshot(vault, fileSource(file), { force: true, timeoutMs: 600_000 });

@@ -130,7 +130,7 @@ async function startFake(count: number): Promise<Servers> {
 async function startReal(count: number): Promise<Servers> {
   const { flavorIdOf, startCluster } = await import('../test/servers/index.ts');
   const name = { openbao: 'openbao-2.7.2', vault: 'vault-1.21.4' }[server] ?? server;
-  const real = await startCluster({ flavor: flavorIdOf(name), nodes: count });
+  const real = await startCluster({ flavor: flavorIdOf(name), nodes: count, timing: 'restore' });
   const [address = '', ...others] = real.nodes.map(node => node.address);
   const vault = new VaultClient({ address, nodes: others });
   return {

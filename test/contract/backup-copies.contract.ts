@@ -18,7 +18,7 @@ it('a restored copy that runs the same schedule does not count or delete the bac
 }) => {
   const original = await startReady({ shares: 3, threshold: 2 });
   onTestFinished(() => original.stop());
-  const sandbox = await start({ nodes: 2 });
+  const sandbox = await start({ nodes: 2, timing: 'restore' });
   onTestFinished(() => sandbox.stop());
   const store = new MemoryStore();
   const older = await takeBackup(original.root, store);

@@ -35,7 +35,11 @@ export interface FaultyCluster {
 }
 
 /** Three real voters whose network, disks and audit device can be made to fail. */
-export async function startFaultyCluster(flavor: Flavor, audit: 'pipe' | 'disk'): Promise<FaultyCluster> {
+export async function startFaultyCluster(
+  flavor: Flavor,
+  audit: 'pipe' | 'disk',
+  timing: 'quick' | 'restore' = 'quick',
+): Promise<FaultyCluster> {
   const folder = createDoomedFolder();
   const plans = new Map<string, NodePlan>();
   let running: ServerCluster['nodes'] = [];
@@ -64,6 +68,7 @@ export async function startFaultyCluster(flavor: Flavor, audit: 'pipe' | 'disk')
       );
       const config = renderServerConfig(flavor, { ...plan, address, clusterAddress }, all, false, {
         audit: true,
+        timing,
       });
       // With the servers' default timing, a busy machine causes no elections of its own.
       return config.replace('performance_multiplier = 1', '').replace(`${plan.folder}/data`, dataDisk.path);

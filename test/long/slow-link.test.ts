@@ -19,7 +19,7 @@ describeOnServers('for a client with a round trip of 2 s', flavor => {
   let file: string;
   showLogsOfFailedTests(() => cluster.servers, 10);
   beforeAll(async () => {
-    cluster = await startFaultyCluster(flavor, 'pipe');
+    cluster = await startFaultyCluster(flavor, 'pipe', 'restore');
     file = join(cluster.servers.folder, 'vault.snap');
   });
   beforeEach(async () => {
