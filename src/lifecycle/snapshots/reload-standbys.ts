@@ -1,8 +1,9 @@
 import type { VaultClient } from '../../client.ts';
 import { askNodes, patientNodeTimeoutMs } from '../../cluster/ask-nodes.ts';
 import { findLeader } from '../../cluster/find-leader.ts';
-import { isVaultError, VaultError } from '../../core/errors.ts';
+import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { type PollOptions, pollUntil } from '../../core/poll.ts';
+import { sleep } from '../../core/wait.ts';
 import { SharesRejectedError } from '../../seal/errors.ts';
 import { rehearseShares } from '../../seal/shares/rehearse-shares.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
@@ -13,6 +14,9 @@ const where = 'restoreSnapshot';
 
 /** A new leader hears from each standby within five seconds, and a healthy one applies a write within one. */
 const settleMs = 20_000;
+
+/** Failures of an unseal that another attempt would repeat. */
+const permanent: readonly VaultErrorCode[] = ['INVALID_INPUT', 'PERMISSION_DENIED', 'SHARES_REJECTED'];
 
 export interface Reloaded {
   /** The nodes that serve the restored data now. */
@@ -58,10 +62,10 @@ export async function reloadStandbys(
       const leader = await untilReplicated(vault, signal);
       // A standby that has won an election has reloaded by itself.
       if (leader.nodes[0] !== address) {
-        // From here on the signal is ignored, since an abort must not leave the node sealed.
+        // The seal and the first attempt to unseal ignore the signal, since an abort alone must not leave the node sealed.
         const failure = await seal(node);
         if (!isVaultError(failure, 'PERMISSION_DENIED')) sealed = address;
-        await unsealNode(node, shares);
+        await unsealWithRetries(node, shares, signal);
         sealed = undefined;
         if (isVaultError(failure, 'PERMISSION_DENIED')) throw failure;
         if (failure !== undefined) {
@@ -87,6 +91,29 @@ async function seal(node: VaultClient): Promise<VaultError | undefined> {
   } catch (error) {
     if (!isVaultError(error) || error.code === 'INVALID_INPUT') throw error;
     return error;
+  }
+}
+
+/** A retry is safe: a node ignores a share that it has counted, and `unsealNode` sends none to an unsealed node. */
+async function unsealWithRetries(
+  node: VaultClient,
+  shares: ShareSource,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const { clock } = node;
+  const endsMs = clock.monotonicMs() + settleMs;
+  for (;;) {
+    try {
+      await unsealNode(node, shares);
+      return;
+    } catch (error) {
+      if (!isVaultError(error) || permanent.includes(error.code) || clock.monotonicMs() >= endsMs)
+        throw error;
+      await sleep(clock, 1000, { signal, where }).catch((abort: VaultError) => {
+        const message = `${abort.message}; ${node.nodes[0]} may still be sealed (${error.message}), so unseal it`;
+        throw new VaultError(abort.code, message, { cause: abort.cause });
+      });
+    }
   }
 }
 

@@ -189,6 +189,48 @@ describe('reloading the standbys', () => {
     expect(count('sys/seal')).toBe(1);
   });
 
+  it.each([
+    ['the first share', [1]],
+    ['the last share', [2]],
+    ['several attempts', [1, 2, 4]],
+  ])('retries the unseal when a gateway fails for %s', async (_, failing) => {
+    const { connect, snapshot, shares, count } = await backedUp();
+    const vault = connect(({ path }) =>
+      path === '/v1/sys/unseal' && failing.includes(count('sys/unseal')) ? response(502) : undefined,
+    );
+    expect(await restoreSnapshot(vault, snapshot, { shares })).toMatchObject({
+      state: 'applied',
+      nextSteps: [],
+    });
+    expect(count('sys/seal')).toBe(2);
+  });
+
+  it.each([
+    [502, 'retries for a limited time', true],
+    [403, 'does not retry', false],
+  ])('after a %i for every unseal, %s and names the sealed node', async (status, _, retries) => {
+    const { connect, snapshot, shares, count } = await backedUp();
+    const vault = connect(({ path }) => (path === '/v1/sys/unseal' ? response(status) : undefined));
+    const report = await restoreSnapshot(vault, snapshot, { shares });
+    expect(states(report)).toEqual(['applied', 'sealed', 'stale']);
+    expect(report.nextSteps[0]).toContain(`${status}`);
+    expect(count('sys/unseal') > 1).toBe(retries);
+  });
+
+  it('names the sealed node when the caller aborts the retries', async () => {
+    const { connect, snapshot, shares, urls, count } = await backedUp();
+    const control = new AbortController();
+    const vault = connect(({ path }) => {
+      if (path !== '/v1/sys/unseal') return undefined;
+      control.abort();
+      return response(502);
+    });
+    const error = await failure(restoreSnapshot(vault, snapshot, { shares, signal: control.signal }));
+    expect(error.code).toBe('ABORTED');
+    expect(error.message).toContain(`${urls[1]} may still be sealed`);
+    expect(count('sys/unseal')).toBe(1);
+  });
+
   it('is not finished while the last node stays sealed', async () => {
     const { connect, snapshot, shares, urls } = await backedUp();
     const vault = connect(({ origin, path }) =>
