@@ -5,6 +5,7 @@ import { findLeader, openSnapshot, recoverSecrets, restoreSnapshot } from '../..
 import { fact } from './facts.ts';
 import { failure } from './refusal.ts';
 import { type ReadyOptions, type ReadySubject, startReady } from './shared.ts';
+import type { SubjectNode } from './target.ts';
 
 let subject: ReadySubject;
 afterEach(async () => await subject.stop());
@@ -24,6 +25,12 @@ async function whileTimePasses<Result>(work: Promise<Result>): Promise<Result> {
 async function snapshotOf(vault: VaultClient): Promise<Uint8Array> {
   const leader = await findLeader(vault, { timeoutMs: 30_000 });
   return new Uint8Array(await new Response(await leader.raft.snapshot()).arrayBuffer());
+}
+
+async function restart(node: SubjectNode): Promise<void> {
+  await node.kill();
+  await node.start();
+  await subject.unseal(node);
 }
 
 const restored = { payroll: 403, team: 200 };
@@ -89,6 +96,34 @@ it('a restore names the nodes that serve old policies and mounts, and with the k
   const complete = await whileTimePasses(restoreSnapshot(vault, snapshot, { shares: subject.unsealKeys }));
   expect(complete).toMatchObject({ state: 'applied', leader: plain.leader, nextSteps: [] });
   expect(await served()).toEqual([restored, restored, restored]);
+});
+
+it('a restore names a node that was down, which on OpenBao returns with its old mounts until it is restarted', async () => {
+  const vault = await startThree({ timing: 'restore' });
+  const { snapshot, served } = await makeMistakes(vault);
+  const [down] = (await subject.standbys()) as [SubjectNode];
+  const at = vault.nodes.indexOf(down.address);
+  const isStale = fact('standbyAfterRestore') === 'stale';
+  await down.kill();
+
+  const { leader, nodes, nextSteps } = await whileTimePasses(restoreSnapshot(vault, snapshot));
+  expect(nodes[at]).toEqual({ address: down.address, state: 'away' });
+  const steps = nextSteps.filter(step => step.includes(down.address));
+  expect(steps.map(step => step.includes('then restart it'))).toEqual([isStale]);
+
+  const caughtUp = async (): Promise<unknown> => {
+    const { raft_committed_index: goal = 0 } = await vault.withNode(leader).sys.leader();
+    await subject.eventually('the node has the restored data', async () => {
+      const { raft_applied_index = 0, leader_address } = await vault.withNode(down.address).sys.leader();
+      return leader_address === leader && raft_applied_index >= goal;
+    });
+    return (await served())[at];
+  };
+  await down.start();
+  await subject.unseal(down);
+  expect(await caughtUp()).toEqual(isStale ? { ...restored, team: 404 } : restored);
+  await restart(down);
+  expect(await caughtUp()).toEqual(restored);
 });
 
 it('standbys that forward reads serve the restored data without a restart', async () => {

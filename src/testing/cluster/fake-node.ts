@@ -232,6 +232,7 @@ export class FakeNode {
       removed,
       appliedAt,
       oldRecords,
+      oldMounts: this.state.oldMounts,
       missedRotation,
       configured,
       configuredFor,

@@ -30,6 +30,8 @@ export interface NodeState {
   restoredOtherSeal: boolean;
   /** The records of the seal on its disk, if it has missed a rekey, a restore or a migration. */
   oldRecords: Readonly<Record<string, Json | undefined>> | undefined;
+  /** The mounts on its disk, if it has missed a restore; `undefined` for one that it lacks. */
+  oldMounts: Map<string, Json | undefined> | undefined;
   /** The first rotation of the keyring that its disk lacks. */
   missedRotation: Rotation | undefined;
   /** The first rotation that its disk has and its memory lacks, until it is unsealed again. */
@@ -114,6 +116,7 @@ export function freshState(flavor: FakeFlavor): NodeState {
     migration: undefined,
     restoredOtherSeal: false,
     oldRecords: undefined,
+    oldMounts: undefined,
     missedRotation: undefined,
     unknownRotation: undefined,
     parts: [],

@@ -36,6 +36,9 @@ export function reloadKeys(node: FakeNode, keyring: Keyring | undefined): boolea
 export function catchUp(node: FakeNode, active: FakeNode): void {
   const { state } = node;
   state.oldRecords = undefined;
+  // It loaded its mounts when it was unsealed, and the snapshot from the active node does not reload them.
+  if (state.oldMounts) state.staleMemory = new Map([...state.oldMounts, ...(state.staleMemory ?? [])]);
+  state.oldMounts = undefined;
   state.rootKey = active.state.rootKey;
   if (!node.unsealsItself) state.unsealKey = active.state.unsealKey;
   endMigration(node);

@@ -5,7 +5,7 @@ import { elect, startActive } from './election.ts';
 import type { FakeNode } from './fake-node.ts';
 import { tryRetryJoin } from './join.ts';
 import { shareNamespaceKeys } from './namespace-seals.ts';
-import { leaveBehind } from './own-disk.ts';
+import { absentMembers, leaveBehind } from './own-disk.ts';
 import type { GroupState, RaftGroup } from './raft-group.ts';
 import { keyringOf, reloadKeys } from './reload-keys.ts';
 import { hasOtherSeal } from './seal-migration.ts';
@@ -148,7 +148,8 @@ function applyRestore(world: World, group: RaftGroup): void {
   const members = world.nodes.filter(
     node => node.group === group && !node.state.sealed && !node.state.oldRecords,
   );
-  keepingStandbyMemory(group.store, members, () => replaceStorage(world, group, members, restore));
+  const absent = absentMembers(world, group);
+  keepingStandbyMemory(group.store, members, absent, () => replaceStorage(world, group, members, restore));
   const { activeId } = group.state;
   if (activeId !== undefined) startActive(world, group, activeId, restore.atMs);
   world.onEvent({ atMs: restore.atMs, kind: 'restored', node: activeId ?? '' });

@@ -9,21 +9,26 @@ const policies = /^(ns\/[^/]+\/)?sys\/policy\//;
 
 /**
  * Runs a restore of the storage. Standbys of OpenBao keep their mounts and policies from before it, until they are sealed,
- * become active, or the entry is written again.
+ * become active, or the entry is written again. The `absent` members return with the mounts from before it.
  */
-export function keepingStandbyMemory(store: Store, members: readonly FakeNode[], restore: () => void): void {
-  const standbys = members.filter(node => !node.isActive && hasStandbyReads(node.world));
+export function keepingStandbyMemory(
+  store: Store,
+  members: readonly FakeNode[],
+  absent: readonly FakeNode[],
+  restore: () => void,
+): void {
+  const standbys = [...members, ...absent].filter(node => !node.isActive && hasStandbyReads(node.world));
   const cached =
     standbys.length > 0 ? [...store.entries()].filter(([key]) => mounts.test(key) || policies.test(key)) : [];
   const earlier = standbys.map(({ state }) => [...(state.staleMemory ?? [])]);
   restore();
-  for (const [at, { state }] of standbys.entries()) {
-    if (state.sealed) continue;
+  for (const [at, node] of standbys.entries()) {
+    const { state } = node;
     const restoredMounts = store.keys('').filter(key => mounts.test(key));
-    state.staleMemory = new Map<string, Json | undefined>([
-      ...restoredMounts.map(key => [key, undefined] as const),
-      ...cached,
-      ...(earlier[at] ?? []),
-    ]);
+    const before = [...restoredMounts.map(key => [key, undefined] as const), ...cached];
+    if (absent.includes(node))
+      state.oldMounts = new Map([...before.filter(([key]) => mounts.test(key)), ...(state.oldMounts ?? [])]);
+    else if (!state.sealed)
+      state.staleMemory = new Map<string, Json | undefined>([...before, ...(earlier[at] ?? [])]);
   }
 }
