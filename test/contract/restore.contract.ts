@@ -164,6 +164,42 @@ it('a restore that will seal every node needs force, and then the same shares un
   );
 });
 
+/** Starts one node whose keyring is at term 2. `first` is a snapshot at term 1, and `second` one at term 2. */
+async function startRotated(): Promise<{ vault: VaultClient; first: Uint8Array; second: Uint8Array }> {
+  subject = await startReady({ timing: 'restore' });
+  const vault = subject.connect({ token: subject.rootToken, clock: subject.clock });
+  const first = await snapshotOf(vault);
+  await vault.request('POST /sys/rotate');
+  return { vault, first, second: await snapshotOf(vault) };
+}
+
+it('a restore needs force if the keyring has diverged from that of the snapshot and has a higher term', async () => {
+  const { vault, first, second } = await startRotated();
+  await whileTimePasses(restoreSnapshot(vault, first));
+  await vault.request('POST /sys/rotate');
+  await vault.request('POST /sys/rotate');
+
+  const refused = await failure(whileTimePasses(restoreSnapshot(vault, second)));
+  expect(refused.code).toBe('RESTORE_NOT_APPLIED');
+  expect(refused.message).toContain('this restore would seal every node; nothing was changed');
+
+  const { nodes } = await whileTimePasses(restoreSnapshot(vault, second, { force: true }));
+  expect(nodes.map(({ state }) => state)).toEqual(['sealed']);
+});
+
+it('a restore needs no force if the keyring was only rotated since, also after a restore or a restart', async () => {
+  const { vault, second } = await startRotated();
+  const rotateAndRestore = async (): Promise<string> => {
+    await vault.request('POST /sys/rotate');
+    return (await whileTimePasses(restoreSnapshot(vault, second))).state;
+  };
+  expect(await rotateAndRestore()).toBe('applied');
+  expect(await rotateAndRestore()).toBe('applied');
+  await restart(subject.nodes[0] as SubjectNode);
+  await findLeader(vault, { timeoutMs: 30_000 });
+  expect(await rotateAndRestore()).toBe('applied');
+});
+
 it('recoverSecrets finds no conflict when its only address is that of a standby', async () => {
   const vault = await startThree();
   const names = Array.from({ length: 12 }, (_, at) => `app/s${at}`);

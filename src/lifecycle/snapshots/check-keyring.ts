@@ -1,6 +1,7 @@
 import type { VaultClient } from '../../client.ts';
+import { toHex } from '../../core/bytes.ts';
 import { VaultError } from '../../core/errors.ts';
-import { rootKeyCopies } from '../../seal/marks/mark-records.ts';
+import { leaderPrefix, rootKeyCopies } from '../../seal/marks/mark-records.ts';
 import { optionalRequest } from './optional-request.ts';
 
 type Records = ReadonlyMap<string, Uint8Array>;
@@ -16,44 +17,70 @@ export interface KeyringEvidence {
  * After a restore, a server with a Shamir seal reads the restored root key with the keyring that it has in memory. If that
  * lacks the snapshot's encryption key, every node seals itself. A server with auto-unseal asks its KMS instead.
  *
- * @throws {@link VaultError} `RESTORE_NOT_APPLIED` if the cluster is known to lack that key.
+ * @throws {@link VaultError} `RESTORE_NOT_APPLIED` if the cluster lacks that key, or may lack it because the two keyrings
+ *   are known to have diverged.
  */
 export async function checkKeyring(
   leader: VaultClient,
   evidence: KeyringEvidence,
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  const term = termOf(evidence.snapshot) ?? 1;
-  if (!(await lacksKey(leader, term, evidence, signal))) return;
+  const term = newestTerm(evidence.snapshot) ?? 1;
+  const finding = await compareKeyrings(leader, term, evidence, signal);
+  if (finding === undefined) return;
+  const [seals, has] = finding === 'lacks-key' ? ['would', 'does not'] : ['may', 'may not'];
   throw new VaultError(
     'RESTORE_NOT_APPLIED',
-    `restoreSnapshot: this restore would seal every node; nothing was changed. The snapshot is encrypted with a key that the running cluster does not have (keyring term ${term}), ` +
+    `restoreSnapshot: this restore ${seals} seal every node; nothing was changed. The snapshot is encrypted with a key that the running cluster ${has} have (keyring term ${term}), ` +
       'as after a restore to before a keyring rotation. Have the key shares ready, set "force", and unseal each node afterwards',
   );
 }
 
-async function lacksKey(
+/** Returns `undefined` if nothing distinguishes the snapshot from one of the cluster's own past. */
+async function compareKeyrings(
   leader: VaultClient,
   term: number,
   { snapshot, cluster, takenAtMs }: KeyringEvidence,
   signal: AbortSignal | undefined,
-): Promise<boolean> {
-  const stored = cluster && termOf(cluster);
-  if (term === 1 || (stored !== undefined && stored > term)) return false;
+): Promise<'lacks-key' | 'diverged' | undefined> {
+  if (term === 1) return undefined;
   const status = await optionalRequest(leader, (node, call) => node.sys.keyStatus(call), signal);
-  const running = status?.term ?? stored;
-  if (running === undefined || running > term) return false;
+  const running = status?.term ?? (cluster && newestTerm(cluster));
+  if (running === undefined) return undefined;
   // For two minutes after a rotation, the storage has the new key encrypted with the previous one.
-  for (let from = running; from < term; from++) if (!snapshot.has(`core/upgrade/${from}`)) return true;
-  if (status === undefined || running === 1) return false;
-  // A key that is newer than the snapshot only shares its number with the snapshot's. Archives count whole seconds.
+  for (let from = running; from < term; from++) if (!snapshot.has(`core/upgrade/${from}`)) return 'lacks-key';
+  if (running === 1) return undefined;
+  if (cluster !== undefined && isKeyOfOtherTenure(Math.min(running, term), cluster, snapshot))
+    return 'lacks-key';
+
   const takenMs = takenAtMs();
-  return takenMs !== undefined && Date.parse(status.install_time) >= takenMs + 1000;
+  if (status === undefined || takenMs === undefined) return undefined;
+  const installedMs = Date.parse(status.install_time);
+  // The snapshot lacks a key that is older than it, so it was taken after a rollback. The term of that rollback is unknown.
+  if (running > term) return installedMs < takenMs ? 'diverged' : undefined;
+  // A key that is newer than the snapshot only shares its number with the snapshot's. Archives count whole seconds.
+  return installedMs >= takenMs + 1000 ? 'lacks-key' : undefined;
 }
 
-/** An encrypted record begins with the term of its key, and every rotation rewrites the copy of the root key. */
-function termOf(records: Records): number | undefined {
-  const record = rootKeyCopies.map(name => records.get(name)).find(Boolean);
+/**
+ * Returns whether the cluster created its key of this term since the last election or restore, and the snapshot is not from
+ * that period. A snapshot from that period has the same leader records, byte for byte.
+ */
+function isKeyOfOtherTenure(term: number, cluster: Records, snapshot: Records): boolean {
+  const leaders = [...cluster].filter(([name]) => name.startsWith(leaderPrefix));
+  return (
+    leaders.every(([, record]) => (termOf(record) ?? term) < term) &&
+    leaders.some(([name, record]) => toHex(record) !== toHex(snapshot.get(name) ?? new Uint8Array()))
+  );
+}
+
+/** Every rotation rewrites the copy of the root key. */
+function newestTerm(records: Records): number | undefined {
+  return termOf(rootKeyCopies.map(name => records.get(name)).find(Boolean));
+}
+
+/** An encrypted record begins with the term of its key. */
+function termOf(record: Uint8Array | undefined): number | undefined {
   if (record === undefined || record.length < 4) return undefined;
   return new DataView(record.buffer, record.byteOffset).getUint32(0);
 }

@@ -19,7 +19,7 @@ export interface RestoreProgress {
 export interface RestoreSnapshotOptions {
   /**
    * Accepts a snapshot of other unseal shares or another seal. Afterwards those of the snapshot count. Keep the present ones
-   * for the backups that were taken under them. Also accepts a snapshot that will seal every node because of a keyring
+   * for the backups that were taken under them. Also accepts a snapshot that will or may seal every node because of a keyring
    * rotation, and one of Vault 1.x on OpenBao.
    */
   readonly force?: boolean | undefined;

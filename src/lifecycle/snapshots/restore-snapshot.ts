@@ -38,7 +38,8 @@ const where = 'restoreSnapshot';
  *
  * The snapshot is also compared with the cluster first. Other unseal shares or another seal need `force`, and a newer server
  * or the other product `allowVersionMismatch`. The report says which shares count afterwards. A restore that is known to seal
- * every node needs `force` too.
+ * every node, or whose keyring is known to have diverged from the cluster's, needs `force` too. A divergence can go unnoticed
+ * after a change of leader, so any restore across a keyring rotation may seal the nodes.
  *
  * Standbys of OpenBao keep serving the policies and mounts from before. With `shares` they are sealed and unsealed one at a
  * time. Otherwise the report is `restart-needed`, and names them.

@@ -17,9 +17,17 @@ export const markRecords: readonly string[] = [rootKey, recoveryConfig, recovery
 /** The names under which OpenBao and Vault keep a copy of the root key, encrypted with the newest key of the keyring. */
 export const rootKeyCopies: readonly string[] = ['core/root-key', 'core/master'];
 
+/** A node writes a record below this prefix when it becomes active and after a restore, with its newest key at that time. */
+export const leaderPrefix = 'core/leader/';
+
 /** Returns whether a record tells something about the key shares or the keyring. */
 export function isKeyRecord(key: string): boolean {
-  return markRecords.includes(key) || rootKeyCopies.includes(key) || key.startsWith('core/upgrade/');
+  return (
+    markRecords.includes(key) ||
+    rootKeyCopies.includes(key) ||
+    key.startsWith('core/upgrade/') ||
+    key.startsWith(leaderPrefix)
+  );
 }
 
 /** Returns the mark of a snapshot, or `undefined` if its records have an unknown form. */

@@ -2,6 +2,7 @@ import type { FakeNode } from './fake-node.ts';
 import { reloadNamespaces } from './namespace-seals.ts';
 import { electable, voting } from './quorum.ts';
 import type { RaftGroup } from './raft-group.ts';
+import { keyringOf } from './reload-keys.ts';
 import { statusChanged } from './status-changed.ts';
 import type { World } from './world.ts';
 
@@ -92,7 +93,9 @@ function whenMissed({ timing, random }: World, atMs: number): number {
  */
 export function startActive(world: World, group: RaftGroup, activeId: string, atMs: number): void {
   const { reportMs, reportSpreadMs } = world.timing;
+  const active = world.nodes.find(node => node.id === activeId);
   group.state.activeSinceMs = atMs;
+  group.state.activeSinceKeyTerm = active && keyringOf(active)?.terms.length;
   for (const peer of group.state.peers) {
     peer.stableSinceMs = atMs;
     if (peer.downSinceMs !== undefined) peer.downSinceMs = atMs;

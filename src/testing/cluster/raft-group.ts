@@ -48,6 +48,8 @@ export interface GroupState {
   /** The active node, or `undefined` if there is none. */
   activeId: string | undefined;
   activeSinceMs: number;
+  /** The term of the keyring at `activeSinceMs`. */
+  activeSinceKeyTerm: number | undefined;
   electionAtMs: number | undefined;
   /** The active node has lost its quorum, and serves reads until then. */
   leaseEndsMs: number | undefined;
@@ -72,6 +74,7 @@ export class RaftGroup {
     term: 0,
     activeId: undefined,
     activeSinceMs: 0,
+    activeSinceKeyTerm: undefined,
     electionAtMs: undefined,
     leaseEndsMs: undefined,
     permanentNonVoters: [],

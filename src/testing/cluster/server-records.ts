@@ -53,6 +53,11 @@ export function* serverRecords(
   for (const entry of [...contents(store, facts.openbao), ...more]) yield encrypt(root, entry);
   for (const { version } of versionHistory(store))
     yield encrypt(root, [`core/versions/${version}`, json({ Version: version })], 1);
+  const raft = world.groups.find(group => group.store === store)?.state;
+  if (raft?.activeId !== undefined && raft.activeSinceKeyTerm !== undefined) {
+    const tenure = json({ term: raft.term, sinceMs: raft.activeSinceMs });
+    yield encrypt(root, [`core/leader/${raft.activeId}`, tenure], raft.activeSinceKeyTerm);
+  }
   const name = store.get<{ readonly name: string }>('core/cluster/local/info')?.name;
   if (!facts.openbao) yield ['core/cluster/local/name', json({ name, id: '' })];
 

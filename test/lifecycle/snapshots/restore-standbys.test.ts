@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { VaultClient, type VaultClientOptions } from '../../../src/client.ts';
 import type { Transport, TransportRequest, TransportResponse } from '../../../src/http/transport.ts';
-import { rekeyCluster, restoreSnapshot } from '../../../src/lifecycle/index.ts';
+import { rekeyCluster, restoreSnapshot, unsealNode } from '../../../src/lifecycle/index.ts';
 import type { RestoreReport } from '../../../src/lifecycle/snapshots/restore-report.ts';
 import { createFakeCluster, type FakeClusterOptions } from '../../../src/testing/index.ts';
 import { failure } from '../../failure.ts';
@@ -279,6 +279,24 @@ describe('the undo of a restore across a keyring rotation', () => {
       'sealed',
       'sealed',
     ]);
+  });
+
+  it('may seal if the cluster has a newer key that is older than the snapshot', async () => {
+    const { cluster, vault, snapshot, shares, save, count } = await backedUp({ nodes: 1 });
+    const rotateAndSave = async (rotations: number): Promise<Uint8Array> => {
+      for (let done = 0; done < rotations; done++) await vault.request('POST /sys/rotate');
+      cluster.clock.advance('3m');
+      return await save();
+    };
+    const atTerm3 = await rotateAndSave(2);
+    await restoreSnapshot(vault, snapshot);
+    const atTerm2 = await rotateAndSave(1);
+    await restoreSnapshot(vault, atTerm3, { force: true });
+    await unsealNode(vault, shares);
+
+    expect((await failure(restoreSnapshot(vault, atTerm2))).message).toContain('may seal every node');
+    expect(count('sys/storage/raft/snapshot')).toBe(1);
+    expect(states(await restoreSnapshot(vault, atTerm2, { force: true }))).toEqual(['sealed']);
   });
 
   it.each([
