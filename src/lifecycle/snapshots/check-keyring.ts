@@ -55,11 +55,12 @@ async function compareKeyrings(
 
   const takenMs = takenAtMs();
   if (status === undefined || takenMs === undefined) return undefined;
-  const installedMs = Date.parse(status.install_time);
+  // Servers round the time of an archive to the nearest second, so only a larger difference counts.
+  const newerByMs = Date.parse(status.install_time) - takenMs;
   // The snapshot lacks a key that is older than it, so it was taken after a rollback. The term of that rollback is unknown.
-  if (running > term) return installedMs < takenMs ? 'diverged' : undefined;
-  // A key that is newer than the snapshot only shares its number with the snapshot's. Archives count whole seconds.
-  return installedMs >= takenMs + 1000 ? 'lacks-key' : undefined;
+  if (running > term) return newerByMs <= -1000 ? 'diverged' : undefined;
+  // A key that is newer than the snapshot only shares its number with the snapshot's.
+  return newerByMs >= 1000 ? 'lacks-key' : undefined;
 }
 
 /**

@@ -1,3 +1,4 @@
+import { gunzipSync } from 'node:zlib';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { VaultClient, type VaultClientOptions } from '../../../src/client.ts';
 import type { Transport, TransportRequest, TransportResponse } from '../../../src/http/transport.ts';
@@ -308,6 +309,21 @@ describe('the undo of a restore across a keyring rotation', () => {
     // Now the cluster has the same key as the snapshot.
     expect((await restoreSnapshot(vault, newer)).state).toBe('applied');
   });
+});
+
+it('a rotation right after the snapshot needs no force, although servers round the time of an archive up', async () => {
+  const { vault, connect, save } = await backedUp({ nodes: 1 });
+  await vault.request('POST /sys/rotate');
+  const snapshot = await save();
+  const mtime = gunzipSync(snapshot).toString('latin1', 136, 148);
+  const install_time = new Date(Number.parseInt(mtime, 8) * 1000 - 400).toISOString();
+  await vault.request('POST /sys/rotate');
+  const rounded = connect(request =>
+    request.path.endsWith('key-status')
+      ? { ...response(200), text: async () => JSON.stringify({ data: { term: 3, install_time } }) }
+      : undefined,
+  );
+  expect((await restoreSnapshot(rounded, snapshot)).state).toBe('applied');
 });
 
 it("the fake's stale standby reloads a policy that is written again, and everything when it becomes the leader", async () => {
