@@ -5,6 +5,7 @@ import { findLeader, openSnapshot, recoverSecrets, restoreSnapshot } from '../..
 import { fact } from './facts.ts';
 import { failure } from './refusal.ts';
 import { type ReadyOptions, type ReadySubject, startReady } from './shared.ts';
+import type { SubjectNode } from './target.ts';
 
 let subject: ReadySubject;
 afterEach(async () => await subject.stop());
@@ -24,6 +25,12 @@ async function whileTimePasses<Result>(work: Promise<Result>): Promise<Result> {
 async function snapshotOf(vault: VaultClient): Promise<Uint8Array> {
   const leader = await findLeader(vault, { timeoutMs: 30_000 });
   return new Uint8Array(await new Response(await leader.raft.snapshot()).arrayBuffer());
+}
+
+async function restart(node: SubjectNode): Promise<void> {
+  await node.kill();
+  await node.start();
+  await subject.unseal(node);
 }
 
 const restored = { payroll: 403, team: 200 };
@@ -91,6 +98,34 @@ it('a restore names the nodes that serve old policies and mounts, and with the k
   expect(await served()).toEqual([restored, restored, restored]);
 });
 
+it('a restore names a node that was down, which on OpenBao returns with its old mounts until it is restarted', async () => {
+  const vault = await startThree({ timing: 'restore' });
+  const { snapshot, served } = await makeMistakes(vault);
+  const [down] = (await subject.standbys()) as [SubjectNode];
+  const at = vault.nodes.indexOf(down.address);
+  const isStale = fact('standbyAfterRestore') === 'stale';
+  await down.kill();
+
+  const { leader, nodes, nextSteps } = await whileTimePasses(restoreSnapshot(vault, snapshot));
+  expect(nodes[at]).toEqual({ address: down.address, state: 'away' });
+  const steps = nextSteps.filter(step => step.includes(down.address));
+  expect(steps.map(step => step.includes('then restart it'))).toEqual([isStale]);
+
+  const caughtUp = async (): Promise<unknown> => {
+    const { raft_committed_index: goal = 0 } = await vault.withNode(leader).sys.leader();
+    await subject.eventually('the node has the restored data', async () => {
+      const { raft_applied_index = 0, leader_address } = await vault.withNode(down.address).sys.leader();
+      return leader_address === leader && raft_applied_index >= goal;
+    });
+    return (await served())[at];
+  };
+  await down.start();
+  await subject.unseal(down);
+  expect(await caughtUp()).toEqual(isStale ? { ...restored, team: 404 } : restored);
+  await restart(down);
+  expect(await caughtUp()).toEqual(restored);
+});
+
 it('standbys that forward reads serve the restored data without a restart', async () => {
   const vault = await startThree({ timing: 'restore', disableStandbyReads: true });
   const { snapshot, served } = await makeMistakes(vault);
@@ -127,6 +162,42 @@ it('a restore that will seal every node needs force, and then the same shares un
   await subject.eventually('every node serves the snapshot', async () =>
     (await served()).every(one => JSON.stringify(one) === JSON.stringify(restored)),
   );
+});
+
+/** Starts one node whose keyring is at term 2. `first` is a snapshot at term 1, and `second` one at term 2. */
+async function startRotated(): Promise<{ vault: VaultClient; first: Uint8Array; second: Uint8Array }> {
+  subject = await startReady({ timing: 'restore' });
+  const vault = subject.connect({ token: subject.rootToken, clock: subject.clock });
+  const first = await snapshotOf(vault);
+  await vault.request('POST /sys/rotate');
+  return { vault, first, second: await snapshotOf(vault) };
+}
+
+it('a restore needs force if the keyring has diverged from that of the snapshot and has a higher term', async () => {
+  const { vault, first, second } = await startRotated();
+  await whileTimePasses(restoreSnapshot(vault, first));
+  await vault.request('POST /sys/rotate');
+  await vault.request('POST /sys/rotate');
+
+  const refused = await failure(whileTimePasses(restoreSnapshot(vault, second)));
+  expect(refused.code).toBe('RESTORE_NOT_APPLIED');
+  expect(refused.message).toContain('this restore would seal every node; nothing was changed');
+
+  const { nodes } = await whileTimePasses(restoreSnapshot(vault, second, { force: true }));
+  expect(nodes.map(({ state }) => state)).toEqual(['sealed']);
+});
+
+it('a restore needs no force if the keyring was only rotated since, also after a restore or a restart', async () => {
+  const { vault, second } = await startRotated();
+  const rotateAndRestore = async (): Promise<string> => {
+    await vault.request('POST /sys/rotate');
+    return (await whileTimePasses(restoreSnapshot(vault, second))).state;
+  };
+  expect(await rotateAndRestore()).toBe('applied');
+  expect(await rotateAndRestore()).toBe('applied');
+  await restart(subject.nodes[0] as SubjectNode);
+  await findLeader(vault, { timeoutMs: 30_000 });
+  expect(await rotateAndRestore()).toBe('applied');
 });
 
 it('recoverSecrets finds no conflict when its only address is that of a standby', async () => {

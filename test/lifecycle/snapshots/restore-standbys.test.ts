@@ -1,7 +1,8 @@
+import { gunzipSync } from 'node:zlib';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { VaultClient, type VaultClientOptions } from '../../../src/client.ts';
 import type { Transport, TransportRequest, TransportResponse } from '../../../src/http/transport.ts';
-import { rekeyCluster, restoreSnapshot } from '../../../src/lifecycle/index.ts';
+import { rekeyCluster, restoreSnapshot, unsealNode } from '../../../src/lifecycle/index.ts';
 import type { RestoreReport } from '../../../src/lifecycle/snapshots/restore-report.ts';
 import { createFakeCluster, type FakeClusterOptions } from '../../../src/testing/index.ts';
 import { failure } from '../../failure.ts';
@@ -189,6 +190,48 @@ describe('reloading the standbys', () => {
     expect(count('sys/seal')).toBe(1);
   });
 
+  it.each([
+    ['the first share', [1]],
+    ['the last share', [2]],
+    ['several attempts', [1, 2, 4]],
+  ])('retries the unseal when a gateway fails for %s', async (_, failing) => {
+    const { connect, snapshot, shares, count } = await backedUp();
+    const vault = connect(({ path }) =>
+      path === '/v1/sys/unseal' && failing.includes(count('sys/unseal')) ? response(502) : undefined,
+    );
+    expect(await restoreSnapshot(vault, snapshot, { shares })).toMatchObject({
+      state: 'applied',
+      nextSteps: [],
+    });
+    expect(count('sys/seal')).toBe(2);
+  });
+
+  it.each([
+    [502, 'retries for a limited time', true],
+    [403, 'does not retry', false],
+  ])('after a %i for every unseal, %s and names the sealed node', async (status, _, retries) => {
+    const { connect, snapshot, shares, count } = await backedUp();
+    const vault = connect(({ path }) => (path === '/v1/sys/unseal' ? response(status) : undefined));
+    const report = await restoreSnapshot(vault, snapshot, { shares });
+    expect(states(report)).toEqual(['applied', 'sealed', 'stale']);
+    expect(report.nextSteps[0]).toContain(`${status}`);
+    expect(count('sys/unseal') > 1).toBe(retries);
+  });
+
+  it('names the sealed node when the caller aborts the retries', async () => {
+    const { connect, snapshot, shares, urls, count } = await backedUp();
+    const control = new AbortController();
+    const vault = connect(({ path }) => {
+      if (path !== '/v1/sys/unseal') return undefined;
+      control.abort();
+      return response(502);
+    });
+    const error = await failure(restoreSnapshot(vault, snapshot, { shares, signal: control.signal }));
+    expect(error.code).toBe('ABORTED');
+    expect(error.message).toContain(`${urls[1]} may still be sealed`);
+    expect(count('sys/unseal')).toBe(1);
+  });
+
   it('is not finished while the last node stays sealed', async () => {
     const { connect, snapshot, shares, urls } = await backedUp();
     const vault = connect(({ origin, path }) =>
@@ -239,6 +282,24 @@ describe('the undo of a restore across a keyring rotation', () => {
     ]);
   });
 
+  it('may seal if the cluster has a newer key that is older than the snapshot', async () => {
+    const { cluster, vault, snapshot, shares, save, count } = await backedUp({ nodes: 1 });
+    const rotateAndSave = async (rotations: number): Promise<Uint8Array> => {
+      for (let done = 0; done < rotations; done++) await vault.request('POST /sys/rotate');
+      cluster.clock.advance('3m');
+      return await save();
+    };
+    const atTerm3 = await rotateAndSave(2);
+    await restoreSnapshot(vault, snapshot);
+    const atTerm2 = await rotateAndSave(1);
+    await restoreSnapshot(vault, atTerm3, { force: true });
+    await unsealNode(vault, shares);
+
+    expect((await failure(restoreSnapshot(vault, atTerm2))).message).toContain('may seal every node');
+    expect(count('sys/storage/raft/snapshot')).toBe(1);
+    expect(states(await restoreSnapshot(vault, atTerm2, { force: true }))).toEqual(['sealed']);
+  });
+
   it.each([
     ['the snapshot still has the new key under the old one', {}, '1s'],
     ['a KMS unseals the cluster', { seal: { type: 'transit' } }, '3m'],
@@ -248,6 +309,21 @@ describe('the undo of a restore across a keyring rotation', () => {
     // Now the cluster has the same key as the snapshot.
     expect((await restoreSnapshot(vault, newer)).state).toBe('applied');
   });
+});
+
+it('a rotation right after the snapshot needs no force, although servers round the time of an archive up', async () => {
+  const { vault, connect, save } = await backedUp({ nodes: 1 });
+  await vault.request('POST /sys/rotate');
+  const snapshot = await save();
+  const mtime = gunzipSync(snapshot).toString('latin1', 136, 148);
+  const install_time = new Date(Number.parseInt(mtime, 8) * 1000 - 400).toISOString();
+  await vault.request('POST /sys/rotate');
+  const rounded = connect(request =>
+    request.path.endsWith('key-status')
+      ? { ...response(200), text: async () => JSON.stringify({ data: { term: 3, install_time } }) }
+      : undefined,
+  );
+  expect((await restoreSnapshot(rounded, snapshot)).state).toBe('applied');
 });
 
 it("the fake's stale standby reloads a policy that is written again, and everything when it becomes the leader", async () => {
