@@ -78,10 +78,14 @@ try {
     `restored on a throw-away server: the shares open the snapshot (${report.snapshot.sealedSums}) and the server, ` +
       `and the value is there; ${(report.recoveryMs / 1000).toFixed(1)} s in all`,
   );
-  for (const step of report.nextSteps ?? []) console.log(`next: ${step}`);
+  printNextSteps(report);
 } finally {
   await cluster.stop();
   rmSync(folder, { recursive: true });
+}
+
+function printNextSteps({ nextSteps = [] }: { readonly nextSteps?: readonly string[] }): void {
+  for (const step of nextSteps) console.log(`next: ${step}`);
 }
 
 async function makeCluster(
@@ -89,7 +93,7 @@ async function makeCluster(
 ): Promise<{ keys: readonly string[]; token: string }> {
   let keys: readonly string[] = [];
   let token = '';
-  await bootstrapCluster(nodes, {
+  const report = await bootstrapCluster(nodes, {
     init: { secret_shares: 3, secret_threshold: 2 },
     onKeys: made => {
       keys = made.keys; // store them here
@@ -104,6 +108,7 @@ async function makeCluster(
       token = made.client_token;
     },
   });
+  printNextSteps(report);
   return { keys, token };
 }
 

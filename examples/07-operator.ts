@@ -5,7 +5,7 @@
  *   npx tsx examples/07-operator.ts --help
  */
 import { parseArgs } from 'node:util';
-import { VaultClient } from '@org/vault-lifecycle';
+import { isVaultError, VaultClient } from '@org/vault-lifecycle';
 import { fromEnv } from '@org/vault-lifecycle/node';
 import { backup } from './07-operator/backup.ts';
 import { type Command, exit, type Outcome, tokenHint, wholeNumber } from './07-operator/command.ts';
@@ -13,7 +13,7 @@ import { diff } from './07-operator/diff.ts';
 import { doctor } from './07-operator/doctor.ts';
 import { log } from './07-operator/log.ts';
 import { peers } from './07-operator/peers.ts';
-import { plain } from './07-operator/print.ts';
+import { plain, printReport } from './07-operator/print.ts';
 import { recover } from './07-operator/recover.ts';
 import { rekey } from './07-operator/rekey.ts';
 import { status } from './07-operator/status.ts';
@@ -66,12 +66,15 @@ function connect(nodes: readonly string[]): VaultClient {
   return nodes.length > 0 ? client.withNodes(nodes) : client;
 }
 
+const asJson = process.argv.includes('--json');
+let command: Command | undefined;
+
 async function main(): Promise<Outcome> {
   const { positionals, ...flags } = readArguments();
   const [name, ...paths] = positionals;
   if (flags.has('help') || name === undefined)
     return { code: flags.has('help') ? exit.fine : exit.unknown, data: { usage }, lines: [usage] };
-  const command = Object.hasOwn(commands, name) ? commands[name] : undefined;
+  command = Object.hasOwn(commands, name) ? commands[name] : undefined;
   if (command === undefined) throw new Error('no such command; see --help');
   const wanted = command.paths ?? 0;
   const words = { 0: 'no argument', 1: 'one path', 2: 'two paths', some: 'one path or more' };
@@ -90,13 +93,13 @@ async function main(): Promise<Outcome> {
   });
 }
 
-const asJson = process.argv.includes('--json');
 try {
-  const { code, data, lines } = await main();
-  if (lines) console.log(asJson ? JSON.stringify(data, undefined, 2) : lines.join('\n'));
-  process.exitCode = code;
+  const outcome = await main();
+  printReport(outcome, asJson, command);
+  process.exitCode = outcome.code;
 } catch (error) {
-  const { message, code } = error as Error & { code?: string };
+  const { message: text, code } = error as Error & { code?: string };
+  const message = (isVaultError(error) && command?.withFlags?.(text)) || text;
   if (asJson) console.log(JSON.stringify({ error: { code, message } }));
   else if (code === 'ABORTED') console.error(`\n${plain(message)}`);
   else console.error(`Error: ${plain(message)}`);

@@ -18,7 +18,7 @@ export async function startServers(name: string): Promise<Servers> {
 }
 
 function startFake(): Servers {
-  const device = { type: 'file', path: 'file', options: { file_path: 'audit.log' } };
+  const device = { type: 'file', path: 'file', options: { file_path: 'discard' } };
   const cluster = createFakeCluster({ nodes: 3, flavor: 'openbao-2.7', audit: [device] });
   // The fake's clock runs faster, so that nobody waits for an election.
   const hurry = setInterval(() => cluster.clock.advance(500), 20);

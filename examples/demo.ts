@@ -24,7 +24,7 @@ say(`Three empty servers run ${servers.what}: ${nodes.map(({ id }) => id).join('
 let shares: readonly string[] = [];
 const credentials = new Map<string, { role_id: string; secret_id: string }>();
 
-await bootstrapCluster(nodes, {
+const { nextSteps } = await bootstrapCluster(nodes, {
   init: { secret_shares: 5, secret_threshold: 3 },
   onKeys: ({ keys }) => {
     shares = keys;
@@ -51,6 +51,7 @@ await bootstrapCluster(nodes, {
 const first = await leader();
 say(`They are one cluster, and ${first.id} leads.`);
 say('An administrator has logged in, so the root token is revoked.');
+for (const step of nextSteps) say(`To do: ${step}`);
 
 await using service = await logIn('app');
 const read = async () => (await service.vault.kv('secret').get('app')).metadata.version;

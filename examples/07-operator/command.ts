@@ -11,6 +11,8 @@ export interface Command {
   readonly paths?: 1 | 2 | 'some';
   /** Its own flags, without dashes. */
   readonly flags?: Readonly<Record<string, 'string' | 'boolean'>>;
+  /** The library's advice names its options and functions. This puts the command's flags in their place. */
+  withFlags?(advice: string): string;
   run(context: Context): Promise<Outcome>;
 }
 
@@ -26,11 +28,14 @@ export interface Context {
   values(flag: string): readonly string[];
 }
 
-/** `data` is printed with `--json`, `lines` without. A command that prints as it goes returns neither. */
+/** What `printReport` prints. A command that prints as it goes returns only the code. */
 export interface Outcome {
   readonly code: number;
-  readonly data?: unknown;
+  /** The library's report, for `--json`. Its `nextSteps` are always printed. */
+  readonly data?: object;
   readonly lines?: readonly string[];
+  /** Only if `data` has no place for them. */
+  readonly nextSteps?: readonly string[];
 }
 
 export function wholeNumber(flag: string, text: string): number {

@@ -30,8 +30,10 @@ async function run({ paths: [file = ''], signal, timeoutMs, has }: Context): Pro
   const options = { planOnly: true, token, signal, timeoutMs } as const;
   const report = await bootstrapCluster(nodes, { ...plan, ...unused, revokeRootToken: false }, options);
   const { conflicts, unplanned, nextSteps } = report;
-  // Secret ids come and go, and the file does not say who gets one.
-  const changes = report.changes.filter(({ kind }) => kind !== 'secret-id');
+  // Secret IDs of ordinary roles expire and are replaced. Without its own, the emergency login does not work.
+  const changes = report.changes.filter(
+    ({ kind, name }) => kind !== 'secret-id' || name === 'emergency/emergency',
+  );
   const lines = [
     `${changes.length} to change, ${conflicts.length} in conflict, ${unplanned.length} not in the plan.`,
     ...changes.flatMap(({ action, kind, name, fields }) => [
@@ -40,7 +42,6 @@ async function run({ paths: [file = ''], signal, timeoutMs, has }: Context): Pro
     ]),
     ...conflicts.flatMap(({ kind, name, fields }) => [`! ${kind} ${name}`, ...fieldLines(fields)]),
     ...unplanned.map(({ kind, name }) => `? ${kind} ${name}`),
-    ...nextSteps.map(step => `To do: ${step}`),
   ];
   const drift = changes.length + nextSteps.length + (has('allow-unplanned') ? 0 : unplanned.length);
   return {

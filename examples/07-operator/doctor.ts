@@ -49,7 +49,9 @@ async function run({ vault, timeoutMs, signal, has, value }: Context): Promise<O
     findings.filter(one => (one.ignored ? 'ignored' : one.result) === result);
   const worst = having('fail')[0]?.severity;
   const gaps = survey.unseen.filter(({ code }) => code !== 'UNSUPPORTED_BY_SERVER');
-  const lesser = gaps.length > 0 ? 'unknown' : worst === 'medium' ? 'warning' : 'fine';
+  // "fine" needs a result for every check that is not ignored.
+  const withoutFailures = having('unknown').length > 0 ? 'unknown' : 'fine';
+  const lesser = gaps.length > 0 ? 'unknown' : worst === 'medium' ? 'warning' : withoutFailures;
   const verdict = worst === 'critical' || worst === 'high' ? 'critical' : lesser;
   const counts = ['fail', 'unknown', 'manual', 'ignored', 'pass'].map(one => `${having(one).length} ${one}`);
   const open = [...having('unknown'), ...having('manual')].map(one => [one.id, one.result, one.evidence[0]]);

@@ -1,4 +1,15 @@
 import type { Finding } from '@org/vault-lifecycle/lifecycle';
+import type { Command, Outcome } from './command.ts';
+
+/** Prints the outcome of every command, so that none can leave out what the library says is left to do. */
+export function printReport({ data, lines, nextSteps }: Outcome, asJson: boolean, command?: Command): void {
+  if (lines === undefined) return;
+  const steps: readonly string[] = nextSteps ?? Object(data).nextSteps ?? [];
+  const advice = steps.map(step => `  ${plain(command?.withFlags?.(step) ?? step)}`);
+  const footer = advice.length > 0 ? ['', 'Next steps:', ...advice] : [];
+  console.log(asJson ? JSON.stringify(data, undefined, 2) : [...lines, ...footer].join('\n'));
+  if (asJson && nextSteps?.length) console.error(footer.join('\n'));
+}
 
 export function describe({ id, severity, title, evidence, docs, fix = '' }: Finding): string[] {
   return [

@@ -1,4 +1,3 @@
-import { isVaultError } from '@org/vault-lifecycle';
 import { openSnapshot, recoverSecrets } from '@org/vault-lifecycle/lifecycle';
 import { fileSource, fromEnv, promptShares } from '@org/vault-lifecycle/node';
 import { inspectSnapshot, SnapshotInvalidError } from '@org/vault-lifecycle/raft/archive';
@@ -20,6 +19,7 @@ export const recover: Command = {
     overwrite: 'boolean',
     'include-deleted': 'boolean',
   },
+  withFlags,
   run: context => run(context).catch(showLeft),
 };
 
@@ -56,7 +56,7 @@ async function run({
       timeoutMs,
     },
   );
-  const { planOnly, mount, secrets, skipped, nextSteps } = report;
+  const { planOnly, mount, secrets, skipped } = report;
   const rows = secrets.map(one => [
     mount.path + one.to,
     one.found,
@@ -68,15 +68,13 @@ async function run({
     ...(mount.missing ? [`The engine ${plain(mount.path)} ${planOnly ? 'will be' : 'was'} enabled.`] : []),
     ...table(['SECRET', 'FOUND', planOnly ? 'PLAN' : 'DONE', 'OTHER METADATA'], rows),
     ...skipped.map(name => `Skipped: ${plain(name)}`),
-    ...nextSteps.map(withFlags),
   ];
   const differs = secrets.some(({ action }) => action === 'keep' || (planOnly && action === 'write'));
   return { code: differs ? exit.warning : exit.fine, data: report, lines };
 }
 
-/** The library's advice names options. Here they are flags. */
 function withFlags(advice: string): string {
-  return plain(advice)
+  return advice
     .replace('without "planOnly"', 'with --write')
     .replace('"overwrite"', '--overwrite')
     .replace('"includeDeleted"', '--include-deleted')
@@ -87,13 +85,12 @@ function withFlags(advice: string): string {
 }
 
 function showLeft(error: unknown): Outcome {
-  if (isVaultError(error)) error.message = withFlags(error.message);
   if (!(error instanceof FolderIncompleteError) || error.code === 'ABORTED') throw error;
   const { done, left, nextSteps = [] } = error;
   const rows = left.map(one => [one.path, withFlags(one.error?.message ?? one.reason)]);
   return {
     code: exit.unknown,
     data: { done, left, nextSteps },
-    lines: [`${done.length} done.`, ...table(['LEFT', 'WHY'], rows), ...nextSteps.map(withFlags)],
+    lines: [`${done.length} done.`, ...table(['LEFT', 'WHY'], rows)],
   };
 }

@@ -20,10 +20,15 @@ async function run({ vault, paths: [file = ''], signal, value }: Context): Promi
   };
   const onEvent = (event: CeremonyEvent) => event.type === 'step' && console.error(plain(event.detail));
   const report = await rekeyCluster(vault, plan, { onEvent, signal });
-  if (report.valid === 'old') throw new Error(`the old shares are still the valid ones: ${report.detail}`);
-  const lines = [
-    `The new shares are in ${plain(file)}. Hand them out, then delete the file.`,
-    'Keep the old shares for as long as you keep older backups.',
-  ];
-  return { code: exit.fine, data: report, lines };
+  if (report.valid === 'old')
+    return {
+      code: exit.unknown,
+      data: report,
+      lines: [plain(`The old shares are still valid: ${report.detail}`)],
+    };
+  // A second run with the same file finds that the first one has finished, and replaces no shares.
+  const line = report.previousMark
+    ? `The new shares are in ${file}. Hand them out, then delete the file.`
+    : `The shares in ${file} are the valid ones.`;
+  return { code: report.missedNodes?.length ? exit.warning : exit.fine, data: report, lines: [plain(line)] };
 }

@@ -1,6 +1,6 @@
 import { auditCluster, planRecovery, surveyCluster } from '@org/vault-lifecycle/lifecycle';
 import { type Command, type Context, exit, type Outcome } from './command.ts';
-import { describe, plain, table } from './print.ts';
+import { describe, table } from './print.ts';
 
 export const status: Command = {
   usage: 'status          the state of every node; works without a token',
@@ -18,16 +18,16 @@ async function run({ vault, timeoutMs, signal }: Context): Promise<Outcome> {
   const isWell = failed.length === 0;
   // A plan for empty or removed nodes can delete data. That needs a person who knows the whole cluster.
   const isMild = survey.nodes.every(({ state }) => state !== 'removed' && state !== 'uninitialized');
-  const steps = isWell || !isMild ? [] : planRecovery(survey).steps.map(step => `  ${plain(step)}`);
+  const nextSteps = isWell || !isMild ? [] : planRecovery(survey).steps;
   const unnamed = (survey.members.value?.length ?? 0) - survey.nodes.length;
   const notes = [
     ...(unnamed > 0 ? [`Members not shown: ${unnamed}. Name every node with --node.`] : []),
     ...failed.flatMap(describe),
-    ...(steps.length > 0 ? ['', 'Next steps:', ...steps] : []),
   ];
   return {
     code: failed[0]?.severity === 'critical' ? exit.critical : isWell ? exit.fine : exit.warning,
     data: survey,
+    nextSteps,
     lines: [...table(['NODE', 'ADDRESS', 'STATE', 'VERSION', 'LAG'], rows), ...notes],
   };
 }

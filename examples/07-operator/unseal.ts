@@ -1,3 +1,4 @@
+import { isVaultError } from '@org/vault-lifecycle';
 import { findLeader, type HeldShare, surveyCluster, unsealNode } from '@org/vault-lifecycle/lifecycle';
 import { promptShares } from '@org/vault-lifecycle/node';
 import { type Command, type Context, exit, type Outcome } from './command.ts';
@@ -23,10 +24,17 @@ async function run({ vault, timeoutMs, signal }: Context): Promise<Outcome> {
   }
   const data = [];
   const wrong = new Set<string>();
+  const nextSteps: string[] = [];
   try {
     for (const { address, state } of nodes) {
       const node = vault.withNode(address);
-      const opened = state === 'sealed' ? await unsealNode(node, shares(), { signal }) : undefined;
+      // One node that fails must not keep the others sealed: they may be enough for a quorum.
+      const note = (error: unknown): undefined => {
+        if (!isVaultError(error) || error.code === 'ABORTED' || error.code === 'INVALID_INPUT') throw error;
+        nextSteps.push(`${address} is still sealed: ${error.message}`);
+      };
+      const opened =
+        state === 'sealed' ? await unsealNode(node, shares(), { signal }).catch(note) : undefined;
       for (const holder of opened?.wrongShares ?? []) wrong.add(holder);
       data.push({ address, state: opened ? 'unsealed' : state });
     }
@@ -34,14 +42,16 @@ async function run({ vault, timeoutMs, signal }: Context): Promise<Outcome> {
     await prompt.return?.();
   }
   for (const holder of wrong) console.error(`The share of ${holder} is wrong. The others were enough.`);
-  if (nodes.length > 1 && nodes.every(({ state }) => state === 'sealed')) {
+  const unsealed = data.filter(({ state }) => state === 'unsealed').length;
+  if (unsealed > Math.max(1, nodes.length / 2) && nodes.every(({ state }) => state === 'sealed')) {
     console.error('Unsealed. Waiting for the nodes to elect a leader.');
     await findLeader(vault, { timeoutMs: 60_000, signal });
   }
   const isWell = data.every(({ state }) => ['unsealed', 'active', 'standby'].includes(state));
   return {
-    code: isWell ? exit.fine : exit.warning,
+    code: isWell ? exit.fine : unsealed === 0 && nextSteps.length > 0 ? exit.unknown : exit.warning,
     data,
+    nextSteps,
     lines: table(['ADDRESS', 'STATE'], data.map(Object.values)),
   };
 }

@@ -43,6 +43,29 @@ export async function checkDrift(id: string, address: string, token: string): Pr
     code: 2,
     out: expect.stringContaining('! mount secret/'),
   });
+
+  const emergency = { emergencyLogin: true, revokeRootToken: false };
+  await bootstrapCluster(
+    [{ id, vault: root }],
+    { ...plan, ...emergency, onKeys() {}, deliver() {} },
+    { token },
+  );
+  const asRoot = () => {
+    writeFileSync(join(folder, 'plan.json'), JSON.stringify({ ...plan, ...emergency }));
+    return operator.run('diff plan.json --allow-unplanned', { env: { VAULT_TOKEN: token } });
+  };
+  const destroySecretIds = async (mount: string, role: string) => {
+    for (const secret_id_accessor of await root.auth.approle(mount).listSecretIdAccessors(role))
+      await root.write(`auth/${mount}/role/${role}/secret-id-accessor/destroy`, { secret_id_accessor });
+  };
+  await destroySecretIds('approle', 'app');
+  expect(await asRoot()).toMatchObject({ code: 0 });
+  await destroySecretIds('emergency', 'emergency');
+  expect(await asRoot()).toMatchObject({
+    code: 1,
+    out: expect.stringContaining('+ secret-id emergency/emergency'),
+  });
+
   expect(await diff('diff plan.json', { polices: {} })).toMatchObject({
     code: 3,
     err: expect.stringContaining('"polices"'),

@@ -36,11 +36,18 @@ export async function operate({ folder, addresses, token, keys, sealAll }: Opera
     (await run('doctor --json --backups backups')).out,
   );
   expect(findings).toContainEqual(expect.objectContaining({ id: 'BKP-1', result: 'pass' }));
-  const ignore = findings
-    .filter(({ result }) => result === 'fail')
-    .map(({ id }) => ({ id, reason: 'a test', until: '2999-01-01' }));
-  writeFileSync(join(folder, 'rules.json'), `\ufeff${JSON.stringify({ ignore })}\r\n`, 'utf16le');
-  expect(await run('doctor --rules rules.json')).toMatchObject({ code: 0 });
+  const ignoring = (...results: string[]) => {
+    const ignore = findings
+      .filter(({ result }) => results.includes(result))
+      .map(({ id }) => ({ id, reason: 'a test', until: '2999-01-01' }));
+    writeFileSync(join(folder, 'rules.json'), `\ufeff${JSON.stringify({ ignore })}\r\n`, 'utf16le');
+    return run('doctor --rules rules.json --backups backups');
+  };
+  expect(await ignoring('fail')).toMatchObject({ code: 3, out: expect.stringMatching(/^Verdict: unknown/) });
+  expect(await ignoring('fail', 'unknown')).toMatchObject({
+    code: 0,
+    out: expect.stringMatching(/^Verdict: fine/),
+  });
   expect(await run('doctor --rules rules.json', { env: { VAULT_TOKEN: 'wrong' } })).toMatchObject({
     code: 3,
     out: expect.stringContaining('Set BAO_TOKEN'),
@@ -53,10 +60,13 @@ export async function operate({ folder, addresses, token, keys, sealAll }: Opera
 
   expect(await run('rekey keys.json --shares 4 --threshold 2', { input: keys.join('\n') })).toMatchObject({
     code: 0,
-    err: expect.any(String),
+    out: expect.stringMatching(/Hand them out.+Next steps:\n {2}Take a backup now/s),
   });
   const made: string[] = JSON.parse(readFileSync(join(folder, 'keys.json'), 'utf8')).keys;
   expect(made).toHaveLength(4);
+  const again = await run('rekey keys.json --shares 4 --threshold 2', { input: keys.join('\n') });
+  expect(again.out).toContain('This run made no new shares');
+  expect(again.out).not.toContain('Hand them out');
   await sealAll();
   expect(await run('status')).toMatchObject({
     code: 2,
