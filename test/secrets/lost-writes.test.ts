@@ -47,8 +47,14 @@ function interrupted(phase: 'before' | 'after-commit', meanwhile?: () => Promise
 describe.each([0, 30, 400, 5000, 3_600_000, -150, -400, -950, -5000, -3_600_000])(
   "a KV write whose response is lost, when the client's clock is %i ms ahead",
   aheadMs => {
+    let ticks = 0;
     const skewed = (fake: Fake) => ({
-      clock: { ...movingClock(fake), nowMs: () => fake.clock.now() + aheadMs },
+      clock: {
+        ...movingClock(fake),
+        nowMs: () => fake.clock.now() + aheadMs,
+        // Like a real clock, it never shows the same time twice.
+        monotonicMs: () => fake.clock.now() + ticks++ / 1000,
+      },
     });
     /** The server's clock counts whole seconds, so each case runs at several points within a second. */
     const phasesMs = [0, 250, 500, 750, 990];
@@ -138,6 +144,12 @@ describe('the age of a version', () => {
       const writing = client({}, gateway(fake, 5000, false)).write('app', { colour: 'red' }, options);
       expect(await writing).toMatchObject({ version: 1 });
     }
+  });
+
+  it('needs no wait on a clock that a test has frozen', async () => {
+    const { fake, client } = interrupted('after-commit');
+    const writing = client({ clock: fake.clock.forClient, random: () => 0 }).write('app', {});
+    expect(await writing).toMatchObject({ version: 1 });
   });
 
   it('is right after the machine slept during the call', async () => {
