@@ -39,11 +39,10 @@ export function bySource(manifests: readonly BackupManifest[]): BackupManifest[]
 export function continues(later: BackupManifest, earlier: BackupManifest): boolean {
   if (later.clusterId !== earlier.clusterId || prefixOf(later.snapshot) !== prefixOf(earlier.snapshot))
     return false;
-  // Earlier releases recorded no members. They kept these backups as one series.
-  if (later.members === undefined && earlier.members === undefined) return true;
   const [laterMembers, earlierMembers] = [membersOf(later), membersOf(earlier)];
-  // Without the snapshot of the old backup, only the leader can link that series to a newer one.
-  if (laterMembers === undefined || earlierMembers === undefined) return later.leader === earlier.leader;
+  // Earlier releases recorded no members, and kept their backups as one series. Only the leader links it to a newer one.
+  if (laterMembers === undefined || earlierMembers === undefined)
+    return (later.members === undefined && earlier.members === undefined) || later.leader === earlier.leader;
   // A restore keeps the raft members of its target, and never lowers the target's term or index.
   const sharesMember = laterMembers.some(member => earlierMembers.includes(member));
   const advanced = later.term >= earlier.term && later.index >= earlier.index;

@@ -16,6 +16,7 @@ interface Backup {
   readonly leader: string;
   /** Written by a release that recorded no members. */
   readonly legacy?: boolean;
+  readonly term?: number;
 }
 
 const nowMs = Date.UTC(2026, 5, 1);
@@ -27,9 +28,9 @@ const copy: Backup = { hosts: ['10.9.0.1'], leader: 'https://sandbox' };
 async function storeOf(...backups: readonly Backup[]): Promise<[MemoryStore, ...string[]]> {
   const store = new MemoryStore();
   const names: string[] = [];
-  for (const [day, { hosts, leader, legacy }] of backups.entries()) {
+  for (const [day, { hosts, leader, legacy, term = 5 }] of backups.entries()) {
     const ms = Date.UTC(2026, 0, 30 + day);
-    const position = { index: 100 + day, term: 5 };
+    const position = { index: 100 + day, term };
     const servers = hosts.map(host => ({ id: 'n', address: `${host}:8201`, suffrage: 'voter' as const }));
     const stream = writeSnapshot({
       flavor: 'vault-1.21',
@@ -130,4 +131,13 @@ it('an outage while an old snapshot is read is an error', async () => {
   failReading(store, last, outage);
   await expect(pruneBackups(store, { last: 1 }, { nowMs })).rejects.toBe(outage);
   await expect(findGoodBackup(store)).rejects.toBe(outage);
+});
+
+it.each<[string, Backup[], number]>([
+  ['after a rollback of this package', [failedOver, failedOver, old, { ...copy, legacy: true }], 2],
+  ['beside a newer one of the copy', [{ ...old, term: 9 }, copy, { ...copy, legacy: true }], 0],
+])('the old manifest of a copy does not displace the original %s', async (_, backups, newest) => {
+  const [store, ...names] = await storeOf(...backups);
+  await pruneBackups(store, { last: 1 }, { nowMs });
+  expect(snapshotsIn(store)).toEqual([names[newest], names.at(-1)]);
 });
