@@ -101,12 +101,13 @@ async function unsealWithRetries(
   signal: AbortSignal | undefined,
 ): Promise<void> {
   const { clock } = node;
-  const endsMs = clock.monotonicMs() + settleMs;
+  let endsMs: number | undefined;
   for (;;) {
     try {
       await unsealNode(node, shares);
       return;
     } catch (error) {
+      endsMs ??= clock.monotonicMs() + settleMs;
       if (!isVaultError(error) || permanent.includes(error.code) || clock.monotonicMs() >= endsMs)
         throw error;
       await sleep(clock, 1000, { signal, where }).catch((abort: VaultError) => {

@@ -218,6 +218,16 @@ describe('reloading the standbys', () => {
     expect(count('sys/unseal') > 1).toBe(retries);
   });
 
+  it('retries an unseal that took a minute to fail', async () => {
+    const { connect, snapshot, shares, count, cluster } = await backedUp();
+    const vault = connect(({ path }) => {
+      if (path !== '/v1/sys/unseal' || count('sys/unseal') !== 1) return undefined;
+      cluster.clock.advance('1m');
+      return response(504);
+    });
+    expect(await restoreSnapshot(vault, snapshot, { shares })).toMatchObject({ state: 'applied' });
+  });
+
   it('names the sealed node when the caller aborts the retries', async () => {
     const { connect, snapshot, shares, urls, count } = await backedUp();
     const control = new AbortController();
