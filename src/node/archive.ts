@@ -31,6 +31,6 @@ function withNativeSums<Options extends portable.SnapshotReadOptions>(options: O
   const { hasher = nativeSums.hasher, crc32 = nativeSums.crc32 } = options;
   // A spread would drop inherited options, such as an `expectedSha256` that is a getter of a class.
   return new Proxy({} as Options, {
-    get: (_, name) => (name === 'hasher' ? hasher : name === 'crc32' ? crc32 : Reflect.get(options, name)),
+    get: (_, name) => (name === 'hasher' ? hasher : name === 'crc32' ? crc32 : Object(options)[name]),
   });
 }

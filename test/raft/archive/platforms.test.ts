@@ -52,6 +52,10 @@ it('the Node entry obeys inherited options', async () => {
   expect(problems.map(({ code }) => code)).toEqual(['archive-sum']);
 });
 
+it('the Node entry can be passed to map, which adds an index', async () => {
+  expect(await Promise.all([bytes].map(archive.verifySnapshot as never))).toMatchObject([{ ok: true }]);
+});
+
 it("the caller's checksums replace those of Node", async () => {
   const hasher = () => ({ update() {}, digest: () => new Uint8Array(32) });
   const { problems } = await archive.verifySnapshot(bytes, { hasher, crc32: () => 0 });
