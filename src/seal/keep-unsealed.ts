@@ -10,6 +10,7 @@ import { notify } from '../core/notify.ts';
 import { sleep } from '../core/wait.ts';
 import { withOptions } from '../http/request/with-options.ts';
 import { checkSealOptions } from './check-options.ts';
+import { isShuttingDown } from './is-shutting-down.ts';
 import { RefusedSets } from './shares/refused-sets.ts';
 import type { ShareSource } from './shares/share-source.ts';
 import { unsealOnce } from './unseal-node.ts';
@@ -52,8 +53,9 @@ export interface KeepUnsealedOptions {
  *
  * The server does not say whether a node was sealed or restarted. Its process shows the difference: a node that was open,
  * then was gone, and came back sealed was restarted. Gone means that its port, host or name was not there, or that it did
- * not answer for 10 s. One that answers all the time and is sealed was sealed on purpose; it is held until it was open
- * again. A node that is sealed at the first poll, or while it is cut off from this process, is protected only by `hold`.
+ * not answer for 10 s. One that is sealed and still accepts new connections was sealed on purpose; it is held until it
+ * was open again. A node that is sealed at the first poll, or while it is cut off from this process, or that is sealed and
+ * stopped between two polls, is protected only by `hold`.
  *
  * Shares that a node has refused are sent again only after a restart, or after five minutes while nobody is unsealing it.
  * The result is a promise that also has `close()`. It keeps the process alive.
@@ -148,6 +150,8 @@ async function keepOneUnsealed(
   let seen: Seen = 'nothing';
   let heldFor: HoldReason | undefined;
   let silentSinceMs: number | undefined;
+  // A process that is shutting down can respond to several polls, and must not get shares.
+  let isStopping = false;
   const hold = (reason: HoldReason): void => {
     if (heldFor !== reason) report({ type: 'held', node, reason });
     heldFor = reason;
@@ -166,7 +170,12 @@ async function keepOneUnsealed(
   };
   while (!signal.aborted) {
     const askedMs = vault.clock.monotonicMs();
-    const state = await lookAt(vault, signal, error => report({ type: 'failed', node, error }));
+    let state = await lookAt(vault, signal, error => report({ type: 'failed', node, error }));
+    if (state === 'sealed' && (seen === 'open' || isStopping)) {
+      isStopping = await isShuttingDown(vault, signal);
+      if (isStopping) state = 'away';
+      if (signal.aborted) return;
+    }
     silentSinceMs = state === 'silent' ? (silentSinceMs ?? askedMs) : undefined;
     const silentMs = silentSinceMs === undefined ? 0 : vault.clock.monotonicMs() - silentSinceMs;
     if (state === 'open' || state === 'away') refused.forget();

@@ -470,7 +470,10 @@ describe('keepUnsealed', () => {
     const node = await subject.active();
     await looked(node, 'response');
     await vault.withNode(node.address).sys.seal();
-    await looked(node, 'response');
+    await subject.eventually('the seal was noticed', async () => {
+      await letItRun();
+      return events.length > 0;
+    });
     expect(events.splice(0)).toEqual(['held sealed-while-running']);
     await restart(node);
     await looked(node, 'response');

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { keepUnsealed } from '../../src/seal/keep-unsealed.ts';
 import { storedShares } from '../../src/seal/stores/stored-shares.ts';
 import { answerOf } from '../answer-of.ts';
@@ -37,6 +37,52 @@ it.each([
     onEvent: ({ type }) => stop.abort(type),
   });
   expect(stop.signal.reason).toBe(expected);
+});
+
+describe('a node that reports "sealed" and then restarts', () => {
+  /** Returns the events until the second poll after the restart. New connections fail with `code` for three polls. */
+  async function eventsWith(code: string | undefined, hold = false): Promise<string[]> {
+    const stop = new AbortController();
+    const events: string[] = [];
+    let startMs: number | undefined;
+    const { fake, vault, keys } = openCluster(send => async request => {
+      startMs ??= fake.clock.now();
+      const second = (fake.clock.now() - startMs) / 1000;
+      const fail = (reason: string): Error => Object.assign(new Error(reason), { code: reason });
+      if (request.path.endsWith('/unseal')) events.push(`share at ${second} s`);
+      if (second === 1) fake.seal('node2');
+      if (second <= 3 && request.onCertificate && code !== undefined) throw fail(code);
+      if (second === 4) {
+        fake.restart('node2');
+        throw fail('ECONNREFUSED');
+      }
+      if (second === 7) stop.abort();
+      return await send(request);
+    });
+    fake.clock.freeze();
+    await keepUnsealed(vault.withNode(fake.node('node2').url), {
+      shares: keys,
+      hold: () => hold,
+      signal: stop.signal,
+      onEvent: event => events.push(event.type === 'held' ? event.reason : event.type),
+    });
+    return [...new Set(events)];
+  }
+
+  it('is unsealed if its port was closed already, and the old process gets no share', async () => {
+    expect(await eventsWith('ECONNREFUSED')).toEqual(['share at 5 s', 'opened']);
+  });
+
+  it('still obeys "hold"', async () => {
+    expect(await eventsWith('ECONNREFUSED', true)).toEqual(['hold']);
+  });
+
+  it.each([undefined, 'ETIMEDOUT', 'ECONNRESET', 'ENOTFOUND', 'ERR_NOCK_NO_MATCH'])(
+    'is held if the error of a new connection was %s',
+    async code => {
+      expect(await eventsWith(code)).toEqual(['sealed-while-running']);
+    },
+  );
 });
 
 it('refuses shares that would last for one restart only', async () => {
