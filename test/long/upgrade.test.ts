@@ -1,7 +1,14 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { openSession, VaultClient } from '../../src/index.ts';
-import { type BackupStore, restoreDrill, unsealNode } from '../../src/lifecycle/index.ts';
+import {
+  addNode,
+  type BackupStore,
+  findLeader,
+  restoreDrill,
+  restoreSnapshot,
+  unsealNode,
+} from '../../src/lifecycle/index.ts';
 import { upgradeCluster } from '../../src/lifecycle/upgrade/upgrade-cluster.ts';
 import type { UpgradePlan } from '../../src/lifecycle/upgrade/upgrade-plan.ts';
 import { changesBetween } from '../../src/lifecycle/upgrade/version-changes.ts';
@@ -70,16 +77,17 @@ for (const [from, to] of upgrades) {
         const error = await failure(
           upgradeCluster(upgrader, { ...plan, restart: cutOffSecond }, { ...quickly, timeoutMs: 30_000 }),
         );
-        expect(error.message).toMatch(/must reach raft index.*The way back/);
+        expect(error.message).toMatch(new RegExp(`must reach raft index.*Rollback: ${version} has not led`));
         expect(restarted).toHaveLength(2);
 
-        expect((await root.list('sys/version-history')).data.keys).toEqual([old.version]);
         for (const node of restarted.splice(0).reverse().map(cluster.node)) {
           writeFileSync(node.configPath, configs.get(node) ?? '');
           node.install(from);
           await node.restart();
           await unsealNode(root.withNode(node.address), keys);
-          await upgradeCluster(upgrader, plan, { planOnly: true });
+          const { nextSteps } = await upgradeCluster(upgrader, plan, { planOnly: true });
+          const isMixed = (await versionsOf(root)).includes(version);
+          expect(nextSteps.join().includes(`${version} has not led`)).toBe(isMixed);
         }
         // After a rolling restart, one of the nodes that went back leads.
         await upgradeCluster(
@@ -104,6 +112,48 @@ for (const [from, to] of upgrades) {
         await upgradeCluster(upgrader, plan, quickly);
         expect(restarted.sort()).toEqual(['node1', 'node2', 'node3']);
         expect(await versionsOf(root)).toEqual([version, version, version]);
+      });
+
+      it('that fails after the new version has led is rolled back with its backup', { timeout }, async () => {
+        const { cluster, root, upgrader, keys, plan, restarted } = await startOldCluster(from, to);
+        await root.kv('secret').write('canary', { alive: true });
+        const { id: rootToken } = await root.auth.token.lookupSelf();
+        const restart: UpgradePlan['restart'] = async (member, options) => {
+          if (restarted.length < 2) return await plan.restart(member, options);
+          await cluster.node(member.id).stop();
+          await findLeader(root, { timeoutMs: 60_000 });
+          throw new Error('the package could not be installed');
+        };
+        const { message } = await failure(upgradeCluster(upgrader, { ...plan, restart }, quickly));
+        expect(message).toContain(`Rollback: ${version} has led already, so never start ${old.version}`);
+        const downgrade = await failure(upgradeCluster(upgrader, { ...plan, to: old.version }));
+        expect(downgrade.message).toContain(`Rollback: ${version} has led already`);
+        for (const node of cluster.nodes) await node.stop();
+
+        await using empty = await startCluster({ flavor: from, nodes: 3, timing: 'restore' });
+        const [first, ...others] = empty.nodes.map(({ id, address }) => ({
+          id,
+          vault: new VaultClient({ address }),
+        }));
+        const vault = first?.vault as VaultClient;
+        const temporary = await vault.sys.init({ secret_shares: 1, secret_threshold: 1 });
+        await unsealNode(vault, temporary.keys);
+        await findLeader(vault, { timeoutMs: 60_000 });
+        const snapshot = /restore (\S+) by force/.exec(message)?.[1] ?? '';
+        await restoreSnapshot(
+          vault.withToken(temporary.root_token),
+          () => (plan.backup as BackupStore).read(snapshot),
+          { force: true },
+        );
+        await empty.first.restart();
+        await unsealNode(vault, keys);
+        const restored = vault.withToken(rootToken);
+        for (const other of others) await addNode(restored, other, { shares: keys });
+        for (const { address } of empty.nodes) {
+          const node = new VaultClient({ address, token: rootToken });
+          expect((await node.sys.sealStatus()).version).toBe(old.version);
+          expect((await node.kv('secret').get('canary')).data).toEqual({ alive: true });
+        }
       });
 
       it('of a single node removes only the known plugins, and its backup restores on both versions', {

@@ -2,6 +2,7 @@ import { expectOneCluster } from '../../cluster/expect-one-cluster.ts';
 import { expectRaftStorage } from '../../cluster/expect-raft.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { productOf } from '../../core/product.ts';
+import type { Health } from '../../sys/health.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 import {
   describeNode,
@@ -12,10 +13,11 @@ import {
   readNodes,
   readUntil,
 } from './node-states.ts';
+import { rollbackAdvice } from './rollback.ts';
+import { sealTypeOf } from './seal-type.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
 import { changesBetween, type Product, unknownBetween, type VersionChange } from './version-changes.ts';
-import { compareVersions, isNewer, matchesVersion } from './versions.ts';
-import { wayBack } from './way-back.ts';
+import { compareVersions, isEnterprise, isNewer, matchesVersion } from './versions.ts';
 
 export interface CheckedNodes {
   readonly nodes: readonly NodeState[];
@@ -23,6 +25,8 @@ export interface CheckedNodes {
   readonly hasNamespaces: boolean;
   /** The status of the node with the oldest version. */
   readonly oldest: SealStatus;
+  /** The health of that node. */
+  readonly health: Health;
   readonly changes: readonly VersionChange[];
 }
 
@@ -39,9 +43,9 @@ export async function checkNodes(run: UpgradeRun): Promise<CheckedNodes> {
   const [oldest] = statuses.sort((one, other) => compareVersions(one.version, other.version));
   if (oldest === undefined) throw notAllUp(run, nodes);
   await expectOneCluster(vault, where, call);
-  checkVersions(
+  await checkVersions(
+    run,
     statuses.map(({ version }) => version),
-    plan.to,
   );
   if (!canContinue(run, nodes)) throw notAllUp(run, nodes);
 
@@ -55,7 +59,7 @@ export async function checkNodes(run: UpgradeRun): Promise<CheckedNodes> {
   expectRaftStorage(nodes, where, 'Back that storage up with its own tools, and restart the nodes yourself');
   const hasNamespaces =
     product === 'openbao' ? compareVersions(oldest.version, '2.3.0') >= 0 : health.enterprise === true;
-  return { nodes, product, hasNamespaces, oldest, changes };
+  return { nodes, product, hasNamespaces, oldest, health, changes };
 }
 
 export function isUpgraded({ plan: { to } }: UpgradeRun, { status }: NodeState): boolean {
@@ -90,7 +94,8 @@ export function notAllUp(run: UpgradeRun, nodes: readonly NodeState[]): VaultErr
   );
 }
 
-function checkVersions(versions: readonly string[], to: string | undefined): void {
+async function checkVersions(run: UpgradeRun, versions: readonly string[]): Promise<void> {
+  const { to } = run.plan;
   const distinct = [...new Set(versions)];
   if (to === undefined) {
     if (distinct.length === 1) return;
@@ -105,11 +110,17 @@ function checkVersions(versions: readonly string[], to: string | undefined): voi
       `${where}: a node hides its version; use a listener without "redact_version"`,
     );
   const newer = distinct.find(version => isNewer(version, to));
-  if (newer === undefined) return;
-  throw new InvalidInputError(
-    'to',
-    `${to} is a downgrade from ${newer}, and may never become active on the newer data. The way back: ${wayBack(newer, to)}`,
-  );
+  if (newer !== undefined)
+    throw new InvalidInputError(
+      'to',
+      `${to} is a downgrade from ${newer}, and may never become active on the newer data. Rollback: ${await rollbackAdvice(run, { newer, old: to })}`,
+    );
+  // Otherwise a node that an earlier run rejected for its edition would count as upgraded.
+  if (!isEnterprise(to) && new Set(distinct.map(isEnterprise)).size > 1)
+    throw new InvalidInputError(
+      'to',
+      `must name the edition, because the nodes run ${distinct.join(' and ')}. Pass "${to}+ent" for Enterprise, or reinstall the nodes that have the wrong edition`,
+    );
 }
 
 function checkSealAndStorage(
@@ -117,7 +128,7 @@ function checkSealAndStorage(
   status: SealStatus,
   changes: readonly VersionChange[],
 ): void {
-  const { type, storage_type = 'raft' } = status;
+  const { storage_type = 'raft' } = status;
   if (status.migration)
     throw new VaultError(
       'CLUSTER_MISMATCH',
@@ -128,7 +139,13 @@ function checkSealAndStorage(
       'UNSUPPORTED_BY_SERVER',
       `${where}: ${plan.to} does not start with "${storage_type}" storage. Move the data to raft with "operator migrate" first`,
     );
-  if (!changes.some(({ removed }) => removed.seal?.includes(type))) return;
+  const type = sealTypeOf(status);
+  const removedSeals = changes.flatMap(({ removed }) => removed.seal ?? []);
+  if (type === undefined && removedSeals.length > 0)
+    unchecked.add(
+      `whether ${plan.to} has the seal: ${status.version} does not report its type. These need a plugin: ${removedSeals.join(', ')}`,
+    );
+  if (type === undefined || !removedSeals.includes(type)) return;
   if (plan.sealPlugin !== true) {
     throw new VaultError(
       'UNSUPPORTED_BY_SERVER',

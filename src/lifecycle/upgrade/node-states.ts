@@ -39,8 +39,10 @@ export async function readNode(node: VaultClient, signal: AbortSignal | undefine
   };
 }
 
-export function readNodes({ vault, call }: UpgradeRun): Promise<readonly NodeState[]> {
-  return Promise.all(eachNode(vault).map(node => readNode(node, call.signal)));
+export async function readNodes({ vault, call, leaderVersions }: UpgradeRun): Promise<readonly NodeState[]> {
+  const nodes = await Promise.all(eachNode(vault).map(node => readNode(node, call.signal)));
+  for (const { active, status } of nodes) if (active && status) leaderVersions.add(status.version);
+  return nodes;
 }
 
 /** Reads until `isDone` or until the time is over, and returns the last result in both cases. */

@@ -6,13 +6,16 @@ import type { BackupManifest } from '../backups/backup-manifest.ts';
 import { quorumOf } from '../members/quorum.ts';
 import { QuorumAtRiskError } from '../members/quorum-at-risk-error.ts';
 import { checkAdmin } from './check-admin.ts';
+import { checkEnterprise } from './check-enterprise.ts';
 import { awaitsUnseal, type CheckedNodes, checkNodes, isUpgraded, notAllUp } from './check-nodes.ts';
 import { identifyMembers, type MemberState } from './identify-members.ts';
 import { findKeptBackup, takeKeptBackup } from './kept-backup.ts';
 import { isUnsealed, type NodeState } from './node-states.ts';
 import { proveReplication } from './prove-replication.ts';
 import { isDead, type Mount, readMounts } from './read-mounts.ts';
+import { findLeadership } from './rollback.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
+import { changesEdition } from './versions.ts';
 
 export interface PreparedUpgrade extends CheckedNodes {
   readonly members: readonly MemberState[];
@@ -42,6 +45,7 @@ export async function prepareUpgrade(run: UpgradeRun): Promise<PreparedUpgrade> 
   const members = await identifyMembers(run, nodes);
   const pending = members.filter(({ address }) => !run.finished.has(address));
   const downtime = checkDowntime(run, members, pending);
+  if (pending.length > 0) await checkEnterprise(run, checked);
   const mounts = await readMounts(run, checked.hasNamespaces);
   checkMounts(run, mounts, checked);
   await checkAdmin(
@@ -50,11 +54,7 @@ export async function prepareUpgrade(run: UpgradeRun): Promise<PreparedUpgrade> 
   );
   const leader = await proveReplication(run, members.filter(isUnsealed));
   const wrongShares = pending.length > 0 ? await proveShares(run) : [];
-  const backup = await secureBackup(
-    run,
-    nodes.find(({ address }) => address === leader) as NodeState,
-    pending,
-  );
+  const backup = await secureBackup(run, checked, leader, pending);
   return { ...checked, members, pending, leader, mounts, downtime, wrongShares, backup };
 }
 
@@ -63,13 +63,23 @@ async function regainQuorum(run: UpgradeRun, nodes: readonly NodeState[]): Promi
   const out = nodes.find(node => !isUnsealed(node));
   if (out === undefined || nodes.length > 2) return;
   if (run.planOnly || !awaitsUnseal(run, out)) throw notAllUp(run, nodes);
-  // The new version changes the data for good once it leads.
-  if (run.plan.to !== undefined && (await findKeptBackup(run, undefined)) === undefined)
+  if (run.plan.to !== undefined) await checkMayLead(run, out, run.plan.to);
+  await unsealNode(run.vault.withNode(out.address), run.plan.shares ?? [], run.call);
+}
+
+/** The new version changes the data for good once it leads. Only the backup tells which edition the node had. */
+async function checkMayLead(run: UpgradeRun, { address, status }: NodeState, to: string): Promise<void> {
+  const backup = await findKeptBackup(run, undefined);
+  if (backup === undefined)
     throw new InvalidInputError(
       'backup',
-      `has no backup from before ${run.plan.to}, so ${out.address} stays sealed. Start its old version, unseal it, and run this again`,
+      `has no backup from before ${to}, so ${address} stays sealed. Start its old version, unseal it, and run this again`,
     );
-  await unsealNode(run.vault.withNode(out.address), run.plan.shares ?? [], run.call);
+  if (changesEdition(backup.version, status?.version ?? '', to))
+    throw new VaultError(
+      'NOT_CONVERGED',
+      `${where}: ${address} runs ${status?.version}, another edition than ${backup.version}, and stays sealed. Install the edition that it had`,
+    );
 }
 
 /** Returns whether the cluster stops while one of the pending members restarts. */
@@ -136,23 +146,31 @@ async function proveShares(run: UpgradeRun): Promise<readonly string[]> {
   );
 }
 
-/** Once the new version leads, a new backup is no way back. */
+/** Once the new version has led, a new backup is no use for a rollback. */
 async function secureBackup(
   run: UpgradeRun,
-  leader: NodeState,
+  { nodes, oldest }: CheckedNodes,
+  leader: string,
   pending: readonly MemberState[],
 ): Promise<BackupManifest | undefined> {
   if (run.plan.backup === undefined) return undefined;
   run.progress('backup');
-  if (!isUpgraded(run, leader)) return await takeKeptBackup(run);
-  const earlier = await findKeptBackup(run, leader.status?.cluster_id);
+  const { to: newer } = run.plan;
+  // A node of the old version can lead again after an upgraded one.
+  const hasLed =
+    newer !== undefined &&
+    nodes.some(node => isUpgraded(run, node)) &&
+    (await findLeadership(run, { newer, old: oldest.version })).hasLed === 'yes';
+  if (!hasLed) return await takeKeptBackup(run);
+  const clusterId = nodes.find(({ address }) => address === leader)?.status?.cluster_id;
+  const earlier = await findKeptBackup(run, clusterId);
   if (earlier !== undefined) return earlier;
-  // Still, no node stops without a backup. Its name must not pass for a way back in the next run.
+  // Still, no node stops without a backup. Its name must not pass for a rollback backup in the next run.
   const present =
     pending.length > 0 ? await takeKeptBackup({ ...run, plan: { ...run.plan, to: undefined } }) : undefined;
   const instead = present === undefined ? '' : `. ${present.snapshot} has the data of ${present.version}`;
   run.unchecked.add(
-    `whether there is a way back: ${run.plan.to} leads already, and the store has no good backup of an earlier run${instead}`,
+    `whether a rollback is possible: ${newer} has led already, and the store has no good backup of an earlier run${instead}`,
   );
   return undefined;
 }

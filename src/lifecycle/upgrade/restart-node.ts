@@ -1,7 +1,9 @@
+import type { VaultClient } from '../../client.ts';
 import { VaultError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { productOf } from '../../core/product.ts';
 import { runAtMost, sleep } from '../../core/wait.ts';
+import { isShuttingDown } from '../../seal/is-shutting-down.ts';
 import { unsealNode } from '../../seal/unseal-node.ts';
 import type { CheckedNodes } from './check-nodes.ts';
 import type { MemberState } from './identify-members.ts';
@@ -14,8 +16,9 @@ import {
   readNode,
   readUntil,
 } from './node-states.ts';
+import { isSameSeal, sealTypeOf } from './seal-type.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
-import { matchesVersion } from './versions.ts';
+import { changesEdition, matchesVersion } from './versions.ts';
 
 /** Calls the caller's `restart`, and waits until the old process is gone. */
 export async function restartNode(run: UpgradeRun, member: MemberState): Promise<void> {
@@ -43,13 +46,17 @@ export async function bringBack(
   const node = run.vault.withNode(address);
   const wanted = plan.to ?? oldest.version;
   const read = () => readNode(node, call.signal);
-  const started = await untilStarted(run, read, wanted);
+  const started = await untilStarted(run, node, wanted);
   const { status } = started;
   if (status === undefined) throw notBack(`${id} did not come back: ${describeNode(started)}`);
   if (!matchesVersion(status.version, wanted))
     throw notBack(`${id} came back with ${status.version} instead of ${wanted}, and got no share`);
+  if (changesEdition(oldest.version, status.version, wanted))
+    throw notBack(
+      `${id} came back with ${status.version}, another edition than ${oldest.version}, and got no share`,
+    );
   if (!status.initialized) throw notBack(`${id} came back without its data; check its storage path`);
-  if (status.migration || status.type !== oldest.type)
+  if (status.migration || !isSameSeal(status, oldest))
     throw notBack(`${id} came back with another seal; use migrateSeal to change the seal`);
   if (productOf(await node.sys.health({ signal: call.signal })) !== product)
     throw notBack(`${id} came back as another product, and got no share`);
@@ -58,15 +65,18 @@ export async function bringBack(
   if (needsShares(started)) await unsealNode(node, plan.shares ?? [], call);
   const opened = await readUntil(run, read, isUnsealed);
   if (!isUnsealed(opened))
-    throw notBack(`${id} did not open its "${status.type}" seal: ${describeNode(opened)}`);
+    throw notBack(
+      `${id} did not open its "${sealTypeOf(status) ?? 'auto-unseal'}" seal: ${describeNode(opened)}`,
+    );
 }
 
-/** A process that is shutting down can still answer, as a sealed node of the old version. It gets some time to end. */
-async function untilStarted(
-  run: UpgradeRun,
-  read: () => Promise<NodeState>,
-  version: string,
-): Promise<NodeState> {
+/** Waits for the new process. Behind a proxy, only its version gives the old one away, so that gets some time to end. */
+async function untilStarted(run: UpgradeRun, node: VaultClient, version: string): Promise<NodeState> {
+  const read = async (): Promise<NodeState> => {
+    const now = await readNode(node, run.call.signal);
+    const isOldProcess = now.status?.sealed === true && (await isShuttingDown(node, run.call.signal));
+    return isOldProcess ? { ...now, status: undefined, problem: 'it is shutting down' } : now;
+  };
   const answers = ({ status }: NodeState): boolean => status !== undefined;
   const seen = await readUntil(
     run,

@@ -5,7 +5,7 @@ import { notify } from '../../core/notify.ts';
 import { sleep } from '../../core/wait.ts';
 import { withReusableShares } from '../../seal/shares/reusable-shares.ts';
 import { checkAdmin } from './check-admin.ts';
-import { awaitsUnseal } from './check-nodes.ts';
+import { awaitsUnseal, isUpgraded } from './check-nodes.ts';
 import type { MemberState } from './identify-members.ts';
 import { nextSteps } from './next-steps.ts';
 import { isUnsealed } from './node-states.ts';
@@ -13,6 +13,7 @@ import { type PreparedUpgrade, prepareUpgrade } from './prepare-upgrade.ts';
 import { proveReplication } from './prove-replication.ts';
 import { isDead, readMounts } from './read-mounts.ts';
 import { bringBack, restartNode } from './restart-node.ts';
+import { rollbackOf, withRollback } from './rollback.ts';
 import {
   checkUpgradeOptions,
   checkUpgradePlan,
@@ -21,7 +22,6 @@ import {
   type UpgradeReport,
 } from './upgrade-plan.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
-import { withWayBack } from './way-back.ts';
 
 /**
  * Upgrades a running cluster one node at a time, the leader last. Without `to` it is a rolling restart, for a new
@@ -34,13 +34,14 @@ import { withWayBack } from './way-back.ts';
  * Wire: `sys/seal-status`, `sys/leader`, `sys/health`, `sys/unseal`, `sys/wrapping/wrap`, and the paths that follow.
  * Token: the policy `default`; read on `sys/storage/raft/configuration`, `sys/storage/raft/snapshot` and `sys/ha-status`;
  * in each namespace, read on `sys/mounts` and `sys/auth` and list on `sys/namespaces`; and what {@link rehearseShares}
- * needs. Retried: requests, after an election; `restart` never.
+ * needs. Optional: list on `sys/version-history`; for Enterprise, read on `sys/storage/raft/autopilot/configuration`.
+ * Retried: requests, after an election; `restart` never.
  *
  * @param vault - Has the address of every member, and no load balancer.
  * @throws {@link VaultError} before any restart: `UNSUPPORTED_BY_SERVER` for a mount, seal or storage that is gone,
  *   `INVALID_INPUT` for a downgrade, `NOT_CONVERGED` for a member that is down, `QUORUM_AT_RISK` for fewer than three
  *   voters, `CLUSTER_MISMATCH`, `LOGIN_FAILED`, `SHARES_REJECTED`, `SNAPSHOT_NOT_TAKEN`. Later: `NOT_CONVERGED` or
- *   `ABORTED`, with the way back.
+ *   `ABORTED`, with the rollback that applies.
  *
  * @example
  * ```ts
@@ -74,6 +75,7 @@ export async function upgradeCluster(
       takeOver: takeOver === true,
       call: { where, signal, timeoutMs },
       finished: new Set(),
+      leaderVersions: new Set(),
       unchecked: new Set(),
       progress: (step, id) =>
         notify(onProgress, { step, id, done: run.finished.size, total: client.nodes.length }),
@@ -82,6 +84,8 @@ export async function upgradeCluster(
     const { pending, leader, downtime, backup, wrongShares } = prepared;
     const changed = !run.planOnly && pending.length > 0;
     const order = changed ? await roll(run, prepared, pauseMs) : inOrder(pending, leader);
+    const isUnderWay = run.planOnly && prepared.members.some(member => isUpgraded(run, member));
+    const rollback = isUnderWay ? [`rollback: ${await rollbackOf(run, prepared)}`] : [];
     run.progress('finished');
     const nodes = order.map(({ id, address, status }) => ({ id, address, version: status?.version }));
     return {
@@ -91,7 +95,7 @@ export async function upgradeCluster(
       backup,
       wrongShares,
       unchecked: [...run.unchecked],
-      nextSteps: nextSteps(run, prepared),
+      nextSteps: [...nextSteps(run, prepared), ...rollback],
     };
   });
 }
@@ -100,6 +104,7 @@ export async function upgradeCluster(
 async function roll(run: UpgradeRun, prepared: PreparedUpgrade, pauseMs: number): Promise<MemberState[]> {
   const { members, pending } = prepared;
   const done: MemberState[] = [];
+  let restarting: string | undefined;
   try {
     while (done.length < pending.length) {
       if (done.length > 0) await sleep(run.vault.clock, pauseMs, run.call);
@@ -109,6 +114,7 @@ async function roll(run: UpgradeRun, prepared: PreparedUpgrade, pauseMs: number)
         members.filter(member => isUnsealed(member) || done.includes(member)),
       );
       const next = inOrder(pending, leader).find(member => !done.includes(member)) as MemberState;
+      restarting = next.address;
       // A rolling restart cannot know that a sealed node has the new configuration.
       if (run.plan.to === undefined || !awaitsUnseal(run, next)) await restartNode(run, next);
       await bringBack(run, next, prepared);
@@ -121,7 +127,7 @@ async function roll(run: UpgradeRun, prepared: PreparedUpgrade, pauseMs: number)
     await checkAdmin(run, false);
     return done;
   } catch (error) {
-    throw withWayBack(error, run, prepared);
+    throw await withRollback(error, run, prepared, restarting);
   }
 }
 

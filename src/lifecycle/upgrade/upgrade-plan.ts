@@ -9,7 +9,7 @@ import type { BackupStore } from '../backups/backup-store.ts';
 import { isVersion } from './versions.ts';
 
 export interface UpgradePlan {
-  /** The new version, such as `2.7.2`. Without it, every node restarts with the version that it has. */
+  /** The new version, such as `2.7.2`. Without it, every node restarts with the version that it has. Add `+ent` to move to Vault Enterprise. */
   readonly to?: string | undefined;
   /**
    * Ends the node's process with SIGTERM if it runs, and starts the new version on the same data. It must not return while
@@ -67,7 +67,7 @@ export interface UpgradeReport {
   }[];
   /** Whether the cluster is unavailable while a voter restarts. */
   readonly downtime: boolean;
-  /** The way back. `snapshot` is its name in the store. */
+  /** The backup for a rollback. `snapshot` is its name in the store. */
   readonly backup: BackupManifest | undefined;
   /** Holders whose share is wrong, or positions such as `shares[0]`. */
   readonly wrongShares: readonly string[];
@@ -115,7 +115,7 @@ export function checkUpgradePlan(plan: UpgradePlan): UpgradePlan {
   if ((to !== undefined || backup !== undefined) && typeof backup?.put !== 'function')
     throw new InvalidInputError(
       'backup',
-      'must be a store, such as backupFolder(path); a backup is the only way back from an upgrade',
+      'must be a store, such as backupFolder(path); a backup is the only rollback once the new version has led',
     );
   if (shares !== undefined && !Array.isArray(shares) && !(Symbol.asyncIterator in Object(shares)))
     throw new InvalidInputError('shares', 'must be an array or an async iterable of key shares');

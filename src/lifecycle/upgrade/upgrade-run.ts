@@ -18,6 +18,8 @@ export interface UpgradeRun {
   };
   /** The addresses of the nodes that need nothing more. */
   readonly finished: Set<string>;
+  /** The versions that this run has seen on an active node. */
+  readonly leaderVersions: Set<string>;
   readonly unchecked: Set<string>;
   progress(step: UpgradeProgress['step'], id?: string): void;
 }

@@ -26,3 +26,12 @@ export function isNewer(one: string, other: string): boolean {
     right !== undefined && (left === undefined || left.localeCompare(right, 'en', { numeric: true }) > 0)
   );
 }
+
+export function isEnterprise(version: string): boolean {
+  return /\+(?:ent|prem|pro)\b/.test(version);
+}
+
+/** Whether a node has moved between Vault's community and Enterprise editions, although `wanted` does not ask for that. */
+export function changesEdition(before: string, after: string, wanted: string): boolean {
+  return isEnterprise(after) !== (isEnterprise(before) || isEnterprise(wanted));
+}

@@ -56,7 +56,7 @@ describe('upgradeCluster restarts no node', () => {
   );
   refuses(
     'for a downgrade',
-    /^INVALID_INPUT .*downgrade from 2.6.2.*does not list 2.6.2, start 2.6.1 again/,
+    /^INVALID_INPUT .*downgrade from 2.6.2.*2.6.2 has led already, so never start 2.6.1/,
     old => old.upgrade({ to: '2.6.1' }),
   );
   refuses('without shares', /^INVALID_INPUT shares/, old => old.upgrade({ shares: undefined }));
@@ -166,7 +166,7 @@ describe('planOnly', () => {
     expect(backup && (await verifyBackup(store, backup)).ok).toBe(true);
   });
 
-  it('tells of a node that is out of service on the way back', async () => {
+  it('tells of a node that is out of service during a rollback', async () => {
     const { fake, root, keys, upgrade } = await oldFake();
     fake.restart('node2', { flavor: 'openbao-2.7' });
     await unsealNode(root.withNode(root.nodes[1] as string), keys);

@@ -40,7 +40,7 @@ it('a node that is elected meanwhile goes last', async () => {
   expect(restarted).toEqual(['node2', 'node1', 'node3']);
 });
 
-describe('it stops at the first node and says the way back', () => {
+describe('it stops at the first node and names the rollback', () => {
   it.each<[string, string, string, (old: OldFake, id: string) => unknown]>([
     ['does not start', 'did not come back', 'down', ({ fake }, id) => fake.kill(id)],
     ['has the old version', '2.6.2 instead of 2.7.2', 'sealed', ({ fake }, id) => fake.restart(id)],
@@ -68,7 +68,7 @@ describe('it stops at the first node and says the way back', () => {
     const old = await oldFake();
     const { code, message } = await failure(old.upgrade({ restart: ({ id }) => restart(old, id) }));
     expect(`${code} ${message}`).toMatch(
-      new RegExp(`^NOT_CONVERGED .*${words}.*The way back.*restore before-2.7.2.vault-`),
+      new RegExp(`^NOT_CONVERGED .*${words}.*Rollback: 2.7.2 has not led.*start 2.6.2 again`),
     );
     expect(await old.states()).toEqual(['2.6.2', state, '2.6.2']);
   });
@@ -79,6 +79,52 @@ it('no node stops after another has died during the backup', async () => {
   store.onCommit = () => fake.kill('node3');
   await expect(upgrade()).rejects.toThrow('8220 does not answer');
   expect(restarted).toEqual([]);
+});
+
+it('no node stops while another is one raft entry behind', async () => {
+  const { fake, connect, upgrade, restarted } = await oldFake();
+  // The expiry of the probe adds entries, so the lag is counted from the first index that is reported after the probe.
+  let probe: number | 'written' | undefined;
+  const lagging = rewriting(fake.transport, (text, origin) => {
+    if (text.includes('"wrap_info":{')) probe = 'written';
+    if (!text.includes('"raft_applied_index"')) return text;
+    if (probe === 'written') probe = Number(JSON.parse(text).raft_committed_index);
+    if (probe === undefined || origin !== fake.node('node3').url) return text;
+    return JSON.stringify({ ...JSON.parse(text), raft_applied_index: probe - 1 });
+  });
+  const { message } = await failure(upgrade({}, {}, connect(lagging)));
+  const [, goal, reached] =
+    /must reach raft index (\d+).*8220 is a standby at raft index (\d+)/.exec(message) ?? [];
+  expect(Number(goal) - Number(reached)).toBe(1);
+  expect(restarted).toEqual([]);
+});
+
+it.each([
+  [undefined, 5000],
+  [3000, 3000],
+])('with a pauseMs of %s, it waits %i ms between two nodes', async (pauseMs, expectedMs) => {
+  const { fake, upgrade } = await oldFake();
+  const pauses: number[] = [];
+  let backMs: number | undefined;
+  const onProgress = ({ step }: UpgradeProgress): void => {
+    if (step === 'catch-up') backMs = fake.clock.now();
+    if (step === 'restart' && backMs !== undefined) pauses.push(fake.clock.now() - backMs);
+  };
+  await upgrade({}, { pauseMs, onProgress });
+  expect(pauses).toHaveLength(2);
+  expect(Math.min(...pauses)).toBeGreaterThanOrEqual(expectedMs);
+});
+
+it('a login that the upgrade has broken is an error at the end', async () => {
+  const { root, upgrade, plan, states } = await oldFake();
+  const restart: typeof plan.restart = async (node, options) => {
+    if (node.id === 'node1') await root.delete('auth/people/role/admin');
+    await plan.restart(node, options);
+  };
+  await expect(upgrade({ restart })).rejects.toThrow(
+    /administrator cannot log in.*finished nodes: node1, node2, node3.*Rollback: 2.7.2 has led/,
+  );
+  expect(await states()).toEqual(['2.7.2', '2.7.2', '2.7.2']);
 });
 
 it('takeOver continues with the node that was left stopped', async () => {
@@ -99,7 +145,7 @@ it('the run after an interruption at the last node still says what the new versi
   );
 });
 
-it('no node stops without a backup, also if the new version leads and the way back is lost', async () => {
+it('no node stops without a backup, also if the new version leads and the first backup is lost', async () => {
   const { fake, store, upgrade, plan } = await oldFake();
   const restart: typeof plan.restart = (node, options) =>
     node.id === 'node1' ? Promise.reject(new Error('no route')) : plan.restart(node, options);
@@ -127,7 +173,7 @@ it('the signal ends a "restart" that hangs, and reaches it', async () => {
   );
   await expect(upgrading).rejects.toMatchObject({
     code: 'ABORTED',
-    message: expect.stringContaining('The way back'),
+    message: expect.stringMatching(/Rollback: it is unknown.*restore before-2.7.2/),
   });
   expect(given?.aborted).toBe(true);
 });
@@ -165,6 +211,29 @@ describe('a rolling restart', () => {
     await expect(upgrade(plan)).rejects.toThrow('set "takeOver"');
     await upgrade(plan, { takeOver: true });
     expect(await states()).toEqual(['2.6.2']);
+  });
+
+  it('sends no share to a process that is shutting down', async () => {
+    const { fake, connect, upgrade, states } = await oldFake();
+    const stopping = new Map<string, { readonly id: string; readonly untilMs: number }>();
+    const early: string[] = [];
+    const vault = connect(async request => {
+      const node = stopping.get(request.origin);
+      if (node !== undefined && fake.clock.now() >= node.untilMs) {
+        stopping.delete(request.origin);
+        fake.restart(node.id);
+      } else if (node !== undefined && request.onCertificate) {
+        throw Object.assign(new Error('refused'), { code: 'ECONNREFUSED' });
+      } else if (node !== undefined && request.path.endsWith('/unseal')) early.push(node.id);
+      return await fake.transport(request);
+    });
+    const restart = ({ id, address }: { id: string; address: string }): void => {
+      fake.seal(id);
+      stopping.set(address, { id, untilMs: fake.clock.now() + 10_000 });
+    };
+    await upgrade({ ...rolling, restart }, {}, vault);
+    expect([early, stopping.size]).toEqual([[], 0]);
+    expect(await states()).toEqual(['2.6.2', '2.6.2', '2.6.2']);
   });
 
   it('does not become an upgrade by accident', async () => {

@@ -1,0 +1,103 @@
+import { askNode } from '../../cluster/ask-nodes.ts';
+import { isVaultError, VaultError } from '../../core/errors.ts';
+import { readNode, readNodes } from './node-states.ts';
+import type { PreparedUpgrade } from './prepare-upgrade.ts';
+import { type UpgradeRun, where } from './upgrade-run.ts';
+import { compareVersions, isNewer, matchesVersion } from './versions.ts';
+
+interface Rollback {
+  readonly newer: string;
+  /** `undefined` if no node and no backup has the old version any more. */
+  readonly old: string | undefined;
+  readonly snapshot?: string | undefined;
+  /** The address of a node whose restart has begun. If it still leads, it may hand over at any moment. */
+  readonly restarting?: string | undefined;
+}
+
+/** Whether a version after the old one has led, and so has changed the data. */
+type Leadership =
+  | { readonly hasLed: 'yes'; readonly version: string }
+  | { readonly hasLed: 'no'; readonly leader: string }
+  | { readonly hasLed: 'unknown' };
+
+/** Says which rollback applies. Without proof that the new version has never led, that is the restore. */
+export async function rollbackAdvice(run: UpgradeRun, rollback: Rollback): Promise<string> {
+  const { newer, old = 'the old version', snapshot = 'a backup from before the upgrade' } = rollback;
+  const restore = `never start ${old} on this data: restore ${snapshot} by force on empty servers of ${old}, which loses what was written since`;
+  const found = await findLeadership(run, rollback);
+  if (found.hasLed === 'yes') return `${found.version} has led already, so ${restore}`;
+  if (found.hasLed === 'no')
+    return `${newer} has not led, so no data is lost if you start ${old} again on each upgraded node, one at a time, and unseal it. That holds only while ${found.leader} stays the active node`;
+  return `it is unknown whether ${newer} has led. Unless sys/version-history of the active node shows that it has not, which "planOnly" checks, ${restore}`;
+}
+
+export async function findLeadership(run: UpgradeRun, rollback: Rollback): Promise<Leadership> {
+  const { newer, old = newer } = rollback;
+  let history: LeaderHistory | undefined;
+  try {
+    history = await readLeaderHistory(run);
+  } catch (error) {
+    if (!isVaultError(error, 'ABORTED')) throw error;
+  }
+  const version = [...run.leaderVersions, ...(history?.versions ?? [])].find(
+    one => matchesVersion(one, newer) || isNewer(one, old),
+  );
+  if (version !== undefined) return { hasLed: 'yes', version };
+  // The history has only version numbers, so it does not tell two builds of one release apart.
+  if (history === undefined || history.leader === rollback.restarting || compareVersions(old, newer) === 0)
+    return { hasLed: 'unknown' };
+  return { hasLed: 'no', leader: history.leader };
+}
+
+interface LeaderHistory {
+  readonly leader: string;
+  readonly versions: readonly string[];
+}
+
+/** A standby of OpenBao serves the history that it read when it was unsealed, so the node must be active before and after. */
+async function readLeaderHistory(run: UpgradeRun): Promise<LeaderHistory | undefined> {
+  const { signal } = run.call;
+  const [leader, second] = (await readNodes(run)).filter(({ active }) => active);
+  if (leader === undefined || second !== undefined) return undefined;
+  const node = run.vault.withNode(leader.address);
+  const { answer } = await askNode(node, (_, call) => node.list('sys/version-history', undefined, call), {
+    signal,
+    nodeTimeoutMs: 5000,
+  });
+  // A gateway's 404 reads as an empty list, but a real history has at least the leader's version.
+  const versions = answer?.data.keys ?? [];
+  if (versions.length === 0 || !(await readNode(node, signal)).active) return undefined;
+  return { leader: leader.address, versions };
+}
+
+/** Returns the rollback of this upgrade or rolling restart. */
+export async function rollbackOf(
+  run: UpgradeRun,
+  { backup, oldest }: PreparedUpgrade,
+  restarting?: string,
+): Promise<string> {
+  const { to } = run.plan;
+  if (to === undefined) return 'start the node with its old configuration, and unseal it';
+  const old = backup?.version ?? (matchesVersion(oldest.version, to) ? undefined : oldest.version);
+  return await rollbackAdvice(run, { newer: to, old, snapshot: backup?.snapshot, restarting });
+}
+
+/** Adds to a failure after the first restart which nodes are finished, how to continue, and the rollback. */
+export async function withRollback(
+  cause: unknown,
+  run: UpgradeRun,
+  prepared: PreparedUpgrade,
+  restarting: string | undefined,
+): Promise<unknown> {
+  if (!isVaultError(cause)) return cause;
+  const done = prepared.members.filter(({ address }) => run.finished.has(address)).map(({ id }) => id);
+  const sentences = [
+    `${where}: ${cause.message.replace(`${where}: `, '')}`,
+    `Stopped here; finished nodes: ${done.join(', ') || 'none'}`,
+    'To continue, fix the cause and run this again with "takeOver"',
+    `Rollback: ${await rollbackOf(run, prepared, restarting)}`,
+  ];
+  return new VaultError(cause.code === 'ABORTED' ? 'ABORTED' : 'NOT_CONVERGED', sentences.join('. '), {
+    cause,
+  });
+}
