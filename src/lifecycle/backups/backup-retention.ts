@@ -1,7 +1,7 @@
 import { checkInteger } from '../../core/check-number.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { type BackupManifest, newestFirst } from './backup-manifest.ts';
-import { bySource, continues, membersOf } from './backup-sources.ts';
+import { bySource, continues } from './backup-sources.ts';
 
 /**
  * How many verified backups are kept. Each rule keeps the newest of so many of the latest hours, days, weeks
@@ -91,9 +91,6 @@ function keepLinks(source: readonly BackupManifest[], keep: Set<BackupManifest>)
   for (const [place, manifest] of [...source.entries()].reverse()) {
     const newer = source[place - 1];
     if (older !== undefined && newer !== undefined && !continues(newer, older)) keep.add(manifest);
-    // The members of an older backup were not recovered, so it may need this one although its leader matches.
-    const isRecovered = manifest.members === undefined && membersOf(manifest) !== undefined;
-    if (isRecovered && older !== undefined && membersOf(older) === undefined) keep.add(manifest);
     if (keep.has(manifest)) older = manifest;
   }
 }

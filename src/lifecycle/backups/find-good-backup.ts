@@ -102,9 +102,16 @@ export async function findGoodBackup(
   }
   // A backup that could not be read may well be good.
   if (readErrors.length > 0) throw readErrors[0];
-  const summary = backups.length === 0 ? 'there is no verified backup in this store' : 'no backup is good';
+  const summary = backups.length === 0 ? describeEmpty(inventory, prefix) : 'no backup is good';
   const problems = describe([...rejected, ...unusable]);
   throw new VaultError('SNAPSHOT_INVALID', `findGoodBackup: ${summary}${problems && `: ${problems}`}`);
+}
+
+function describeEmpty({ backups }: Inventory, prefix: string | undefined): string {
+  const summary = 'there is no verified backup in this store';
+  const prefixes = new Set(backups.map(({ snapshot }) => prefixOf(snapshot)));
+  if (prefix === undefined || prefixes.size === 0 || prefixes.has(prefix)) return summary;
+  return `${summary} with the prefix "${prefix}"; it has "${[...prefixes].join('", "')}"`;
 }
 
 /** Returns the snapshots that cannot be verified against a manifest, the newest first. Most are of an unknown cluster. */

@@ -1,7 +1,7 @@
 import { piecesOf } from '../../raft/archive/byte-source.ts';
 import { parseSnapshotMeta, type SnapshotMeta } from '../../raft/archive/snapshot-meta.ts';
 import { archiveReader } from '../../raft/archive/snapshot-verifier.ts';
-import { type BackupManifest, newestFirst, prefixOf } from './backup-manifest.ts';
+import { type BackupManifest, prefixOf } from './backup-manifest.ts';
 import { withMembers } from './backup-sources.ts';
 import type { BackupStore } from './backup-store.ts';
 import { expectFileError } from './store-errors.ts';
@@ -18,8 +18,6 @@ const mostHeadBytes = 64 << 10;
  * Returns the backups with the raft members of those that an earlier release wrote without them. Their
  * `leader` is no substitute: it is an API address as the client knew it, and members have cluster addresses.
  *
- * Only backups that are compared with one that has `members` are opened: the last before it, and all after it.
- *
  * @throws the error of the store during an outage.
  */
 export async function recoverMembers(
@@ -27,27 +25,24 @@ export async function recoverMembers(
   backups: readonly BackupManifest[],
   options: ReadOptions,
 ): Promise<BackupManifest[]> {
-  const series = new Map<string, BackupManifest[]>();
-  for (const manifest of newestFirst(backups).reverse()) {
-    const key = `${prefixOf(manifest.snapshot)}/${manifest.clusterId}`;
-    const own = series.get(key) ?? [];
-    own.push(manifest);
-    series.set(key, own);
+  const recovered = new Map<BackupManifest | string, readonly string[]>();
+  const originOf = ({ snapshot, clusterId, leader }: BackupManifest): string =>
+    `${prefixOf(snapshot)} ${clusterId} ${leader}`;
+  for (const manifest of backups) {
+    if (manifest.members !== undefined) continue;
+    const meta = await readMeta(store, manifest.snapshot, options);
+    // The checksums come at the end of the archive, so the raft position is what ties this file to its manifest.
+    if (meta?.index !== manifest.index || meta.term !== manifest.term) continue;
+    const members = meta.servers.map(({ id, address }) => `${id}@${address}`);
+    recovered.set(manifest, members).set(originOf(manifest), members);
   }
-  const recovered = new Map<BackupManifest, BackupManifest>();
-  for (const oldestFirst of series.values()) {
-    const firstNew = oldestFirst.findIndex(({ members }) => members !== undefined);
-    if (firstNew < 0) continue;
-    for (const manifest of oldestFirst.slice(Math.max(firstNew - 1, 0))) {
-      if (manifest.members !== undefined) continue;
-      const meta = await readMeta(store, manifest.snapshot, options);
-      // The checksums come at the end of the archive, so the raft position is what ties this file to its manifest.
-      if (meta?.index !== manifest.index || meta.term !== manifest.term) continue;
-      const members = meta.servers.map(({ id, address }) => `${id}@${address}`);
-      recovered.set(manifest, withMembers(manifest, members));
-    }
-  }
-  return backups.map(manifest => recovered.get(manifest) ?? manifest);
+  return backups.map(manifest => {
+    // A damaged snapshot counts with another from the same leader, so that it does not link two sources.
+    const members = recovered.get(manifest) ?? recovered.get(originOf(manifest));
+    return manifest.members === undefined && members !== undefined
+      ? withMembers(manifest, members)
+      : manifest;
+  });
 }
 
 /** Reads only the beginning of a snapshot. Returns `undefined` if that is damaged or cannot be read. */

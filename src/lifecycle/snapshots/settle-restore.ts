@@ -111,7 +111,7 @@ async function checkStandbys(
       const isStale = stale.includes(address) && !reloaded?.done.includes(address);
       return isStale ? { address, state: 'away', stale: true } : { address, state };
     }),
-    problems: reloaded?.problem ? [`check why reloading the standbys stopped: ${reloaded.problem}`] : [],
+    problems: reloaded?.problem ? [`check why not every standby was reloaded: ${reloaded.problem}`] : [],
   };
 }
 

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { VaultError } from '../../../src/core/errors.ts';
 import {
   type BackupManifest,
@@ -87,14 +87,31 @@ it.each([copy.leader, old.leader])('a restored copy at %s does not displace old 
   expect((await findGoodBackup(store)).nextSteps?.join()).toContain(original);
 });
 
-it('the last old backup stays as the link while an older one is kept', async () => {
-  const replaced = { ...old, hosts: ['10.0.0.7'] };
-  const upgraded = { ...old, legacy: false };
-  const [store, , january, link, , newest] = await storeOf(replaced, replaced, old, upgraded, upgraded);
+it('an old backup stays as the link between two that share no member', async () => {
+  const [before, between] = [['10.0.0.7'], ['10.0.0.7', '10.0.0.1']].map(hosts => ({ ...old, hosts })) as [
+    Backup,
+    Backup,
+  ];
+  const [store, , january, link, , newest] = await storeOf(before, before, between, failedOver, failedOver);
   await pruneBackups(store, { monthly: 2 }, { nowMs });
   expect(snapshotsIn(store)).toEqual([january, link, newest]);
   await pruneBackups(store, { monthly: 1 }, { nowMs });
   expect(snapshotsIn(store)).toEqual([newest]);
+});
+
+it('a damaged old snapshot has the members of another from the same leader', async () => {
+  const [store, , last = '', newest] = await storeOf(old, old, failedOver);
+  store.files.set(last, new Uint8Array(2000));
+  expect((await findGoodBackup(store)).nextSteps).toBeUndefined();
+  await pruneBackups(store, { last: 1 }, { nowMs });
+  expect(snapshotsIn(store)).toEqual([newest]);
+});
+
+it('a mistyped prefix is named, with those that the store has', async () => {
+  const [store] = await storeOf(old);
+  await expect(findGoodBackup(store, { prefix: 'valut' })).rejects.toThrow(
+    'with the prefix "valut"; it has "vault"',
+  );
 });
 
 it('the old manifest that a killed pruning left is deleted by the next one', async () => {
@@ -103,12 +120,9 @@ it('the old manifest that a killed pruning left is deleted by the next one', asy
   expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([`${gone}.json`]);
 });
 
-it('only the last of the old snapshots is opened, and its manifest is returned as stored', async () => {
+it('an old manifest is returned as stored', async () => {
   const [store, , , last = '', newest = ''] = await storeOf(old, old, old, failedOver);
   const stored: unknown = JSON.parse(new TextDecoder().decode(store.files.get(`${last}.json`)));
-  const read = vi.spyOn(store, 'read');
-  await findGoodBackup(store);
-  expect(read.mock.calls.flat().filter(name => name.endsWith('.snap'))).toEqual([newest, last]);
   store.files.set(newest, new Uint8Array(1));
   const { manifest, nextSteps } = await findGoodBackup(store);
   expect(manifest).toStrictEqual(stored);
@@ -134,6 +148,8 @@ it('an outage while an old snapshot is read is an error', async () => {
 });
 
 it.each<[string, Backup[], number]>([
+  ['in a store of an earlier release', [old, old, { ...copy, legacy: true }], 1],
+  ['behind the same address', [old, old, { ...copy, leader: old.leader, legacy: true }], 1],
   ['after a rollback of this package', [failedOver, failedOver, old, { ...copy, legacy: true }], 2],
   ['beside a newer one of the copy', [{ ...old, term: 9 }, copy, { ...copy, legacy: true }], 0],
 ])('the old manifest of a copy does not displace the original %s', async (_, backups, newest) => {
