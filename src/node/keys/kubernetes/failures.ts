@@ -14,6 +14,7 @@ export interface Answer {
   readonly body: {
     readonly kind?: unknown;
     readonly message?: unknown;
+    readonly reason?: unknown;
     readonly details?: { readonly kind?: unknown; readonly name?: unknown } | null;
   };
 }
@@ -36,6 +37,9 @@ export function refused({ status, body }: Answer, asked: Asked): VaultError {
   const later = { retryable: true };
   if (status === 429) return new RateLimitedError('RATE_LIMITED', fields, 'try again later', later);
   if (status >= 500) return new ServerError('SERVER_ERROR', fields, 'check the API server and etcd', later);
+  // While other objects are created in the namespace, the update of its quota can conflict.
+  if (status === 409 && body.reason === 'Conflict' && body.details?.kind !== 'secrets')
+    return new ServerError('SERVER_ERROR', fields, 'another change conflicted; try again later', later);
   if (status === 401)
     return new InvalidRequestError(
       'CREDENTIALS_REJECTED',

@@ -22,7 +22,7 @@ const markAnnotation = 'vault-lifecycle/mark';
  * a refusal is an error. The secret has one entry, `keys.json`, which `keyFile` reads where it is mounted.
  *
  * Wire: `/api/v1/namespaces/{namespace}/secrets`. Token: `create` on secrets, `get` on this one, and `patch` for its
- * mark. Retried: five times, after no answer, 429 and 5xx.
+ * mark. Retried: five times, after no answer, 429, 5xx and a conflict on a quota.
  *
  * @throws {@link InvalidInputError} for a wrong name, a wrong or unknown option, and outside a pod without `address`.
  *
