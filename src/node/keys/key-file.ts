@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { stat } from 'node:fs/promises';
+import { rm, stat } from 'node:fs/promises';
 import { InvalidInputError } from '../../core/errors.ts';
 import {
   type ClusterKeys,
@@ -27,9 +27,10 @@ export interface KeyFile extends KeyStore {
  * Keeps the keys of a cluster in a file that only its owner can read. The same call works before the first run, when
  * the file does not exist, and for every later run, when `load()` returns its keys.
  *
- * When the file does not exist, this proves at once that it can be written. Keys are never written over other keys:
- * `prepare()` and `save()` refuse a file that exists. The file holds the whole answer of `init` as JSON, and gets its
- * name only when every byte is on the disk. `load()` also reads what `operator init` prints, as text or JSON.
+ * When the file does not exist, this proves at once that it can be written, and leaves nothing on the disk. `prepare()`
+ * reserves the space. Keys are never written over other keys: `prepare()` and `save()` refuse a file that exists.
+ * The file holds the whole answer of `init` as JSON, and gets its
+ * name only when every byte is on the disk. `load()` also reads what `operator init` prints, as text, JSON or YAML.
  *
  * Everything that opens the cluster is in this one file. Use it for laboratories, or on an encrypted disk that goes
  * into a safe. Elsewhere use `holderFiles`, so that only its holder can read each share.
@@ -74,7 +75,11 @@ export async function keyFile(path: string): Promise<KeyFile> {
   };
 
   await nameLeftOver(path, readKeys);
-  if (!(await isThere(path))) await prepare();
+  if (!(await isThere(path))) {
+    await prepare();
+    // A dry run opens the store too, and must leave nothing. A run that makes keys calls `prepare` itself.
+    await rm(partial, { force: true });
+  }
   const file = Object.assign((keys: ClusterKeys): Promise<void> => save(keys), {
     prepare,
     save,

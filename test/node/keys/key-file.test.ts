@@ -28,6 +28,8 @@ const others = { ...keys, root_token: 'other' };
 it('stores the whole answer, readable by its owner only, under its name when all of it is on the disk', async () => {
   const path = join(folder, 'keys.json');
   const store = await keyFile(path);
+  expect(readdirSync(folder)).toEqual([]);
+  await store.prepare();
   expect(readdirSync(folder)).toEqual([expect.stringMatching(/^keys\.json\..+\.partial$/)]);
   await store(keys);
   expect(readdirSync(folder)).toEqual(['keys.json']);
@@ -137,7 +139,7 @@ it('of two runs at once only the first gets the name, and neither loses its keys
 
 it('goes on after a run that ended before there were keys', async () => {
   const path = join(folder, 'keys.json');
-  await keyFile(path);
+  await (await keyFile(path)).prepare();
   await (await keyFile(path))(keys);
   expect(readdirSync(folder)).toEqual(['keys.json']);
 });
