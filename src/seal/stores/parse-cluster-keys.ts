@@ -1,8 +1,11 @@
 import { fromBase64, toBase64, toHex } from '../../core/bytes.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import { withoutColours } from '../shares/pasted-share.ts';
+import { KeyLines } from './init-output/key-lines.ts';
+import { fromHex } from './init-output/key-text.ts';
+import { parseJson, readJson } from './init-output/read-json.ts';
+import { readText } from './init-output/read-text.ts';
+import { readYaml } from './init-output/read-yaml.ts';
 import type { ClusterKeys } from './key-store.ts';
-import { findPrintedKeys } from './printed-keys.ts';
 
 /** How the command line tools (`operator init -format=json`) name what the API returns. */
 const otherNames = {
@@ -15,40 +18,55 @@ const otherNames = {
 /** The length of a clear key share. PGP messages are longer, and differ in length. */
 const shareBytes = 33;
 
+/** Makes the error for a problem. `near` is a text of the line that has it. */
+type Reject = (problem: string, near?: string) => InvalidInputError;
+
 /**
  * Reads the keys of a cluster from the answer of `init`, or from what `bao operator init` and `vault operator init`
- * print, as text or as JSON.
+ * print, as text, JSON or YAML. Notes and other output around the keys are ignored. A key that cannot be read
+ * completely is an error. If whole shares were removed, the others are returned with a process warning.
  *
  * JSON has every share twice, in hex and in base64. Both are compared, so that a damaged share is found here and
  * not by the server.
  *
  * @param where - names the file or the place, for errors.
- * @throws {@link InvalidInputError} that says what is wrong. It never shows the text.
+ * @throws {@link InvalidInputError} that says what is wrong, and in which line. It never shows the text.
  */
 export function parseClusterKeys(text: string, where: string): ClusterKeys {
-  let value: unknown;
-  try {
-    value = JSON.parse(withoutColours(text).trim());
-  } catch {
-    value = findPrintedKeys(text, where);
-    // The parser's own message quotes the text.
-    if (value === undefined) throw new InvalidInputError(where, whyNotJson(text));
+  const file = new KeyLines(text, where);
+  const reject: Reject = (problem, near) => {
+    const index = near ? file.find(near) : -1;
+    return index < 0 ? new InvalidInputError(where, problem) : file.error(index, problem);
+  };
+  const json = parseJson(file.lines.join('\n'));
+  const value = json ?? readText(file) ?? readJson(file) ?? readYaml(file);
+  if (value === undefined) {
+    file.expectAllRead({});
+    throw reject(text.trim() === '' ? 'is empty' : 'is not JSON, and not what "operator init" prints');
   }
-  return checkClusterKeys(value, where);
+  const keys = readKeys(value, reject);
+  // In a file that is JSON from end to end, other fields belong to whoever wrote it.
+  if (json === undefined) file.expectAllRead(keys);
+  file.warnOfMissingShares(keys);
+  return keys;
 }
 
 /** Does the same for JSON that is parsed already. */
 export function checkClusterKeys(value: unknown, where: string): ClusterKeys {
+  return readKeys(value, problem => new InvalidInputError(where, problem));
+}
+
+function readKeys(value: unknown, reject: Reject): ClusterKeys {
   if (typeof value !== 'object' || value === null || Array.isArray(value))
-    throw new InvalidInputError(where, 'does not hold the keys of a cluster');
+    throw reject('does not hold the keys of a cluster');
   const fields = value as Record<string, unknown>;
-  const keys = readShares(fields, 'keys', where);
-  const recovery = readShares(fields, 'recovery_keys', where);
+  const keys = readShares(fields, 'keys', reject);
+  const recovery = readShares(fields, 'recovery_keys', reject);
   const token = fields['root_token'];
   if (token !== undefined && (typeof token !== 'string' || token.trim() === ''))
-    throw new InvalidInputError(where, 'root_token is not a token');
+    throw reject('root_token is not a token', 'root_token');
   if (!keys?.hex.length && !recovery?.hex.length && token === undefined)
-    throw new InvalidInputError(where, 'does not hold the keys of a cluster');
+    throw reject('does not hold the keys of a cluster');
   return {
     ...(keys !== undefined && { keys: keys.hex, keys_base64: keys.base64 }),
     ...(recovery !== undefined && { recovery_keys: recovery.hex, recovery_keys_base64: recovery.base64 }),
@@ -56,38 +74,33 @@ export function checkClusterKeys(value: unknown, where: string): ClusterKeys {
   };
 }
 
-function whyNotJson(text: string): string {
-  if (text.trim() === '') return 'is empty';
-  if (!text.trimStart().startsWith('{')) return 'is not JSON, and not what "operator init" prints';
-  return text.trimEnd().endsWith('}')
-    ? 'is damaged: it is not valid JSON'
-    : 'is cut off: its end is missing. Look for another copy';
-}
-
 function readShares(
   fields: Readonly<Record<string, unknown>>,
   name: 'keys' | 'recovery_keys',
-  where: string,
+  reject: Reject,
 ): { readonly hex: readonly string[]; readonly base64: readonly string[] } | undefined {
-  const hex = readList(fields, name, where);
-  const base64 = readList(fields, `${name}_base64`, where);
+  const hex = readList(fields, name, reject);
+  const base64 = readList(fields, `${name}_base64`, reject);
   if (hex === undefined && base64 === undefined) return undefined;
   const count = Math.max(hex?.length ?? 0, base64?.length ?? 0);
   if (hex !== undefined && base64 !== undefined && hex.length !== base64.length)
-    throw new InvalidInputError(
-      where,
+    throw reject(
       `${name} has ${hex.length} shares and ${name}_base64 has ${base64.length}`,
+      hex[0] ?? base64[0],
     );
   const shares: Uint8Array[] = [];
   try {
     for (let at = 0; at < count; at++) {
-      const one = hex && decode(hex[at] as string, fromHex, `${name}[${at}]`, where);
+      const one = hex && decode(hex[at] as string, fromHex, `${name}[${at}]`, reject);
       if (one !== undefined) shares.push(one);
-      const other = base64 && decode(base64[at] as string, fromBase64, `${name}_base64[${at}]`, where);
+      const other = base64 && decode(base64[at] as string, fromBase64, `${name}_base64[${at}]`, reject);
       if (one === undefined) shares.push(other as Uint8Array);
-      else if (other !== undefined) compare(one, other, `${name}[${at}] and ${name}_base64[${at}]`, where);
+      else if (other !== undefined)
+        compare(one, other, `${name}[${at}] and ${name}_base64[${at}]`, problem =>
+          reject(problem, hex?.[at]),
+        );
     }
-    checkTogether(shares, name, where);
+    checkTogether(shares, name, (problem, at) => reject(problem, (hex ?? base64)?.[at]));
     return { hex: shares.map(toHex), base64: shares.map(toBase64) };
   } finally {
     for (const share of shares) share.fill(0);
@@ -97,19 +110,19 @@ function readShares(
 function readList(
   fields: Readonly<Record<string, unknown>>,
   name: keyof typeof otherNames,
-  where: string,
+  reject: Reject,
 ): readonly string[] | undefined {
   const list = fields[name] ?? fields[otherNames[name]] ?? undefined;
   if (list === undefined) return undefined;
   if (Array.isArray(list) && list.every(item => typeof item === 'string')) return list;
-  throw new InvalidInputError(where, `${name} is not a list of key shares`);
+  throw reject(`${name} is not a list of key shares`, name);
 }
 
 function decode(
   text: string,
   decoder: (text: string) => Uint8Array,
   name: string,
-  where: string,
+  reject: Reject,
 ): Uint8Array {
   let bytes: Uint8Array | undefined;
   try {
@@ -118,36 +131,29 @@ function decode(
     // reported below
   }
   if (bytes === undefined || bytes.length === 0)
-    throw new InvalidInputError(where, `${name} is damaged: it is not the text of a key share`);
+    throw reject(`${name} is damaged: it is not the text of a key share`, text);
   return bytes;
 }
 
-function fromHex(text: string): Uint8Array {
-  if (!/^(?:[0-9a-f]{2})+$/i.test(text)) throw new TypeError('not hex');
-  return Uint8Array.from({ length: text.length / 2 }, (_, at) =>
-    Number.parseInt(text.slice(2 * at, 2 * at + 2), 16),
-  );
-}
-
-function compare(one: Uint8Array, other: Uint8Array, names: string, where: string): void {
+function compare(one: Uint8Array, other: Uint8Array, names: string, reject: Reject): void {
   const same = one.length === other.length && one.every((byte, at) => byte === other[at]);
   other.fill(0);
-  if (!same)
-    throw new InvalidInputError(where, `${names} are not the same share: one of them is damaged. Try both`);
+  if (!same) throw reject(`${names} are not the same share: one of them is damaged. Try both`);
 }
 
-function checkTogether(shares: readonly Uint8Array[], name: string, where: string): void {
+function checkTogether(
+  shares: readonly Uint8Array[],
+  name: string,
+  reject: (problem: string, at: number) => Error,
+): void {
   const clear = shares.some(share => share.length <= shareBytes);
   for (const [at, share] of shares.entries()) {
     const length = shares[0]?.length;
     if (clear && share.length !== length)
-      throw new InvalidInputError(
-        where,
-        `${name}[${at}] has ${share.length} bytes and ${name}[0] has ${length}`,
-      );
+      throw reject(`${name}[${at}] has ${share.length} bytes and ${name}[0] has ${length}`, at);
     const twin = shares.findIndex(
       other => other.length === share.length && other.every((byte, index) => byte === share[index]),
     );
-    if (twin < at) throw new InvalidInputError(where, `${name}[${at}] repeats ${name}[${twin}]`);
+    if (twin < at) throw reject(`${name}[${at}] repeats ${name}[${twin}]`, at);
   }
 }

@@ -1,0 +1,78 @@
+import { InvalidInputError } from '../../../core/errors.ts';
+import { withoutColours } from '../../shares/pasted-share.ts';
+import type { ClusterKeys } from '../key-store.ts';
+import { isShare, isToken, looksRandom, wordsOf } from './key-text.ts';
+
+/** What `docker compose logs` and `kubectl logs` put before each line: a service or a pod, and a timestamp. */
+const logPrefix = /^(?:[a-z][a-z\d_.-]{0,39} +\| ?|\[pod\/\S+\] )?(?:\d{4}-\d\d-\d\dT[\d:.]+Z ?)?/;
+
+/** The lines of a saved output of `operator init`. Errors name a line and never quote it. */
+export class KeyLines {
+  /** Without colours, invisible characters, log prefixes and lines that are commented out. */
+  readonly lines: readonly string[];
+  readonly where: string;
+
+  constructor(text: string, where: string) {
+    this.where = where;
+    this.lines = withoutColours(text)
+      .replaceAll(/\x1b\[[\d;?]*[A-Za-z]|[\u00ad\u200b\u2060\ufeff]/g, '')
+      .split(/\r*\n|\r/)
+      .map(line => line.replace(logPrefix, '').replace(/^\s*(?:#|\/\/ ).*/, ''));
+  }
+
+  error(index: number, problem: string): InvalidInputError {
+    return new InvalidInputError(this.where, `${problem} (line ${index + 1})`);
+  }
+
+  /** Returns the index of the last line that has this value, or its beginning if it is wrapped. */
+  find(value: string): number {
+    const index = this.lines.findLastIndex(line => line.includes(value));
+    return index >= 0 ? index : this.lines.findLastIndex(line => line.includes(value.slice(0, 12)));
+  }
+
+  /** Returns the words of the following lines, for as long as they can be the rest of a wrapped value. */
+  wrappedAfter(index: number): string[] {
+    const pieces: string[] = [];
+    for (let at = index + 1; at < this.lines.length; at++) {
+      const [, piece, note] = /^[\s>]*([\w+/=.-]+)["'`]?\s*([#(].*)?$/.exec(this.lines[at] as string) ?? [];
+      if (piece !== undefined) pieces.push(piece);
+      if (piece === undefined || note !== undefined) break;
+    }
+    return pieces;
+  }
+
+  /** Rejects a file that has a key which was not read, whatever kept it from being read. */
+  expectAllRead(keys: ClusterKeys): void {
+    const known = Object.values(keys).flat().join(' ');
+    for (const [index, line] of this.lines.entries()) {
+      for (const word of wordsOf(line)) {
+        if (known.includes(word)) continue;
+        // 32 bytes are too common in notes: checksums and other keys have that size.
+        if (looksRandom(word) && !/^(?:.{43}=|.{64})$/.test(word) && isShare(word))
+          throw this.error(
+            index,
+            'has a key share that is not where "operator init" prints it. Restore its label, such as "Unseal Key 2:", or put "#" before it',
+          );
+        if (keys.root_token === undefined && word.includes('s.') && isToken(word))
+          throw this.error(
+            index,
+            'has a token that is not where "operator init" prints it. Restore its label, such as "Initial Root Token:", or put "#" before it',
+          );
+      }
+    }
+  }
+
+  /** Whole shares may have been taken out on purpose, and the rest may be all that unseals a cluster. So this only warns. */
+  warnOfMissingShares({ keys = [], recovery_keys = [] }: ClusterKeys): void {
+    const found = keys.length || recovery_keys.length;
+    const field = keys.length > 0 ? 'unseal_shares' : 'recovery_keys_shares';
+    const count = new RegExp(`(?:initialized with|"${field}":) *(\\d{1,3})\\b`);
+    const index = this.lines.findIndex(line => count.test(line));
+    const made = Number(count.exec(this.lines[index] ?? '')?.[1] ?? 0);
+    if (found === 0 || found >= made) return;
+    const { process } = globalThis as { process?: { emitWarning?(message: string): void } };
+    process?.emitWarning?.(
+      `${this.where}: has only ${found} of ${made} key shares (line ${index + 1}). Look for a complete copy. If the others were removed on purpose, correct the number in that line`,
+    );
+  }
+}

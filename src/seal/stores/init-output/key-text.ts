@@ -1,0 +1,96 @@
+import { fromBase64, toBase64 } from '../../../core/bytes.ts';
+
+export function fromHex(text: string): Uint8Array {
+  if (!/^(?:[0-9a-f]{2})+$/i.test(text)) throw new TypeError('not hex');
+  return Uint8Array.from({ length: text.length / 2 }, (_, at) =>
+    Number.parseInt(text.slice(2 * at, 2 * at + 2), 16),
+  );
+}
+
+/** Splits a line at everything that cannot be part of a share or a token, such as quotes and a final full stop. */
+export function wordsOf(line: string): string[] {
+  return line.match(/[\w+/]+(?:[.-][\w+/]+)*={0,2}/g) ?? [];
+}
+
+/** Returns whether a word is too long and too random to be part of a note. */
+export function looksRandom(word: string): boolean {
+  return /^[0-9a-f]{32,}$/.test(word) || /^(?=.{16})(?:[a-z\d+/]*[A-Z]){5}[A-Za-z\d+/=]*$/.test(word);
+}
+
+/** Returns whether this is a whole share in hex or base64: in clear, or as a PGP message. */
+export function isShare(text: string): boolean {
+  const bytes = bytesOf(text);
+  if (bytes === undefined) return false;
+  // A cluster with one share prints its key of 32 bytes. Shamir's scheme adds a byte.
+  return startsAsPgp(bytes) ? isWholePgp(bytes) : bytes.length === 32 || bytes.length === 33;
+}
+
+/** Returns whether this may be a whole share of another kind, such as one that its owner has encrypted. */
+export function isOtherShare(text: string): boolean {
+  const bytes = bytesOf(text);
+  return (
+    bytes !== undefined && !isHex(text) && !startsAsPgp(bytes) && (bytes.length > 33 || text.endsWith('='))
+  );
+}
+
+/** Returns whether this is a whole token as servers issue them, or one that is encrypted with PGP. */
+export function isToken(text: string): boolean {
+  if (/^(?:(?:hv)?s\.[\w.-]{24,}|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})$/.test(text)) return true;
+  const bytes = bytesOf(text);
+  return bytes !== undefined && startsAsPgp(bytes) && isWholePgp(bytes);
+}
+
+/** Returns whether this begins as the tokens of {@link isToken} do. */
+export function startsAsToken(text: string): boolean {
+  const pgp = /^w(?:c?$|c?[A-Z])/;
+  return /^(?:(?:hv|h)?s?$|(?:hv)?s\.|[0-9a-f]{8}-)/.test(text) || pgp.test(text);
+}
+
+/**
+ * Joins the first words into one value, if they are the pieces of one: mail programs and terminals wrap long lines.
+ */
+export function joinPieces(words: readonly string[], isWhole: (text: string) => boolean): string | undefined {
+  let joined = '';
+  for (const word of words) {
+    joined += word;
+    if (isWhole(joined)) return joined;
+  }
+  return undefined;
+}
+
+export function asBase64(share: string): string {
+  return isHex(share) ? toBase64(fromHex(share)) : share;
+}
+
+function isHex(text: string): boolean {
+  return /^(?:[0-9a-f]{32,}|[0-9A-F]{64,})$/.test(text);
+}
+
+function bytesOf(text: string): Uint8Array | undefined {
+  if (isHex(text)) return text.length % 2 === 0 ? fromHex(text) : undefined;
+  // Without its padding, the 32 bytes of a single share look like a longer share that lost its last character.
+  return text.length % 4 === 0 && /^[A-Za-z\d+/]+={0,2}$/.test(text) ? fromBase64(text) : undefined;
+}
+
+/** Servers begin a message with a session key packet of version 3, for RSA, Elgamal, ECDH or X25519 (RFC 9580, 5.1). */
+function startsAsPgp(bytes: Uint8Array): boolean {
+  const body = (bytes[1] ?? 0) < 192 ? 2 : 3;
+  return bytes[0] === 0xc1 && bytes[body] === 3 && [1, 16, 18, 25].includes(bytes[body + 9] ?? 0);
+}
+
+/** Follows the lengths of the packets (RFC 9580, 4.2.1). The last one has the encrypted data, and ends with the bytes. */
+function isWholePgp(bytes: Uint8Array): boolean {
+  let at = 0;
+  const next = (): number => bytes[at++] ?? Number.NaN;
+  while (at < bytes.length) {
+    const tag = next();
+    let first = next();
+    for (; first >= 224 && first < 255; first = next()) at += 2 ** (first - 224);
+    let length = first;
+    if (first === 255) length = [next(), next(), next(), next()].reduce((sum, byte) => sum * 256 + byte);
+    else if (first >= 192) length = (first - 192) * 256 + next() + 192;
+    at += length;
+    if (tag !== 0xc1) return at === bytes.length;
+  }
+  return false;
+}
