@@ -16,7 +16,7 @@ import { findLockout } from './changes/lockout.ts';
 import { compareMembers } from './changes/members.ts';
 import { findUnplanned } from './changes/unplanned.ts';
 import { applyEmergencyLogin } from './emergency-login.ts';
-import { howToGetRootToken, rootTokenNotStored } from './errors.ts';
+import { howToGetRootToken, rootTokenNotStored, stepsWithoutRootToken } from './errors.ts';
 import { findActiveNode } from './find-active-node.ts';
 import { findLogin, isAlive, type Login } from './find-login.ts';
 import { dropsRootToken, expectNoEarlierCluster, initSeed, keyStoreOf } from './init-seed.ts';
@@ -136,7 +136,12 @@ export async function bootstrapCluster(
   } catch (error) {
     if (!fresh && keys.areStored) nameStore(error, plan);
     if (!initialized || !dropsRootToken(plan) || run.rootRevoked) throw error;
-    throw rootTokenNotStored(addressOf(run.nodes[0] as ClusterNode), reveal(keys.token as Secret), error);
+    throw rootTokenNotStored(
+      plan,
+      addressOf(run.nodes[0] as ClusterNode),
+      reveal(keys.token as Secret),
+      error,
+    );
   } finally {
     await keys.close();
   }
@@ -210,8 +215,7 @@ async function endRoot(
   if (login.hasGivenToken) {
     const outcome = await revokeRoot(run, login);
     if (outcome.rootTokenRevoked || planOnly || !isNewCluster || !dropsRootToken(run.plan)) return outcome;
-    const step = `nobody has the root token: ${run.plan.keyStore?.name} does not store it ("rootTokenTo"), and no "admin" has taken over. Check that someone can log in before you store data. ${howToGetRootToken(run.plan)}`;
-    return { ...outcome, nextSteps: [step] };
+    return { ...outcome, nextSteps: stepsWithoutRootToken(run.plan, outcome.nextSteps) };
   }
   // A secret_id is looked up with a POST.
   const limit = planOnly ? undefined : await findAdminLimit(run, login.vault, login.vault);

@@ -30,6 +30,7 @@ export interface BootstrapPlan {
   /**
    * Stores the key shares and the root token. Called right after `init`, before anything else happens, and awaited.
    * Required without `keyStore`. A key store that is also a function, as `keyFile` returns it, is used as `keyStore`.
+   * Any other function is called once, and does not count as storing a root token that `keyStore` drops.
    */
   readonly onKeys?: KeySink | undefined;
   /**

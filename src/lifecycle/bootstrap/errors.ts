@@ -55,14 +55,26 @@ export class KeysNotHandedOverError extends VaultError {
 }
 
 /** A first run failed, and its key store keeps no root token. The shares are with their holders, and not in this error. */
-export function rootTokenNotStored(node: string, root_token: string, cause: unknown): KeysNotHandedOverError {
+export function rootTokenNotStored(
+  { onKeys }: BootstrapPlan,
+  node: string,
+  root_token: string,
+  cause: unknown,
+): KeysNotHandedOverError {
   const reason = isVaultError(cause)
     ? cause.message.replace(/^bootstrapCluster: /, '').replaceAll('. The root token was kept', '')
     : 'a function of the plan failed (see "cause")';
+  const unless = onKeys === undefined ? '' : ', unless "onKeys" stored it';
   const message =
-    `bootstrapCluster: ${reason}. The key shares of ${node} are stored, but the root token is only in this error. ` +
+    `bootstrapCluster: ${reason}. The key shares of ${node} are stored, but the root token is only in this error${unless}. ` +
     `Keep takeKeys().root_token, fix the problem, and run this again with it as "token". ${howToGetRootToken({})}`;
   return new KeysNotHandedOverError(node, { keys: [], keys_base64: [], root_token }, cause, message);
+}
+
+/** A first run succeeded, its key store keeps no root token, and no administrator has taken over. */
+export function stepsWithoutRootToken(plan: BootstrapPlan, usual: readonly string[]): readonly string[] {
+  const lost = `nobody has the root token: ${plan.keyStore?.name ?? plan.onKeys?.name} does not store it ("rootTokenTo"), and no "admin" has taken over. Check that someone can log in before you store data. ${howToGetRootToken(plan)}`;
+  return plan.onKeys === undefined ? [lost] : [...usual, `unless "onKeys" stored it, ${lost}`];
 }
 
 /** The way back in when nobody can log in. */

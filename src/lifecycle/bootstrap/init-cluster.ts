@@ -5,6 +5,7 @@ import { abortedError } from '../../core/on-abort.ts';
 import { sleep } from '../../core/wait.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import { checkPgpKey } from '../../seal/check-pgp-key.ts';
+import { callOnKeys } from '../../seal/stores/save-keys.ts';
 import { checkInit } from '../../sys/check-init.ts';
 import type { InitRequest, InitResult } from '../../sys/routes.ts';
 import { InitResultLostError, KeysNotHandedOverError } from './errors.ts';
@@ -45,7 +46,7 @@ export async function initCluster(
     throw await whatBecameOf(node, error);
   }
   try {
-    await options.onKeys(keys);
+    await callOnKeys(options, keys, { clock: node.vault.clock, signal: options.signal });
   } catch (cause) {
     throw new KeysNotHandedOverError(addressOf(node), keys, cause);
   }

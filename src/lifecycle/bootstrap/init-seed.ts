@@ -1,6 +1,7 @@
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
-import type { ClusterKeys, KeyStore } from '../../seal/stores/key-store.ts';
+import { type ClusterKeys, isKeyStore, type KeyStore } from '../../seal/stores/key-store.ts';
+import { callOnKeys, type RetryOptions, saveKeys } from '../../seal/stores/save-keys.ts';
 import { checkStoreScheme } from '../../seal/stores/store-scheme.ts';
 import type { InitResult } from '../../sys/routes.ts';
 import type { BootstrapPlan } from './bootstrap-plan.ts';
@@ -19,9 +20,10 @@ export function keyStoreOf(plan: BootstrapPlan): KeyStore | undefined {
   return keyStoresOf(plan)[0];
 }
 
-/** Whether the root token of a new cluster ends with this process. */
-export function dropsRootToken({ keyStore, onKeys }: BootstrapPlan): boolean {
-  return keyStore?.keepsRootToken === false && onKeys === undefined;
+/** Whether the plan's key stores all drop the root token. An `onKeys` beside them proves nothing: it may only log. */
+export function dropsRootToken(plan: BootstrapPlan): boolean {
+  const stores = keyStoresOf(plan);
+  return stores.length > 0 && stores.every(store => store.keepsRootToken === false);
 }
 
 /**
@@ -83,7 +85,8 @@ async function makeKeys(run: BootstrapRun, seed: ClusterNode): Promise<InitResul
 
 async function initOnce(run: BootstrapRun, seed: ClusterNode): Promise<InitResult> {
   try {
-    return await initCluster(seed, run.plan.init, { ...run.call, onKeys: sinkOf(run.plan) });
+    const onKeys = sinkOf(run.plan, { ...run.call, clock: seed.vault.clock });
+    return await initCluster(seed, run.plan.init, { ...run.call, onKeys });
   } catch (error) {
     if (!isVaultError(error, 'ALREADY_INITIALIZED')) throw error;
     throw new VaultError(
@@ -96,22 +99,15 @@ async function initOnce(run: BootstrapRun, seed: ClusterNode): Promise<InitResul
 }
 
 /** Hands the keys to the store and to `onKeys`. When one of them fails, the other still gets them. */
-function sinkOf(plan: BootstrapPlan): KeySink {
+function sinkOf(plan: BootstrapPlan, retry: RetryOptions): KeySink {
   const store = keyStoreOf(plan);
   const { onKeys } = plan;
   return async keys => {
     const work = [
-      ...(store === undefined ? [] : [async () => await store.save(keys)]),
-      ...(onKeys === undefined || (onKeys as unknown) === store ? [] : [async () => await onKeys(keys)]),
+      ...(store === undefined ? [] : [saveKeys(store, keys, retry)]),
+      ...((onKeys as unknown) === store ? [] : [callOnKeys({ onKeys }, keys, retry)]),
     ];
-    const failed = (await Promise.allSettled(work.map(hand => hand()))).find(
-      result => result.status === 'rejected',
-    );
+    const failed = (await Promise.allSettled(work)).find(result => result.status === 'rejected');
     if (failed !== undefined) throw failed.reason;
   };
-}
-
-function isKeyStore(value: unknown): value is KeyStore {
-  const { prepare, save, load } = (value ?? {}) as Partial<KeyStore>;
-  return [prepare, save, load].every(method => typeof method === 'function');
 }

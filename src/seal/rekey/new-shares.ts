@@ -4,30 +4,36 @@ import type { RekeyResult } from '../../sys/key-routes.ts';
 import type { TakenShare } from '../shares/share-intake.ts';
 import { hideKeys } from '../stores/hide-keys.ts';
 import type { ClusterKeys } from '../stores/key-store.ts';
+import { callOnKeys, type RetryOptions, saveKeys } from '../stores/save-keys.ts';
 import type { RekeyPlan } from './rekey-plan.ts';
 
 const still = 'the old shares are still valid';
 
 /** Gives the new shares to everyone who keeps them. */
-export async function handOver(plan: RekeyPlan, made: RekeyResult, byKms: boolean): Promise<void> {
+export async function handOver(
+  plan: RekeyPlan,
+  made: RekeyResult,
+  byKms: boolean,
+  retry: RetryOptions,
+): Promise<void> {
   const { keys, keys_base64 } = made;
   const handed: ClusterKeys = byKms
     ? { recovery_keys: keys, recovery_keys_base64: keys_base64 }
     : { keys, keys_base64 };
   try {
-    await plan.keyStore?.save(handed);
-    await plan.onKeys?.(handed);
+    if (plan.keyStore) await saveKeys(plan.keyStore, handed, retry);
+    await callOnKeys(plan, handed, retry);
   } catch (error) {
     throw notStored(error, handed, `the rekey was cancelled and ${still}`);
   }
 }
 
 /** A run that was cut off may have reached fewer stores than the plan demands. */
-export async function saveAgain({ keyStore }: RekeyPlan): Promise<void> {
+export async function saveAgain({ keyStore }: RekeyPlan, retry: RetryOptions): Promise<void> {
   const stored = await keyStore?.load();
-  if (stored === undefined) return;
+  if (keyStore === undefined || stored === undefined) return;
   try {
-    await keyStore?.save(stored);
+    await saveKeys(keyStore, stored, retry);
   } catch (error) {
     throw notStored(error, stored, `${still}. Repair the store and run this again`);
   }

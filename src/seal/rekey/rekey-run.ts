@@ -100,7 +100,7 @@ async function makeShares(run: RekeyRun): Promise<RekeyOutcome> {
     }
     const made = await submitOld();
     await old.close();
-    await handOver(plan, made, byKms);
+    await handOver(plan, made, byKms, { clock: vault.clock, signal: call.signal });
     // Letters leave before the generation exists. If this fails, the complete mark is tried and reported at the end.
     const { clusterId, seal } = before;
     await plan.keyStore

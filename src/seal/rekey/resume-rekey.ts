@@ -73,7 +73,7 @@ async function finishRekey(
   await takeShares(fresh, shares, call.onEvent);
   checkAllCame(fresh.taken, plan, 'nothing was changed, and the rekey still waits for all of them');
   await checkEnvelopes(plan, fresh.taken);
-  await saveAgain(plan);
+  await saveAgain(plan, { clock: vault.clock, signal: call.signal });
   stopIfAborted(call);
   return await verifyNewShares(api, fresh.taken.slice(0, threshold));
 }

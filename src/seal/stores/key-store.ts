@@ -29,7 +29,10 @@ export interface KeyStore {
    * @throws {@link KeysExistError} when keys are there.
    */
   prepare(options?: { readonly signal?: AbortSignal | undefined }): Promise<void>;
-  /** Returns only when the keys are durable and were read back. Saving the same keys again is no error. */
+  /**
+   * Returns only when the keys are durable and were read back. Saving the same keys again is no error: procedures retry
+   * after a transient error, such as one with `retryable: true`.
+   */
   save(keys: ClusterKeys): Promise<void>;
   /** The stored keys; `undefined` when there are none, or when only their holders can open them. */
   load(): Promise<ClusterKeys | undefined>;
@@ -43,6 +46,11 @@ export interface KeyStore {
   excludeCluster?(clusterId: string): Promise<void>;
   /** Returns whether the keys that are there were saved for other people than those of this store. */
   hasOtherHolders?(): Promise<boolean>;
+}
+
+export function isKeyStore(value: unknown): value is KeyStore {
+  const { prepare, save, load } = (value ?? {}) as Partial<KeyStore>;
+  return [prepare, save, load].every(method => typeof method === 'function');
 }
 
 /** The place holds keys already, so no others are written there. Nothing was changed. */

@@ -6,6 +6,7 @@ import { notify } from '../../core/notify.ts';
 import { compareShares } from '../marks/key-mark.ts';
 import { chooseKeys, hasOtherEnvelopes } from './choose-keys.ts';
 import { type ClusterKeys, type KeyStore, KeysExistError } from './key-store.ts';
+import { isTransient, retries, retrySave } from './save-keys.ts';
 import { type Answer, answerOf, askOne, foundIn, isTaken, problemsOf } from './store-answers.ts';
 import { type KeyStoreProblem, listProblems } from './store-problem.ts';
 import { checkStoreScheme } from './store-scheme.ts';
@@ -49,8 +50,8 @@ export class KeysNotStoredError extends VaultError {
  * Keeps the keys of a cluster in several places at once, and succeeds when `atLeast` of them have the keys.
  *
  * All stores work at the same time, and none waits longer than `timeoutMs` for another. `prepare` fails when any
- * store holds keys already. When `save` fails, the error names the stores that have the keys; call `save` again with
- * the same keys to go on.
+ * store holds keys already. While too few stores have the keys, `save` retries those with a transient error. When it
+ * fails, the error names the stores that have the keys; call `save` again with the same keys to go on.
  *
  * A store that asks people for passphrases comes after the others, and has no time limit.
  *
@@ -99,6 +100,26 @@ export function keyStores(
     for (const problem of problems) notify(options.onProblem, problem);
   };
 
+  /** A store that timed out is not retried, because its first attempt is still running. */
+  const saveInEnough = async (keys: ClusterKeys): Promise<Answer<void>[]> => {
+    let answers = await askInTurn(store => store.save(keys));
+    const toRetry = (): KeyStore[] =>
+      storedIn(answers).length >= atLeast
+        ? []
+        : stores.filter(({ name }) =>
+            answers.some(({ store, error }) => store === name && isTransient(error)),
+          );
+    if (toRetry().length === 0) return answers;
+    for await (const _ of retries({ clock })) {
+      const retried = await ask(store => retrySave(store, keys), toRetry());
+      answers = answers.map(answer => retried.find(({ store }) => store === answer.store) ?? answer);
+      if (toRetry().length === 0) break;
+    }
+    return answers;
+  };
+  /** After a save, only the stores that took the keys can have the root token. */
+  let holding = stores;
+
   /** Asks the stores that have the keys which `load` returns, or cannot be read. An outvoted store has another mark. */
   const askAgreeing = async <Value>(
     work: (store: KeyStore, keys: ClusterKeys) => Promise<Value> | undefined,
@@ -120,7 +141,7 @@ export function keyStores(
       return stores.find(store => store.init !== undefined)?.init;
     },
     get keepsRootToken() {
-      return stores.some(store => store.keepsRootToken !== false);
+      return holding.some(store => store.keepsRootToken !== false);
     },
     get asksPeople() {
       return stores.some(store => store.asksPeople);
@@ -150,10 +171,13 @@ export function keyStores(
       report(problems);
     },
     async save(keys) {
-      const answers = await askInTurn(store => store.save(keys));
+      const answers = await saveInEnough(keys);
       const problems = problemsOf(answers, keys);
-      const stored = answers.filter(answer => !('error' in answer)).map(({ store }) => store);
-      if (stored.length >= atLeast) return report(problems);
+      const stored = storedIn(answers);
+      if (stored.length >= atLeast) {
+        holding = stores.filter(({ name }) => stored.includes(name));
+        return report(problems);
+      }
       const have = stored.length === 0 ? 'no store has the keys' : `only ${stored.join(', ')} has the keys`;
       throw new KeysNotStoredError(
         `keyStores: ${have}, and ${atLeast} must: ${listProblems(problems)}. Keep the keys, repair the stores and save the same keys again`,
@@ -203,6 +227,10 @@ export function keyStores(
       return (await ask(async store => await store.hasOtherHolders?.())).some(({ value }) => value);
     },
   };
+}
+
+function storedIn(answers: readonly Answer<void>[]): string[] {
+  return answers.filter(answer => !('error' in answer)).map(({ store }) => store);
 }
 
 /** A store that is being opened. When that fails, it is one store that failed, and the others go on. */

@@ -83,6 +83,32 @@ describe('a root token that no store keeps', () => {
     expect(await run(plan(everything), { token })).toMatchObject({ rootTokenRevoked: true, nextSteps: [] });
   });
 
+  it('is in the error although an onKeys was called', async () => {
+    const { run } = server();
+    const plan = administrator();
+    const error = await failure(run({ ...plan('path "*" {'), onKeys() {} }));
+    expect(error.message).toContain('unless "onKeys" stored it');
+    expect(error.cause).toMatchObject({ code: 'INVALID_REQUEST' });
+    const { root_token: token } = (error as KeysNotHandedOverError).takeKeys();
+    expect(await run(plan(everything), { token })).toMatchObject({ rootTokenRevoked: true });
+  });
+
+  it('does not fail a successful run with an onKeys', async () => {
+    const onKeys = (): void => {};
+    expect(await server().run({ ...administrator()(everything), onKeys })).toMatchObject({ nextSteps: [] });
+    expect((await server().run({ onKeys })).nextSteps).toEqual([
+      expect.stringContaining('Add "admin"'),
+      expect.stringMatching(/^unless "onKeys" stored it, nobody has the root token/),
+    ]);
+  });
+
+  it('is left to an onKeys that is a key store', async () => {
+    const { prepare, save, load } = envelopes;
+    const onKeys = Object.assign(() => {}, { prepare, save, load });
+    const error = await failure(server().run({ ...administrator()('path "*" {'), onKeys }));
+    expect(error.code).toBe('INVALID_REQUEST');
+  });
+
   it.each([undefined, false])(
     'is reported as lost without an administrator (revokeRootToken: %s)',
     async revokeRootToken => {

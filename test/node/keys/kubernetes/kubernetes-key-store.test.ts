@@ -82,6 +82,17 @@ it('saves through a 503 and a lost answer', async () => {
   expect([creates, await store.load()]).toEqual([3, keysOf(1)]);
 });
 
+it('retries each write after a conflict on a quota', async () => {
+  let writes = 0;
+  const conflict = refusal(409, { reason: 'Conflict', details: { kind: 'resourcequotas' } });
+  const { allowing } = await standIn((verb, serve) => (verb !== 'get' && ++writes % 2 ? conflict : serve()));
+  const store = kubernetesKeyStore('keys', await allowing('get', 'create', 'patch'));
+  await store.prepare();
+  await store.save(keysOf(1));
+  await store.saveMark?.({ clusterId: 'one', seal: 'shamir', shares: 3, threshold: 2 });
+  expect([writes, await store.load()]).toEqual([6, keysOf(1)]);
+});
+
 it('does not report keys as saved that cannot be read back', async () => {
   const { store } = await standIn((verb, serve, body) => (verb === 'create' ? [201, body] : serve()));
   expect((await failure(store.save(keysOf(1)))).code).toBe('KEYS_NOT_HANDED_OVER');
