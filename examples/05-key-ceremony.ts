@@ -10,9 +10,11 @@
  * `holders.json` has the names and the public age keys: `[{ "name": "Alice", "age": "age1..." }, ...]`. Someone without a
  * key pair is `{ "name": "Bob", "passphrase": true }`. The last person replaces the one before.
  *
+ * If the first step fails on your own servers, the root token is saved in `--folder`. Run the same command again.
+ *
  * `--paper` also writes a sheet with a QR code for each holder into `--folder`. It needs `npm install qr`.
  */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -23,12 +25,13 @@ import {
   type ClusterKeys,
   type ClusterNode,
   type HeldShare,
+  KeysNotHandedOverError,
   readKeyAges,
   rehearseShares,
   rekeyCluster,
   withRootToken,
 } from '@org/vault-lifecycle/lifecycle';
-import { holderFiles, promptShares } from '@org/vault-lifecycle/node';
+import { holderFiles, keyFile, promptShares } from '@org/vault-lifecycle/node';
 import { createFakeCluster } from '@org/vault-lifecycle/testing';
 
 const { values, positionals } = parseArgs({
@@ -93,6 +96,7 @@ const onEvent = (event: CeremonyEvent): void => {
 
 const servers = positionals.length > 0 ? ownServers() : values.server === 'fake' ? fake() : await real();
 const folder = values.folder ?? mkdtempSync(join(tmpdir(), 'ceremony-'));
+mkdirSync(folder, { recursive: true });
 try {
   await ceremony(servers.nodes, servers.vault);
 } finally {
@@ -109,7 +113,11 @@ async function ceremony(nodes: readonly ClusterNode[], vault: VaultClient): Prom
     return client.withToken(client_token);
   };
   const all = 'path "*" { capabilities = ["create", "read", "update", "patch", "delete", "list", "sudo"] }';
-  await bootstrapCluster(
+  // No envelope has the root token, so a run that fails before the administrator can log in leaves it here.
+  const rescue = await keyFile(join(folder, 'unfinished.json'));
+  const rescued = await rescue.load();
+  if (rescued?.keys?.length) await first.save(rescued);
+  const { rootTokenRevoked } = await bootstrapCluster(
     nodes,
     {
       init: first.init,
@@ -121,8 +129,20 @@ async function ceremony(nodes: readonly ClusterNode[], vault: VaultClient): Prom
         writeFileSync(login, JSON.stringify({ role_id, secret_id }), { mode: 0o600 }),
       admin: asAdmin,
     },
-    { onEvent: ({ step, status, node = '' }) => status === 'done' && say(`   ${step} ${node}`) },
-  );
+    {
+      onEvent: ({ step, status, node = '' }) => status === 'done' && say(`   ${step} ${node}`),
+      ...(rescued && { token: rescued.root_token, shares: ask(before, threshold) }),
+    },
+  ).catch(async (error: unknown) => {
+    if (error instanceof KeysNotHandedOverError && positionals.length > 0) {
+      await rescue.save(error.takeKeys());
+      say(
+        `   ${rescue.name} has the root token and any unsaved shares, in clear. Fix the error and run this again.`,
+      );
+    }
+    throw error;
+  });
+  if (rootTokenRevoked) rmSync(rescue.name, { force: true });
   printSheets(join(folder, 'first'));
   const admin = await asAdmin(vault);
 
