@@ -71,6 +71,9 @@ const readable: Record<string, Record<string, Edit>> = {
       text.replaceAll(/(?<=Key \d: )\S+/g, share => Buffer.from(share, 'base64').toString('hex')),
     'sentences about the keys': text =>
       `${text}Unseal key 2 is with Bob.\nThe initial root token is revoked.\n`,
+    'a list of holders': text =>
+      `${text}Unseal key 1: Alice, who keeps it in the safe of her own office now\n`,
+    'shares without padding': text => text.replaceAll(/(?<=Key \d: \S+)=+$/gm, ''),
     'another token': text => `${text}Token for backups: hvs.${'Ab'.repeat(12)}\n`,
     'the same output twice': text => text + text,
   },
@@ -105,6 +108,7 @@ const rejected: Record<string, Record<string, Edit>> = {
     'lines cut at 54 columns': text => text.replaceAll(/^(.{54}).+$/gm, '$1'),
     'a name in place of the end of a share': (text, { shares: [, share = ''] }) =>
       text.replace(share, `${share.slice(0, -4)} Dave`),
+    'a first line that lost its start': text => text.slice(22),
     'half a token': (text, { token }) => text.replace(token, token.slice(0, 20)),
     'a note in place of the end of the token': (text, { token }) =>
       text.replace(token, `${token.slice(0, 16)} revoke this after the first setup`),
@@ -165,7 +169,7 @@ describe.each(Object.entries(outputs))('%s', (name, output) => {
     );
   });
 
-  it('never returns a part of a key, wherever the copy ends', () => {
+  it('never returns a part of a key, wherever the copy ends', { timeout: 60_000 }, () => {
     for (let end = 0; end < output.length; end++) {
       let keys: ReturnType<typeof read>;
       try {

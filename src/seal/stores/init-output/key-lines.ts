@@ -44,14 +44,17 @@ export class KeyLines {
   /** Rejects a file that has a key which was not read, whatever kept it from being read. */
   expectAllRead(keys: ClusterKeys): void {
     const known = Object.values(keys).flat().join(' ');
+    const { found, made } = this.#count(keys);
     for (const [index, line] of this.lines.entries()) {
       for (const word of wordsOf(line)) {
         if (known.includes(word)) continue;
         // 32 bytes are too common in notes: checksums and other keys have that size.
-        if (looksRandom(word) && !/^(?:.{43}=|.{64})$/.test(word) && isShare(word))
+        const mayBeShare = looksRandom(word) && !/^(?:.{43}=|[0-9a-f]{64})$/.test(word);
+        // While a share is missing, a shorter word may be what is left of it.
+        if (mayBeShare && (isShare(word) || (found > 0 && found < made)))
           throw this.error(
             index,
-            'has a key share that is not where "operator init" prints it. Restore its label, such as "Unseal Key 2:", or put "#" before it',
+            'has a key share, or part of one, that is not where "operator init" prints it. Restore its label, such as "Unseal Key 2:", or put "#" before it',
           );
         if (keys.root_token === undefined && word.includes('s.') && isToken(word))
           throw this.error(
@@ -63,16 +66,21 @@ export class KeyLines {
   }
 
   /** Whole shares may have been taken out on purpose, and the rest may be all that unseals a cluster. So this only warns. */
-  warnOfMissingShares({ keys = [], recovery_keys = [] }: ClusterKeys): void {
-    const found = keys.length || recovery_keys.length;
-    const field = keys.length > 0 ? 'unseal_shares' : 'recovery_keys_shares';
-    const count = new RegExp(`(?:initialized with|"${field}":) *(\\d{1,3})\\b`);
-    const index = this.lines.findIndex(line => count.test(line));
-    const made = Number(count.exec(this.lines[index] ?? '')?.[1] ?? 0);
+  warnOfMissingShares(keys: ClusterKeys): void {
+    const { found, made, index } = this.#count(keys);
     if (found === 0 || found >= made) return;
     const { process } = globalThis as { process?: { emitWarning?(message: string): void } };
     process?.emitWarning?.(
       `${this.where}: has only ${found} of ${made} key shares (line ${index + 1}). Look for a complete copy. If the others were removed on purpose, correct the number in that line`,
     );
+  }
+
+  /** Returns how many shares were read, and how many the line at `index` says were made. */
+  #count({ keys = [], recovery_keys = [] }: ClusterKeys): Record<'found' | 'made' | 'index', number> {
+    const field = keys.length > 0 ? 'unseal_shares' : 'recovery_keys_shares';
+    const count = new RegExp(`(?:initialized with|"${field}":) *(\\d{1,3})\\b`);
+    const index = this.lines.findIndex(line => count.test(line));
+    const made = Number(count.exec(this.lines[index] ?? '')?.[1] ?? 0);
+    return { found: keys.length || recovery_keys.length, made, index };
   }
 }

@@ -74,13 +74,16 @@ function valueWords({ rest }: Entry): string[] {
 /** A share may be typed in groups. A note after a share that is too short is left out, because it could fill the gap. */
 function piecesOf(file: KeyLines, entry: Entry): string[] {
   const [first = '', ...more] = valueWords(entry);
-  const hasNote = first.length > 16 && more.some(word => /^[A-Z]?[a-z]+$/.test(word));
+  const isGrouped = more.length > 2 && more.slice(0, -1).every(word => word.length === first.length);
+  const hasNote = !isGrouped && more.some(word => /^[A-Z]?[a-z]+$/.test(word));
   return hasNote ? [first] : [first, ...more, ...file.wrappedAfter(entry.index)];
 }
 
 /** The text form never has hex, so 64 digits are more likely a share that lost its end than a single key. */
 function isTextShare(text: string): boolean {
-  return text.length !== 64 && isShare(text);
+  if (text.length === 64) return false;
+  // A PGP message states its own length, so it needs no padding.
+  return isShare(text) || (text.length > 44 && (isShare(`${text}=`) || isShare(`${text}==`)));
 }
 
 function readShare(file: KeyLines, entry: Entry): string | undefined {
