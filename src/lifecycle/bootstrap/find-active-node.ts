@@ -41,5 +41,5 @@ function noLeader(empty: readonly ClusterNode[]): string {
     empty.length === 0
       ? ''
       : `. ${empty.map(addressOf).join(', ')} ${empty.length === 1 ? 'is' : 'are'} empty: if members lost their disks, too few are left to elect a leader, and planRecovery says how to recover`;
-  return `the cluster has no active node; too few of its nodes are up and unsealed${advice}`;
+  return `the cluster has no active node; too few of its nodes are up and unsealed, or none can become active, and their logs say why${advice}`;
 }

@@ -81,10 +81,8 @@ function mildestPlan(situation: RecoverySituation): RecoveryPlan {
       open,
       `${open.length} of ${voters.length} voters are unsealed and ${quorum} are enough; an election takes up to half a minute`,
       [
-        'wait 30 s and look again; if there is still no leader, check that the nodes reach each other on their cluster ports',
-        ...(outside.length > 0
-          ? [`if they do, the cluster still counts on ${names(outside)}: plan again and call these "lost"`]
-          : []),
+        `wait 30 s and look again; if there is still no leader, read the server log of ${names(open)}: only the log says which of these causes it is`,
+        ...causesOfNoLeader(open, outside, nodes),
       ],
     );
   }
@@ -125,6 +123,33 @@ function mildestPlan(situation: RecoverySituation): RecoveryPlan {
       ? 'no voter has its data any more'
       : `${quorum} of ${voters.length} voters are needed and only ${left.length} still have their data`;
   return fromSurvivors(situation, [...left, ...voteless], reason);
+}
+
+/** Lists why unsealed voters may have no leader, each cause with its line in the log. The API looks the same for all. */
+function causesOfNoLeader(
+  open: readonly TroubledNode[],
+  outside: readonly TroubledNode[],
+  nodes: readonly TroubledNode[],
+): string[] {
+  const causes = [
+    '"post-unseal setup failed": the node wins the election and cannot become active, for example because it cannot open the file of an audit device; fix what that line names',
+    '"not part of stable configuration": the node_id of the node has changed; restore the old one in its configuration, restart it and unseal it',
+  ];
+  const unanswered = '"failed to make requestVote RPC"';
+  if (open.length > 1)
+    causes.push(
+      `${unanswered} for one of ${names(open)}: check that the nodes reach each other on their cluster ports, at the addresses in that line`,
+    );
+  if (outside.length > 0)
+    causes.push(
+      `${unanswered} for ${names(outside)}: the cluster still counts on these; plan again and call them "lost"`,
+    );
+  // Without a leader, a survey may not have been able to list the members.
+  if (nodes.length === 1 || nodes.some(node => node.clusterAddress === ''))
+    causes.push(
+      `${unanswered} for another node: the cluster has more voters than this plan knows; plan again with all nodes`,
+    );
+  return causes;
 }
 
 function withLeader({ nodes, sharesAtHand = true }: RecoverySituation, leader: TroubledNode): RecoveryPlan {

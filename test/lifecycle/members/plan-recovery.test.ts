@@ -191,12 +191,31 @@ describe('planRecovery', () => {
     const swapped = [node(2, 'uninitialized'), node(3, 'removed')];
     const { action, steps } = planRecovery({ nodes: [node(1, 'standby'), ...swapped] });
     expect(action).toBe('wait');
-    expect(steps[1]).toBe(
-      'if they do, the cluster still counts on node2, node3: plan again and call these "lost"',
+    expect(steps.at(-1)).toContain(
+      'node2, node3: the cluster still counts on these; plan again and call them "lost"',
     );
     const lost = swapped.map(other => ({ ...other, state: 'lost' as const }));
     expect(planRecovery({ nodes: [node(1, 'standby'), ...lost] }).action).toBe('peers-json');
   });
+
+  it.each([
+    ['one node', [node(1, 'standby')], false, true],
+    ['three nodes', [node(1, 'standby'), node(2, 'standby'), node(3, 'standby')], true, false],
+    [
+      'nodes that could not list the members',
+      [1, 2].map(n => ({ ...node(n, 'standby'), clusterAddress: '' })),
+      true,
+      true,
+    ],
+  ])(
+    'points to the log, and names the causes of no leader that fit %s',
+    (_, nodes, network, unknownVoters) => {
+      const advice = planRecovery({ nodes }).steps.join('\n');
+      expect(advice).toMatch(/server log of node1.*audit device.*node_id/s);
+      expect(advice.includes('cluster ports')).toBe(network);
+      expect(advice.includes('more voters than this plan knows')).toBe(unknownVoters);
+    },
+  );
 
   it('never restores, wipes or rewrites the members while a quorum still has its data', () => {
     const states: TroubledNode['state'][] = ['active', 'standby', 'sealed', 'unreachable'];
