@@ -1,5 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
+import { findLeader } from '../../src/cluster/find-leader.ts';
+import { bootstrapCluster } from '../../src/lifecycle/bootstrap/bootstrap-cluster.ts';
 import { keepUnsealed } from '../../src/seal/keep-unsealed.ts';
 import { compareShares } from '../../src/seal/marks/key-mark.ts';
 import { readClusterMark } from '../../src/seal/marks/read-cluster-mark.ts';
@@ -192,6 +194,38 @@ it('a rekey names the node that missed it, which needs the old shares once', {
   expect(message).not.toMatch(/delete|wipe/);
   expect((await unsealNode(node, plan.shares)).sealed).toBe(false);
 });
+
+it.each([3, 4])(
+  'a node that missed a rekey to a threshold of %i does not keep a bootstrap from unsealing the others',
+  { timeout: 180_000 },
+  async secret_threshold => {
+    const subject = await startReady({ nodes: 3, shares: 5, threshold: 4 });
+    onTestFinished(() => subject.stop());
+    const root = subject.connect({ clock: subject.clock, token: subject.rootToken });
+    const nodes = subject.nodes.map(({ id, address }) => ({ id, vault: root.withNode(address) }));
+    // The bootstrap begins with this node.
+    const [away, ...others] = subject.nodes as readonly [SubjectNode, ...SubjectNode[]];
+    await away.kill();
+    const leader = await findLeader(root, { timeoutMs: 60_000 });
+    const keyStore = memoryStore();
+    await rekeyCluster(leader, { ...scheme, secret_threshold, shares: subject.unsealKeys, keyStore });
+    // A standby learns of the rekey with the next entries.
+    const goal = Number((await leader.sys.leader()).raft_committed_index);
+    for (const { address } of others)
+      while (Number((await root.withNode(address).sys.leader()).raft_applied_index) < goal)
+        await subject.passTime(200);
+    for (const node of others) await node.kill();
+    for (const node of subject.nodes) await node.start();
+
+    const plan = { init: { secret_shares: 5, secret_threshold }, onKeys: () => expect.unreachable() };
+    const shares = keyStore.keys?.keys?.slice(0, secret_threshold);
+    const error = await failure(bootstrapCluster(nodes, plan, { shares, token: subject.rootToken }));
+    expect(error.message).toContain('needs the previous shares once');
+    const statuses = await Promise.all(nodes.map(({ vault }) => vault.sys.sealStatus()));
+    expect(statuses.map(status => status.sealed)).toEqual([true, false, false]);
+    expect((await findLeader(root, { timeoutMs: 60_000 })).nodes).not.toContain(away.address);
+  },
+);
 
 it('a rekey works without raft', async () => {
   const subject = await startReady({ storage: 'inmem', shares: 5, threshold: 3 });

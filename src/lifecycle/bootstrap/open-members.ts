@@ -2,6 +2,7 @@ import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
 import { NotConvergedError } from '../../seal/errors.ts';
+import { unsealEach } from '../../seal/unseal-each.ts';
 import { unsealNode } from '../../seal/unseal-node.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
@@ -23,7 +24,7 @@ export async function openMembers(
   const members = run.nodes.filter((_, index) => statuses[index]?.initialized === true);
   // Of a cluster that is being made at this moment, only the first node is initialized.
   const beingMade = keys.none && members.length < run.nodes.length;
-  for (const node of members) {
+  await openEach(run, members, async node => {
     try {
       await openNode(run, node, keys, beingMade ? 'ALREADY_INITIALIZED' : 'SEALED');
     } catch (error) {
@@ -31,8 +32,18 @@ export async function openMembers(
       if (!isVaultError(error, 'SERVER_ERROR') && !isSealedElsewhere(error)) throw error;
       failures.push(error);
     }
-  }
+  });
   if (failures.length === members.length && failures.length > 0) throw failures[0];
+}
+
+/** Tries every node before it throws. Nodes with auto-unseal need no attempt, so there the first timeout ends the wait. */
+export async function openEach(
+  run: BootstrapRun,
+  nodes: readonly ClusterNode[],
+  open: (node: ClusterNode) => Promise<void>,
+): Promise<void> {
+  if (run.statuses.some(status => status.type === 'shamir')) return await unsealEach(nodes, open);
+  for (const node of nodes) await open(node);
 }
 
 export async function openNode(

@@ -5,7 +5,7 @@ import { NotConvergedError } from '../../seal/errors.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import type { KnownKeys } from './known-keys.ts';
-import { openNode } from './open-members.ts';
+import { openEach, openNode } from './open-members.ts';
 
 const where = 'bootstrapCluster';
 
@@ -32,13 +32,14 @@ export async function openOthers(
   active: ClusterNode,
   keys: KnownKeys,
 ): Promise<undefined> {
-  for (const node of run.nodes.filter(other => other !== active)) {
+  const others = run.nodes.filter(node => node !== active);
+  await openEach(run, others, async node => {
     if (!(await node.vault.sys.initialized(run.call))) {
       throw new NotConvergedError(where, [
         `a shared storage: ${addressOf(node)} does not find the cluster of ${addressOf(active)}. Give both the same storage address and path, and run this again`,
       ]);
     }
     await openNode(run, node, keys);
-  }
+  });
   run.report('join', 'skipped', undefined, 'the storage is not raft');
 }

@@ -7,6 +7,7 @@ import { pollUntil } from '../../core/poll.ts';
 import { waitFor } from '../../core/wait.ts';
 import { SharesRejectedError } from '../errors.ts';
 import { rehearseShares } from '../shares/rehearse-shares.ts';
+import { unsealEach } from '../unseal-each.ts';
 import { unsealNode } from '../unseal-node.ts';
 import { checkMembers, checkSeals } from './check-migration.ts';
 import {
@@ -85,9 +86,11 @@ export class MigrationRun {
     checkSeals(seen, this.#plan);
     if (seen.every(({ seal }) => seal?.sealed && seal.type === this.#plan.from))
       throw new VaultError('SEALED', `${where}: all nodes are sealed; unseal them first`);
-    for (const { node, seal } of seen)
+    await unsealEach(this.#nodes, async node => {
+      const seal = sealOf(seen, node);
       if (seal?.sealed && seal.type === this.#plan.to)
         await this.#open(node, seal, { keepPreviousSeal: true });
+    });
   }
 
   /** Restarts each node that is due, one at a time, and only while all others work. */
