@@ -85,11 +85,16 @@ export async function unsealNode(
   return await unsealOnce(vault, shares, options);
 }
 
+interface UnsealOnceOptions extends UnsealNodeOptions {
+  /** Called at each poll that finds the node sealed after it has accepted the shares. It throws to end the wait. */
+  readonly whileSealed?: (signal: AbortSignal) => Promise<void>;
+}
+
 /** Does the work of {@link unsealNode}. It sends no set of shares that is `known` to be refused. */
 export async function unsealOnce(
   vault: VaultClient,
   shares: ShareSource,
-  options: UnsealNodeOptions,
+  options: UnsealOnceOptions,
   known?: RefusedSets,
 ): Promise<UnsealedNode> {
   const { signal, onProgress, timeoutMs = 60_000 } = options;
@@ -149,7 +154,11 @@ export async function unsealOnce(
     const wrongShares = found.wrong.map(share => share.name);
     if (!attempt.status.sealed) return { ...attempt.status, wrongShares };
     const opened = await pollUntil(
-      within => vault.sys.sealStatus({ signal: within }),
+      async within => {
+        const status = await vault.sys.sealStatus({ signal: within });
+        if (status.sealed) await options.whileSealed?.(within);
+        return status;
+      },
       seen => !seen.sealed,
       {
         clock: vault.clock,

@@ -18,3 +18,18 @@ it.each(['openbao-2.7', 'vault-1.21'] as const)(
     expect((await vault.auth.token.create()).accessor.slice(-6)).toBe('dGfVcS');
   },
 );
+
+it('the answers with which joinNode checks a node_id shift no seeded id', async () => {
+  const accessorAfter = async (answers: number): Promise<string> => {
+    const fake = createFakeCluster({ nodes: 1, seed: 7 });
+    const { rootToken: token } = fake.initAndUnseal();
+    const vault = new VaultClient({ address: fake.node('node1').url, transport: fake.transport, token });
+    const body = { server_id: 'node1', answer: 'AA==', cluster_addr: 'unused' };
+    for (let sent = 0; sent < answers; sent++) {
+      const answer = vault.send({ route: 'POST /sys/storage/raft/bootstrap/answer', body });
+      await expect(answer).rejects.toThrow('invalid answer given');
+    }
+    return (await vault.auth.token.create()).accessor;
+  };
+  expect(await accessorAfter(2)).toBe(await accessorAfter(0));
+});

@@ -1,8 +1,11 @@
 import type { VaultClient } from '../../client.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
+import { eitherSignal } from '../../core/either-signal.ts';
 import { pollUntil } from '../../core/poll.ts';
 import type { RaftConfiguration } from '../../raft/routes.ts';
+import { NotConvergedError } from '../../seal/errors.ts';
 import { joinNode } from '../members/join-node.ts';
+import { isAboutNodeId } from '../members/listing.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import type { KnownKeys } from './known-keys.ts';
 
@@ -23,24 +26,49 @@ export async function joinOthers(
     shares: needed ? await keys.shares() : undefined,
     tls: run.plan.join,
   };
+  // Of two new nodes with one node_id, either may be left sealed, and would wait until the timeout.
+  const wrongId = new AbortController();
+  const { signal, forget } = eitherSignal(wrongId.signal, run.call.signal);
   const joining = others.map(async node => {
     run.report('join', 'started', node);
-    await joinNode(node, plan, { ...run.unsealing(), timeoutMs: run.timeoutMs });
+    try {
+      await joinNode(node, plan, { ...run.unsealing(), signal, timeoutMs: run.timeoutMs });
+    } catch (error) {
+      if (isAboutNodeId(error)) wrongId.abort(error);
+      throw error;
+    }
     run.report('join', 'done', node);
   });
   // Waits for all, so that nothing goes on behind the caller's back.
   const failed = (await Promise.allSettled(joining)).find(result => result.status === 'rejected');
+  forget();
+  if (wrongId.signal.aborted) throw wrongId.signal.reason;
   if (failed !== undefined) throw failed.reason;
-  return await untilVoters(run, member);
+  return await untilVoters(run, active, member);
 }
 
-async function untilVoters(run: BootstrapRun, member: VaultClient): Promise<RaftConfiguration> {
+/** The active node does not join, so nothing else checks its id. */
+function expectListed(active: ClusterNode, { servers }: RaftConfiguration): void {
+  const ids = servers.map(server => server.node_id);
+  if (ids.includes(active.id)) return;
+  throw new NotConvergedError('bootstrapCluster', [
+    `the member ${active.id}: the cluster of ${addressOf(active)} lists ${ids.join(', ')}. Pass the node_id of each server's configuration as its "id", and run this again. ` +
+      'Each server needs its own node_id, and an initialized one must keep it',
+  ]);
+}
+
+async function untilVoters(
+  run: BootstrapRun,
+  active: ClusterNode,
+  member: VaultClient,
+): Promise<RaftConfiguration> {
   run.report('voters', 'started');
   const all = run.nodes.length;
   let told = '';
   const { seen } = await pollUntil(
     async signal => {
       const seen = await member.raft.configuration({ signal });
+      expectListed(active, seen);
       const state = await member.raft.autopilot.state({ signal });
       return { seen, healthy: state === undefined || state.healthy };
     },

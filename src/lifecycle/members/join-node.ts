@@ -11,8 +11,10 @@ import { checkOptions } from '../../http/request/check-options.ts';
 import type { RaftJoinRequest, RaftServer } from '../../raft/routes.ts';
 import { withReusableShares } from '../../seal/shares/reusable-shares.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
-import { type UnsealProgress, unsealNode } from '../../seal/unseal-node.ts';
+import { type UnsealProgress, unsealOnce } from '../../seal/unseal-node.ts';
 import type { SealStatus } from '../../sys/routes.ts';
+import { expectMemberDown, expectOwnChallenge } from './check-node-id.ts';
+import { Listing } from './listing.ts';
 
 export interface JoinPlan {
   /**
@@ -49,11 +51,13 @@ export interface JoinOptions {
  *
  * The node is a member then, and not yet a voter: autopilot promotes it when it has been stable for a while.
  *
- * Wire: `POST /sys/storage/raft/join`, `PUT /sys/unseal`, `GET /sys/storage/raft/configuration`. Token: read on the
+ * Wire: `POST /sys/storage/raft/join`, `PUT /sys/unseal`, `GET /sys/storage/raft/configuration`. To check the `node_id`,
+ * unless they are blocked: `POST /sys/storage/raft/bootstrap/answer`, `GET /sys/ha-status`. Token: read on the
  * configuration, for `member`. Retried: until `timeoutMs`.
  *
+ * @throws {@link InvalidInputError} when the node has the `node_id` of another member, if that shows before it joins.
  * @throws {@link VaultError} `CLUSTER_MISMATCH` when the node belongs to another cluster, `SEALED` when the cluster is,
- *   `NOT_CONVERGED` with what is missing, and what {@link unsealNode} throws.
+ *   `NOT_CONVERGED` with what is missing or with the member whose address it took, and what `unsealNode` throws.
  * @throws {@link InitHalfDoneError} when the node was stopped during an earlier join: its data directory must be deleted.
  */
 export async function joinNode(
@@ -77,6 +81,7 @@ async function untilListed(node: ClusterNode, plan: JoinPlan, options: JoinOptio
   const first = await leaderAmong(plan.member, { signal, timeoutMs });
   const target = await first.sys.sealStatus({ signal });
   if (!storesInRaft(target)) await expectRaft(first, 'joinNode', { signal });
+  const listing = new Listing(node);
   let problem = '';
 
   const listed = await pollUntil(
@@ -89,12 +94,9 @@ async function untilListed(node: ClusterNode, plan: JoinPlan, options: JoinOptio
         // Found anew each time: the leader may die while a node is on its way in.
         const member = await leaderAmong(plan.member, { signal: look });
         const call = { ...options, signal: look };
-        if (!(await bringIn(node, { ...plan, member }, status, target, call))) return undefined;
-        problem =
-          `the cluster's configuration does not list ${node.id}; it was removed once (then wipe its data directory, restart it and run this again), ` +
-          'or its node_id is another one';
-        const { servers } = await member.raft.configuration({ signal: look });
-        return servers.find(server => server.node_id === node.id);
+        if (!(await bringIn(node, { ...plan, member }, status, target, listing, call))) return undefined;
+        problem = `the cluster's configuration does not list ${node.id}`;
+        return await listing.find(member, look);
       } catch (error) {
         if (isHalfJoined(error)) throw new InitHalfDoneError(address, { during: 'join', cause: error });
         if (isVaultError(error, 'SEALED')) throw clusterSealed(address, error);
@@ -141,6 +143,7 @@ async function bringIn(
   plan: JoinPlan,
   status: SealStatus,
   target: SealStatus,
+  listing: Listing,
   options: JoinOptions,
 ): Promise<boolean> {
   const { signal, onProgress } = options;
@@ -153,7 +156,13 @@ async function bringIn(
   let now = status;
   if (status.sealed) {
     // A token that may not see the outcome is found before there is one.
-    await plan.member.raft.configuration({ signal });
+    const members = await listing.read(plan.member, signal);
+    const listed = members.find(server => server.node_id === node.id);
+    if (listed !== undefined && !status.initialized)
+      await expectMemberDown(node, listed, plan.member, signal);
+    // With auto-unseal, a node that has joined under a member's id stays uninitialized, and fails each further request.
+    if (listing.asked && status.type !== 'shamir')
+      await listing.checkSealed(plan.member, status.initialized, signal);
     // A member takes this for nothing; a node that waits with a challenge of a dead leader gets a new one.
     const request: RaftJoinRequest = {
       ...plan.tls,
@@ -161,9 +170,14 @@ async function bringIn(
       // OpenBao keeps the flag only together with retry.
       ...(plan.nonVoter === true && { non_voter: true, retry: true }),
     };
-    await node.vault.raft.join(request, { signal });
+    const askToJoin = (): Promise<unknown> => node.vault.raft.join(request, { signal });
+    await askToJoin();
+    listing.asked = true;
     now = await node.vault.sys.sealStatus({ signal });
     if (!now.initialized) return false;
+    // With auto-unseal the node has answered its challenge already.
+    if (now.sealed && now.type === 'shamir' && (listed === undefined || !status.initialized))
+      await expectOwnChallenge(node, members, plan.member, askToJoin, signal);
   }
   if (now.sealed) {
     if (now.type !== 'shamir') return false; // it unseals itself
@@ -173,7 +187,12 @@ async function bringIn(
         `joinNode: ${addressOf(node)} waits for key shares of the cluster; give them as "shares"`,
       );
     }
-    now = await unsealNode(node.vault, plan.shares, { signal, onProgress });
+    const whileSealed = (within: AbortSignal): Promise<void> =>
+      listing.checkSealed(plan.member, true, within).catch(error => {
+        // The node may still unseal if this leader has died or is sealed.
+        if (!mayPass(error) && !isVaultError(error, 'SEALED')) throw error;
+      });
+    now = await unsealOnce(node.vault, plan.shares, { signal, onProgress, whileSealed });
   }
   if (
     now.cluster_id !== undefined &&

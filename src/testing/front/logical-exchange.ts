@@ -1,4 +1,5 @@
 import type { FakeNode } from '../cluster/fake-node.ts';
+import { type Random, seededRandom } from '../controls/seeded-random.ts';
 import { convertFields } from '../endpoint/convert-fields.ts';
 import type { Call } from '../endpoint/engine.ts';
 import type { LogicalRequest } from '../endpoint/logical-request.ts';
@@ -53,7 +54,7 @@ export class LogicalExchange {
     if (known && known.operation === this.operation && known.token === this.caller) return known;
     const { path, data, clientToken, wrapTtl, wrapFormat } = this.input;
     this.#request = {
-      id: known?.id ?? this.core.random.uuid(),
+      id: known?.id ?? requestId(this.core, path),
       operation: this.operation,
       path,
       mount: this.mount ?? unmounted,
@@ -83,6 +84,16 @@ export class LogicalExchange {
   callWith(input: Call['input']): Call {
     return new EndpointCall(this, input);
   }
+}
+
+const answerIds = new WeakMap<ServerCore, Random>();
+
+/** `joinNode` sends answers to check a node_id. Their ids have a stream of their own, so that they shift no seeded id. */
+function requestId(core: ServerCore, path: string): string {
+  if (path !== 'sys/storage/raft/bootstrap/answer') return core.random.uuid();
+  const random = answerIds.get(core) ?? seededRandom(path);
+  answerIds.set(core, random);
+  return random.uuid();
 }
 
 const noParams: Call['params'] = {};

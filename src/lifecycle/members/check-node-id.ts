@@ -1,0 +1,105 @@
+/**
+ * Rejects a node that has the `node_id` of a member before it joins. A sealed server does not report its id, and
+ * the leader gives a member's raft address to any node that joins under that member's id.
+ */
+import type { VaultClient } from '../../client.ts';
+import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
+import { InvalidInputError, isVaultError } from '../../core/errors.ts';
+import { sleep } from '../../core/wait.ts';
+import { unlessBlocked } from '../../http/errors/intermediary.ts';
+import type { RaftServer } from '../../raft/routes.ts';
+import type { HaNode } from '../../sys/routes.ts';
+import { bare } from '../survey/match-members.ts';
+
+/** A standby sends the leader a heartbeat at least every five seconds. */
+const heartbeatMs = 6000;
+
+/** Rejects an empty server if the member that has its id is running on another machine. */
+export async function expectMemberDown(
+  node: ClusterNode,
+  member: RaftServer,
+  leader: VaultClient,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  if (!(await isRunningElsewhere(node, member, leader, signal))) return;
+  // The running member may be this very node, if it has joined by `retry_join` meanwhile.
+  if ((await node.vault.sys.sealStatus({ signal })).initialized) return;
+  throw new InvalidInputError(
+    'node.id',
+    `${node.id} is a running member at ${member.address}, and ${addressOf(node)} is an empty server that would take its place. ` +
+      'Give the new server a node_id of its own. The cluster was not changed',
+  );
+}
+
+async function isRunningElsewhere(
+  node: ClusterNode,
+  member: RaftServer,
+  leader: VaultClient,
+  signal: AbortSignal | undefined,
+): Promise<boolean> {
+  if (member.leader) return true;
+  const lastHeartbeat = async (): Promise<HaNode | undefined> =>
+    (await leader.sys.haStatus({ signal }).catch(unlessBlocked))?.find(
+      one => one.cluster_address === `https://${member.address}`,
+    );
+  const first = await lastHeartbeat();
+  if (first === undefined || bare(first.api_address) === bare(node.apiAddress ?? addressOf(node)))
+    return false;
+  // The leader goes on listing a node that has stopped, so only a new heartbeat proves that it runs.
+  for (let waitedMs = 0; waitedMs < heartbeatMs; waitedMs += 500) {
+    await sleep(leader.clock, 500, { signal, where: 'joinNode' });
+    const now = await lastHeartbeat();
+    if (now?.last_echo && now.last_echo !== first.last_echo) return true;
+  }
+  return false;
+}
+
+/**
+ * Rejects a node that has asked to join under the id of another member, before it gets a key share. Vault keeps one
+ * challenge for each id that has asked. OpenBao keeps none, so every node passes there.
+ *
+ * @param askToJoin - Makes the node fetch a challenge again.
+ */
+export async function expectOwnChallenge(
+  node: ClusterNode,
+  members: readonly RaftServer[],
+  leader: VaultClient,
+  askToJoin: () => Promise<unknown>,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  for (const { node_id: id } of members.filter(member => member.node_id !== node.id)) {
+    const found = await discardChallenge(leader, id, signal);
+    if (found === undefined) return;
+    if (!found) continue;
+    // A server that claims to have a discarded challenge claims that for every id.
+    if ((await discardChallenge(leader, id, signal)) !== false) return;
+    // The challenge may have been another node's. It is this node's if it comes back when this node asks.
+    await askToJoin();
+    if ((await discardChallenge(leader, id, signal)) !== true) continue;
+    throw new InvalidInputError(
+      'node.id',
+      `is ${node.id}, but ${addressOf(node)} asks to join with the node_id of the member ${id}. ` +
+        'Stop it, correct its node_id, and start it with an empty data directory. The cluster was not changed',
+    );
+  }
+}
+
+/**
+ * Sends an answer that is too short to be right, which makes the leader discard the challenge for this id. Returns whether
+ * it had one, or `undefined` if the response does not say.
+ */
+async function discardChallenge(
+  leader: VaultClient,
+  id: string,
+  signal: AbortSignal | undefined,
+): Promise<boolean | undefined> {
+  const body = { server_id: id, answer: 'AA==', cluster_addr: 'unused' };
+  try {
+    await leader.send({ route: 'POST /sys/storage/raft/bootstrap/answer', body, signal, repeat: 'never' });
+  } catch (error) {
+    if (!isVaultError(error) || error.code === 'ABORTED') throw error;
+    if (error.message.includes('invalid answer given')) return true;
+    if (error.message.includes('no expected answer')) return false;
+  }
+  return undefined;
+}

@@ -1,0 +1,116 @@
+import type { VaultClient } from '../../client.ts';
+import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
+import { InvalidInputError, VaultError } from '../../core/errors.ts';
+import type { RaftServer } from '../../raft/routes.ts';
+
+/** A new member unseals in about a second. One poll that misses it is no proof, since the leader may just have been deposed. */
+const graceMs = 3000;
+
+/** A node with `retry_join` answers its challenge in the background, so it can have the key before it is listed. */
+const backgroundJoinMs = 15_000;
+
+/** The node has joined, or was a member once, and the cluster does not list it under the id that the caller named. */
+class UnlistedNodeError extends VaultError {
+  constructor(message: string) {
+    super('NOT_CONVERGED', `joinNode: ${message}`);
+  }
+}
+
+/** Returns whether an error says that a node has another `node_id` than the caller named, or that of a running member. */
+export function isAboutNodeId(error: unknown): boolean {
+  return (
+    error instanceof UnlistedNodeError || (error instanceof InvalidInputError && error.where === 'node.id')
+  );
+}
+
+/** Follows the raft configuration while one node joins, to tell under which id it has joined. */
+export class Listing {
+  readonly #node: ClusterNode;
+  /** True once the node has accepted a request to join. */
+  asked = false;
+  #before: readonly RaftServer[] | undefined;
+  #sealedSinceMs: number | undefined;
+  #missingSinceMs: number | undefined;
+
+  constructor(node: ClusterNode) {
+    this.#node = node;
+  }
+
+  /** Returns the members. Later configurations are compared with the first one. */
+  async read(leader: VaultClient, signal: AbortSignal | undefined): Promise<readonly RaftServer[]> {
+    const { servers } = await leader.raft.configuration({ signal });
+    this.#before ??= servers;
+    return servers;
+  }
+
+  /** Returns the entry of an unsealed node, or `undefined` while it may still appear. */
+  async find(leader: VaultClient, signal: AbortSignal | undefined): Promise<RaftServer | undefined> {
+    const servers = await this.read(leader, signal);
+    const before = this.#before ?? servers;
+    if (this.#missingForMs(servers) >= graceMs)
+      throw findMovedMember(this.#node, before, servers) ?? notListed(this.#node, before, servers);
+    return servers.find(server => server.node_id === this.#node.id);
+  }
+
+  /** Checks on a node that is sealed and needs no more key shares. One that has the id of a member stays sealed. */
+  async checkSealed(
+    leader: VaultClient,
+    initialized: boolean,
+    signal: AbortSignal | undefined,
+  ): Promise<void> {
+    const nowMs = this.#node.vault.clock.monotonicMs();
+    this.#sealedSinceMs ??= nowMs;
+    if (nowMs - this.#sealedSinceMs < graceMs) return;
+    const servers = await this.read(leader, signal);
+    const before = this.#before ?? servers;
+    const missingMs = this.#missingForMs(servers);
+    const moved = findMovedMember(this.#node, before, servers);
+    if (moved !== undefined && missingMs >= graceMs) throw moved;
+    if (initialized && missingMs >= backgroundJoinMs) throw notListed(this.#node, before, servers);
+  }
+
+  #missingForMs(servers: readonly RaftServer[]): number {
+    const nowMs = this.#node.vault.clock.monotonicMs();
+    const isListed = servers.some(server => server.node_id === this.#node.id);
+    this.#missingSinceMs = isListed ? undefined : (this.#missingSinceMs ?? nowMs);
+    return nowMs - (this.#missingSinceMs ?? nowMs);
+  }
+}
+
+/** Returns the error for a node that has taken the address of another member, if the two configurations show that. */
+function findMovedMember(
+  node: ClusterNode,
+  before: readonly RaftServer[],
+  now: readonly RaftServer[],
+): UnlistedNodeError | undefined {
+  for (const { node_id: id, address } of before) {
+    const moved = now.find(server => server.node_id === id && server.address !== address);
+    if (moved === undefined || id === node.id) continue;
+    return new UnlistedNodeError(
+      `while ${addressOf(node)} joined, the raft address of the member ${id} changed from ${address} to ${moved.address}, and ${node.id} did not become a member: ` +
+        `the new server seems to have the node_id ${id}. The next leader will not reach ${id}, so repair this now. ` +
+        `Stop the new server, remove ${id} ("removeNode"), and add it again with an empty data directory ("addNode"). ` +
+        'Then correct the node_id of the new server, and start it with an empty data directory',
+    );
+  }
+  return undefined;
+}
+
+/** Returns the error for a node that has the cluster's key and is not listed. */
+function notListed(
+  node: ClusterNode,
+  before: readonly RaftServer[],
+  now: readonly RaftServer[],
+): UnlistedNodeError {
+  const added = now.filter(server => before.every(({ node_id }) => node_id !== server.node_id));
+  const list = (servers: readonly RaftServer[]): string =>
+    servers.map(({ node_id, address }) => `${node_id} at ${address}`).join(', ');
+  const advice =
+    added.length > 0
+      ? `it has gained ${list(added)}. If that is this server, run this again with that id, or remove it ("removeNode"), correct its node_id and wipe its data directory`
+      : `it has ${list(now)}. Either the node was removed once (then wipe its data directory, restart it and run this again), ` +
+        'or its node_id is another one. If that is the id of a member, check the address of that member';
+  return new UnlistedNodeError(
+    `the cluster's configuration does not list ${node.id} (${addressOf(node)}); ${advice}. The node's log says whether it has joined`,
+  );
+}
