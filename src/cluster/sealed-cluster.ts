@@ -2,6 +2,7 @@ import type { VaultClient } from '../client.ts';
 import { VaultError } from '../core/errors.ts';
 import type { SealStatus } from '../sys/routes.ts';
 import { expectOneCluster } from './expect-one-cluster.ts';
+import { isShamir } from './seal-type.ts';
 
 /** How long all nodes may be sealed when a KMS unseals them: after a restart each tries every 5 s. */
 const selfUnsealMs = 15_000;
@@ -35,7 +36,7 @@ export async function sealedCluster(
     const message = `${where}: no node is initialized: ${vault.nodes.join(', ')}. If a cluster was here, check the addresses and the data directories; if not, initialize it first`;
     return { error: new VaultError('NOT_INITIALIZED', message), final: true };
   }
-  const byKms = members.every(({ status }) => status.type !== 'shamir');
+  const byKms = members.every(({ status }) => !isShamir(status));
   const subject =
     nodes.length === 1 ? 'the only node that this client knows is sealed' : 'all nodes are sealed';
   const advice = byKms

@@ -1,5 +1,6 @@
 import type { VaultClient } from '../../client.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
+import { isShamir } from '../../cluster/seal-type.ts';
 import { eitherSignal } from '../../core/either-signal.ts';
 import { pollUntil } from '../../core/poll.ts';
 import type { RaftConfiguration } from '../../raft/routes.ts';
@@ -19,7 +20,7 @@ export async function joinOthers(
   const others = run.nodes.filter(node => node !== active);
   const statuses = await Promise.all(others.map(node => node.vault.sys.sealStatus(run.call)));
   // Whoever holds the shares is asked for them only when a node needs them.
-  const needed = statuses.some(status => status.sealed && status.type === 'shamir');
+  const needed = statuses.some(status => status.sealed && isShamir(status));
   const plan = {
     member,
     leaderApiAddress: active.apiAddress ?? addressOf(active),

@@ -1,4 +1,5 @@
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
+import { isShamir } from '../../cluster/seal-type.ts';
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
 import { NotConvergedError } from '../../seal/errors.ts';
@@ -42,7 +43,7 @@ export async function openEach(
   nodes: readonly ClusterNode[],
   open: (node: ClusterNode) => Promise<void>,
 ): Promise<void> {
-  if (run.statuses.some(status => status.type === 'shamir')) return await unsealEach(nodes, open);
+  if (run.statuses.some(isShamir)) return await unsealEach(nodes, open);
   for (const node of nodes) await open(node);
 }
 
@@ -55,7 +56,7 @@ export async function openNode(
   const status = await node.vault.sys.sealStatus(run.call);
   if (!status.sealed) return run.report('unseal', 'skipped', node, 'is unsealed already');
   run.report('unseal', 'started', node);
-  if (status.type === 'shamir') {
+  if (isShamir(status)) {
     const shares = await keys.shares();
     if (shares === undefined) throw noShares(node, codeWithoutShares);
     await unsealNode(node.vault, shares, run.unsealing());

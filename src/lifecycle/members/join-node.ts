@@ -4,6 +4,7 @@ import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { expectRaft, expectRaftStorage, storesInRaft } from '../../cluster/expect-raft.ts';
 import { leaderAmong } from '../../cluster/find-leader.ts';
 import { InitHalfDoneError } from '../../cluster/init-half-done-error.ts';
+import { isShamir } from '../../cluster/seal-type.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
@@ -161,7 +162,7 @@ async function bringIn(
     if (listed !== undefined && !status.initialized)
       await expectMemberDown(node, listed, plan.member, signal);
     // With auto-unseal, a node that has joined under a member's id stays uninitialized, and fails each further request.
-    if (listing.asked && status.type !== 'shamir')
+    if (listing.asked && !isShamir(status))
       await listing.checkSealed(plan.member, status.initialized, signal);
     // A member takes this for nothing; a node that waits with a challenge of a dead leader gets a new one.
     const request: RaftJoinRequest = {
@@ -176,11 +177,11 @@ async function bringIn(
     now = await node.vault.sys.sealStatus({ signal });
     if (!now.initialized) return false;
     // With auto-unseal the node has answered its challenge already.
-    if (now.sealed && now.type === 'shamir' && (listed === undefined || !status.initialized))
+    if (now.sealed && isShamir(now) && (listed === undefined || !status.initialized))
       await expectOwnChallenge(node, members, plan.member, askToJoin, signal);
   }
   if (now.sealed) {
-    if (now.type !== 'shamir') return false; // it unseals itself
+    if (!isShamir(now)) return false; // it unseals itself
     if (plan.shares === undefined) {
       throw new VaultError(
         'NOT_CONVERGED',

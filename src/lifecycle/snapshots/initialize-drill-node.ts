@@ -2,6 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import { addressOf } from '../../cluster/cluster-node.ts';
 import { expectRaftStorage } from '../../cluster/expect-raft.ts';
 import { findLeader } from '../../cluster/find-leader.ts';
+import { isShamir } from '../../cluster/seal-type.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { unsealNode } from '../../seal/unseal-node.ts';
 import type { DrillNode } from './restore-drill-plan.ts';
@@ -22,7 +23,7 @@ export async function initialize(
     }
   }
   const { vault } = nodes[0] as DrillNode;
-  const shamir = (await vault.sys.sealStatus({ signal })).type === 'shamir';
+  const shamir = isShamir(await vault.sys.sealStatus({ signal }));
   const made = await vault.sys.init(
     shamir ? { secret_shares: 1, secret_threshold: 1 } : { recovery_shares: 1, recovery_threshold: 1 },
   );

@@ -1,5 +1,6 @@
 import { expectOneCluster } from '../../cluster/expect-one-cluster.ts';
 import { expectRaftStorage } from '../../cluster/expect-raft.ts';
+import { sealTypeOf } from '../../cluster/seal-type.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { productOf } from '../../core/product.ts';
 import type { Health } from '../../sys/health.ts';
@@ -14,7 +15,6 @@ import {
   readUntil,
 } from './node-states.ts';
 import { rollbackAdvice } from './rollback.ts';
-import { sealTypeOf } from './seal-type.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
 import { changesBetween, type Product, unknownBetween, type VersionChange } from './version-changes.ts';
 import { compareVersions, isEnterprise, isNewer, matchesVersion } from './versions.ts';

@@ -1,4 +1,5 @@
 import type { VaultClient } from '../../client.ts';
+import { isSameSeal, sealTypeOf } from '../../cluster/seal-type.ts';
 import { VaultError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { productOf } from '../../core/product.ts';
@@ -16,7 +17,6 @@ import {
   readNode,
   readUntil,
 } from './node-states.ts';
-import { isSameSeal, sealTypeOf } from './seal-type.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
 import { changesEdition, matchesVersion } from './versions.ts';
 

@@ -1,7 +1,10 @@
 /** Vault Enterprise and OpenBao 2.3 are played by the fake, with rewritten responses. */
 import { describe, expect, it } from 'vitest';
-import type { VaultClient } from '../../../src/index.ts';
+import { VaultClient } from '../../../src/index.ts';
+import { bootstrapCluster } from '../../../src/lifecycle/index.ts';
+import { createFakeCluster } from '../../../src/testing/index.ts';
 import { failure } from '../../failure.ts';
+import { movingClock } from '../../moving-clock.ts';
 import { type OldFake, oldFake, rewriting } from './old-fake.ts';
 
 const planOnly = true;
@@ -94,4 +97,20 @@ describe('OpenBao 2.3 with auto-unseal', () => {
     );
     await expect(old.upgrade({}, {}, vault)).rejects.toThrow('node2 came back with another seal');
   });
+});
+
+it('bootstrapCluster sends no share to an auto-unseal that OpenBao 2.3 calls "shamir"', async () => {
+  const fake = createFakeCluster({ seed: 7, seal: { type: 'transit' } });
+  const transport = rewriting(fake.transport, text => text.replace('"type":"transit"', '"type":"shamir"'));
+  const clock = movingClock(fake);
+  const nodes = fake.nodes.map(({ id, url }) => ({
+    id,
+    vault: new VaultClient({ address: url, transport, clock }),
+  }));
+  const report = await bootstrapCluster(nodes, {
+    init: { recovery_shares: 1, recovery_threshold: 1 },
+    onKeys() {},
+  });
+  expect(report.nodes.map(({ voter }) => voter)).toEqual([true, true, true]);
+  expect(fake.requests.match({ path: 'sys/unseal' })).toEqual([]);
 });

@@ -1,4 +1,4 @@
-import type { SealStatus } from '../../sys/routes.ts';
+import type { SealStatus } from '../sys/routes.ts';
 
 /** Returns `undefined` for an auto-unseal of OpenBao 2.3 or older, which reports the type of its recovery seal. */
 export function sealTypeOf({ type, recovery_seal }: SealStatus): string | undefined {
@@ -11,4 +11,9 @@ export function isSameSeal(one: SealStatus, other: SealStatus): boolean {
   return left === undefined || right === undefined
     ? one.recovery_seal === other.recovery_seal
     : left === right;
+}
+
+/** Returns whether key shares unseal the node, and not a KMS. */
+export function isShamir(status: SealStatus): boolean {
+  return sealTypeOf(status) === 'shamir';
 }
