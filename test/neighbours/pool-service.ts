@@ -30,7 +30,7 @@ const ownPool = knex({
   client: 'pg',
   pool: { min: 0, max: 1, maxConnectionLifetimeMillis: 500 },
   async connection() {
-    const login = await other.ready();
+    const login = await other.ready({ timeoutMs: 2000 }).catch(() => other.data);
     const expirationChecker = () => !other.usable || other.data !== login;
     return { ...where, user: login.username, password: login.password, expirationChecker };
   },

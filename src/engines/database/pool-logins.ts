@@ -1,90 +1,108 @@
-import { InvalidInputError, isVaultError } from '../../core/errors.ts';
-import { runAtMost } from '../../core/wait.ts';
-import { classifyRenewal } from '../../renewal/classify-failure.ts';
-import type { CallOptions } from '../../routes.ts';
-import type { RenewingLease } from '../../secrets/leases/lease.ts';
+import type { Clock } from '../../core/clock.ts';
+import { InvalidInputError } from '../../core/errors.ts';
 import type { DatabaseCredentials } from './database-types.ts';
+import type { PoolSource } from './pool-source.ts';
 
-type ReadCredentials = (call: CallOptions) => Promise<DatabaseCredentials>;
-
-/** A lease for a dynamic role, or a function that reads the credentials of a static one. */
-export type PoolCredentials = RenewingLease<DatabaseCredentials> | ReadCredentials;
-
-/** The credentials of one connection. */
+/** One set of credentials, and what the database has said about it. */
 export interface PoolLogin {
-  readonly data: DatabaseCredentials;
-  /** Whether the connection may get further queries. */
-  isCurrent(): boolean;
-  /** Call it when the connection has ended. */
-  release(): void;
-  /** Call it when the database rejected them. The next login then asks the server. */
-  rejected(): void;
-  /** Call it when a query failed as if the user were gone. Asks the server in the background. */
-  suspect?(): void;
+  readonly data: DatabaseCredentials | undefined;
+  /** Newer credentials have a higher number. */
+  readonly serial: number;
+  /** Includes those that are logging in. */
+  connections: number;
+  /** Failed attempts since the last successful one. */
+  failures: number;
+  retryAtMs: number;
+  release?: () => void;
 }
 
-type NextLogin = (signal: AbortSignal | undefined) => Promise<PoolLogin>;
+const firstDelayMs = 50;
+const maxDelayMs = 1000;
 
-/** Returns a function that gets the credentials for a new connection. */
-export function poolLogins(credentials: PoolCredentials): NextLogin {
-  if (typeof credentials === 'function') return staticLogins(credentials);
-  if (typeof credentials?.ready === 'function') return leasedLogins(credentials);
-  throw new InvalidInputError(
-    'credentials',
-    'must be the result of "await leases.issue(…)", or a function that returns a username and a password',
-  );
-}
+/** Decides which credentials a pool uses. New ones replace the old ones only when the database has accepted them. */
+export class PoolLogins {
+  readonly source: PoolSource;
+  readonly #clock: Clock;
+  #newest: PoolLogin = { data: undefined, serial: 0, connections: 0, failures: 0, retryAtMs: 0 };
+  #accepted: PoolLogin | undefined;
 
-function leasedLogins(lease: RenewingLease<DatabaseCredentials>): NextLogin {
-  let doubted: DatabaseCredentials | undefined;
-  return async signal => {
-    const verify = doubted === lease.data;
-    await lease.ready({ signal, verify });
-    if (verify) doubted = undefined;
-    const { data } = lease;
-    return {
-      data,
-      isCurrent: () => lease.usable && lease.data === data,
-      release: lease.hold(),
-      rejected() {
-        doubted = data;
-      },
-      suspect() {
-        if (lease.data === data) lease.ready({ verify: true, timeoutMs: 1 }).catch(() => {});
-      },
-    };
-  };
-}
-
-/** How long a new connection waits for the server, if it could try the last password instead. */
-const patienceMs = 1000;
-
-function staticLogins(read: ReadCredentials): NextLogin {
-  let last: DatabaseCredentials | undefined;
-
-  async function readOr(
-    fallback: DatabaseCredentials,
-    signal: AbortSignal | undefined,
-  ): Promise<DatabaseCredentials> {
-    try {
-      return (await runAtMost(patienceMs, async signal => read({ signal }), { signal }))?.value ?? fallback;
-    } catch (error) {
-      const isOutage = isVaultError(error) && classifyRenewal(error).kind === 'transient';
-      if (isOutage && !signal?.aborted) return fallback;
-      throw error;
-    }
+  constructor(source: PoolSource, clock: Clock) {
+    this.source = source;
+    this.#clock = clock;
   }
 
-  return async signal => {
-    const data = await (last === undefined ? read({ signal }) : readOr(last, signal));
-    last = data;
-    return {
-      data,
-      isCurrent: () => true, // a new password does not end open connections
-      release() {},
-      rejected() {
-        if (last === data) last = undefined;
-      },
+  get newest(): PoolLogin {
+    const data = this.source.newest;
+    const { data: known, serial } = this.#newest;
+    if (data?.username !== known?.username || data?.password !== known?.password)
+      this.#newest = { data, serial: serial + 1, connections: 0, failures: 0, retryAtMs: 0 };
+    return this.#newest;
+  }
+
+  /** The credentials for the next connection. The old ones stand in while their connections delay their revocation. */
+  get next(): PoolLogin {
+    const { newest } = this;
+    const old = this.#accepted;
+    return old !== undefined && old.connections > 0 && old.retryAtMs < newest.retryAtMs ? old : newest;
+  }
+
+  get hasLoggedIn(): boolean {
+    return this.#accepted !== undefined;
+  }
+
+  /** Whether there are newer credentials than the database has accepted so far. */
+  get isRotating(): boolean {
+    return this.hasLoggedIn && this.#accepted !== this.newest;
+  }
+
+  /** Whether a connection that is closed now may be impossible to replace. */
+  get keepsConnections(): boolean {
+    const { state } = this.source;
+    return state !== 'closed' && (state !== 'fresh' || this.isRotating);
+  }
+
+  /** `doubtful` connections belong to a user that the server may have dropped. */
+  statusOf(login: PoolLogin): 'current' | 'doubtful' | 'retired' {
+    const { revokes, state } = this.source;
+    if (!revokes) return 'current';
+    if (state === 'closed' || login.serial < (this.#accepted?.serial ?? 0)) return 'retired';
+    return state === 'stale' || login !== this.newest ? 'doubtful' : 'current';
+  }
+
+  /** Counts a connection until the returned function is called. */
+  use(login: PoolLogin): () => void {
+    // `pg` would fall back on PGUSER and ~/.pgpass.
+    if (!login.data?.username)
+      throw new InvalidInputError('credentials', 'must have a username and a password');
+    if (login.connections++ === 0) login.release = this.source.hold();
+    let open = true;
+    return () => {
+      if (open && --login.connections === 0) login.release?.();
+      open = false;
     };
-  };
+  }
+
+  accepted(login: PoolLogin): void {
+    login.failures = 0;
+    login.retryAtMs = 0;
+    if (login.serial > (this.#accepted?.serial ?? 0)) this.#accepted = login;
+  }
+
+  failed(login: PoolLogin): void {
+    login.failures++;
+    this.backOff(login);
+    this.suspect(login);
+  }
+
+  /** Delays the next attempt with credentials that have failed. */
+  backOff(login: PoolLogin): void {
+    if (login.failures === 0) return;
+    const delayMs = Math.min(firstDelayMs * 2 ** (login.failures - 1), maxDelayMs);
+    login.retryAtMs = this.#clock.monotonicMs() + delayMs;
+  }
+
+  /** Asks the server in the background whether an operator has revoked the user. */
+  suspect(login: PoolLogin): void {
+    if (login === this.newest) void this.source.poll(this.source.state !== 'stale');
+  }
 }

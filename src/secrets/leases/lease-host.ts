@@ -27,6 +27,7 @@ export interface LeaseHost {
 
 /** What an event says about a failure. */
 export interface LeaseFailure {
-  readonly code: VaultErrorCode;
+  readonly code?: VaultErrorCode;
+  readonly stale?: boolean;
   readonly approval?: PendingApproval | undefined;
 }

@@ -157,7 +157,8 @@ export class LeaseKeeper implements LeaseHost {
   emit(type: LeaseEvent['type'], name: string, expiresMs: number, failure?: LeaseFailure): void {
     const expiresAt = this.dateOf(expiresMs);
     const at = new Date(this.#clock.nowMs());
-    const event: LeaseEvent = { type, at, name, expiresAt, code: failure?.code, approval: failure?.approval };
+    const { code, approval, stale } = failure ?? {};
+    const event: LeaseEvent = { type, at, name, expiresAt, code, approval, ...(stale && { stale }) };
     publish('lease', () => event);
     this.feed.publish(event);
   }

@@ -98,4 +98,9 @@ export interface LeaseEvent {
   readonly code: VaultErrorCode | undefined;
   /** Set if a control group has to approve the request. `Lease.problem` is then the error itself. */
   readonly approval: PendingApproval | undefined;
+  /**
+   * Set on `expired`, `lost` and `issue-failed` while the credentials have ended and there are no newer ones. Whoever
+   * still uses them, as `pgPool` does, runs on old credentials until the next `issued`.
+   */
+  readonly stale?: true;
 }

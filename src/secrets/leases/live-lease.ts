@@ -222,7 +222,7 @@ export class LiveLease<Data> implements RenewingLease<Data> {
         break;
       case 'lost':
       case 'expired':
-        this.#host.emit(effect.type, this.#name, this.#expiresMs);
+        this.#host.emit(effect.type, this.#name, this.#expiresMs, { stale: this.#isStale });
         break;
     }
   }
@@ -245,7 +245,12 @@ export class LiveLease<Data> implements RenewingLease<Data> {
   #failed(type: 'issue-failed' | 'renewal-failed', error: unknown, code: VaultErrorCode): void {
     // The error of an issue that people have to approve is needed to unwrap it later.
     if (type === 'issue-failed' || !stuck(this.#state)) this.#problem = error;
-    this.#host.emit(type, this.#name, this.#expiresMs, { code, approval: approvalOf(error) });
+    const stale = type === 'issue-failed' && this.#isStale;
+    this.#host.emit(type, this.#name, this.#expiresMs, { code, approval: approvalOf(error), stale });
+  }
+
+  get #isStale(): boolean {
+    return this.#issued !== undefined && this.#issued.newest.expiresMs <= this.#host.nowMs();
   }
 
   get #expiresMs(): number {

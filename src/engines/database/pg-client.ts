@@ -1,0 +1,112 @@
+import type { PoolLogin, PoolLogins } from './pool-logins.ts';
+
+export type Release = (destroy?: unknown) => void;
+export type Callback = (error: unknown, client?: PgClient, release?: Release) => void;
+
+/** What is used of `pg.Client`. */
+export interface PgClient {
+  readonly user?: string;
+  readonly connectionParameters: object;
+  /** `pg.native` has none. */
+  readonly connection?: { on(event: 'errorMessage', listener: (error: { code: string }) => void): void };
+  release: Release;
+  connect(callback?: Callback): Promise<PgClient> | undefined;
+  query(text: string): Promise<unknown>;
+  end(callback?: () => void): Promise<void> | undefined;
+  on(event: 'error' | 'end', listener: () => void): void;
+  off(event: 'error', listener: () => void): void;
+  _errorAllQueries?(error: unknown): void;
+}
+
+export interface PgConfig {
+  readonly connectionTimeoutMillis?: number | undefined;
+}
+
+export type PgClientClass = new (config?: PgConfig) => PgClient;
+
+/** The credentials of each client. One that has an entry before it connects uses that entry. */
+export const loginOf: WeakMap<PgClient, PoolLogin> = new WeakMap();
+
+/** A dropped user's connections stay open. Their queries find no privilege, no table, no function or no role. */
+const droppedUserCodes = ['42501', '42P01', '42883', '42704'];
+
+/** `pg` can wait for a password, but not for the name of the user. This client waits for both. */
+export function clientWithLogin(Client: PgClientClass, options: PgConfig, logins: PoolLogins): PgClientClass {
+  return class extends Client {
+    readonly #limitMs: number | undefined;
+    readonly #hasOwnUser: boolean;
+    #connected: Promise<PgClient> | undefined;
+    #ended = false;
+
+    constructor(config?: PgConfig) {
+      super(config);
+      this.#limitMs = config?.connectionTimeoutMillis;
+      this.#hasOwnUser = config !== options && this.user !== new Client(options).user;
+    }
+
+    override connect(callback?: Callback): Promise<PgClient> | undefined {
+      if (this.#hasOwnUser) return super.connect(callback);
+      // A second call gets the error of `pg`.
+      const connected = this.#connected?.then(() => this.#connect()) ?? this.#logIn();
+      this.#connected ??= connected;
+      if (!callback) return connected;
+      connected.then(client => callback(null, client), callback);
+      return undefined;
+    }
+
+    override end(callback?: () => void): Promise<void> | undefined {
+      this.#ended = true;
+      return super.end(callback);
+    }
+
+    async #logIn(): Promise<PgClient> {
+      try {
+        if (!loginOf.has(this)) await logins.source.read(this.#limitMs);
+        if (this.#ended) throw new Error('Connection terminated');
+        await this.#logInAs(loginOf.get(this) ?? logins.next);
+        return this;
+      } catch (error) {
+        // `pg` fails queued queries when the socket closes, but there may never have been one.
+        this._errorAllQueries?.(error);
+        throw error;
+      }
+    }
+
+    async #logInAs(login: PoolLogin): Promise<void> {
+      const release = logins.use(login);
+      loginOf.set(this, login);
+      this.on('end', release);
+      this.connection?.on('errorMessage', ({ code }) => {
+        if (droppedUserCodes.includes(code)) logins.suspect(login);
+      });
+      try {
+        this.#set({ user: login.data?.username, password: login.data?.password });
+        await this.#connect();
+        logins.accepted(login);
+      } catch (error) {
+        if (isRejectedLogin(error)) logins.failed(login);
+        release();
+        throw error;
+      } finally {
+        this.#set({ password: null }); // `pg` attaches the client to errors
+      }
+    }
+
+    #connect(): Promise<PgClient> {
+      return new Promise((resolve, reject) =>
+        super.connect(error => (error ? reject(error) : resolve(this))),
+      );
+    }
+
+    #set(fields: object): void {
+      for (const target of [this, this.connectionParameters]) Object.assign(target, fields);
+    }
+  };
+}
+
+/** PostgreSQL's class 28 is "invalid authorization". PgBouncer has one code for all its errors. */
+export function isRejectedLogin(error: unknown): boolean {
+  const { code, message } = Object(error) as { readonly code?: unknown; readonly message?: unknown };
+  if (code === '08P01') return /authentication failed|no such user/.test(String(message));
+  return code === '28P01' || code === '28000';
+}

@@ -1,0 +1,201 @@
+import type { Clock } from '../../core/clock.ts';
+import { waitAtMost } from '../../core/wait.ts';
+import { isRejectedLogin, loginOf, type PgClient, type PgClientClass, type PgConfig } from './pg-client.ts';
+import type { PoolLogin, PoolLogins } from './pool-logins.ts';
+
+/** What is used of `pg.Pool` to check connections out. */
+export interface CheckoutPool {
+  readonly Client: PgClientClass;
+  readonly options: PgConfig;
+  readonly idleCount: number;
+  readonly waitingCount: number;
+  readonly ending: boolean;
+}
+
+/** How long rejected logins are retried. Before the first success the likely cause is a wrong setting, so it is less. */
+const retryForMs = 30_000;
+const retryFirstForMs = 5000;
+const probeTimeoutMs = 10_000;
+const probeWaitMs = 1000;
+const pollMs = 25;
+const sweepMs = 1000;
+
+/** Hands out the connections of a pool, and replaces those of an old user once the new one works. */
+export class PoolCheckout {
+  readonly #pool: CheckoutPool;
+  readonly #connect: () => Promise<PgClient>;
+  readonly #logins: PoolLogins;
+  readonly #clock: Clock;
+  /** Callers that wait for an open connection, because new ones are being rejected. */
+  readonly #waiting = new Set<() => void>();
+  /** A new connection always gets its first query, so that a failing check cannot cause connections without end. */
+  readonly #used = new WeakSet<PgClient>();
+  /** Connections that were kept although a query failed on them. */
+  readonly #failed = new WeakSet<PgClient>();
+  #probing: Promise<unknown> | undefined;
+  #rejection: unknown;
+  #isSweepPlanned = false;
+  #isDispatchPlanned = false;
+
+  /** @param connect - The pool's original `connect`. */
+  constructor(pool: CheckoutPool, connect: () => Promise<PgClient>, logins: PoolLogins, clock: Clock) {
+    this.#pool = pool;
+    this.#connect = connect;
+    this.#logins = logins;
+    this.#clock = clock;
+  }
+
+  /** @param forQuery - Whether the caller is `pool.query`, which closes its connection after any error. */
+  async checkOut(forQuery: boolean): Promise<PgClient> {
+    const limitMs = this.#pool.options.connectionTimeoutMillis || Number.POSITIVE_INFINITY;
+    const retryMs = Math.min(limitMs, this.#logins.hasLoggedIn ? retryForMs : retryFirstForMs);
+    let deadlineMs: number | undefined;
+    for (;;) {
+      try {
+        const client = await this.#connectInTurn(deadlineMs ?? this.#clock.monotonicMs() + retryMs);
+        if (client === undefined) break;
+        this.#wrapRelease(client, forQuery);
+        if (await this.#works(client)) return client;
+        client.release(true);
+      } catch (error) {
+        if (!isRejectedLogin(error)) throw error;
+        this.#rejection = error;
+        deadlineMs ??= this.#clock.monotonicMs() + retryMs;
+        if (this.#clock.monotonicMs() >= deadlineMs) break;
+      }
+    }
+    throw (
+      this.#logins.source.problem ?? this.#rejection ?? new Error('timeout exceeded when trying to connect')
+    );
+  }
+
+  /** Whether the pool must not close a connection for its age or idleness now. If so, that is made up for later. */
+  keepsConnections(): boolean {
+    const keeps = !this.#pool.ending && this.#logins.keepsConnections;
+    if (keeps && !this.#isSweepPlanned) {
+      this.#isSweepPlanned = true;
+      this.#clock.schedule(sweepMs, () => void this.#sweep());
+    }
+    return keeps;
+  }
+
+  async #sweep(): Promise<void> {
+    await this.#logins.source.poll();
+    void this.#probe();
+    this.#isSweepPlanned = false;
+    if (this.keepsConnections() || this.#pool.ending) return;
+    // The pool applies its limits to a connection when it is released.
+    for (let idle = this.#pool.idleCount - this.#pool.waitingCount; idle > 0; idle--)
+      this.#connect().then(client => client.release(this.#statusOf(client) === 'retired'), ignore);
+  }
+
+  /** Returns `undefined` at the deadline. Without a backoff, the pool is called at once, as its `end()` expects. */
+  #connectInTurn(deadlineMs: number): Promise<PgClient | undefined> {
+    if (this.#waiting.size === 0 && this.#takeTurn()) return this.#connect();
+    let turn: () => void;
+    const connected = new Promise<{ readonly client: Promise<PgClient> }>(resolve => {
+      turn = () => resolve({ client: this.#connect() });
+      this.#waiting.add(turn);
+    });
+    this.#dispatch();
+    const waitMs = deadlineMs - this.#clock.monotonicMs();
+    return waitAtMost(waitMs, connected, { clock: this.#clock }).then(async result =>
+      result === undefined && this.#waiting.delete(turn) ? undefined : (await connected).client,
+    );
+  }
+
+  /** Returns whether an open connection is free or a login is due. In the latter case, the next login has to wait. */
+  #takeTurn(): boolean {
+    const { idleCount, waitingCount, ending } = this.#pool;
+    if (ending || idleCount > waitingCount) return true;
+    const { next } = this.#logins;
+    if (next.retryAtMs > this.#clock.monotonicMs()) return false;
+    this.#logins.backOff(next);
+    return true;
+  }
+
+  #dispatch(): void {
+    for (const turn of this.#waiting) {
+      if (!this.#takeTurn()) break;
+      this.#waiting.delete(turn);
+      turn();
+    }
+    if (this.#waiting.size === 0 || this.#isDispatchPlanned) return;
+    this.#isDispatchPlanned = true;
+    this.#clock.schedule(pollMs, () => {
+      this.#isDispatchPlanned = false;
+      this.#dispatch();
+    });
+  }
+
+  #wrapRelease(client: PgClient, forQuery: boolean): void {
+    const { release } = client;
+    client.release = destroy => {
+      const spared = forQuery && isStatementError(destroy) && this.keepsConnections();
+      if (spared) this.#failed.add(client);
+      release(this.#statusOf(client) === 'retired' ? destroy || true : spared ? undefined : destroy);
+      this.#dispatch();
+    };
+  }
+
+  async #works(client: PgClient): Promise<boolean> {
+    const isNew = !this.#used.has(client);
+    this.#used.add(client);
+    const probing = this.#probe();
+    if (isNew || this.#pool.ending) return true;
+    const hasFailed = this.#failed.delete(client);
+    if (!hasFailed && this.#statusOf(client) === 'current') return true;
+    // The pool does not listen for errors of a connection that is checked out.
+    let isBroken = false;
+    const onError = (): void => {
+      isBroken = true;
+    };
+    client.on('error', onError);
+    await Promise.all([probing, this.#logins.source.poll()]);
+    // This query fails if the user was dropped, and in a failed transaction.
+    if (this.#statusOf(client) === 'retired') isBroken = true;
+    else await client.query('SELECT current_user').catch(onError);
+    client.off('error', onError);
+    return !isBroken;
+  }
+
+  #statusOf(client: PgClient): ReturnType<PoolLogins['statusOf']> {
+    return this.#logins.statusOf(loginOf.get(client) as PoolLogin);
+  }
+
+  /** Tries new credentials on a connection outside the pool, which may be full. Only the first attempt is awaited. */
+  #probe(): Promise<unknown> | undefined {
+    const { newest, isRotating } = this.#logins;
+    if (!isRotating || this.#pool.ending || this.#logins.source.state === 'closed') return undefined;
+    if (this.#probing === undefined && newest.retryAtMs <= this.#clock.monotonicMs()) {
+      const attempt = this.#tryLogin(newest).finally(() => {
+        this.#probing = undefined;
+      });
+      this.#probing = waitAtMost(probeWaitMs, attempt, { clock: this.#clock });
+    }
+    return newest.failures === 0 ? this.#probing : undefined;
+  }
+
+  async #tryLogin(login: PoolLogin): Promise<void> {
+    try {
+      const client = new this.#pool.Client({
+        ...this.#pool.options,
+        connectionTimeoutMillis: probeTimeoutMs,
+      });
+      loginOf.set(client, login);
+      client.on('error', ignore);
+      await client.connect()?.finally(() => client.end(ignore));
+    } catch (error) {
+      // The client has counted a rejection. Any other failure needs the backoff too.
+      if (!isRejectedLogin(error)) this.#logins.failed(login);
+    }
+  }
+}
+
+/** Whether the database failed one statement. After errors of class 08 or 57P, it closes the connection. */
+function isStatementError(error: unknown): boolean {
+  const { severity, code } = Object(error) as { readonly severity?: unknown; readonly code?: unknown };
+  return severity !== undefined && severity !== 'FATAL' && !/^(08|57P)/.test(String(code));
+}
+
+function ignore(): void {}
