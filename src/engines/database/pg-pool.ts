@@ -8,9 +8,12 @@ import { type PoolCredentials, poolSource } from './pool-source.ts';
 /** What is used of `pg.Pool`. */
 interface PgPool extends CheckoutPool {
   Client: PgClientClass;
-  readonly options: CheckoutPool['options'] & { readonly min?: number; readonly max?: number };
-  /** The connections that are older than `maxLifetimeSeconds`. */
-  readonly _expired?: WeakSet<PgClient>;
+  readonly options: CheckoutPool['options'] & {
+    readonly min?: number;
+    readonly max?: number;
+    maxLifetimeSeconds?: number;
+  };
+  on(event: 'connect', listener: (client: PgClient) => void): void;
   connect(callback?: Callback): Promise<PgClient> | undefined;
   query(...args: unknown[]): unknown;
 }
@@ -53,7 +56,7 @@ export function pgPool<Config extends object | undefined, Pool extends object>(
   const connect = pool.connect.bind(pool) as () => Promise<PgClient>;
   const checkout = new PoolCheckout(pool, connect, logins, systemClock);
   routeThrough(checkout, pool);
-  suspendLimits(pool, () => checkout.keepsConnections());
+  takeOverLimits(checkout, pool);
   return made;
 }
 
@@ -79,16 +82,21 @@ function routeThrough(checkout: PoolCheckout, pool: PgPool): void {
   };
 }
 
-/** While `keeps()` is true, the pool closes no connection because of `idleTimeoutMillis` or `maxLifetimeSeconds`. */
-function suspendLimits({ options, _expired: expired }: PgPool, keeps: () => boolean): void {
+/** Applies `idleTimeoutMillis` and `maxLifetimeSeconds` only while closed connections can be replaced. */
+function takeOverLimits(checkout: PoolCheckout, pool: PgPool): void {
+  const { options } = pool;
+  const { maxLifetimeSeconds } = options;
   let { min } = options;
   Object.defineProperty(options, 'min', {
     enumerable: true,
-    get: () => (keeps() ? options.max : min),
+    get: () => (checkout.keepsConnections() ? options.max : min),
     set(value: number) {
       min = value;
     },
   });
-  // `pg` has no public way to extend the lifetime of an open connection.
-  if (expired) expired.has = client => WeakSet.prototype.has.call(expired, client) && !keeps();
+  // `pg` cannot postpone the end of a connection's lifetime, so its own timer is turned off.
+  options.maxLifetimeSeconds = 0;
+  if (maxLifetimeSeconds)
+    pool.on('connect', client => checkout.expireAfter(maxLifetimeSeconds * 1000, client));
+  Object.defineProperty(pool, 'expiredCount', { get: () => checkout.expiredCount });
 }

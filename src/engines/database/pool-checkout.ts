@@ -32,6 +32,9 @@ export class PoolCheckout {
   readonly #used = new WeakSet<PgClient>();
   /** Connections that were kept although a query failed on them. */
   readonly #failed = new WeakSet<PgClient>();
+  /** Open connections that are past their lifetime. */
+  readonly #expired = new Set<PgClient>();
+  readonly #checkedOut = new WeakSet<PgClient>();
   #probing: Promise<unknown> | undefined;
   #rejection: unknown;
   #isSweepPlanned = false;
@@ -79,14 +82,37 @@ export class PoolCheckout {
     return keeps;
   }
 
+  get expiredCount(): number {
+    return this.#expired.size;
+  }
+
+  expireAfter(lifetimeMs: number, client: PgClient): void {
+    const cancel = this.#clock.schedule(lifetimeMs, () => {
+      this.#expired.add(client);
+      if (!this.#checkedOut.has(client)) this.#closeIdle();
+    });
+    client.on('end', () => {
+      cancel();
+      this.#expired.delete(client);
+    });
+  }
+
   async #sweep(): Promise<void> {
     await this.#logins.source.poll();
     void this.#probe();
     this.#isSweepPlanned = false;
+    this.#closeIdle();
+  }
+
+  /** Closes the idle connections that are due. The only public way is to check all of them out and release them. */
+  #closeIdle(): void {
     if (this.keepsConnections() || this.#pool.ending) return;
-    // The pool applies its limits to a connection when it is released.
     for (let idle = this.#pool.idleCount - this.#pool.waitingCount; idle > 0; idle--)
-      this.#connect().then(client => client.release(this.#statusOf(client) === 'retired'), ignore);
+      this.#connect().then(client => client.release(this.#isDue(client) || undefined), ignore);
+  }
+
+  #isDue(client: PgClient): boolean {
+    return this.#statusOf(client) === 'retired' || (this.#expired.has(client) && !this.keepsConnections());
   }
 
   /** Returns `undefined` at the deadline. Without a backoff, the pool is called at once, as its `end()` expects. */
@@ -130,10 +156,12 @@ export class PoolCheckout {
 
   #wrapRelease(client: PgClient, forQuery: boolean): void {
     const { release } = client;
+    this.#checkedOut.add(client);
     client.release = destroy => {
-      const spared = forQuery && isStatementError(destroy) && this.keepsConnections();
+      this.#checkedOut.delete(client);
+      const spared = this.keepsConnections() && forQuery && isStatementError(destroy);
       if (spared) this.#failed.add(client);
-      release(this.#statusOf(client) === 'retired' ? destroy || true : spared ? undefined : destroy);
+      release(this.#isDue(client) ? destroy || true : spared ? undefined : destroy);
       this.#dispatch();
     };
   }
