@@ -58,8 +58,9 @@ const http = createServer(async (request, response) => {
     // Always alive: a restart does not bring back a server that is unreachable.
     answer(200, { alive: true });
   } else if (request.url === '/readyz') {
-    const { ready, state, since, what } = session.health();
-    answer(ready && !ending.signal.aborted ? 200 : 503, { state, since, what });
+    // Also ready without a token: an outage of the server would otherwise take all replicas out at once.
+    const { state, since, what } = session.health();
+    answer(ending.signal.aborted ? 503 : 200, { state, since, what });
   } else {
     try {
       const { data, from, ageMs } = await secrets.read<{ greeting: string }>('app', { stale: true });

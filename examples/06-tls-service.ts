@@ -24,7 +24,8 @@ const tls = await certificate(session, { role: 'web', request: { common_name: SE
 
 const server = httpsServer(tls, {}, async (request, response) => {
   if (request.url === '/readyz') {
-    response.writeHead(session.health().ready && tls.health().ready && user.usable ? 200 : 503).end();
+    // Clients reject an expired certificate. An outage of Vault alone must not take all replicas out.
+    response.writeHead(tls.health().ready ? 200 : 503).end();
     return;
   }
   try {

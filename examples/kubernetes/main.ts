@@ -17,9 +17,8 @@ await settings(); // a pod without its secret stops the rollout
 
 const server = createServer(async ({ url }, response) => {
   try {
-    // Liveness does not depend on Vault: a restart would not bring it back, and would empty the cache.
-    if (url === '/healthz') response.end();
-    else if (url === '/readyz') response.writeHead(session.health().ready ? 200 : 503).end();
+    // The probes do not depend on Vault: its outage would restart all pods, or take them all out of service.
+    if (url === '/healthz' || url === '/readyz') response.end();
     else response.end((await settings()).greeting);
   } catch (error) {
     console.error(error);

@@ -44,7 +44,7 @@ app.setErrorHandler((error, request, reply) => {
 });
 
 app.get('/healthz', () => 'ok');
-app.get('/readyz', (_request, reply) => reply.code(session.health().ready && user.usable ? 200 : 503).send());
+app.get('/readyz', () => 'ok'); // also during an outage of Vault, which the configuration and the pool survive
 app.post('/greetings', request => `${config.current.greeting}, ${request.body}`);
 app.get('/database-user', async () => (await pool.query('SELECT current_user AS name')).rows[0]);
 

@@ -15,7 +15,8 @@ export interface HealthReason {
 }
 
 /**
- * The state of a session. For a readiness probe, use `ready`: it is true while requests have a valid token.
+ * The state of a session. `ready` is true while requests have a valid token. Use it for metrics and alerts: in a readiness
+ * probe, it would take all replicas out of service during an outage of the server.
  *
  * - `fresh`: the token works, and its renewal is planned.
  * - `renewing`: a renewal or a login is running. `ready` says whether the old token still works.
