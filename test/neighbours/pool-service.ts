@@ -31,7 +31,8 @@ const ownPool = knex({
   pool: { min: 0, max: 1, maxConnectionLifetimeMillis: 500 },
   async connection() {
     const login = await other.ready({ timeoutMs: 2000 }).catch(() => other.data);
-    const expirationChecker = () => !other.usable || other.data !== login;
+    const { usable } = other;
+    const expirationChecker = () => other.data !== login || other.usable !== usable;
     return { ...where, user: login.username, password: login.password, expirationChecker };
   },
 });
