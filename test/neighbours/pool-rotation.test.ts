@@ -54,12 +54,19 @@ it('stays with the old user until the new one has logged in, and backs off', asy
 
 it('retries the first login until the user exists', async () => {
   await using lease = await fakeLease(postgres, 2);
-  const failuresMs: number[] = [];
-  const pool = pgPool(pg.Pool, lease.user, { ...configFor(postgres), Client: recordingClient(failuresMs) });
-  const query = userOf(pool);
-  await vi.waitUntil(() => failuresMs.length > 3, patiently);
   await createUser(postgres, lease.user.data);
-  expect(await query).toBe(lease.user.data.username);
+  // The rejections are simulated, because a busy machine may not create a user within the time for retries.
+  let rejections = 4;
+  class Client extends pg.Client {
+    override connect(callback?: (error: Error) => void): never {
+      if (rejections-- <= 0) return super.connect((error: Error) => callback?.(error)) as never;
+      return callback?.(
+        Object.assign(new Error('password authentication failed'), { code: '28P01' }),
+      ) as never;
+    }
+  }
+  const pool = pgPool(pg.Pool, lease.user, { ...configFor(postgres), Client });
+  expect(await userOf(pool)).toBe(lease.user.data.username);
   await pool.end();
 });
 

@@ -29,7 +29,7 @@ const defaultLifetimeSeconds = 300;
  * old user is revoked when its last connection has ended. While the server cannot supply new credentials, the pool uses
  * the last ones for as long as the database accepts them. Call `pool.end()` before you close the session.
  *
- * @param Pool - `pg.Pool`, of pg 8.16.3 or later. This package imports no driver.
+ * @param Pool - `pg.Pool`, of pg 8.17 or later. This package imports no driver.
  * @param credentials - A lease, or for a static role `call => database(session).staticCredentials('reports', call)`.
  * @param config - For `new Pool`, without user and password. `maxLifetimeSeconds` is 300 by default.
  * @example
