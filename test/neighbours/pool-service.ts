@@ -30,8 +30,9 @@ const ownPool = knex({
   client: 'pg',
   pool: { min: 0, max: 1, maxConnectionLifetimeMillis: 500 },
   async connection() {
-    const login = await other.ready();
-    const expirationChecker = () => !other.usable || other.data !== login;
+    const login = await other.ready({ timeoutMs: 2000 }).catch(() => other.data);
+    const { usable } = other;
+    const expirationChecker = () => other.data !== login || other.usable !== usable;
     return { ...where, user: login.username, password: login.password, expirationChecker };
   },
 });
