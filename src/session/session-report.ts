@@ -1,6 +1,7 @@
 import { publish } from '#platform';
 import { type Clock, dateOf } from '../core/clock.ts';
 import { VaultError } from '../core/errors.ts';
+import { eventCauses } from '../core/event-cause.ts';
 import { EventFeed } from '../core/event-feed.ts';
 import { approvalOf } from '../http/errors/approval-pending.ts';
 import type { RenewalConfig } from '../renewal/config.ts';
@@ -31,8 +32,9 @@ export class SessionReport {
     this.#state = state;
   }
 
-  emit(event: UntimedSessionEvent): void {
+  emit(event: UntimedSessionEvent, cause?: unknown): void {
     const timed = { ...event, at: new Date(this.#clock.nowMs()) } as SessionEvent;
+    if (cause !== undefined) eventCauses.set(timed, cause);
     publish(event.type.startsWith('renew') ? 'renewal' : 'login', () => timed);
     this.feed.publish(timed);
   }
@@ -87,7 +89,7 @@ export class SessionReport {
       // The server's message does not mention a lockout, nor what to do.
       if (refused) told.message = messageOf(this.noTokenError());
       const approval = approvalOf(error);
-      this.emit({ type: 'login-failed', method: this.#method, reason, ...told, refused, approval });
+      this.emit({ type: 'login-failed', method: this.#method, reason, ...told, refused, approval }, error);
     } else {
       const { accessor } = this;
       this.emit({ type: 'renewal-failed', accessor, ...told, refused: failure.kind === 'refused' });

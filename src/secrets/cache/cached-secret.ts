@@ -12,7 +12,8 @@ export interface CachedReadOptions<Data> extends CallOptions {
    * (`fallbackFile` of `./node`). It is used at once if the server is known to be down, and otherwise after 5 seconds
    * without a usable response. The request continues in the background.
    *
-   * It is not used if the server denies the read or has no such secret. If the fallback fails too, the cache emits an
+   * It is not used if the server denies the read or has no such secret, nor for a configuration error such as a wrong
+   * auth mount. If the fallback fails too, the cache emits an
    * event, and the read waits for the server.
    */
   readonly fallback?: Data | (() => Data | Promise<Data>) | undefined;

@@ -1,7 +1,9 @@
 import type { Clock } from '../../core/clock.ts';
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
+import { eventCauses } from '../../core/event-cause.ts';
 import { waitAtMost } from '../../core/wait.ts';
 import { isGatewayFailure } from '../../http/errors/intermediary.ts';
+import { isMisconfiguration } from './is-misconfiguration.ts';
 
 const outageCodes: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
   'NETWORK',
@@ -18,9 +20,14 @@ const outageCodes: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
   'LOGIN_FAILED', // perhaps a lockout, which others may have caused
 ]);
 
-/** Whether the server could not answer. "Denied" and "not found" are answers. */
-export function isOutage(error: unknown): error is VaultError {
+/** Whether a read failed without a response about the secret. "Denied" and "not found" are such responses. */
+export function isUnanswered(error: unknown): error is VaultError {
   return isVaultError(error) && outageCodes.has(error.code);
+}
+
+/** Whether a fallback may stand in for a failed read. It must not hide a wrong setting. */
+export function isOutage(error: unknown): error is VaultError {
+  return isUnanswered(error) && !isMisconfiguration(error);
 }
 
 /** These failures are about the server as a whole. A rate limit, for example, may be about one path. */
@@ -136,6 +143,7 @@ export class Outage {
         read.progressMs = this.#clock.monotonicMs();
         stop?.();
       } else if (event.type === 'login-failed' && (event.code === 'NETWORK' || event.code === 'SEALED')) {
+        if (isMisconfiguration(eventCauses.get(event))) return;
         onDown(new VaultError(event.code, event.message, { retryable: true }));
       }
     });

@@ -21,7 +21,7 @@ import { CachedKv1, CachedKv2, trim } from './cached-kv.ts';
 import type { CachedRequest, CachedSecret, CacheStore } from './cached-secret.ts';
 import { KeptSecrets } from './kept-secrets.ts';
 import { NewestVersions } from './newest-versions.ts';
-import { isOutage, Outage, type RunningRead, watchReachability } from './outage.ts';
+import { isOutage, isUnanswered, Outage, type RunningRead, watchReachability } from './outage.ts';
 
 /**
  * Returns a cache for secrets of the KV engine. Reads come from memory for `ttlMs`, and many reads of one secret at a
@@ -194,10 +194,10 @@ export class SecretCache {
       code = reason.code;
       this.#leaveRunning(flight, request);
     } catch (error) {
-      if (!isOutage(error)) throw error;
+      if (!isUnanswered(error)) throw error;
       code = error.code;
       this.#emit('refresh-failed', request, 0, code);
-      if (fallback === undefined) throw error;
+      if (fallback === undefined || !isOutage(error)) throw error;
     }
     const data = await this.#fallBack(fallback, request);
     if (data === undefined) return await answer();
@@ -276,7 +276,7 @@ export class SecretCache {
       this.#outage.ended(flight, error);
       if (this.#identity !== identity) flight.keeps = false;
       // Denied or not found: what is in the cache may not be read any more.
-      if (flight.keeps && !isOutage(error)) this.#kept.delete(key);
+      if (flight.keeps && !isUnanswered(error)) this.#kept.delete(key);
       if (flight.keeps && isVaultError(error, 'APPROVAL_PENDING')) {
         entry.pending = error as unknown as ApprovalPendingError;
         this.#kept.set(key, entry);
