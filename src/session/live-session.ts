@@ -2,6 +2,8 @@ import { checkNumber } from '../core/check-number.ts';
 import type { Clock } from '../core/clock.ts';
 import { InvalidInputError } from '../core/errors.ts';
 import { abortedError, onAbort } from '../core/on-abort.ts';
+import { Secret } from '../core/secret.ts';
+import { acceptCleanups, type SessionCleanup } from '../core/session-cleanup.ts';
 import { linkSession } from '../core/session-link.ts';
 import { waitAtMost, waitFor } from '../core/wait.ts';
 import type { ResponseError } from '../http/errors/error-from-response.ts';
@@ -25,6 +27,7 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
   readonly #renewal: RenewalRunner;
   readonly #controller = new AbortController();
   readonly #stopWatching: () => void;
+  readonly #cleanups: ReadonlySet<SessionCleanup> = acceptCleanups(this);
   #closing: Promise<void> | undefined;
 
   constructor(vault: SessionClient<Client>, method: AuthMethod, options: SessionOptions) {
@@ -87,6 +90,18 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
     return live === undefined ? () => {} : tokens.hold(live);
   }
 
+  async currentToken({ signal }: { readonly signal?: AbortSignal | undefined } = {}): Promise<Secret> {
+    const renewal = this.#renewal;
+    for (;;) {
+      if (signal?.aborted) throw abortedError(signal, 'session');
+      if (this.#closing !== undefined) throw renewal.report.closedError();
+      const nowMs = renewal.now();
+      const { live } = renewal;
+      if (live !== undefined && usable(renewal.state.token, nowMs)) return new Secret(live.text);
+      await this.#wait(signal, this.#waitMs, false);
+    }
+  }
+
   async open(): Promise<void> {
     const { openWithinMs = 30_000, signal } = this.#options;
     try {
@@ -142,20 +157,22 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
     const { report, tokens, waiting } = this.#renewal;
     // Held, because the token is revoked below, after its requests have ended.
     const release = this.hold();
+    const cleaning = new AbortController();
+    const cleaned = revoke ? this.#cleanUp(cleaning.signal) : undefined;
     try {
       this.#stopWatching();
     } catch {} // an error in the login method must not keep the token alive
     this.#renewal.stop();
     waiting.reject(() => report.closedError());
     this.#controller.abort(report.closedError());
-    // Two thirds of the time are for running requests, the rest for revoking tokens.
-    const drained = Promise.all([tokens.drained(), this.#renewal.login]);
+    // Two thirds of the time are for running requests and leases, the rest for revoking tokens.
+    const drained = Promise.all([tokens.drained(), this.#renewal.login, cleaned]);
     await waitAtMost((timeoutMs * 2) / 3, drained, { clock: this.#clock });
     this.#renewal.abortLogin();
+    cleaning.abort();
     const late = new AbortController();
-    const revoked = await waitAtMost(timeoutMs / 3, tokens.clear(revoke, late.signal), {
-      clock: this.#clock,
-    });
+    const cleared = Promise.all([tokens.clear(revoke, late.signal), cleaned]);
+    const revoked = await waitAtMost(timeoutMs / 3, cleared, { clock: this.#clock });
     release();
     if (revoked === undefined) {
       const message = 'session: there was no time left to revoke the token';
@@ -164,6 +181,13 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
     }
     report.emit({ type: 'closed' });
     report.feed.close();
+  }
+
+  /** Leases end with a revoked token. Those of a batch token, or of somebody else's, have to be revoked one by one. */
+  async #cleanUp(signal: AbortSignal): Promise<void> {
+    const { live, tokens } = this.#renewal;
+    if (live === undefined || tokens.allRevocable) return;
+    await Promise.all([...this.#cleanups].map(cleanup => cleanup(live.text, signal)));
   }
 
   /** Returns the token for a request. */

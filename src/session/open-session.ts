@@ -35,6 +35,17 @@ import type { SessionOptions } from './session-options.ts';
  * @throws {@link VaultError} `CREDENTIALS_REJECTED`, `WRAP_TAMPERED` or `LOGIN_FAILED` at once if the first login is
  * rejected, and `LOGIN_FAILED` if the server is unreachable for longer than `openWithinMs`.
  */
+export function openSession<Client extends Requester>(
+  source: ClientOrSession<SessionClient<Client>>,
+  method: AuthMethod,
+  options?: SessionOptions,
+): Promise<Session<Client> & Required<Pick<Session, 'currentToken'>>>;
+/** The signature that `ReturnType` and typed mocks see, so that a mock may return any {@link Session}. */
+export function openSession<Client extends Requester>(
+  source: ClientOrSession<SessionClient<Client>>,
+  method: AuthMethod,
+  options?: SessionOptions,
+): Promise<Session<Client>>;
 export async function openSession<Client extends Requester>(
   source: ClientOrSession<SessionClient<Client>>,
   method: AuthMethod,

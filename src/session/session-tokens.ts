@@ -50,6 +50,10 @@ export class SessionTokens {
     this.#timeoutMs = timeoutMs;
   }
 
+  get allRevocable(): boolean {
+    return [...this.#byText.values()].every(token => token.revocable);
+  }
+
   /** Adds a token. If a source returned the same one again, it keeps its requests and holds. */
   put(token: SessionToken, serial: number): SessionToken {
     const known = this.#byText.get(token.text);

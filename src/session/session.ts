@@ -1,5 +1,6 @@
 import type { VaultClient } from '../client.ts';
 import type { Clock, Random } from '../core/clock.ts';
+import type { Secret } from '../core/secret.ts';
 import type { TokenAuthority } from '../http/request/call.ts';
 import type { Requester } from '../routes.ts';
 import type { SessionEvent } from './session-event.ts';
@@ -28,7 +29,18 @@ export interface Session<Client = VaultClient> extends AsyncDisposable {
    * token, such as child tokens.
    */
   hold(): () => void;
-  /** Waits for running requests, then revokes the token. Later requests throw `SESSION_CLOSED`. May be called more than once. */
+  /**
+   * Returns the token in use, for example for a `login` command to store. Without one, it waits and fails as a request
+   * does. The session revokes the token when it replaces it or closes: to keep it, close with `{ revoke: false }`.
+   *
+   * A session from {@link openSession} always has this method. It is optional for your own implementations and mocks.
+   */
+  currentToken?(options?: { readonly signal?: AbortSignal | undefined }): Promise<Secret>;
+  /**
+   * Waits for running requests, then revokes the token, and with it its leases. A batch token or one that somebody else
+   * made stays valid, so the leases of each `LeaseSet` of this session are revoked instead. Later requests throw
+   * `SESSION_CLOSED`. May be called more than once.
+   */
   close(options?: CloseOptions): Promise<void>;
 }
 
@@ -41,8 +53,8 @@ export interface SessionClient<Client extends Requester> extends Requester {
 }
 
 export interface CloseOptions {
-  /** Whether to revoke the token. Default true. A token that somebody else made is never revoked. */
+  /** Whether to revoke the token and its leases. Default true. A token that somebody else made is never revoked. */
   readonly revoke?: boolean | undefined;
-  /** The longest time for running requests to end and for the token to be revoked. Default 5000. */
+  /** The longest time for running requests to end and for the token and its leases to be revoked. Default 5000. */
   readonly timeoutMs?: number | undefined;
 }

@@ -20,6 +20,7 @@ export interface LeaseHost {
   /** Calls `wake` of the lease at this time. */
   plan(lease: LiveLease<unknown>, wakeMs: number): void;
   remove(lease: LiveLease<unknown>): void;
+  revoke(leaseId: string, signal: AbortSignal | undefined): Promise<void>;
   /** Runs `work` as soon as fewer requests are running than allowed. */
   run(work: () => Promise<void>): void;
   emit(type: LeaseEvent['type'], name: string, expiresMs: number, failure?: LeaseFailure): void;

@@ -3,6 +3,7 @@ import { clientOf } from '../../core/client-of.ts';
 import type { Clock } from '../../core/clock.ts';
 import { EventFeed } from '../../core/event-feed.ts';
 import { onAbort } from '../../core/on-abort.ts';
+import { addCleanup } from '../../core/session-cleanup.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import type { RenewalConfig } from '../../renewal/config.ts';
 import { ElapsedTime } from '../../renewal/elapsed-time.ts';
@@ -11,6 +12,7 @@ import { noTie, TokenFollower, type TokenTie } from '../../renewal/token-followe
 import { DueQueue } from './due-queue.ts';
 import type { LeaseClient, LeaseEvent, LeaseHolder, LeaseIssue } from './lease.ts';
 import type { LeaseFailure, LeaseHost } from './lease-host.ts';
+import { revokeLease } from './lease-requests.ts';
 import type { LiveLease } from './live-lease.ts';
 
 export interface LeaseKeeperOptions {
@@ -35,6 +37,11 @@ export class LeaseKeeper implements LeaseHost {
   readonly #due = new DueQueue<LiveLease<unknown>>();
   readonly #waiting: (() => Promise<void>)[] = [];
   readonly #stops: (() => void)[] = [];
+  /** Aborts the revocations of a set that closes. */
+  readonly #giveUp = new AbortController();
+  #removeCleanup: (() => void) | undefined;
+  /** The token for revocations, once the session has closed and left it valid. */
+  #lastToken: string | undefined;
   #running = 0;
   #catchingUp = false;
   #cancelTimer: (() => void) | undefined;
@@ -63,6 +70,11 @@ export class LeaseKeeper implements LeaseHost {
       operationMs: 60_000,
     };
     if (this.#holder !== undefined) {
+      this.#removeCleanup = addCleanup(this.#holder, (token, timeout) => {
+        this.#lastToken = token;
+        onAbort(timeout, () => this.#giveUp.abort());
+        return this.close();
+      });
       this.#stops.push(onAbort(this.#holder.signal, () => void this.close({ revoke: false })));
       this.#follow(this.#holder);
     }
@@ -90,12 +102,13 @@ export class LeaseKeeper implements LeaseHost {
     if (options.revoke !== false) await this.#revokeAll([...leases]);
     for (const lease of leases) lease.release();
     this.leases.clear();
+    this.#removeCleanup?.();
     this.feed.close();
   }
 
   /** Gives up when no lease could be revoked for a while: the server is unreachable, and the leases expire by themselves. */
   async #revokeAll(queue: LiveLease<unknown>[]): Promise<void> {
-    const silence = new AbortController();
+    const silence = this.#giveUp;
     const wait = (): (() => void) => this.#clock.schedule(longestSilenceMs, () => silence.abort());
     let cancel = wait();
     const worker = async (): Promise<void> => {
@@ -147,6 +160,10 @@ export class LeaseKeeper implements LeaseHost {
     this.leases.delete(lease);
     this.#due.delete(lease);
     this.#arm();
+  }
+
+  revoke(leaseId: string, signal: AbortSignal | undefined): Promise<void> {
+    return revokeLease(this.vault, leaseId, signal, this.#lastToken);
   }
 
   run(work: () => Promise<void>): void {

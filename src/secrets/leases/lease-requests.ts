@@ -43,15 +43,15 @@ export function hasEnded(vault: Requester, lease_id: string): Promise<boolean> {
   return vault.send({ ...call, route: 'POST /sys/leases/lookup' }).then(() => false, isDeadLeaseError);
 }
 
+/** Revokes a lease, with `token` in place of the client's own if there is one. */
 export async function revokeLease(
   vault: Requester,
   lease_id: string,
   signal: AbortSignal | undefined,
+  token: string | undefined,
 ): Promise<void> {
-  await vault.request('POST /sys/leases/revoke', {
-    body: { lease_id },
-    repeat: 'safe',
-    timeoutMs: 10_000,
-    signal,
-  });
+  const route = 'POST /sys/leases/revoke';
+  const call = { body: { lease_id }, repeat: 'safe', timeoutMs: 10_000, signal } as const;
+  if (token === undefined) await vault.request(route, call);
+  else await vault.send({ ...call, route, authority: { current: () => token } });
 }

@@ -31,7 +31,8 @@ export interface LeaseSetOptions {
  *
  * Leases die with the token they were made with. If you pass a session or its client, all credentials are requested again
  * when the session changes its token, and the old token stays alive until then. To revoke single leases, the token needs
- * `update` on `sys/leases/revoke`, which the default policy does not allow.
+ * `update` on `sys/leases/revoke`, which the default policy does not allow. Closing the session closes the set, and ends
+ * its leases.
  *
  * The set does not keep the process alive, except while somebody awaits `ready()`.
  *

@@ -10,7 +10,7 @@ import { step } from '../../renewal/step.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { LeaseIssue, RenewingLease } from './lease.ts';
 import type { LeaseHost } from './lease-host.ts';
-import { hasEnded, isDeadLeaseError, leaseGrant, renewLease, revokeLease } from './lease-requests.ts';
+import { hasEnded, isDeadLeaseError, leaseGrant, renewLease } from './lease-requests.ts';
 import { type LeaseVersion, LeaseVersions } from './lease-versions.ts';
 
 /** One lease. Runs the state machine of `renewal/` as a session does: a login means here to issue new credentials. */
@@ -340,7 +340,7 @@ export class LiveLease<Data> implements RenewingLease<Data> {
 
   async #revoke(leaseId: string, signal?: AbortSignal): Promise<boolean> {
     try {
-      await revokeLease(this.#host.vault, leaseId, signal);
+      await this.#host.revoke(leaseId, signal);
       this.#host.emit('revoked', this.#name, never);
       return true;
     } catch (error) {

@@ -1,0 +1,22 @@
+/** Registered, so that a second copy of the package finds it too. */
+const key = Symbol.for('@org/vault-lifecycle/session-cleanups');
+
+/**
+ * Revokes what was issued with a token that stays valid after its session has closed. It gets the token itself, because
+ * the session's client sends no more requests. It never throws, and gives up when `signal` fires.
+ */
+export type SessionCleanup = (token: string, signal: AbortSignal) => Promise<void>;
+
+/** Returns a set for the cleanups of `session`, which {@link addCleanup} adds to. */
+export function acceptCleanups(session: object): ReadonlySet<SessionCleanup> {
+  const cleanups = new Set<SessionCleanup>();
+  Reflect.defineProperty(session, key, { value: cleanups });
+  return cleanups;
+}
+
+/** Returns a function that removes the cleanup again. A program's own stand-in for a session runs none. */
+export function addCleanup(session: object, cleanup: SessionCleanup): () => void {
+  const cleanups = (session as { readonly [key]?: Set<SessionCleanup> })[key];
+  cleanups?.add(cleanup);
+  return () => cleanups?.delete(cleanup);
+}
