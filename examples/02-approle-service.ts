@@ -78,11 +78,9 @@ http.listen(settings.port, () => {
 
 await new Promise<void>(resolve => ending.signal.addEventListener('abort', () => resolve(), { once: true }));
 
-// First stop taking requests, then let the running ones end, then revoke the token.
-await new Promise<void>(resolve => {
-  http.close(() => resolve());
-  http.closeIdleConnections();
-});
+// Graceful shutdown, as in docs/service.md. Running requests get 20 seconds, and need the token until they end.
+setTimeout(() => http.closeAllConnections(), 20_000).unref();
+await new Promise(resolve => http.close(resolve));
 await session.close();
 demo?.end();
 

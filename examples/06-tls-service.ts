@@ -17,6 +17,7 @@ const log = (event: object): void => console.log(JSON.stringify(event)); // even
 
 const login = kubernetes({ role: 'app', jwt: serviceAccountToken(TOKEN_FILE) });
 const session = await openSession(new VaultClient(fromEnv()), login, { onEvent: log });
+const stopping = Promise.race([once(process, 'SIGTERM'), once(process, 'SIGINT')]);
 
 // `pgPool` makes a connection pool for this user: see service/main.ts.
 const user = await new LeaseSet(session).issue(database(session).leased('app'));
@@ -37,6 +38,8 @@ const server = httpsServer(tls, {}, async (request, response) => {
 });
 server.listen(Number(PORT), HOST, () => log({ type: 'listening', address: server.address() }));
 
-await Promise.race([once(process, 'SIGTERM'), once(process, 'SIGINT')]);
+// Graceful shutdown, as in docs/service.md. Running requests get 20 seconds.
+await stopping;
+setTimeout(() => server.closeAllConnections(), 20_000).unref();
 await once(server.close(), 'close');
 await session.close(); // revokes the token, and with it the database user

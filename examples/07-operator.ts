@@ -37,12 +37,17 @@ const usage = [
   ...Object.values(commands).map(command => command.usage.replace(/^/gm, '  ')),
   '',
   'Address, token and CA come from BAO_* or VAULT_*. Name every node with --node.',
-  'Exit codes: 0 fine, 1 warning, 2 critical, 3 unknown or failed, 130 Ctrl-C.',
+  'Exit codes: 0 fine, 1 warning, 2 critical, 3 unknown or failed, 130 Ctrl-C or SIGTERM.',
 ].join('\n');
 
 // The first Ctrl-C lets a backup or a rekey clean up. The second ends the process.
 const interrupt = new AbortController();
 process.once('SIGINT', () => interrupt.abort());
+process.once('SIGTERM', () => {
+  interrupt.abort();
+  // A command may be waiting for input, and nobody is there to send a second signal.
+  setTimeout(() => process.exit(exit.interrupted), 20_000).unref();
+});
 
 function readArguments() {
   const common: Command['flags'] = { node: 'string', json: 'boolean', timeout: 'string' };

@@ -7,7 +7,8 @@
  *     npx tsx examples/08-load-test.ts --rate 50 --seconds 30 --write-percent 10 --mount secret
  *
  * The mount is a KV engine of version 2. The token needs create, update and read on MOUNT/data/load-test/*, and delete on
- * MOUNT/metadata/load-test/*. The secret has a random name, and is deleted at the end, also after Ctrl-C.
+ * MOUNT/metadata/load-test/*. The secret has a random name, and is deleted at the end, also after Ctrl-C
+ * or SIGTERM.
  */
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -59,14 +60,13 @@ function send(kind: 'read' | 'write', dueMs: number): void {
   open.add(request);
 }
 
+let stopped = false;
+for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => (stopped = true));
 await requests.write();
 process.off('uncaughtException', cannotStart);
 const startMs = performance.now();
-let endMs = startMs + seconds * 1000;
-process.once('SIGINT', () => {
-  endMs = 0;
-});
-for (let count = 0, dueMs = startMs; dueMs < endMs; dueMs = startMs + (++count * 1000) / rate) {
+const endMs = startMs + seconds * 1000;
+for (let count = 0, dueMs = startMs; !stopped && dueMs < endMs; dueMs = startMs + (++count * 1000) / rate) {
   while (performance.now() < dueMs) await sleep(dueMs - performance.now());
   if (open.size >= 500) countError('not sent: 500 requests were open');
   else send((count * writePercent) % 100 < writePercent ? 'write' : 'read', dueMs);

@@ -46,7 +46,7 @@ app.setErrorHandler((error, request, reply) => {
 app.get('/healthz', () => 'ok');
 app.get('/readyz', (_request, reply) => reply.code(session.health().ready && user.usable ? 200 : 503).send());
 app.post('/greetings', request => `${config.current.greeting}, ${request.body}`);
-app.get('/database-user', async () => (await pool.query('SELECT current_user AS name')).rows[0]);
+app.get('/database-user', async () => (await pool.query('SELECT session_user AS name')).rows[0]);
 
 await app.listen({ host: process.env.HOST ?? '127.0.0.1', port: Number(process.env.PORT ?? 8080) });
 
