@@ -10,6 +10,7 @@ import { signalHandlers } from '../examples/signal-handlers.ts';
 import { jwtIssuer } from '../logins/jwt-issuer.ts';
 import { startKubernetes } from '../logins/kubernetes-stand-in.ts';
 import { freePort } from '../servers/free-port.ts';
+import { waitUntil } from '../servers/wait-until.ts';
 import { blockOf, type Shop, startShop } from './shop.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'shutdown-'));
@@ -42,7 +43,7 @@ async function prepare(flavor: Parameters<typeof startShop>[0]): Promise<() => P
   const [host, port] = postgres.address.split(':');
   const data = { greeting: 'hello', key: 'key', postgres: { host, port, database: 'postgres' } };
   for (const name of ['app', 'common', 'orders', 'deploy'])
-    await expect.poll(() => root.kv('secret').write(name, data), patience).toBeDefined();
+    await waitUntil('the KV engine is ready', () => root.kv('secret').write(name, data));
   return shop.stop;
 }
 
@@ -73,7 +74,7 @@ function start(args: readonly string[], env: Record<string, string> = {}) {
   };
 }
 
-const tokens = async (): Promise<number> => (await shop.root.list('auth/token/accessors')).length;
+const tokens = async (): Promise<number> => (await shop.root.list('auth/token/accessors')).data.keys.length;
 const agentToken = async (): Promise<string> =>
   (await shop.root.auth.token.create({ policies: ['app'], ttl: '1h' })).client_token;
 const appRoleEnv = (role: string) => ({ VAULT_ROLE_ID: role, VAULT_SECRET_ID: 'for-the-test' });
@@ -130,12 +131,12 @@ const cases: Record<(typeof signalHandlers)[number], (file: string) => Promise<v
   async 'docs/backup.md'(page) {
     const program = `import { VaultClient } from '@org/vault-lifecycle';
       import { createFakeVault } from '@org/vault-lifecycle/testing';
-      const fake = createFakeVault();
+      const fake = createFakeVault({ storage: 'raft' });
       const vault = new VaultClient({ address: fake.url, transport: fake.transport, token: fake.keys.root });
-      const log = event => console.log(event.type);
+      const log = event => console.log(event.type, event.message);
       ${blockOf(page, 'SIGTERM').replace('/var/backups/vault', join(folder, 'backups'))}`;
     const schedule = start([saved('backup.ts', program)]);
-    await schedule.printed('planned');
+    await schedule.printed('saved');
     expect(await schedule.terminate()).toBe(0);
   },
 
