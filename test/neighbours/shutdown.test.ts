@@ -1,9 +1,10 @@
 /** Sends SIGTERM to every page and example that handles a signal. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { buildSync } from 'esbuild';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { startServiceOnFake } from '../certificates/tls-service.ts';
 import { signalHandlers } from '../examples/signal-handlers.ts';
@@ -22,7 +23,6 @@ const policy = `
 let shop: Shop;
 
 beforeAll(() => {
-  writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
   mkdirSync(join(folder, 'node_modules'));
   for (const [name, place] of Object.entries({ fastify: 'test/neighbours', pg: 'test/neighbours', zod: '.' }))
     symlinkSync(resolve(place, 'node_modules', name), join(folder, 'node_modules', name));
@@ -52,8 +52,20 @@ function saved(name: string, text: string): string {
   return join(folder, name);
 }
 
-function start(args: readonly string[], env: Record<string, string> = {}) {
-  const child = spawn(process.execPath, ['--import', 'tsx', ...args], {
+/** Bundles the program with the sources, which starts much faster than loading them file by file. */
+function start([file, ...args]: readonly [string, ...string[]], env: Record<string, string> = {}) {
+  const outfile = join(folder, 'program.mjs');
+  buildSync({
+    entryPoints: [file],
+    outfile,
+    bundle: true,
+    format: 'esm',
+    platform: 'node',
+    target: 'node20',
+    tsconfig: 'tsconfig.json',
+    external: ['fastify', 'pg', 'zod'],
+  });
+  const child = spawn(process.execPath, [outfile, ...args], {
     env: { VAULT_ADDR: shop.address, HOST: '127.0.0.1', ...env },
     stdio: ['ignore', 'pipe', 'inherit'],
   });
@@ -199,9 +211,7 @@ const cases: Record<(typeof signalHandlers)[number], (file: string) => Promise<v
   },
 
   async 'examples/service/main.ts'(file) {
-    const copy = join(folder, 'main.ts');
-    cpSync(file, copy);
-    for (const role of ['service', 'batch']) await expectCleanExit(copy, appRoleEnv(role), '/database-user');
+    for (const role of ['service', 'batch']) await expectCleanExit(file, appRoleEnv(role), '/database-user');
   },
 };
 
