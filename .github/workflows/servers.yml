@@ -35,6 +35,6 @@ jobs:
       - uses: actions/setup-go@v6
         with: { go-version: stable, cache: false }
       - uses: mamba-org/setup-micromamba@v2
-      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends age postgresql tinyproxy-bin
+      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends age mariadb-client-core mariadb-server-core postgresql tinyproxy-bin
       - run: npm ci
       - run: npm run test:live -- --project "*:$VAULT_LIFECYCLE_SERVERS"
