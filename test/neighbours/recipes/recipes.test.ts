@@ -1,11 +1,13 @@
 /** Runs the blocks of docs/database-libraries.md against OpenBao, PostgreSQL and MariaDB. */
 import { once } from 'node:events';
-import { expect, it } from 'vitest';
+import { connect } from 'node:net';
+import { expect, it, onTestFinished } from 'vitest';
 import { database } from '../../../src/engines/index.ts';
 import { type SessionServer, startSessionServer } from '../../live/session-setup.ts';
+import type { FlavorId } from '../../servers/flavors.ts';
 import { freePort } from '../../servers/free-port.ts';
 import { type MariaDb, startMariaDb } from '../../servers/start-mariadb.ts';
-import { createUserSql, type Postgres, startPostgres } from '../../servers/start-postgres.ts';
+import { type Postgres, startPostgres } from '../../servers/start-postgres.ts';
 import { describeOnServer } from '../../servers/vitest/index.ts';
 import { waitUntil } from '../../servers/wait-until.ts';
 import { block, createProject, type Program } from './programs.ts';
@@ -14,6 +16,9 @@ import type { Report } from './service.ts';
 const patience = { timeout: 60_000, interval: 250 };
 const postgresUsers = `SELECT rolname FROM pg_roles WHERE rolname LIKE 'v-%'`;
 const mariaDbUsers = `SELECT user FROM mysql.user WHERE user LIKE 'v-%'`;
+const createMariaDbUser = `CREATE USER '{{name}}' IDENTIFIED BY '{{password}}'`;
+// Open connections lose a privilege on a table when their user is dropped, unlike one on a database.
+const grantOrders = `GRANT SELECT ON shop.orders TO '{{name}}'`;
 const sleeping = (marker: string): string =>
   `SELECT usename FROM pg_stat_activity WHERE wait_event = 'PgSleep' AND query LIKE '%${marker}%'`;
 const lines = (text: string): string[] => text.split('\n').filter(Boolean);
@@ -93,7 +98,7 @@ async function setUp(
   await database(root).writeRole('app', {
     db_name: 'shop',
     // Without an expiry in the database, the user works throughout the outage.
-    creation_statements: [`${createUserSql.replace(/ VALID UNTIL.*/, '')} IN ROLE shop_users`],
+    creation_statements: [`CREATE ROLE "{{name}}" LOGIN PASSWORD '{{password}}' IN ROLE shop_users`],
     renew_statements: ['SELECT 1'],
     // A revocation that comes too early must not go unnoticed.
     revocation_statements: [
@@ -116,11 +121,7 @@ async function setUpMariaDb({ root }: SessionServer, mariaDb: MariaDb, ttl: numb
   await database(root, 'mysql').writeConnection('shop', { ...mariaDb.connection, allowed_roles: ['app'] });
   await database(root, 'mysql').writeRole('app', {
     db_name: 'shop',
-    // Open connections lose a privilege on a table when their user is dropped, unlike one on a database.
-    creation_statements: [
-      `CREATE USER '{{name}}' IDENTIFIED BY '{{password}}'`,
-      `GRANT SELECT ON shop.orders TO '{{name}}'`,
-    ],
+    creation_statements: [createMariaDbUser, grantOrders],
     default_ttl: ttl,
   });
 }
@@ -145,48 +146,98 @@ async function moreQueries(program: Program): Promise<Report> {
   return await until(program, 'more queries succeed', ({ queries }) => queries > before.queries + 50);
 }
 
+async function expectNoFailure(program: Program): Promise<void> {
+  expect((await moreQueries(program)).failures, program.name).toEqual([]);
+}
+
+/** Starts the servers, and a service under load for each library. They end with the test. */
+async function startServices(flavor: FlavorId, ttl: number) {
+  const postgres = endWithTest(await startPostgres());
+  const mariaDb = endWithTest(await startMariaDb());
+  const server = endWithTest(await startSessionServer({ flavor, nodes: 1 }));
+  const project = createProject();
+  onTestFinished(() => project[Symbol.dispose]());
+  const env = await setUp(server, postgres, ttl);
+  await setUpMariaDb(server, mariaDb, ttl);
+  await project.generatePrismaClient();
+  const programs = await Promise.all(
+    Object.entries(programsFor(postgres, mariaDb)).map(([name, code]) => project.start(name, code, env)),
+  );
+  return {
+    postgres,
+    mariaDb,
+    server,
+    programs,
+    each: <T>(step: (program: Program) => Promise<T>) => Promise.all(programs.map(step)),
+    existingUsers: async () =>
+      (await Promise.all([postgres.sql(postgresUsers), mariaDb.sql(mariaDbUsers)])).flatMap(lines),
+  };
+}
+
+function connectTo(port: number): Promise<string> {
+  const socket = connect(port, '127.0.0.1');
+  return once(socket, 'connect')
+    .then(
+      () => 'open',
+      error => error.code,
+    )
+    .finally(() => socket.destroy());
+}
+
+function endWithTest<T extends AsyncDisposable>(resource: T): T {
+  onTestFinished(async () => await resource[Symbol.asyncDispose]());
+  return resource;
+}
+
 describeOnServer('openbao-2.7.2', 'the recipes for database libraries', ({ id: flavor }) => {
-  it('fail no query through three rotations and a Vault outage', { timeout: 400_000 }, async () => {
-    const ttl = 20;
-    await using postgres = await startPostgres();
-    await using mariaDb = await startMariaDb();
-    await using server = await startSessionServer({ flavor, nodes: 1 });
-    using project = createProject();
-    const env = await setUp(server, postgres, ttl);
-    await setUpMariaDb(server, mariaDb, ttl);
-    await project.generatePrismaClient();
-    const programs = await Promise.all(
-      Object.entries(programsFor(postgres, mariaDb)).map(([name, code]) => project.start(name, code, env)),
-    );
-    const each = (step: (program: Program) => Promise<unknown>) => Promise.all(programs.map(step));
-    const existingUsers = async (): Promise<string[]> =>
-      (await Promise.all([postgres.sql(postgresUsers), mariaDb.sql(mariaDbUsers)])).flatMap(lines);
-    const expectNoFailure = async (program: Program): Promise<void> =>
-      expect((await moreQueries(program)).failures, program.name).toEqual([]);
-
-    // The query is cancelled by a later user than the one that started it.
+  it('fail no query through four rotations, one to a user that cannot log in at once', {
+    timeout: 400_000,
+  }, async () => {
+    const { postgres, mariaDb, server, programs, each, existingUsers } = await startServices(flavor, 3600);
     const kysely = programs.find(({ name }) => name === 'kysely') as Program;
+    const slowQueries = () => postgres.sql(sleeping('slow_orders'));
     await kysely.ask('startSlowQuery');
-    await expect.poll(() => postgres.sql(sleeping('slow_orders')), patience).toMatch(/^v-/);
-    await rotate(kysely);
-    expect(await postgres.sql(sleeping('slow_orders'))).toMatch(/^v-/);
+    await expect.poll(slowQueries, patience).toMatch(/^v-/);
+
+    for (let rotation = 0; rotation < 3; rotation++) await each(rotate);
+
+    // A later user cancels the query of the first.
+    expect(await slowQueries()).toBe((await kysely.ask('report')).users[0]);
     await kysely.ask('cancel');
-    // Sooner than the lease expires, which would also end the query.
-    const soon = { ...patience, timeout: ttl * 250 };
-    await expect.poll(() => postgres.sql(sleeping('slow_orders')), soon).toBe('');
-
-    await each(async program => {
-      for (let rotation = 0; rotation < 3; rotation++) await rotate(program);
-    });
+    await expect.poll(slowQueries, patience).toBe('');
     await expect.poll(existingUsers, patience).toHaveLength(programs.length);
-    const remaining = await existingUsers();
-    await each(async program => {
-      await expectNoFailure(program);
-      const { users } = await program.ask('report');
-      expect(users.length, program.name).toBeGreaterThanOrEqual(4);
-      expect(users.filter(name => remaining.includes(name))).toEqual(users.slice(-1));
-    });
 
+    await database(server.root).writeRole('app', {
+      db_name: 'shop',
+      creation_statements: [`CREATE ROLE "{{name}}" NOLOGIN PASSWORD '{{password}}' IN ROLE shop_users`],
+    });
+    await database(server.root, 'mysql').writeRole('app', {
+      db_name: 'shop',
+      creation_statements: [`${createMariaDbUser} ACCOUNT LOCK`, grantOrders],
+    });
+    await each(program => program.ask('rotate'));
+    await expect.poll(existingUsers, patience).toHaveLength(2 * programs.length);
+    await each(async program => expect((await moreQueries(program)).users, program.name).toHaveLength(4));
+    for (const name of lines(await postgres.sql(`${postgresUsers} AND NOT rolcanlogin`)))
+      await postgres.sql(`ALTER ROLE "${name}" LOGIN`);
+    for (const name of lines(await mariaDb.sql(mariaDbUsers)))
+      await mariaDb.sql(`ALTER USER IF EXISTS '${name}' ACCOUNT UNLOCK`);
+
+    const reports = await each(program =>
+      until(program, 'the fifth user is in use', ({ users }) => users.length === 5),
+    );
+    const newest = reports.map(({ users }) => users.at(-1)).sort();
+    await expect.poll(async () => (await existingUsers()).sort(), patience).toEqual(newest);
+    await each(expectNoFailure);
+    await each(program => program.ask('close'));
+    await expect.poll(existingUsers, patience).toEqual([]);
+  });
+
+  it('fail no query while Vault is sealed past the TTL, and get new users afterwards', {
+    timeout: 400_000,
+  }, async () => {
+    const { server, each, existingUsers } = await startServices(flavor, 15);
+    await each(moreQueries);
     await server.root.sys.seal();
     await each(async program => {
       await until(program, 'the lease has expired', ({ usable }) => !usable);
@@ -194,20 +245,19 @@ describeOnServer('openbao-2.7.2', 'the recipes for database libraries', ({ id: f
     });
 
     // The server now drops the expired users, so queries may fail until the new ones arrive.
+    const expired = await existingUsers();
     for (const key of server.keys) await server.root.sys.unseal({ key });
     await each(program =>
-      until(program, 'a fresh user is in use', ({ users }) => !remaining.includes(users.at(-1) ?? '')),
+      until(program, 'a new user is in use', ({ users }) => users.some(name => !expired.includes(name))),
     );
     await expect
-      .poll(async () => (await existingUsers()).filter(name => remaining.includes(name)), patience)
+      .poll(async () => (await existingUsers()).filter(name => expired.includes(name)), patience)
       .toEqual([]);
     await each(async program => {
       await moreQueries(program);
       await program.ask('forgetFailures');
       await expectNoFailure(program);
-      await program.ask('close');
     });
-    await expect.poll(existingUsers, patience).toEqual([]);
   });
 
   it('NestJS finishes its request on SIGTERM, drops the user and exits', { timeout: 200_000 }, async () => {
@@ -225,39 +275,37 @@ describeOnServer('openbao-2.7.2', 'the recipes for database libraries', ({ id: f
         import { pgPool } from '@org/vault-lifecycle/engines';
         const pool = pgPool(pg.Pool, user, { host: '127.0.0.1', port: ${portOf(postgres)}, database: 'postgres' });
         @Controller() class OrdersController {
-          @Get('ping') ping() {}
+          @Get('stuck') stuck() { return new Promise(() => process.send('stuck')); }
           @Get('orders') async list() {
             await new Promise(resolve => process.once('message', resolve).send('waiting'));
             return (await pool.query('SELECT id FROM orders')).rows;
           }
         }`,
-        block('onApplicationShutdown', { '3000': `${port}, '127.0.0.1'` }),
+        block('onApplicationShutdown', { '3000': `${port}, '127.0.0.1'`, '20_000': '8000' }),
         `process.send('listening');`,
       ],
       env,
     );
-    const get = (path: string) => fetch(`http://127.0.0.1:${port}/${path}`);
-    const accessors = async () => await server.root.list('auth/token/accessors');
+    const accessors = () => server.root.list('auth/token/accessors');
     const withSession = await accessors();
     expect(await postgres.sql(postgresUsers)).toMatch(/^v-/);
-
-    const response = get('orders');
+    const get = (path: string): Promise<unknown> =>
+      fetch(`http://127.0.0.1:${port}/${path}`).then(
+        response => response.json(),
+        () => 'cut off',
+      );
+    const stuck = get('stuck');
     await once(child, 'message');
+    const orders = get('orders');
+    await once(child, 'message');
+
     const exit = once(child, 'exit');
     child.kill('SIGTERM');
     // The request sends its query only after the server has stopped listening.
-    await expect
-      .poll(
-        () =>
-          get('ping').then(
-            () => 'open',
-            error => error.cause?.code,
-          ),
-        patience,
-      )
-      .toBe('ECONNREFUSED');
+    await expect.poll(() => connectTo(port), patience).toBe('ECONNREFUSED');
     child.send('continue');
-    expect(await (await response).json()).toEqual([{ id: 1 }]);
+    expect(await orders).toEqual([{ id: 1 }]);
+    expect(await stuck).toBe('cut off');
     expect(await exit).toEqual([0, null]);
     await expect.poll(() => postgres.sql(postgresUsers), patience).toBe('');
     expect(await accessors()).not.toEqual(withSession);
