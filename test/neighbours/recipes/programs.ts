@@ -3,7 +3,7 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { transformSync } from 'esbuild';
+import { build } from 'esbuild';
 import { createDoomedFolder, removeDoomedFolder } from '../../servers/reaper.ts';
 import { run } from '../../servers/run-command.ts';
 import { GiveUp } from '../../servers/wait-until.ts';
@@ -50,11 +50,23 @@ export function createProject(): Project {
       if (code !== 0) throw new Error(output);
     },
     async start(name, code, env) {
-      const file = join(folder, `${name}.ts`);
-      const given = `import { serve, session } from '${new URL('./service.ts', import.meta.url)}';`;
-      const tsconfigRaw = { compilerOptions: { experimentalDecorators: true } };
-      writeFileSync(file, transformSync([given, ...code].join('\n'), { loader: 'ts', tsconfigRaw }).code);
-      const child = fork(file, { execArgv: ['--import', 'tsx'], env });
+      const outfile = join(folder, `${name}.js`);
+      const given = `import { serve, session } from '${resolve('test/neighbours/recipes/service.ts')}';`;
+      // A bundle starts much faster than the sources under a loader.
+      await build({
+        stdin: { contents: [given, ...code].join('\n'), loader: 'ts', resolveDir: folder },
+        outfile,
+        bundle: true,
+        format: 'esm',
+        platform: 'node',
+        packages: 'external',
+        alias: {
+          '@org/vault-lifecycle/engines': './src/engines/index.ts',
+          '@org/vault-lifecycle/secrets': './src/secrets/index.ts',
+        },
+        tsconfigRaw: { compilerOptions: { experimentalDecorators: true } },
+      });
+      const child = fork(outfile, { execArgv: [], env });
       children.push(child);
       const ended = new AbortController();
       child.once('exit', () => ended.abort(new Error(`${name} has exited`)));

@@ -16,6 +16,7 @@ import type { Report } from './service.ts';
 const patience = { timeout: 60_000, interval: 250 };
 const postgresUsers = `SELECT rolname FROM pg_roles WHERE rolname LIKE 'v-%'`;
 const mariaDbUsers = `SELECT user FROM mysql.user WHERE user LIKE 'v-%'`;
+const setRole = 'ALTER ROLE "{{name}}" SET ROLE shop_users';
 const createMariaDbUser = `CREATE USER '{{name}}' IDENTIFIED BY '{{password}}'`;
 // Open connections lose a privilege on a table when their user is dropped, unlike one on a database.
 const grantOrders = `GRANT SELECT ON shop.orders TO '{{name}}'`;
@@ -98,7 +99,7 @@ async function setUp(
   await database(root).writeRole('app', {
     db_name: 'shop',
     // Without an expiry in the database, the user works throughout the outage.
-    creation_statements: [`CREATE ROLE "{{name}}" LOGIN PASSWORD '{{password}}' IN ROLE shop_users`],
+    creation_statements: [`CREATE ROLE "{{name}}" LOGIN PASSWORD '{{password}}' IN ROLE shop_users`, setRole],
     renew_statements: ['SELECT 1'],
     // A revocation that comes too early must not go unnoticed.
     revocation_statements: [
@@ -209,7 +210,10 @@ describeOnServer('openbao-2.7.2', 'the recipes for database libraries', ({ id: f
 
     await database(server.root).writeRole('app', {
       db_name: 'shop',
-      creation_statements: [`CREATE ROLE "{{name}}" NOLOGIN PASSWORD '{{password}}' IN ROLE shop_users`],
+      creation_statements: [
+        `CREATE ROLE "{{name}}" NOLOGIN PASSWORD '{{password}}' IN ROLE shop_users`,
+        setRole,
+      ],
     });
     await database(server.root, 'mysql').writeRole('app', {
       db_name: 'shop',
