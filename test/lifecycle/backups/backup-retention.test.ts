@@ -46,6 +46,11 @@ describe('retention', () => {
     ]);
   });
 
+  it('keeps the newest of each of the latest hours, and ignores a rule that is undefined', () => {
+    const thirds = Array.from({ length: 9 }, (_, third) => manifestAt(start + (third * hourMs) / 3));
+    expect(chooseBackups(thirds, { hourly: 2, daily: undefined }).keep).toEqual([thirds[8], thirds[5]]);
+  });
+
   it('counts only days on which there is one: after a long downtime the old ones are still there', () => {
     const some = [manifestAt(start), manifestAt(start + 40 * dayMs), manifestAt(start + 90 * dayMs)];
     expect(chooseBackups(some, { daily: 3 }).remove).toEqual([]);

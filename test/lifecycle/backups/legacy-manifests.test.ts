@@ -16,6 +16,7 @@ interface Backup {
   readonly leader: string;
   /** Written by a release that recorded no members. */
   readonly legacy?: boolean;
+  readonly term?: number;
 }
 
 const nowMs = Date.UTC(2026, 5, 1);
@@ -27,9 +28,9 @@ const copy: Backup = { hosts: ['10.9.0.1'], leader: 'https://sandbox' };
 async function storeOf(...backups: readonly Backup[]): Promise<[MemoryStore, ...string[]]> {
   const store = new MemoryStore();
   const names: string[] = [];
-  for (const [day, { hosts, leader, legacy }] of backups.entries()) {
+  for (const [day, { hosts, leader, legacy, term = 5 }] of backups.entries()) {
     const ms = Date.UTC(2026, 0, 30 + day);
-    const position = { index: 100 + day, term: 5 };
+    const position = { index: 100 + day, term };
     const servers = hosts.map(host => ({ id: 'n', address: `${host}:8201`, suffrage: 'voter' as const }));
     const stream = writeSnapshot({
       flavor: 'vault-1.21',
@@ -72,6 +73,7 @@ function failReading(store: MemoryStore, snapshot: string | undefined, error: Er
 it.each<[string, Backup[]]>([
   ['at the upgrade of this package', [old, old, failedOver, failedOver]],
   ['while an old and a new release take turns', [old, failedOver, old, old, failedOver]],
+  ['after a downgrade of this package', [failedOver, old]],
 ])('a failover %s does not split a cluster in two', async (_, backups) => {
   const [store, ...names] = await storeOf(...backups);
   expect((await findGoodBackup(store)).nextSteps).toBeUndefined();
@@ -102,6 +104,32 @@ it('the old manifest that a killed pruning left is deleted by the next one', asy
   expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([`${gone}.json`]);
 });
 
+it('the term of an old backup does not make it the newest good one, because it may be of a copy', async () => {
+  const [store, , good, damaged = ''] = await storeOf({ ...old, term: 9 }, old, failedOver);
+  store.files.set(damaged, new Uint8Array(1));
+  await pruneBackups(store, { last: 1 }, { nowMs });
+  expect(snapshotsIn(store)).toEqual([good, damaged]);
+});
+
+it('the manifest that a killed pruning left is deleted although the store has a second source', async () => {
+  const [store, gone = ''] = await storeOf(failedOver, failedOver, copy);
+  store.files.delete(gone);
+  expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([`${gone}.json`]);
+});
+
+it('an old snapshot is read up to its members, in however small pieces it comes', async () => {
+  const [store, last = ''] = await storeOf(old, failedOver);
+  const bytes = store.files.get(last) as Uint8Array;
+  const read = store.read.bind(store);
+  let served = 0;
+  store.read = async function* (name) {
+    if (name !== last) return yield* read(name);
+    while (served < bytes.length) yield bytes.subarray(served, ++served);
+  };
+  expect(await pruneBackups(store, { last: 1 }, { nowMs })).toContain(last);
+  expect(served).toBeLessThan(bytes.length);
+});
+
 it('only the last of the old snapshots is opened, and its manifest is returned as stored', async () => {
   const [store, , , last = '', newest = ''] = await storeOf(old, old, old, failedOver);
   const stored: unknown = JSON.parse(new TextDecoder().decode(store.files.get(`${last}.json`)));
@@ -121,6 +149,13 @@ it.each<[string, (store: MemoryStore, name: string, other: string) => unknown]>(
 ])('an old snapshot that %s is no evidence, and stays', async (_, spoil) => {
   const [store, last = '', newest = ''] = await storeOf(old, failedOver);
   spoil(store, last, newest);
+  expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([]);
+});
+
+it('an old snapshot with the same index and another term is no evidence, and stays', async () => {
+  const [store, last = ''] = await storeOf(old, failedOver);
+  const [other] = await storeOf({ ...old, term: 4 });
+  store.files.set(last, other.files.get(last) as Uint8Array);
   expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([]);
 });
 

@@ -60,6 +60,47 @@ it.each([{ dryRun: true }, { planOnly: 'false' }, { prefix: 'Vault' }])('%j is r
   expect([error.code, store.files.size]).toEqual(['INVALID_INPUT', 6]);
 });
 
+it.each([{ last: 1, planOnly: true }, { last: 0 }])(
+  'the rules %j are rejected before the store is used',
+  async bad => {
+    const store = new MemoryStore();
+    const list = vi.spyOn(store, 'list');
+    const { code, message } = await failure(pruneBackups(store, bad, { nowMs }));
+    expect([code, list.mock.calls]).toEqual(['INVALID_INPUT', []]);
+    expect(message).toMatch(/pass it with the options|must keep something/);
+  },
+);
+
+it.each([{ prefix: 'other' }, { clusterId: 'other' }])(
+  'nothing outside of %j is deleted',
+  async selection => {
+    const [store] = await threeBackups();
+    expect(await pruneBackups(store, { last: 1 }, { nowMs, ...selection })).toEqual([]);
+  },
+);
+
+it.each(['', '.json'])('both files of a backup stay while its .snap%s is locked', async suffix => {
+  const [store, oldest, middle] = await threeBackups();
+  Object.assign(store, { isRetained: async (name: string) => name === oldest + suffix });
+  expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([`${middle}.json`, middle]);
+  expect(store.files.size).toBe(4);
+});
+
+it('the oldest backup is deleted first, so that a failure leaves the newer ones', async () => {
+  const [store, oldest, middle] = await threeBackups();
+  const deleted = vi.spyOn(store, 'delete');
+  await pruneBackups(store, { last: 1 }, { nowMs });
+  expect(deleted.mock.calls.flat()).toEqual([oldest, `${oldest}.json`, middle, `${middle}.json`]);
+});
+
+it('unfinished writes are swept only after a day, and nothing is reported without unknown files', async () => {
+  const [store] = await threeBackups();
+  const [sweep, onLeftAlone] = [vi.fn(async () => ['killed.partial']), vi.fn()];
+  Object.assign(store, { sweep });
+  expect(await pruneBackups(store, undefined, { nowMs, onLeftAlone })).toEqual(['killed.partial']);
+  expect([sweep.mock.calls, onLeftAlone.mock.calls]).toEqual([[[86_400_000]], []]);
+});
+
 it('the backup with the newest data stays when a fast clock has dated an older one after it', async () => {
   const [store, , middle, last] = await threeBackups();
   const manifestOf = (name: string) => JSON.parse(new TextDecoder().decode(store.files.get(`${name}.json`)));
