@@ -96,3 +96,28 @@ it('it is unknown if the leader steps down while its history is read', async () 
   });
   await expect(old.upgrade(failingAt(old, 'node3'), {}, vault)).rejects.toThrow(isUnknown);
 });
+
+it('it is unknown while two nodes say that they lead', async () => {
+  const old = await oldFake();
+  let isSplit = false;
+  const split = rewriting(old.fake.transport, (text, origin) =>
+    isSplit && origin === old.fake.node('node3').url && text.includes('"leader_address"')
+      ? JSON.stringify({ ...JSON.parse(text), is_self: true })
+      : text,
+  );
+  const plan = failingAt(old, 'node3', () => {
+    isSplit = true;
+  });
+  await expect(old.upgrade(plan, {}, old.connect(split))).rejects.toThrow(isUnknown);
+});
+
+it('it is unknown between two builds of one release, which the history does not tell apart', async () => {
+  const old = await oldFake();
+  await expect(old.upgrade({ ...failingAt(old, 'node2'), to: '2.6.2+hsm' })).rejects.toThrow(isUnknown);
+});
+
+it('the backup names the old version when no node has it any more', async () => {
+  const old = await oldFake();
+  await old.upgrade();
+  expect(await rollbackOfPlan(old)).toContain('never start 2.6.2 on this data');
+});

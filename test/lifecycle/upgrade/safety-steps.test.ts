@@ -1,8 +1,9 @@
 /** Each of these fails if one step that protects the cluster, its data or its shares is removed. */
 import { describe, expect, it, vi } from 'vitest';
 import { VaultError } from '../../../src/core/errors.ts';
-import { tokenMethod, type VaultClient } from '../../../src/index.ts';
+import { openSession, tokenMethod, type VaultClient } from '../../../src/index.ts';
 import { unsealNode } from '../../../src/lifecycle/index.ts';
+import type { UpgradeProgress } from '../../../src/lifecycle/upgrade/upgrade-plan.ts';
 import { answerOf } from '../../answer-of.ts';
 import { failure } from '../../failure.ts';
 import { wrongShare } from '../../wrong-share.ts';
@@ -90,6 +91,46 @@ describe('no node is restarted', () => {
     expect(restarted).toEqual([]);
   });
 
+  it('while two members are down, and takeOver is not suggested', async () => {
+    const { fake, upgrade } = await oldFake();
+    fake.kill('node3');
+    await expect(upgrade()).rejects.toThrow('set "takeOver"');
+    fake.kill('node2');
+    await expect(upgrade()).rejects.toThrow(/remove those that are lost$/);
+  });
+
+  it('if a node belongs to another cluster', async () => {
+    const old = await oldFake();
+    const vault = replacing(old, /(?<="cluster_id":")[^"]+/, 'other', 'node3');
+    expect(await errorOf(old.upgrade({}, {}, vault))).toMatch(/^CLUSTER_MISMATCH/);
+    expect(old.restarted).toEqual([]);
+  });
+
+  it('if the manifest of the backup cannot be stored, and its snapshot is deleted', async () => {
+    const { store, upgrade } = await oldFake();
+    store.onCommit = name => (name.endsWith('.json') ? Promise.reject(new Error('disk full')) : undefined);
+    await expect(upgrade()).rejects.toThrow('disk full');
+    expect([...store.files.keys()]).toEqual([]);
+  });
+
+  it('with only a root token, if one of several versions on the way removes the last resort', async () => {
+    const { fake, connect, rootToken, upgrade } = await oldFake();
+    const older = connect(rewriting(fake.transport, text => text.replace('"2.6.2"', '"2.5.0"')));
+    await expect(upgrade({ admin: undefined }, {}, older.withToken(rootToken))).rejects.toThrow(
+      'no longer make a root token',
+    );
+  });
+
+  it('after an abort during the login, which is not reported as a broken login', async () => {
+    const { fake, connect, upgrade } = await oldFake();
+    const stop = new AbortController();
+    const vault = connect(request => {
+      if (request.path.endsWith('/login')) stop.abort();
+      return fake.transport(request);
+    });
+    expect(await errorOf(upgrade({}, { signal: stop.signal }, vault))).toMatch(/^ABORTED/);
+  });
+
   it('if the mounts cannot be read', async () => {
     const old = await oldFake();
     await expect(old.upgrade({}, {}, failingOn(old, 'sys/mounts'))).rejects.toThrow('broken');
@@ -150,6 +191,14 @@ describe('the run stops before the second node', () => {
     expect(await old.states()).toEqual(['2.6.2', 'sealed', '2.6.2']);
   });
 
+  it('if the first comes back with another auto-unseal', async () => {
+    const old = await oldFake({ seal: 'transit' });
+    const other = replacing(old, /"type":"transit"(?=.*"version":"2.7.2")/, '"type":"static"');
+    await expect(old.upgrade({}, {}, other)).rejects.toThrow(
+      /node2 came back with another seal.*finished nodes: none/,
+    );
+  });
+
   it('if the auto-unseal of the first does not work', async () => {
     const old = await oldFake({ seal: 'transit' });
     const sealed = replacing(old, /"sealed":false(?=.*"version":"2.7.2")/, '"sealed":true');
@@ -181,6 +230,53 @@ describe('the run stops before the second node', () => {
   });
 });
 
+it('the run does not succeed while the last node is cut off', async () => {
+  const { fake, upgrade } = await oldFake();
+  const upgrading = upgrade(
+    {},
+    { onProgress: ({ step, id }) => step === 'catch-up' && id === 'node1' && fake.partition([id]) },
+  );
+  await expect(upgrading).rejects.toThrow(/must reach raft index.*finished nodes: node2, node3\./);
+});
+
+describe('the run waits, and does not give up', () => {
+  it.each([
+    ['starts late', 30_000, undefined],
+    [
+      'responds as the old process behind a proxy at first',
+      10_000,
+      '{"sealed":true,"initialized":true,"version":"2.6.2"}',
+    ],
+  ])('for a node that %s', async (_, forMs, body) => {
+    const { fake, connect, upgrade, states } = await oldFake();
+    let untilMs = 0;
+    const vault = connect(async request => {
+      if (request.origin !== fake.node('node2').url || fake.clock.now() >= untilMs)
+        return await fake.transport(request);
+      if (body !== undefined) return answerOf(200, body);
+      throw Object.assign(new Error('refused'), { code: 'ECONNREFUSED' });
+    });
+    const onProgress = ({ step, id }: UpgradeProgress): void => {
+      if (step === 'restart' && id === 'node2') untilMs = fake.clock.now() + forMs;
+    };
+    await upgrade({}, { onProgress }, vault);
+    expect(await states()).toEqual(['2.7.2', '2.7.2', '2.7.2']);
+  });
+
+  it.each([
+    ['is still starting', '"sealed":false', '"sealed":true,"recovery_seal":true'],
+    ['is still catching up', /(?<="raft_applied_index":)\d+/, '1'],
+  ])('for a node that %s', async (_, from, to) => {
+    const { fake, connect, upgrade } = await oldFake({ seal: 'transit' });
+    const untilMs = fake.clock.now() + 10_000;
+    const late = rewriting(fake.transport, (text, origin) =>
+      origin === fake.node('node3').url && fake.clock.now() < untilMs ? text.replace(from, to) : text,
+    );
+    expect((await upgrade({}, { planOnly }, connect(late))).nodes).toHaveLength(3);
+    expect(fake.clock.now()).toBeGreaterThanOrEqual(untilMs);
+  });
+});
+
 describe('a single node that is sealed', () => {
   it('gets no share from a dry run', async () => {
     const { fake, upgrade, states } = await oldFake({ nodes: 1 });
@@ -195,6 +291,13 @@ describe('a single node that is sealed', () => {
     fake.seal('node1');
     await expect(upgrade({ allowDowntime }, { takeOver })).rejects.toThrow('8200 is sealed');
     expect(await states()).toEqual(['sealed']);
+  });
+
+  it('gets no share if the only backup is from before another version', async () => {
+    const { fake, upgrade } = await oldFake({ nodes: 1 });
+    await upgrade({ to: '2.7.1' }, { planOnly });
+    fake.restart('node1', { flavor });
+    await expect(upgrade({ allowDowntime })).rejects.toThrow('has no backup from before 2.7.2');
   });
 
   it('is unsealed with the new version, once its backup could be verified', async () => {
@@ -230,6 +333,15 @@ describe('after an interrupted run', () => {
     expect(restarted).toEqual(['node3', 'node2', 'node1']);
   });
 
+  it('one of two nodes is unsealed first, because there is no leader without it', async () => {
+    const { fake, upgrade, states } = await oldFake({ nodes: 2 });
+    await upgrade({}, { planOnly });
+    fake.restart('node2', { flavor });
+    fake.clock.advance('1m');
+    await upgrade({ allowDowntime });
+    expect(await states()).toEqual(['2.7.2', '2.7.2']);
+  });
+
   it('the checks go by the oldest version', async () => {
     const { fake, root, keys, upgrade } = await oldFake();
     await root.sys.auth.enable('staff', { type: 'ldap' });
@@ -250,6 +362,14 @@ describe('after an interrupted run', () => {
 });
 
 describe('a dry run reports', () => {
+  it('that no login was tried, if the client has only the token of one', async () => {
+    const { root, plan, upgrade } = await oldFake();
+    await using session = await openSession(root, plan.admin);
+    const { id } = await session.vault.auth.token.lookupSelf();
+    const { unchecked } = await upgrade({ admin: undefined }, { planOnly }, root.withToken(id));
+    expect(unchecked).toEqual([expect.stringContaining('only a token was tried')]);
+  });
+
   it('a wrong share', async () => {
     const { keys, upgrade } = await oldFake();
     const { wrongShares, nextSteps } = await upgrade(

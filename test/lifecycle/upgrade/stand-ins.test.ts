@@ -1,6 +1,8 @@
 /** Vault Enterprise and OpenBao 2.3 are played by the fake, with rewritten responses. */
 import { describe, expect, it } from 'vitest';
+import type { Transport } from '../../../src/http/transport.ts';
 import type { VaultClient } from '../../../src/index.ts';
+import { answerOf } from '../../answer-of.ts';
 import { failure } from '../../failure.ts';
 import { type OldFake, oldFake, rewriting } from './old-fake.ts';
 
@@ -10,9 +12,14 @@ describe('Vault Enterprise', () => {
   const both = ['1.21.0', '2.0.1'];
 
   /** Returns a client to which these versions are Enterprise. */
-  function enterprise(old: OldFake, versions: readonly string[], automated = false): VaultClient {
+  function enterprise(
+    old: OldFake,
+    versions: readonly string[],
+    automated = false,
+    transport = old.fake.transport,
+  ): VaultClient {
     return old.connect(
-      rewriting(old.fake.transport, text =>
+      rewriting(transport, text =>
         text
           .replace(/(?<="version":")[\d.]+/, version =>
             versions.includes(version) ? `${version}+ent` : version,
@@ -35,6 +42,33 @@ describe('Vault Enterprise', () => {
     const { unchecked } = await old.upgrade({}, {}, enterprise(old, both));
     expect(unchecked).toEqual([expect.stringContaining('replication secondaries')]);
     expect(old.restarted).toHaveLength(3);
+  });
+
+  it('restarts no node if the setting cannot be read for another reason than a policy', async () => {
+    const old = await oldFake({ product: 'vault' });
+    const broken: Transport = async request =>
+      request.path.includes('autopilot/configuration')
+        ? answerOf(400, '{"errors":["broken"]}')
+        : await old.fake.transport(request);
+    const vault = enterprise(old, both, true, broken);
+    await expect(old.upgrade({}, {}, vault)).rejects.toThrow('broken');
+    expect(old.restarted).toEqual([]);
+  });
+
+  it('has its namespaces checked for mounts', async () => {
+    const { fake, connect, upgrade } = await oldFake({ product: 'vault' });
+    const paths: string[] = [];
+    const licensed = rewriting(fake.transport, text =>
+      text.replace('"enterprise":false', '"enterprise":true'),
+    );
+    const vault = connect(request => {
+      paths.push(request.path);
+      return request.path.includes('sys/namespaces')
+        ? Promise.resolve(answerOf(404, '{"errors":[]}'))
+        : licensed(request);
+    });
+    await upgrade({}, { planOnly }, vault);
+    expect(paths.join()).toContain('sys/namespaces');
   });
 
   it('reports a setting that the token may not read', async () => {
