@@ -32,6 +32,7 @@ const attempts = {
   gateway: classifyAttempt(errorOf('SERVER_ERROR', { ...sent, status: 502 }), direct),
   reset: classifyAttempt(errorOf('NETWORK', sent), direct),
   internal: classifyAttempt(errorOf('SERVER_ERROR', { ...sent, status: 503, errors: ['internal'] }), direct),
+  aborted: classifyAttempt(errorOf('ABORTED', { retryable: false }), direct),
   denied: classifyAttempt(errorOf('PERMISSION_DENIED', { retryable: false }), direct),
   conflict: classifyAttempt(errorOf('CHECK_AND_SET_FAILED', { retryable: false }), direct),
   noForwarding: classifyAttempt(
@@ -135,6 +136,7 @@ describe.each<[string, Partial<RetryPolicy>, [string, string][]]>([
     { canVerify: true, nodes: 3 },
     [
       ['refused election conflict', 'fail-over 250 !conflict'],
+      ['aborted', '!aborted'],
       ['reset conflict', '250? !conflict?'],
       ['reset refused', '250? fail-over?'],
       ['refused reset', 'fail-over 250?'],
@@ -174,6 +176,7 @@ describe.each<[string, Partial<RetryPolicy>, [string, string][]]>([
       [`${'sealed '.repeat(11)}sealed`, `${'fail-over '.repeat(11)}!sealed`],
     ],
   ],
+  ['a once-only request with a lookup', { repeat: 'never', canVerify: true }, [['refused', '!refused']]],
   ['a write without waits', { backsOff: false, nodes: 2 }, [['refused refused', 'fail-over !refused']]],
   [
     'a write with two attempts',
@@ -191,7 +194,7 @@ describe.each<[string, Partial<RetryPolicy>, [string, string][]]>([
 });
 
 describe('a lookup that fails', () => {
-  const aborted = errorOf('ABORTED', {});
+  const aborted = attempts.aborted.error;
 
   it.each<[string, PastAttempt['step'], AttemptError, Name | 'retry']>([
     ['deadLeader', 'back-off', attempts.denied.error, 'retry'],

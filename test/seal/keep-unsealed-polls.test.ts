@@ -86,6 +86,18 @@ describe('a node whose polls find', () => {
     expect(await eventsOf('sealed - -', () => ({ hold: () => value as boolean }))).toBe('0:hold');
   });
 
+  it('it sealed, gets no share if the watcher is stopped while it reads them', async () => {
+    const stop = new AbortController();
+    const stopping = (keys: readonly string[]) => ({
+      signal: stop.signal,
+      shares() {
+        stop.abort();
+        return keys;
+      },
+    });
+    expect(await eventsOf('sealed', stopping)).toBe('');
+  });
+
   it('it sealed, is unsealed at the next poll if the shares could not be read', async () => {
     let reads = 0;
     const flaky = (keys: readonly string[]) => ({
@@ -97,6 +109,7 @@ describe('a node whose polls find', () => {
   it.each([
     ['ECONNREFUSED sealed', '3'],
     ['open ECONNREFUSED sealed', '4'],
+    [`open ${times(11, '502')} sealed`, '14'],
     ['ETIMEDOUT -', undefined],
   ])('rejected shares and then "%s", gets them again at second %s', async (script, second) => {
     const wrong = (keys: readonly string[]) => ({
