@@ -4,6 +4,7 @@ import { VaultError } from '../../../src/core/errors.ts';
 import { openSession, tokenMethod, type VaultClient } from '../../../src/index.ts';
 import { unsealNode } from '../../../src/lifecycle/index.ts';
 import type { UpgradeProgress } from '../../../src/lifecycle/upgrade/upgrade-plan.ts';
+import { changesBetween } from '../../../src/lifecycle/upgrade/version-changes.ts';
 import { answerOf } from '../../answer-of.ts';
 import { failure } from '../../failure.ts';
 import { wrongShare } from '../../wrong-share.ts';
@@ -56,7 +57,7 @@ describe('no node is restarted', () => {
       '"storage_type":"raft"',
       '"storage_type":"consul"',
       undefined,
-      /own tools/,
+      /restart the nodes yourself/,
     ],
   ])('%s', async (_, from, to, id, expected) => {
     const old = await oldFake();
@@ -102,7 +103,10 @@ describe('no node is restarted', () => {
   it('if a node belongs to another cluster', async () => {
     const old = await oldFake();
     const vault = replacing(old, /(?<="cluster_id":")[^"]+/, 'other', 'node3');
-    expect(await errorOf(old.upgrade({}, {}, vault))).toMatch(/^CLUSTER_MISMATCH/);
+    const steps: string[] = [];
+    const upgrading = old.upgrade({}, { onProgress: ({ step }) => steps.push(step) }, vault);
+    expect(await errorOf(upgrading)).toMatch(/^CLUSTER_MISMATCH upgradeCluster/);
+    expect(steps).toEqual(['check']);
     expect(old.restarted).toEqual([]);
   });
 
@@ -404,4 +408,13 @@ describe('a dry run reports', () => {
     const twoVoters = replacing(old, /(?<="node_id":"node2"[^}]*"voter":)true/, 'false');
     expect((await old.upgrade({}, { planOnly }, twoVoters)).downtime).toBe(true);
   });
+});
+
+it.each([
+  ['2.6.2', '2.7.0', ['2.7.0']],
+  ['2.7.0', '2.7.2', []],
+  ['2.6.0', '2.6.2', []],
+  ['1.0.0', '2.7.2', ['2.5.3', '2.7.0']],
+])('an upgrade of OpenBao from %s to %s is checked for the changes of %j', (from, to, expected) => {
+  expect(changesBetween('openbao', from, to).map(({ version }) => version)).toEqual(expected);
 });
