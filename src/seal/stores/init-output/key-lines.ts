@@ -1,10 +1,13 @@
 import { InvalidInputError } from '../../../core/errors.ts';
 import { withoutColours } from '../../shares/pasted-share.ts';
 import type { ClusterKeys } from '../key-store.ts';
-import { isShare, isToken, looksRandom, wordsOf } from './key-text.ts';
+import { isShare, isToken, isUuid, looksRandom, wordsOf } from './key-text.ts';
 
 /** What `docker compose logs` and `kubectl logs` put before each line: a service or a pod, and a timestamp. */
 const logPrefix = /^(?:[a-z][a-z\d_.-]{0,39} +\| ?|\[pod\/\S+\] )?(?:\d{4}-\d\d-\d\dT[\d:.]+Z ?)?/;
+
+/** What precedes a token whose label is missing or mistyped. A token with a label of its own is another token. */
+const lostLabel = /^\W*(?:(?:in\w+ \w+ \w+|root.token)\W+)?$/i;
 
 /** The lines of a saved output of `operator init`. Errors name a line and never quote it. */
 export class KeyLines {
@@ -41,22 +44,27 @@ export class KeyLines {
     return pieces;
   }
 
-  /** Rejects a file that has a key which was not read, whatever kept it from being read. */
+  /** Rejects a file in which a key that is missing may be in a line that was not read. Any other such line is a note. */
   expectAllRead(keys: ClusterKeys): void {
     const known = Object.values(keys).flat().join(' ');
     const { found, made } = this.#count(keys);
+    const tokenIndex = keys.root_token === undefined ? this.lines.length : this.find(keys.root_token);
     for (const [index, line] of this.lines.entries()) {
+      // Shares are printed above the token. A line such as "Key 1:" is the output of a rekey, which replaced them.
+      const isAbove = index < tokenIndex;
+      const mayHaveShare = found < made || (made === 0 && isAbove) || /^\s*Key \d+:/.test(line);
       for (const word of wordsOf(line)) {
         if (known.includes(word)) continue;
         // 32 bytes are too common in notes: checksums and other keys have that size.
-        const mayBeShare = looksRandom(word) && !/^(?:.{43}=|[0-9a-f]{64})$/.test(word);
-        // While a share is missing, a shorter word may be what is left of it.
-        if (mayBeShare && (isShare(word) || (found > 0 && found < made)))
+        const isWhole = isShare(word) && (looksRandom(word) || word.length > 64);
+        const isPart = isAbove && found > 0 && found < made && looksRandom(word);
+        if (mayHaveShare && !/^.{43}=$/.test(word) && (isWhole || isPart))
           throw this.error(
             index,
             'has a key share, or part of one, that is not where "operator init" prints it. Restore its label, such as "Unseal Key 2:", or put "#" before it',
           );
-        if (keys.root_token === undefined && word.includes('s.') && isToken(word))
+        const mayBeRoot = keys.root_token === undefined && isToken(word) && !isUuid(word);
+        if (mayBeRoot && lostLabel.test(line.slice(0, line.indexOf(word))))
           throw this.error(
             index,
             'has a token that is not where "operator init" prints it. Restore its label, such as "Initial Root Token:", or put "#" before it',
@@ -78,7 +86,7 @@ export class KeyLines {
   /** Returns how many shares were read, and how many the line at `index` says were made. */
   #count({ keys = [], recovery_keys = [] }: ClusterKeys): Record<'found' | 'made' | 'index', number> {
     const field = keys.length > 0 ? 'unseal_shares' : 'recovery_keys_shares';
-    const count = new RegExp(`(?:initialized with|"${field}":) *(\\d{1,3})\\b`);
+    const count = new RegExp(`(?:initialized with|${field}"?:) *(\\d{1,3})\\b`);
     const index = this.lines.findIndex(line => count.test(line));
     const made = Number(count.exec(this.lines[index] ?? '')?.[1] ?? 0);
     return { found: keys.length || recovery_keys.length, made, index };

@@ -1,5 +1,8 @@
 import { fromBase64, toBase64 } from '../../../core/bytes.ts';
 
+/** More than a share in hex that is encrypted for an RSA key of 16,384 bits. */
+const longestKey = 8192;
+
 export function fromHex(text: string): Uint8Array {
   if (!/^(?:[0-9a-f]{2})+$/i.test(text)) throw new TypeError('not hex');
   return Uint8Array.from({ length: text.length / 2 }, (_, at) =>
@@ -9,12 +12,24 @@ export function fromHex(text: string): Uint8Array {
 
 /** Splits a line at everything that cannot be part of a share or a token, such as quotes and a final full stop. */
 export function wordsOf(line: string): string[] {
-  return line.match(/[\w+/]+(?:[.-][\w+/]+)*={0,2}/g) ?? [];
+  return line.match(/(?:hv)?s(?:\.[\w-]+)+|[\w+/]+(?:[.-][\w+/]+)*={0,2}/g) ?? [];
 }
 
-/** Returns whether a word is too long and too random to be part of a note. */
+/** Returns whether a word is too long and too random to be part of a note. Notes have hex: fingerprints and commits. */
 export function looksRandom(word: string): boolean {
-  return /^[0-9a-f]{32,}$/.test(word) || /^(?=.{16})(?:[a-z\d+/]*[A-Z]){5}[A-Za-z\d+/=]*$/.test(word);
+  return !/^[0-9a-f]+$/i.test(word) && /^(?=.{16})(?:[a-z\d+/_-]*[A-Z]){5}[\w+/=-]*$/.test(word);
+}
+
+/** Returns whether a person made this share up, so that it cannot be the beginning of a random one. */
+export function isPlaceholderShare(text: string): boolean {
+  return /^(.)\1{3,}$/.test(text) || /^[\w .:-]{6,}$/.test(new TextDecoder().decode(bytesOf(text)));
+}
+
+/** The same for a token that has the prefix of a real one. */
+export function isPlaceholderToken(text: string): boolean {
+  return /^(?:hv)?s\.(?!CAES)\S*?(?:test|root|example|dummy|fake|mock|token|abc|123|[_-]|(.)\1{3})/i.test(
+    text,
+  );
 }
 
 /** Returns whether this is a whole share in hex or base64: in clear, or as a PGP message. */
@@ -33,9 +48,20 @@ export function isOtherShare(text: string): boolean {
   );
 }
 
+export function isUuid(text: string): boolean {
+  return /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(text);
+}
+
+/** Vault's long tokens are a protocol buffer, whose last field follows a signature and states its own length. */
+export function statedLength(token: string): number | undefined {
+  const [, field] = /^hvs\.CAES[\w-]{44}(G[a-z][A-Za-z\d]K)/.exec(token) ?? [];
+  return field === undefined ? undefined : 4 + Math.ceil(((38 + (fromBase64(field)[1] as number)) * 4) / 3);
+}
+
 /** Returns whether this is a whole token as servers issue them, or one that is encrypted with PGP. */
 export function isToken(text: string): boolean {
-  if (/^(?:(?:hv)?s\.[\w.-]{24,}|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})$/.test(text)) return true;
+  if (/^(?:hv)?s\.[\w.-]{24,}$/.test(text)) return text.length >= (statedLength(text) ?? 0);
+  if (isUuid(text)) return true;
   const bytes = bytesOf(text);
   return bytes !== undefined && startsAsPgp(bytes) && isWholePgp(bytes);
 }
@@ -53,9 +79,15 @@ export function joinPieces(words: readonly string[], isWhole: (text: string) => 
   let joined = '';
   for (const word of words) {
     joined += word;
+    if (joined.length > longestKey) break;
     if (isWhole(joined)) return joined;
   }
   return undefined;
+}
+
+/** The first piece of a long token looks like a whole token, so the length that it states comes first. */
+export function joinToken(words: readonly string[]): string | undefined {
+  return joinPieces(words, text => text.length === statedLength(text)) ?? joinPieces(words, isToken);
 }
 
 export function asBase64(share: string): string {

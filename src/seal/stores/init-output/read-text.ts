@@ -3,11 +3,16 @@ import type { KeyLines } from './key-lines.ts';
 import {
   asBase64,
   isOtherShare,
+  isPlaceholderShare,
+  isPlaceholderToken,
   isShare,
   isToken,
+  isUuid,
   joinPieces,
+  joinToken,
   looksRandom,
   startsAsToken,
+  statedLength,
   wordsOf,
 } from './key-text.ts';
 
@@ -19,16 +24,21 @@ interface Entry {
   readonly label: string;
   readonly index: number;
   readonly rest: string;
-  /** Whether a value must follow. A label that is not written as printed may be part of a sentence. */
-  readonly needsValue: boolean;
+  /** Whether the label is written as printed. Any other may be part of a note. */
+  readonly isExact: boolean;
 }
 
 /** Reads the text that `operator init` prints. Returns `undefined` for any other text. */
 export function readText(file: KeyLines): ClusterKeys | undefined {
   const found = new Map<string, string>();
-  for (const entry of entriesOf(file)) {
+  const entries = entriesOf(file);
+  const read = (entry: Entry): string | undefined =>
+    entry.label === tokenLabel ? readToken(file, entry) : readShare(file, entry);
+  const printed = new Set(entries.filter(entry => entry.isExact && read(entry)).map(({ label }) => label));
+  for (const entry of entries) {
     const { label, index } = entry;
-    const value = label === tokenLabel ? readToken(file, entry) : readShare(file, entry);
+    // Once a key is there as printed, whatever else mentions it is a note.
+    const value = entry.isExact || !printed.has(label) ? read(entry) : undefined;
     if (value === undefined) continue;
     if ((found.get(label) ?? value) !== value)
       throw file.error(index, `has "${label}" twice; put the keys of each cluster in their own file`);
@@ -56,7 +66,7 @@ function entriesOf({ lines }: KeyLines): Entry[] {
       const label =
         kind === undefined ? tokenLabel : `${/^u/i.test(kind) ? 'Unseal' : 'Recovery'} Key ${Number(number)}`;
       const rest = line.slice(start + written.length, matches[at + 1]?.index);
-      return { label, index, rest, needsValue: at === 0 && line.trim().startsWith(`${label}:`) };
+      return { label, index, rest, isExact: at === 0 && line.trim().startsWith(`${label}:`) };
     });
   });
 }
@@ -66,9 +76,14 @@ function isStartOfLabel(text: string): boolean {
   return ['Unseal Key', 'Recovery Key', tokenLabel].some(label => label.startsWith(start));
 }
 
-/** The words of the value: what follows the colon, without notes in brackets or after "#". */
+/** Leaves out notes in brackets or after "#". */
+function withoutNotes(text: string): string {
+  return text.replaceAll(/\(.*?\)|\[.*?\]|<.*?>|\s#.*/g, ' ');
+}
+
+/** The words of the value, which follows the colon. */
 function valueWords({ rest }: Entry): string[] {
-  return wordsOf(rest.replaceAll(/\(.*?\)|\[.*?\]|<.*?>|\s#.*/g, ' ').replace(/^[^:]*:/, ''));
+  return wordsOf(withoutNotes(rest).replace(/^[^:]*:/, ''));
 }
 
 /** A share may be typed in groups. A note after a share that is too short is left out, because it could fill the gap. */
@@ -87,13 +102,17 @@ function isTextShare(text: string): boolean {
 }
 
 function readShare(file: KeyLines, entry: Entry): string | undefined {
-  const words = wordsOf(entry.rest);
-  const share = words.find(isTextShare) ?? joinPieces(piecesOf(file, entry), isTextShare);
+  const words = valueWords(entry);
+  const [first = '', ...more] = words;
+  const share =
+    [...words, ...wordsOf(entry.rest)].find(isTextShare) ?? joinPieces(piecesOf(file, entry), isTextShare);
   if (share !== undefined) return asBase64(share);
-  const [only = '', ...more] = valueWords(entry);
   const isAlone = more.length === 0 && !file.wrappedAfter(entry.index).some(looksRandom);
-  if (isAlone && isOtherShare(only)) return only;
-  if (!entry.needsValue && !words.some(looksRandom)) return undefined;
+  if (isAlone && (isOtherShare(first) || (entry.isExact && isPlaceholderShare(first)))) return first;
+  // Without its padding, a single key differs from a share that lost a character only by the count.
+  if (isAlone && isShare(`${first}=`) && file.lines.some(line => line.includes('initialized with 1 key')))
+    return first;
+  if (!entry.isExact && !looksRandom(first)) return undefined;
   throw file.error(
     entry.index,
     `"${entry.label}" is not followed by a complete key share. Restore it from another copy, or put "#" before it to read the others`,
@@ -102,17 +121,27 @@ function readShare(file: KeyLines, entry: Entry): string | undefined {
 
 /** Returns `undefined` if the token was removed, or replaced with a note. */
 function readToken(file: KeyLines, entry: Entry): string | undefined {
-  const words = wordsOf(entry.rest);
-  const [first, ...more] = valueWords(entry);
-  const pieces = more.length > 0 ? [] : [first ?? '', ...file.wrappedAfter(entry.index)];
-  const token = words.find(isToken) ?? joinPieces(pieces, isToken);
-  if (token !== undefined) return token;
-  const isDamaged = words.some(word => word.length > 3 && startsAsToken(word));
-  if (!isDamaged && !(entry.needsValue && first !== undefined && startsAsToken(first))) {
+  const text = withoutNotes(entry.rest);
+  const [first = '', ...more] = valueWords(entry);
+  // A few words before the colon may name the cluster or a holder. More are a sentence, and a UUID may name anything.
+  const between = wordsOf(/^[^:]*(?=:)/.exec(text)?.[0] ?? '').length;
+  if (between > (isUuid(first) ? 0 : 2)) return undefined;
+  const below = more.length > 0 ? [] : file.wrappedAfter(entry.index);
+  const token =
+    joinToken([first, ...below]) ??
+    wordsOf(entry.isExact ? entry.rest : '').find(word => isToken(word) && !isUuid(word));
+  if (token !== undefined) {
+    // A long token that does not state its length may go on in the next line, or after a damaged character.
+    const mayGoOn = token.startsWith('hvs.CAES') && statedLength(token) === undefined;
+    const after = text.slice(text.indexOf(first) + first.length);
+    if (!mayGoOn || (token === first && !/^\S+\w/.test(after) && !looksRandom(below[0] ?? ''))) return token;
+  } else if (entry.isExact) {
     // Old servers, and those in development mode, have tokens of any form.
-    if (entry.needsValue && more.length === 0) return first;
-    if (!words.some(looksRandom)) return undefined;
-  }
+    const value = /^:\s*["'`“]?(\S+?)["'`”]?\s*$/.exec(text)?.[1];
+    if (value !== undefined && (!startsAsToken(value) || isPlaceholderToken(value))) return value;
+    const isPart = (word: string): boolean => looksRandom(word) || /^(?:hv)?s\./.test(word);
+    if (value === undefined && ![first, ...more].some(isPart)) return undefined;
+  } else if (!looksRandom(first) && !/^(?:hv)?s\./.test(first)) return undefined;
   throw file.error(
     entry.index,
     `"${entry.label}" is not followed by a complete token. Restore it from another copy, or put "#" before it to read the shares alone`,

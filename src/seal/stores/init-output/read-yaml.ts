@@ -1,5 +1,5 @@
 import type { KeyLines } from './key-lines.ts';
-import { isShare, isToken, joinPieces, startsAsToken, wordsOf } from './key-text.ts';
+import { isShare, joinPieces, joinToken, startsAsToken, wordsOf } from './key-text.ts';
 
 const listField = /^(?:unseal|recovery)_keys_(?:b64|hex)$/;
 
@@ -10,13 +10,13 @@ export function readYaml(file: KeyLines): Record<string, unknown> | undefined {
   for (const [index, line] of file.lines.entries()) {
     const [, name, rest = ''] = /^\s*(?:(\w+):|-(?= ))(.*)$/.exec(line.replace(/\s#.*/, '')) ?? [];
     const words = wordsOf(rest).filter(word => word !== 'null');
-    const read = (isWhole: (text: string) => boolean, what: string): string => {
-      const value = joinPieces([...words.slice(0, 1), ...file.wrappedAfter(index)], isWhole);
+    const read = (join: (pieces: string[]) => string | undefined, what: string): string => {
+      const value = join([...words.slice(0, 1), ...file.wrappedAfter(index)]);
       if (value !== undefined) return value;
       throw file.error(index, `has ${what} that is not complete. Restore it from another copy`);
     };
     if (name === undefined) {
-      if (words.length > 0) list?.push(read(isShare, 'a key share'));
+      if (words.length > 0) list?.push(read(pieces => joinPieces(pieces, isShare), 'a key share'));
       continue;
     }
     list = undefined;
@@ -25,7 +25,8 @@ export function readYaml(file: KeyLines): Record<string, unknown> | undefined {
       throw file.error(index, 'has a field twice; put the keys of each cluster in their own file');
     if (listField.test(name)) list = words;
     const isIssued = name === 'root_token' && words[0] !== undefined && startsAsToken(words[0]);
-    fields[name] = list ?? (isIssued ? read(isToken, 'a root token') : words[0]);
+    const scalar = words.length > 0 ? /^\s*["']?(\S+?)["']?\s*$/.exec(rest)?.[1] : undefined;
+    fields[name] = list ?? (isIssued ? read(joinToken, 'a root token') : scalar);
   }
   if (!Object.keys(fields).some(name => listField.test(name))) return undefined;
   expectComplete(file, fields);
