@@ -1,4 +1,4 @@
-import type { Clock } from '../../core/clock.ts';
+import { type Clock, systemClock } from '../../core/clock.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { sleep } from '../../core/wait.ts';
 import { compareKeys } from './compare-keys.ts';
@@ -56,12 +56,26 @@ export async function callOnKeys<Keys extends ClusterKeys>(
 /** Yields once for each retry, after its pause. */
 export async function* retries({ clock, signal }: RetryOptions): AsyncGenerator<void, void, undefined> {
   const endsMs = clock.monotonicMs() + retryForMs;
+  let isFrozen = false;
+  // Real time ends a pause too: keys that are only in memory must not wait for a test clock that nobody advances.
+  const schedule: Clock['schedule'] = (delayMs, callback) => {
+    const startMs = clock.monotonicMs();
+    const cancel = clock.schedule(delayMs, callback);
+    const cancelReal = systemClock.schedule(delayMs, () => {
+      isFrozen = clock.monotonicMs() === startMs;
+      callback();
+    });
+    return () => {
+      cancel();
+      cancelReal();
+    };
+  };
   for (const pauseMs of pausesMs) {
-    await sleep(clock, pauseMs, { signal }).catch((error: unknown) => {
+    await sleep({ ...systemClock, schedule }, pauseMs, { signal }).catch((error: unknown) => {
       if (!isVaultError(error, 'ABORTED')) throw error;
     });
     yield;
-    if (signal?.aborted || clock.monotonicMs() >= endsMs) return;
+    if (isFrozen || signal?.aborted || clock.monotonicMs() >= endsMs) return;
   }
 }
 

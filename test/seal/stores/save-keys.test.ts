@@ -115,3 +115,11 @@ it('keyStores does not claim the root token if only a store that drops it took t
   await both.save(keys);
   expect(both.keepsRootToken).toBe(false);
 });
+
+it('makes one last attempt when the clock stands still', async () => {
+  const fake = createFakeVault();
+  fake.clock.freeze();
+  const store = flaky(Array(9).fill(reset));
+  await expect(saveKeys(store, keys, { clock: fake.clock.forClient })).rejects.toBe(reset);
+  expect(store.save).toHaveBeenCalledTimes(2);
+});
