@@ -146,7 +146,7 @@ async function proveShares(run: UpgradeRun): Promise<readonly string[]> {
   );
 }
 
-/** Once the new version has led, a new backup is no use for a rollback. */
+/** Once the new version may have led, a new backup is no use for a rollback. */
 async function secureBackup(
   run: UpgradeRun,
   { nodes, oldest }: CheckedNodes,
@@ -157,14 +157,15 @@ async function secureBackup(
   run.progress('backup');
   const { to: newer } = run.plan;
   // A node of the old version can lead again after an upgraded one.
-  const hasLed =
-    newer !== undefined &&
-    nodes.some(node => isUpgraded(run, node)) &&
-    (await findLeadership(run, { newer, old: oldest.version })).hasLed === 'yes';
-  if (!hasLed) return await takeKeptBackup(run);
+  const { hasLed } =
+    newer !== undefined && nodes.some(node => isUpgraded(run, node))
+      ? await findLeadership(run, { newer, old: oldest.version })
+      : { hasLed: 'no' };
+  if (hasLed === 'no') return await takeKeptBackup(run);
   const clusterId = nodes.find(({ address }) => address === leader)?.status?.cluster_id;
   const earlier = await findKeptBackup(run, clusterId);
   if (earlier !== undefined) return earlier;
+  if (hasLed === 'unknown') return await takeKeptBackup(run);
   // Still, no node stops without a backup. Its name must not pass for a rollback backup in the next run.
   const present =
     pending.length > 0 ? await takeKeptBackup({ ...run, plan: { ...run.plan, to: undefined } }) : undefined;

@@ -96,3 +96,18 @@ it('it is unknown if the leader steps down while its history is read', async () 
   });
   await expect(old.upgrade(failingAt(old, 'node3'), {}, vault)).rejects.toThrow(isUnknown);
 });
+
+it('the first backup stays the one to restore while it is unknown', async () => {
+  const old = await oldFake();
+  const vault = old.connect(async request =>
+    request.path.includes('version-history')
+      ? answerOf(403, '{"errors":[]}')
+      : await old.fake.transport(request),
+  );
+  const plan = failingAt(old, 'node3');
+  await expect(old.upgrade(plan, {}, vault)).rejects.toThrow(isUnknown);
+  const files = [...old.store.files.keys()];
+  old.fake.clock.advance('1m');
+  await expect(old.upgrade(plan, { takeOver: true }, vault)).rejects.toThrow(`restore ${files[0]} by force`);
+  expect([...old.store.files.keys()]).toEqual(files);
+});
