@@ -5,6 +5,7 @@ import { abortedError } from '../../core/on-abort.ts';
 import { sleep } from '../../core/wait.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import { checkPgpKey } from '../../seal/check-pgp-key.ts';
+import { reserveSpace } from '../../seal/stores/reserve-space.ts';
 import { callOnKeys } from '../../seal/stores/save-keys.ts';
 import { checkInit } from '../../sys/check-init.ts';
 import type { InitRequest, InitResult } from '../../sys/routes.ts';
@@ -37,6 +38,7 @@ export async function initCluster(
 ): Promise<InitResult> {
   checkInitPlan(request);
   for (const argument of [request, options]) checkOptions(argument, { rejects: ['planOnly', 'wrapTtl'] });
+  await reserveSpace(options.onKeys);
   if (options.signal?.aborted) throw abortedError(options.signal, 'initCluster');
   let keys: InitResult;
   try {

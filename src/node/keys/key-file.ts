@@ -9,6 +9,7 @@ import {
   parseClusterKeys,
 } from '../../lifecycle/index.ts';
 import { type KeyMark, parseMark } from '../../seal/marks/key-mark.ts';
+import { reservesSpace } from '../../seal/stores/reserve-space.ts';
 import { decodeText } from '../files/decode-text.ts';
 import { findTaken } from '../files/disk-file.ts';
 import { readSmallFile } from '../files/read-small-file.ts';
@@ -87,7 +88,7 @@ export async function keyFile(path: string): Promise<KeyFile> {
     saveMark,
     loadMark,
   });
-  return Object.defineProperty(file, 'name', { value: path });
+  return Object.defineProperties(file, { name: { value: path }, [reservesSpace]: { value: true } });
 }
 
 async function readKeys(path: string): Promise<ClusterKeys> {

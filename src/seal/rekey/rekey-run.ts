@@ -9,6 +9,7 @@ import { explainRejection } from '../rejection.ts';
 import { findWorkingShares } from '../shares/find-working-shares.ts';
 import type { ShareSource } from '../shares/share-source.ts';
 import { openIntake, takeShares } from '../shares/take-shares.ts';
+import { reserveSpace } from '../stores/reserve-space.ts';
 import { checkStoreScheme } from '../stores/store-scheme.ts';
 import { checkAllCame, handOver, readBack } from './new-shares.ts';
 import { RekeyAttempt, type RekeyCall } from './rekey-attempt.ts';
@@ -69,6 +70,7 @@ async function prepareStore({ plan, call }: RekeyRun): Promise<boolean> {
     if (isVaultError(error) && error.name === 'KeysExistError') return false;
     throw error;
   }
+  await reserveSpace(plan.onKeys);
   checkStoreScheme(plan.keyStore, plan); // stores that were still opening have their scheme now
   return true;
 }
