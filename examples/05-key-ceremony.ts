@@ -17,6 +17,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { VaultClient } from '@org/vault-lifecycle';
 import {
@@ -25,6 +26,7 @@ import {
   type ClusterKeys,
   type ClusterNode,
   type HeldShare,
+  type KeyStore,
   KeysNotHandedOverError,
   readKeyAges,
   rehearseShares,
@@ -116,6 +118,7 @@ async function ceremony(nodes: readonly ClusterNode[], vault: VaultClient): Prom
   // No envelope has the root token, so a run that fails before the administrator can log in leaves it here.
   const rescue = await keyFile(join(folder, 'unfinished.json'));
   const rescued = await rescue.load();
+  if (rescued === undefined) await rescue.prepare();
   if (rescued?.keys?.length) await first.save(rescued);
   const { rootTokenRevoked } = await bootstrapCluster(
     nodes,
@@ -133,15 +136,18 @@ async function ceremony(nodes: readonly ClusterNode[], vault: VaultClient): Prom
       onEvent: ({ step, status, node = '' }) => status === 'done' && say(`   ${step} ${node}`),
       ...(rescued && { token: rescued.root_token, shares: ask(before, threshold) }),
     },
-  ).catch(async (error: unknown) => {
-    if (error instanceof KeysNotHandedOverError && positionals.length > 0) {
-      await rescue.save(error.takeKeys());
-      say(
-        `   ${rescue.name} has the root token and any unsaved shares, in clear. Fix the error and run this again.`,
-      );
-    }
-    throw error;
-  });
+  )
+    .catch(async (error: unknown) => {
+      if (error instanceof KeysNotHandedOverError && positionals.length > 0) {
+        if (rescued === undefined) await saveUntilDone(rescue, error.takeKeys());
+        say(
+          `   ${rescue.name} has the root token and any unsaved shares, in clear. Fix the error and run this again.`,
+        );
+      }
+      throw error;
+    })
+    // Opening the file again frees the space that was reserved for it.
+    .finally(() => keyFile(rescue.name).catch((error: Error) => say(`   ${error.message}`)));
   if (rootTokenRevoked) rmSync(rescue.name, { force: true });
   printSheets(join(folder, 'first'));
   const admin = await asAdmin(vault);
@@ -178,6 +184,18 @@ async function ceremony(nodes: readonly ClusterNode[], vault: VaultClient): Prom
 
   const ages = await readKeyAges(admin, { datePolicy: 'key-shares' });
   say(`5. Shares of ${ages.shares.madeAt?.toISOString()}; root tokens alive: ${ages.rootTokens.length}`);
+}
+
+/** The keys are only in this process, so it must not end before they are saved. */
+async function saveUntilDone(store: KeyStore, keys: ClusterKeys): Promise<void> {
+  for (;;) {
+    try {
+      return await store.save(keys);
+    } catch (error) {
+      say(`   Do not stop this program: only it has the keys. Make ${store.name} writable (${error}).`);
+      await sleep(5000);
+    }
+  }
 }
 
 function printSheets(envelopes: string): void {
