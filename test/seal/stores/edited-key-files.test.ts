@@ -27,8 +27,6 @@ const withoutLine = (text: string, part = ''): string =>
     .filter(line => !line.includes(part))
     .join('\n');
 
-const startInShare: Edit = (text, { shares: [share = ''] }) => `${other}\n${text.slice(text.indexOf(share))}`;
-
 const anyFormat: Record<string, Edit> = {
   'nothing changed': text => text,
   'Windows line ends and a byte order mark': text => `\ufeff${text.replaceAll('\n', '\r\n')}`,
@@ -83,7 +81,6 @@ const readable: Record<string, Record<string, Edit>> = {
   yaml: {
     'indented and quoted items': text => `---\n${text.replaceAll(/^- (\S+)$/gm, '  - "$1"')}`,
     'comments after the items': text => text.replaceAll(/^- \S+$/gm, '$& # Bob'),
-    'a lost start, as the hex list has every share again': startInShare,
     'lines wrapped at 38': text => wrap(text, 38),
   },
 };
@@ -98,13 +95,14 @@ const damaged: Record<string, Edit> = {
   'a copy that ends in a share': (text, { shares: [, share = ''] }) =>
     text.slice(0, text.indexOf(share) + 20),
   'a copy that ends in the token': (text, { token }) => text.slice(0, text.indexOf(token) + 12),
+  'a copy that starts in a share': (text, { shares: [share = ''] }) =>
+    `${other}\n${text.slice(text.indexOf(share))}`,
   'the output of a rekey after it': text => `${text}Key 1: ${other}\n`,
   'two clusters': (text, { shares: [share = ''] }) => text + text.replace(share, other),
 };
 
 const rejected: Record<string, Record<string, Edit>> = {
   table: {
-    'a copy that starts in a share': startInShare,
     'a mistyped label': text => text.replace('Key 2', 'Kye 2'),
     'a label without its share': (text, { shares }) => text.replace(shares[1] as string, ''),
     'lines cut at 54 columns': text => text.replaceAll(/^(.{54}).+$/gm, '$1'),
@@ -124,7 +122,6 @@ const rejected: Record<string, Record<string, Edit>> = {
     'a copy that ends in a label': text => text.slice(0, text.indexOf('Root Token')),
   },
   json: {
-    'a copy that starts in a share': startInShare,
     'wrapped lines': text => text.replaceAll(/^.{40}(?=.)/gm, '$&\n'),
     'a missing comma': text => text.replace('",', '"'),
   },

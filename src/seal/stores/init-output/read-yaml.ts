@@ -43,8 +43,10 @@ function expectComplete(
       file.lines.findLastIndex(line => line.trim() !== ''),
       'is cut off: its YAML has no "unseal_shares". Look for another copy',
     );
-  const countOf = (kind: string): number =>
-    (fields[`${kind}_keys_b64`] ?? fields[`${kind}_keys_hex`] ?? []).length;
+  for (const kind of ['unseal', 'recovery'])
+    if (`${kind}_keys_hex` in fields && !(`${kind}_keys_b64` in fields))
+      throw file.error(0, `is cut off: its YAML has no "${kind}_keys_b64". Look for another copy`);
+  const countOf = (kind: string): number => (fields[`${kind}_keys_b64`] ?? []).length;
   const [name, count] =
     countOf('unseal') > 0
       ? ['unseal_shares', countOf('unseal')]
