@@ -121,3 +121,18 @@ it('the backup names the old version when no node has it any more', async () => 
   await old.upgrade();
   expect(await rollbackOfPlan(old)).toContain('never start 2.6.2 on this data');
 });
+
+it('the first backup stays the one to restore while it is unknown', async () => {
+  const old = await oldFake();
+  const vault = old.connect(async request =>
+    request.path.includes('version-history')
+      ? answerOf(403, '{"errors":[]}')
+      : await old.fake.transport(request),
+  );
+  const plan = failingAt(old, 'node3');
+  await expect(old.upgrade(plan, {}, vault)).rejects.toThrow(isUnknown);
+  const files = [...old.store.files.keys()];
+  old.fake.clock.advance('1m');
+  await expect(old.upgrade(plan, { takeOver: true }, vault)).rejects.toThrow(`restore ${files[0]} by force`);
+  expect([...old.store.files.keys()]).toEqual(files);
+});
