@@ -24,7 +24,7 @@ const flagsForOptions: readonly (readonly [RegExp, string])[] = [
   [/"?\b(lastDrillAt|adminPolicies|expectedMembers)\b"?/g, '"$1" in the file of --rules'],
 ];
 
-function withFlags(line: string): string {
+export function withFlags(line: string): string {
   return flagsForOptions.reduce((text, [option, flag]) => text.replace(option, flag), line);
 }
 

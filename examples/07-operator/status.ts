@@ -1,5 +1,12 @@
-import { auditCluster, planRecovery, surveyCluster } from '@org/vault-lifecycle/lifecycle';
+import { isVaultError } from '@org/vault-lifecycle';
+import {
+  auditCluster,
+  type ClusterSurvey,
+  planRecovery,
+  surveyCluster,
+} from '@org/vault-lifecycle/lifecycle';
 import { type Command, type Context, exit, type Outcome } from './command.ts';
+import { withFlags } from './doctor.ts';
 import { describe, table } from './print.ts';
 
 export const status: Command = {
@@ -18,11 +25,11 @@ async function run({ vault, timeoutMs, signal }: Context): Promise<Outcome> {
   const isWell = failed.length === 0;
   // A plan for empty or removed nodes can delete data. That needs a person who knows the whole cluster.
   const isMild = survey.nodes.every(({ state }) => state !== 'removed' && state !== 'uninitialized');
-  const nextSteps = isWell || !isMild ? [] : planRecovery(survey).steps;
+  const nextSteps = isWell || !isMild ? [] : recoverySteps(survey);
   const unnamed = (survey.members.value?.length ?? 0) - survey.nodes.length;
   const notes = [
     ...(unnamed > 0 ? [`Members not shown: ${unnamed}. Name every node with --node.`] : []),
-    ...failed.flatMap(describe),
+    ...failed.flatMap(describe).map(withFlags),
   ];
   return {
     code: failed[0]?.severity === 'critical' ? exit.critical : isWell ? exit.fine : exit.warning,
@@ -30,4 +37,16 @@ async function run({ vault, timeoutMs, signal }: Context): Promise<Outcome> {
     nextSteps,
     lines: [...table(['NODE', 'ADDRESS', 'STATE', 'VERSION', 'LAG'], rows), ...notes],
   };
+}
+
+/** Without a leader, the nodes may not show which member each of them is. The table is still worth printing. */
+function recoverySteps(survey: ClusterSurvey): readonly string[] {
+  try {
+    return planRecovery(survey).steps;
+  } catch (error) {
+    if (!isVaultError(error, 'INVALID_INPUT')) throw error;
+    return [
+      'These nodes do not show who the members are. Name every node with --node, or follow docs/recovery.md.',
+    ];
+  }
 }

@@ -1,4 +1,4 @@
-import { isVaultError } from '@org/vault-lifecycle';
+import { isVaultError, type VaultClient, type VaultError } from '@org/vault-lifecycle';
 import { findLeader, type HeldShare, surveyCluster, unsealNode } from '@org/vault-lifecycle/lifecycle';
 import { promptShares } from '@org/vault-lifecycle/node';
 import { type Command, type Context, exit, type Outcome } from './command.ts';
@@ -11,47 +11,65 @@ export const unseal: Command = {
 
 async function run({ vault, timeoutMs, signal }: Context): Promise<Outcome> {
   const { nodes } = await surveyCluster(vault, { depth: 'status', timeoutMs, signal });
-  const threshold = nodes.find(({ state }) => state === 'sealed')?.seal.value?.t ?? 1;
-  const prompt = promptShares({ threshold })[Symbol.asyncIterator]();
-  const typed: HeldShare[] = [];
-  // Each holder types once, however many nodes are sealed.
-  async function* shares(): AsyncIterable<HeldShare> {
-    yield* [...typed];
-    for (let next = await prompt.next(); !next.done; next = await prompt.next()) {
-      typed.push(next.value);
-      yield next.value;
-    }
+  const sealed = nodes.filter(({ state }) => state === 'sealed');
+  const addresses = sealed.map(({ address }) => address);
+  const threshold = Math.max(1, ...sealed.map(({ seal }) => seal.value?.t ?? 1));
+  const failures = await unsealAll(vault, addresses, threshold, signal);
+  const unsealed = addresses.filter(address => !failures.has(address));
+  if (failures.size > 0 && unsealed.length === 0) throw [...failures.values()][0];
+  if (sealed.length === nodes.length && unsealed.length > Math.max(1, nodes.length / 2)) {
+    console.error('Unsealed. Waiting for the nodes to elect a leader.');
+    await findLeader(vault, { timeoutMs: 60_000, signal });
   }
-  const data = [];
+  const data = nodes.map(({ address, state }) => ({
+    address,
+    state: unsealed.includes(address) ? 'unsealed' : state,
+  }));
+  const isWell = data.every(({ state }) => ['unsealed', 'active', 'standby'].includes(state));
+  return {
+    code: isWell ? exit.fine : exit.warning,
+    data,
+    nextSteps: [...failures].map(([address, { message }]) => `${address} is still sealed: ${message}`),
+    lines: table(['ADDRESS', 'STATE'], data.map(Object.values)),
+  };
+}
+
+/**
+ * Returns the errors of the nodes that stay sealed. Each holder types once, and another is asked only while all nodes
+ * reject the shares: one that has missed a rekey must not keep the others sealed.
+ */
+async function unsealAll(
+  vault: VaultClient,
+  addresses: readonly string[],
+  threshold: number,
+  signal: AbortSignal,
+): Promise<Map<string, VaultError>> {
+  const failures = new Map<string, VaultError>();
+  if (addresses.length === 0) return failures;
+  const prompt = promptShares({ threshold })[Symbol.asyncIterator]();
+  signal.addEventListener('abort', () => prompt.return?.());
+  const typed: HeldShare[] = [];
   const wrong = new Set<string>();
-  const nextSteps: string[] = [];
   try {
-    for (const { address, state } of nodes) {
-      const node = vault.withNode(address);
-      // One node that fails must not keep the others sealed: they may be enough for a quorum.
-      const note = (error: unknown): undefined => {
-        if (!isVaultError(error) || error.code === 'ABORTED' || error.code === 'INVALID_INPUT') throw error;
-        nextSteps.push(`${address} is still sealed: ${error.message}`);
-      };
-      const opened =
-        state === 'sealed' ? await unsealNode(node, shares(), { signal }).catch(note) : undefined;
-      for (const holder of opened?.wrongShares ?? []) wrong.add(holder);
-      data.push({ address, state: opened ? 'unsealed' : state });
+    for (let isLast = false; !isLast; ) {
+      const next = await prompt.next();
+      if (!next.done && typed.push(next.value) < threshold) continue;
+      for (const address of addresses) {
+        try {
+          const { wrongShares = [] } = await unsealNode(vault.withNode(address), [...typed], { signal });
+          for (const holder of wrongShares) wrong.add(holder);
+          failures.delete(address);
+        } catch (error) {
+          if (!isVaultError(error) || error.code === 'ABORTED') throw error;
+          failures.set(address, error);
+        }
+      }
+      const isRejected = [...failures.values()].some(({ code }) => code === 'SHARES_REJECTED');
+      isLast = next.done === true || failures.size < addresses.length || !isRejected;
     }
   } finally {
     await prompt.return?.();
   }
   for (const holder of wrong) console.error(`The share of ${holder} is wrong. The others were enough.`);
-  const unsealed = data.filter(({ state }) => state === 'unsealed').length;
-  if (unsealed > Math.max(1, nodes.length / 2) && nodes.every(({ state }) => state === 'sealed')) {
-    console.error('Unsealed. Waiting for the nodes to elect a leader.');
-    await findLeader(vault, { timeoutMs: 60_000, signal });
-  }
-  const isWell = data.every(({ state }) => ['unsealed', 'active', 'standby'].includes(state));
-  return {
-    code: isWell ? exit.fine : unsealed === 0 && nextSteps.length > 0 ? exit.unknown : exit.warning,
-    data,
-    nextSteps,
-    lines: table(['ADDRESS', 'STATE'], data.map(Object.values)),
-  };
+  return failures;
 }

@@ -5,6 +5,8 @@ import { buildSync } from 'esbuild';
 
 interface Run {
   readonly input?: string;
+  /** As a terminal does, so that a command that asks for more waits. */
+  readonly keepsInputOpen?: boolean;
   readonly env?: Readonly<Record<string, string>>;
   readonly onStart?: (child: ChildProcess) => void;
 }
@@ -32,7 +34,7 @@ export function operatorIn(
   let printed = '';
   return {
     printed: () => printed,
-    run: (words, { input = '', env, onStart } = {}) =>
+    run: (words, { input = '', keepsInputOpen, env, onStart } = {}) =>
       new Promise(resolve => {
         const nodes = addresses.map(address => `--node=${address}`);
         const args = [program, '--timeout=60', ...words.split(' '), ...nodes];
@@ -41,7 +43,7 @@ export function operatorIn(
           printed += out + err;
           resolve({ code: error?.code ?? 0, out, err });
         });
-        child.stdin?.end(input);
+        child.stdin?.[keepsInputOpen ? 'write' : 'end'](input);
         onStart?.(child);
       }),
   };

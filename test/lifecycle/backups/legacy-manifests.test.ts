@@ -89,10 +89,8 @@ it.each([copy.leader, old.leader])('a restored copy at %s does not displace old 
 });
 
 it('an old backup stays as the link between two that share no member', async () => {
-  const [before, between] = [['10.0.0.7'], ['10.0.0.7', '10.0.0.1']].map(hosts => ({ ...old, hosts })) as [
-    Backup,
-    Backup,
-  ];
+  const before = { ...old, hosts: ['10.0.0.7'] };
+  const between = { ...old, hosts: ['10.0.0.7', '10.0.0.1'] };
   const [store, , january, link, , newest] = await storeOf(before, before, between, failedOver, failedOver);
   await pruneBackups(store, { monthly: 2 }, { nowMs });
   expect(snapshotsIn(store)).toEqual([january, link, newest]);
@@ -121,11 +119,10 @@ it('the old manifest that a killed pruning left is deleted by the next one', asy
   expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([`${gone}.json`]);
 });
 
-it('the term of an old backup does not make it the newest good one, because it may be of a copy', async () => {
-  const [store, , good, damaged = ''] = await storeOf({ ...old, term: 9 }, old, failedOver);
-  store.files.set(damaged, new Uint8Array(1));
+it('an old backup with a higher term than its successor is of another source, and stays', async () => {
+  const [store, ofCopy, , newest] = await storeOf({ ...old, term: 9 }, old, failedOver);
   await pruneBackups(store, { last: 1 }, { nowMs });
-  expect(snapshotsIn(store)).toEqual([good, damaged]);
+  expect(snapshotsIn(store)).toEqual([ofCopy, newest]);
 });
 
 it('the manifest that a killed pruning left is deleted although the store has a second source', async () => {

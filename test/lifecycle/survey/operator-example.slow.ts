@@ -41,7 +41,10 @@ it('07-operator names a node that missed a rekey, and unseals the others in spit
 
   for (const { id } of cluster.nodes) cluster.restart(id);
   const made: string[] = JSON.parse(readFileSync(join(folder, 'keys.json'), 'utf8')).keys;
-  const { code, out } = await run('unseal', { input: made.slice(0, 3).join('\n') });
+  const { code, out } = await run('unseal', {
+    input: `${made.slice(0, 3).join('\n')}\n`,
+    keepsInputOpen: true,
+  });
   expect([code, out.match(/(?<= )(un)?sealed$/gm)]).toEqual([1, ['sealed', 'unsealed', 'unsealed']]);
   expect(out).toContain(`Next steps:\n  ${down.url}`);
 });
