@@ -40,7 +40,9 @@ export function writeSealRecords(
     const byKms = type !== 'shamir' || name === records.recoveryKey;
     if (sealed === undefined) continue;
     const bytes = name === records.rootKey ? rootKeyAsJson(fromBase64(sealed), nodes) : fromBase64(sealed);
-    made.set(name, writeBlob(bytes, { keyId: byKms ? 'v1' : '' }));
+    // Vault puts the name of a transit seal before the key version. The recovery key outlives its seal, and must not change.
+    const keyId = !openbao && type === 'transit' && name === records.rootKey ? 'transit/v1' : 'v1';
+    made.set(name, writeBlob(bytes, { keyId: byKms ? keyId : '' }));
   }
   return made;
 }
