@@ -60,10 +60,8 @@ export function nextStepOf(
         : `${address} may have missed the restore: unseal it with the key shares that it had before. Once it has caught up, or has sealed itself again, restart it and use those of the snapshot's time`,
     ];
   }
-  // A node that missed the restore loads its old mounts when it is unsealed, before it receives the snapshot.
-  const restart = isOpenBao
-    ? ', then restart it: it keeps the policies and mounts that it loaded before that'
-    : '';
+  // A node that missed the restore loads its old keyring and mounts when it is unsealed, before it receives the snapshot.
+  const restart = `, then restart it: it keeps the ${isOpenBao ? 'policies and mounts' : 'encryption keys'} that it loaded before that`;
   return [
     state === 'sealed'
       ? `${address} was sealed or restarted meanwhile: unseal it, and see that it catches up with the others${restart}`

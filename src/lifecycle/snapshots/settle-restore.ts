@@ -60,7 +60,10 @@ export async function settle(
   );
   if (outcome === 'sealed') {
     const hasSameShares = shares.valid === 'same' && shares.mark?.seal === 'shamir';
-    const steps = hasSameShares ? unsealSteps(seen) : restartSteps(seen, shares);
+    const absent = seen.filter(({ address }) => !there.includes(address));
+    const steps = hasSameShares
+      ? [...unsealSteps(seen), ...absent.flatMap(node => nextStepOf(node, shares, isOpenBao))]
+      : restartSteps(seen, shares);
     return { state: 'restart-needed', leader, nodes: seen, nextSteps: [...steps, ...shareSteps(shares)] };
   }
 

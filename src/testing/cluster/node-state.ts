@@ -89,6 +89,8 @@ export interface NodeState {
 interface Rotation {
   readonly term: number;
   readonly atMs: number;
+  /** Set if the node has another key for this term. */
+  readonly hasDiverged?: true;
 }
 
 export interface PendingJoin {

@@ -35,6 +35,7 @@ export function reloadKeys(node: FakeNode, keyring: Keyring | undefined): boolea
 /** A node that missed a change of keys gets it from the active node. */
 export function catchUp(node: FakeNode, active: FakeNode): void {
   const { state } = node;
+  noteRestoredKeyring(node, active);
   state.oldRecords = undefined;
   // It loaded its mounts when it was unsealed, and the snapshot from the active node does not reload them.
   if (state.oldMounts) state.staleMemory = new Map([...state.oldMounts, ...(state.staleMemory ?? [])]);
@@ -42,6 +43,16 @@ export function catchUp(node: FakeNode, active: FakeNode): void {
   state.rootKey = active.state.rootKey;
   if (!node.unsealsItself) state.unsealKey = active.state.unsealKey;
   endMigration(node);
+}
+
+/** A restore that the node missed may have brought a newer encryption key, or replaced one that it has in memory. */
+function noteRestoredKeyring(node: FakeNode, active: FakeNode): void {
+  const own = keyringOf(node)?.terms;
+  const first = own && keyringOf(active)?.terms.find(({ key }, at) => key !== own[at]?.key);
+  if (own === undefined || first === undefined) return;
+  const rotation = { term: first.term, atMs: first.installMs };
+  if (first.term <= own.length) node.state.unknownRotation ??= { ...rotation, hasDiverged: true };
+  else node.state.missedRotation ??= rotation;
 }
 
 /** For so long, the storage has each new encryption key under the one before it. */

@@ -2,7 +2,7 @@ import { gunzipSync } from 'node:zlib';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { VaultClient, type VaultClientOptions } from '../../../src/client.ts';
 import type { Transport, TransportRequest, TransportResponse } from '../../../src/http/transport.ts';
-import { rekeyCluster, restoreSnapshot, unsealNode } from '../../../src/lifecycle/index.ts';
+import { rekeyCluster, restoreSnapshot, rotateKeyring, unsealNode } from '../../../src/lifecycle/index.ts';
 import type { RestoreReport } from '../../../src/lifecycle/snapshots/restore-report.ts';
 import { createFakeCluster, type FakeClusterOptions } from '../../../src/testing/index.ts';
 import { failure } from '../../failure.ts';
@@ -392,3 +392,37 @@ it('no standby is sealed if another voter is lost during the checks', async () =
   await restoreSnapshot(vault, snapshot, { shares });
   expect(count('sys/seal')).toBe(0);
 });
+
+describe.each(['openbao-2.7', 'vault-1.21'] as const)(
+  'a node of %s that was down during a restore is told to restart',
+  flavor => {
+    it.each([
+      ['lacks the key', false, /no decryption key/],
+      ['has another key for the term', true, /message authentication failed/],
+    ])('and cannot read the data until then if it %s', async (_, rotatesAgain, problem) => {
+      const { cluster, shares, urls, vault, save, snapshot } = await backedUp({ flavor });
+      await rotateKeyring(vault);
+      cluster.clock.advance('3m');
+      const rotated = await save();
+      await restoreSnapshot(vault, snapshot);
+      if (rotatesAgain) await rotateKeyring(vault);
+      cluster.kill('node3');
+      const { nextSteps } = await restoreSnapshot(vault, rotated, { force: true });
+      expect(nextSteps).toContainEqual(
+        expect.stringMatching(`^${urls[2]} was sealed or away.* then restart it`),
+      );
+
+      for (const url of urls.slice(0, 2)) await unsealNode(vault.withNode(url), shares);
+      await vault.sys.keyStatus();
+      const node3 = vault.withNode(urls[2] as string);
+      const restart = async (): Promise<void> => {
+        cluster.restart('node3');
+        await unsealNode(node3, shares);
+      };
+      await restart();
+      await expect(node3.sys.leader()).rejects.toThrow(problem);
+      await restart();
+      expect((await node3.sys.leader()).leader_address).toBe(cluster.leader()?.url);
+    });
+  },
+);

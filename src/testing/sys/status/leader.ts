@@ -28,7 +28,12 @@ export function leader(node: FakeNode): WireResponse {
   const { unknownRotation } = state;
   // Each leader writes its address anew, under the key of its time.
   if (unknownRotation && group.state.activeSinceMs >= unknownRotation.atMs)
-    throw refuse(`no decryption key available for term ${unknownRotation.term}`, 500);
+    throw refuse(
+      unknownRotation.hasDiverged
+        ? 'decryption failed: cipher: message authentication failed'
+        : `no decryption key available for term ${unknownRotation.term}`,
+      500,
+    );
   const known = world.nodes.find(one => one.id === state.knows);
   const isSelf = node.isActive;
   const address = known?.url ?? '';
