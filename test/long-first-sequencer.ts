@@ -2,7 +2,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 /** Short files that run for long, or wait for real time. */
 const long =
-  /\/(?:lives|one-rule|growth|fidelity|sha256|cluster-run|auto-unseal|failing-observers)\.(?:test|slow)\.ts$/;
+  /\/(?:lives|history|one-rule|growth|fidelity|sha256|cluster-run|auto-unseal|failing-observers)\.(?:test|slow)\.ts$/;
 
 /** In a clean checkout vitest begins with the largest files, so that one of these would run alone at the end. */
 export default class LongFirstSequencer extends BaseSequencer {

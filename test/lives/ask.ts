@@ -11,6 +11,8 @@ interface Answer {
   readonly version?: string;
   readonly type?: string;
   readonly is_self?: boolean;
+  readonly root_token?: string;
+  readonly keys?: readonly string[];
   readonly raft_applied_index?: number;
   readonly auth?: { readonly client_token: string };
   readonly data?: {
@@ -21,7 +23,7 @@ interface Answer {
 }
 
 export async function ask(
-  { site, token }: Beginning,
+  { site, token }: Pick<Beginning, 'site' | 'token'>,
   id: string,
   path: string,
   body?: object,
@@ -44,14 +46,14 @@ export async function ask(
 
 export async function until<Found>(
   { site }: Beginning,
-  what: string,
+  what: string | (() => string),
   find: () => Promise<Found | false | undefined>,
 ): Promise<Found> {
   for (const endMs = site.clock.nowMs() + 120_000; site.clock.nowMs() < endMs; await site.pass(250)) {
     const found = await find();
     if (found) return found;
   }
-  throw new Error(`waited in vain for ${what}`);
+  throw new Error(`waited in vain for ${typeof what === 'string' ? what : what()}`);
 }
 
 /** Asked first, since it usually still leads. */
@@ -91,8 +93,17 @@ export async function caughtUp(life: Beginning, ids: readonly string[]): Promise
   }
 }
 
+export async function keyringTerm(life: Beginning): Promise<number> {
+  return (await askLeader(life, 'sys/key-status')).data?.term ?? 0;
+}
+
+export async function leaderVersion(life: Beginning): Promise<string | undefined> {
+  return (await askLeader(life, 'sys/seal-status')).version;
+}
+
+/** A node lacks the key of a term, or has another key for it because a restore has made the keyrings diverge. */
 export function lacksKey({ errors }: Answer): boolean {
-  return /no decryption key/.test(String(errors));
+  return /no decryption key|message authentication failed/.test(String(errors));
 }
 
 /** Types shares into a sealed node, as holders do. Returns whether they unsealed it. */

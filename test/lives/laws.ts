@@ -5,20 +5,54 @@
  * 2. Each kept backup opens with shares that the operator was told to keep.
  * 3. Somebody can administer the cluster, or the operator was told beforehand when that ends.
  * 4. Reported success is true. No advice destroys what could have been saved. Steps check their own reports too.
+ * 5. Through every node, an ordinary token reads the expected secrets, and is denied what its policy denies.
  */
 import { verifySnapshot } from '../../src/raft/archive/index.ts';
 import { combine, parseShare } from '../../src/shamir/index.ts';
 import { ask, askLeader, caughtUp, leader, typeShares, until } from './ask.ts';
 import { type Backup, type Life, law, running, voidSets } from './life.ts';
-import { bringBack, logIn, restart, unseal } from './operator.ts';
+import { bringBack, createToken, logIn, restart, unseal } from './operator.ts';
 
 export async function checkLaws(life: Life): Promise<void> {
   await logIn(life);
-  await life.site.aside(async () => {
+  await checkReads(life);
+  const { aside } = life.site;
+  const afterRestart = async (): Promise<void> => {
     await checkShares(life);
     await checkBeliefs(life);
-  });
+  };
+  // A restart hides what a process holds in memory. Where it cannot be undone, it follows only every fifth step and the last.
+  if (aside) await aside(afterRestart);
+  else await (life.stepsLeft % 5 === 0 ? afterRestart() : checkBeliefs(life));
   await checkBackups(life);
+}
+
+/** A standby applies a write a moment after the leader, so each node is polled. Stale memory never heals by itself. */
+async function checkReads(life: Life): Promise<void> {
+  const reader = { site: life.site, token: await createToken(life, 'ordinary', '1h') };
+  const expected = new Map<string, string | number>([
+    ['secret/app', life.secret],
+    ['sys/mounts', 403],
+  ]);
+  for (let team = 1; team <= life.teams; team++)
+    expected.set(`team-${team}/app`, team === life.team ? `of team ${team}` : 403);
+  for (const id of running(life)) {
+    let wrong: string[] = [];
+    await until(
+      life,
+      () => `law 5: through ${id}, ${wrong.join('; ')}`,
+      async () => {
+        wrong = [];
+        for (const [path, wanted] of expected) {
+          const { status, data } = await ask(reader, id, path);
+          const found = data?.value ?? status;
+          if (found !== wanted)
+            wrong.push(`${path} gives ${JSON.stringify(found)} instead of ${JSON.stringify(wanted)}`);
+        }
+        return wrong.length === 0;
+      },
+    );
+  }
 }
 
 async function checkShares(life: Life): Promise<void> {

@@ -1,6 +1,6 @@
 import type { Product } from './product.ts';
 import type { Shelf, ShelfKind } from './shelf.ts';
-import type { SealType, Site } from './site.ts';
+import type { Release, SealType, Site } from './site.ts';
 
 export interface Scheme {
   readonly shares: number;
@@ -34,6 +34,12 @@ export interface Backup {
   readonly seal: SealType;
   readonly admin: Login | undefined;
   readonly secret: string;
+  readonly team: number;
+  readonly version: string | undefined;
+  /** The term of the keyring. */
+  readonly term: number;
+  /** `Life.lineage` with this backup at its end. */
+  readonly lineage: readonly string[];
 }
 
 /** What is decided once in a life. */
@@ -43,6 +49,8 @@ export interface Birth {
   readonly custody: 'key file' | 'envelopes';
   readonly adminExpires: boolean;
   readonly shelf: ShelfKind;
+  /** Whether scripts are killed where a step says so. */
+  readonly killsScripts: boolean;
 }
 
 /** A cluster before its keys exist. */
@@ -72,11 +80,22 @@ export interface Life extends Beginning {
   /** Sets that the stopped member was said to need once more. */
   neededByStopped: readonly ShareSet[];
   /** Whether the stopped member was said to need a second restart. */
-  stoppedLacksKey: boolean;
+  stoppedNeedsRestart: boolean;
   readonly store: Parameters<Product['takeBackup']>[1];
   backups: readonly Backup[];
-  /** The value of the one secret in the cluster. */
+  /** The backups that the present data descends from. Restoring one of them goes backwards, and any other forwards. */
+  lineage: readonly string[];
+  wasRestored: boolean;
+  /** What the members run. */
+  release: Release;
+  /** The value of `secret/app`. */
   secret: string;
+  /** The one team whose engine an ordinary token may read. */
+  team: number;
+  /** How many teams there have ever been. */
+  teams: number;
+  /** An administrator's token that is in every backup, and so outlives a restore until it expires. */
+  lastingToken: string | undefined;
   stepsLeft: number;
 }
 
@@ -92,6 +111,6 @@ export function voidSets({ sets, valid }: Life): readonly ShareSet[] {
   return sets.filter(set => set !== valid);
 }
 
-export function law(number: 1 | 2 | 3 | 4, holds: boolean, otherwise: string): asserts holds {
+export function law(number: 1 | 2 | 3 | 4 | 5, holds: boolean, otherwise: string): asserts holds {
   if (!holds) throw new Error(`law ${number}: ${otherwise}`);
 }

@@ -19,9 +19,18 @@ const situations = [
   'recovery across a rekey',
   'restore across a migration',
   'restore across a rekey',
+  'restore across a rotation',
+  'restore backwards',
+  'restore forwards',
+  'restore rejects a newer version',
+  'restore seals the nodes',
+  'rollback by restore',
+  'rollback in place',
+  'SIGTERM to a leader',
+  'SIGTERM to a standby',
 ];
 
-it(`${numRuns} lives of 30 steps keep the four laws, and meet every situation`, {
+it(`${numRuns} lives of 30 steps keep the five laws, and meet every situation`, {
   timeout: numRuns * 60_000,
 }, async () => {
   const { 'whole life': whole, ...met } = await playLives({ site: fakeSite, numRuns });
@@ -45,6 +54,19 @@ it.each([
   await expect(
     playLives({ site: fakeSite, product, only, length: 4, seed: 1, endOnFailure: true }),
   ).rejects.toThrow(broken);
+});
+
+it('a restore that does not name the stale standbys breaks the fifth law', async () => {
+  const product: Product = {
+    ...today,
+    restoreSnapshot: async (...given) => ({ ...(await today.restoreSnapshot(...given)), nodes: [] }),
+  };
+  const site = (seed: number) => fakeSite(seed, 'openbao-2.7');
+  await expect(
+    playLives({ site, product, only: ['restore'], length: 2, seed: 1, endOnFailure: true }),
+  ).rejects.toThrow(
+    /law 5: through node\d, team-1\/app gives 403 instead of "of team 1"; team-2\/app gives \d+ instead of 403/,
+  );
 });
 
 it.each<[string, string, RegExp, Partial<Product>]>([

@@ -1,9 +1,29 @@
 import { expect, it } from 'vitest';
 import { fakeSite } from './fake-site.ts';
+import { everyKind, playHistory } from './history.ts';
 import { allSteps, playLives } from './play.ts';
 
-it('two dozen lives of 30 steps keep the four laws', { timeout: 600_000 }, async () => {
+it('two dozen lives of 30 steps keep the five laws', { timeout: 600_000 }, async () => {
   const met = await playLives({ site: fakeSite, numRuns: 24, seed: 1 });
   expect(met['whole life']).toBe(24);
   expect(allSteps.filter(({ name }) => !met[name])).toEqual([]);
 });
+
+it.each(['openbao-2.6', 'vault-1.21'] as const)(
+  'the history that CI plays on real servers has every kind of step on %s',
+  async flavor => {
+    const outcomes = await playHistory(await fakeSite(everyKind.seed, flavor), everyKind);
+    expect(outcomes.flatMap(({ met }) => met)).toEqual(
+      expect.arrayContaining([
+        'SIGTERM to a leader',
+        'newer version',
+        'rollback in place',
+        'rollback by restore',
+        'rotate',
+        'restore backwards',
+        'restore forwards',
+        'restore seals the nodes',
+      ]),
+    );
+  },
+);

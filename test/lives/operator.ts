@@ -35,7 +35,7 @@ export async function bringBack(life: Life, id: string): Promise<void> {
     if (set.destroyed || !(await unseal(life, id, set))) continue;
     await caughtUp(life, [id]);
     if (set !== life.valid) life.met('node opened with earlier shares');
-    if (life.neededByStopped.length > 0 || life.stoppedLacksKey) await restartAndUnseal(life, [id]);
+    if (life.neededByStopped.length > 0 || life.stoppedNeedsRestart) await restartAndUnseal(life, [id]);
     law(4, !lacksKey(await ask(life, id, 'sys/leader')), 'a node cannot read the data, and nobody said so');
     return;
   }
@@ -47,7 +47,7 @@ export async function startStopped(life: Life): Promise<void> {
   await bringBack(life, life.stopped);
   life.stopped = undefined;
   life.neededByStopped = [];
-  life.stoppedLacksKey = false;
+  life.stoppedNeedsRestart = false;
   await caughtUp(life, running(life));
 }
 
@@ -82,6 +82,31 @@ export async function renewAdmin(life: Life, vault: VaultClient): Promise<void> 
     secret_id,
     endsMs: nowMs + secret_id_ttl * 1000,
   };
+}
+
+/** Mounts an engine for a new team, and moves the ordinary policy there. A standby caches both mounts and policies. */
+export async function changeTeam(life: Life): Promise<void> {
+  const team = ++life.teams;
+  const policy = ['secret/app', `team-${team}/app`]
+    .map(path => `path "${path}" { capabilities = ["read"] }`)
+    .join('\n');
+  const writes = {
+    [`sys/mounts/team-${team}`]: { type: 'kv' },
+    [`team-${team}/app`]: { value: `of team ${team}` },
+    'sys/policies/acl/ordinary': { policy },
+  };
+  for (const [path, body] of Object.entries(writes)) {
+    const { status, errors } = await askLeader(life, path, body);
+    // A request that is retried after an election finds its own mount.
+    law(3, status === 204 || /already in use/.test(String(errors)), `the administrator cannot write ${path}`);
+  }
+  life.team = team;
+}
+
+export async function createToken(life: Life, policy: string, ttl: string): Promise<string> {
+  const { auth } = await askLeader(life, 'auth/token/create-orphan', { policies: [policy], ttl });
+  law(3, auth?.client_token !== undefined, 'the administrator cannot create a token');
+  return auth.client_token;
 }
 
 export async function writeSecret(life: Life, value: string): Promise<void> {

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { messageOf } from '../../src/core/is-error.ts';
 import type { Beginning, Birth, Life } from './life.ts';
-import { logIn, writeSecret } from './operator.ts';
+import { changeTeam, createToken, logIn, writeSecret } from './operator.ts';
 import { type Product, today } from './product.ts';
 import { type Kill, kills } from './script.ts';
 import { createShelf } from './shelf.ts';
@@ -20,6 +20,7 @@ import { bootstrapSteps, firstBootstrap } from './steps/bootstrap.ts';
 import { keySteps } from './steps/keys.ts';
 import { nodeSteps } from './steps/nodes.ts';
 import { recoverySteps } from './steps/recovery.ts';
+import { rollbackSteps } from './steps/rollback.ts';
 import { timeSteps } from './steps/time.ts';
 import { upgradeSteps } from './steps/upgrade.ts';
 
@@ -31,6 +32,7 @@ export const allSteps: readonly Step[] = [
   ...nodeSteps,
   ...timeSteps,
   ...upgradeSteps,
+  ...rollbackSteps,
 ];
 
 export interface Lives extends Pick<fc.Parameters, 'seed' | 'numRuns' | 'endOnFailure'> {
@@ -49,6 +51,7 @@ const births: fc.Arbitrary<Birth> = fc.record({
   custody: fc.nat(7).map(eighth => (eighth === 7 ? 'envelopes' : 'key file')),
   adminExpires: seldom,
   shelf: fc.nat(5).map(sixth => (sixth < 4 ? 'memory' : sixth < 5 ? 'bucket' : 'locked bucket')),
+  killsScripts: fc.constant(true),
 });
 
 /** Returns how often each step and situation was met. Throws with the shortest life that breaks a law. */
@@ -60,55 +63,76 @@ export async function playLives(lives: Lives): Promise<Record<string, number>> {
     length,
   );
   const property = fc.asyncProperty(births, kills(100), commands, async (birth, kill, drawn) => {
-    const place = await site(birth.seed);
-    const life: Beginning = {
-      site: place,
-      shelf: createShelf(birth.shelf, place),
-      product,
-      birth,
-      folder: mkdtempSync(join(tmpdir(), 'life-')),
-      heard: [],
-      met(situation) {
-        counts[situation] = (counts[situation] ?? 0) + 1;
-      },
-      members: machines.slice(0, 3),
-      stopped: undefined,
-      seal: birth.seal,
-      logins: {},
-      token: undefined,
+    const met = (situation: string): void => {
+      counts[situation] = (counts[situation] ?? 0) + 1;
     };
-    try {
-      const model = await begin(life, kill, length);
+    await live({ site: await site(birth.seed), product, birth, met, kill, length }, async model => {
       await fc.asyncModelRun(() => ({ model, real: undefined }), drawn);
-      if (model.stepsLeft === 0) life.met('whole life');
-    } catch (cause) {
-      const story = [messageOf(cause), ...life.heard].join('\n  told: ');
-      throw new Error(`${story}\n${life.site.logs?.() ?? ''}`, { cause });
-    } finally {
-      await life.site.close();
-      rmSync(life.folder, { recursive: true });
-    }
+      if (model.stepsLeft === 0) met('whole life');
+    });
   });
   await fc.assert(property, { ...parameters, unbiased: true, includeErrorInReport: true });
   return counts;
+}
+
+interface Setting extends Pick<Beginning, 'site' | 'product' | 'birth' | 'met'> {
+  /** Of the first bootstrap. */
+  readonly kill?: Kill | undefined;
+  readonly length: number;
+}
+
+/** Bootstraps a cluster, plays steps on it, and closes the site. An error gets the last advice and the servers' logs. */
+export async function live(
+  { kill, length, ...setting }: Setting,
+  play: (life: Life) => Promise<void>,
+): Promise<void> {
+  const { site, birth } = setting;
+  const life: Beginning = {
+    ...setting,
+    shelf: createShelf(birth.shelf, site),
+    folder: mkdtempSync(join(tmpdir(), 'life-')),
+    heard: [],
+    members: machines.slice(0, 3),
+    stopped: undefined,
+    seal: birth.seal,
+    logins: {},
+    token: undefined,
+  };
+  try {
+    await play(await begin(life, kill, length));
+  } catch (cause) {
+    const story = [messageOf(cause), ...life.heard].join('\n  told: ');
+    throw new Error(`${story}\n${site.logs?.() ?? ''}`, { cause });
+  } finally {
+    await site.close();
+    rmSync(life.folder, { recursive: true });
+  }
 }
 
 async function begin(beginning: Beginning, kill: Kill | undefined, stepsLeft: number): Promise<Life> {
   // These envelopes keep no root token, so only a script with a key file can be resumed.
   const valid = await firstBootstrap(beginning, beginning.birth.custody === 'key file' ? kill : undefined);
   const store = beginning.shelf.open();
-  const life = Object.assign(beginning, {
+  const life: Life = Object.assign(beginning, {
     valid,
     sets: [valid],
     neededByStopped: [],
-    stoppedLacksKey: false,
+    stoppedNeedsRestart: false,
     store,
     backups: [],
+    lineage: [],
+    wasRestored: false,
+    release: 'first' as const,
     secret: '',
+    team: 0,
+    teams: 0,
+    lastingToken: undefined,
     stepsLeft,
   });
   await logIn(life);
   await writeSecret(life, 'first');
+  await changeTeam(life);
+  life.lastingToken = await createToken(life, 'admin', '720h');
   if (life.birth.seed % 4 > 0) await backUp(life);
   return life;
 }

@@ -76,7 +76,10 @@ export async function runScript<Report>(
 ): Promise<Ending<Report>> {
   try {
     const ending = await new Promise<Ending<Report>>((resolve, reject) => {
-      const machine = kill && mortal(life.site, kill, () => resolve({ killed: true }));
+      const machine =
+        kill && life.birth.killsScripts
+          ? mortal(life.site, kill, () => resolve({ killed: true }))
+          : undefined;
       work(connect(life, machine)).then(report => resolve({ report }), reject);
     });
     if ('report' in ending) life.heard.push(...(Object(ending.report).nextSteps ?? []));

@@ -17,12 +17,16 @@ export async function serverSite(flavor: Flavor, kms: TransitSeal): Promise<Site
     timing: 'restore',
   });
   const configs = new Map(cluster.nodes.map(node => [node.id, readFileSync(node.configPath, 'utf8')]));
-  const newest = flavors[flavor.product === 'vault' ? 'vault-2.0.1' : 'openbao-2.7.2'];
-  const install = (): void => {
-    for (const node of cluster.nodes) node.install(newest.id);
+  const releases = {
+    first: flavor,
+    newest: flavors[flavor.product === 'vault' ? 'vault-2.0.1' : 'openbao-2.7.2'],
   };
   const site: Site = {
-    newer: { version: newest.version, install },
+    versions: { first: flavor.version, newest: releases.newest.version },
+    install(release) {
+      for (const node of cluster.nodes) node.install(releases[release].id);
+    },
+    isOpenBao: flavor.product === 'openbao',
     clock: systemClock,
     transport: nodeTransport(),
     keyService: {
@@ -47,6 +51,7 @@ export async function serverSite(flavor: Flavor, kms: TransitSeal): Promise<Site
       await node.start();
     },
     stop: id => cluster.node(id).kill(),
+    terminate: id => cluster.node(id).stop(),
     async wipe(id) {
       const { dataDir } = cluster.node(id);
       await site.stop(id);
@@ -54,7 +59,6 @@ export async function serverSite(flavor: Flavor, kms: TransitSeal): Promise<Site
       mkdirSync(dataDir);
     },
     pass: ms => setTimeout(Math.min(ms, 10_000)),
-    aside: check => check(),
     logs: () => cluster.logTails(40),
     close: cluster.stop,
   };

@@ -1,7 +1,7 @@
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { askLeader } from '../ask.ts';
+import { keyringTerm } from '../ask.ts';
 import { firstScheme, keyStoreAt, noteGeneration, readSet, replaceValid } from '../custody.ts';
 import { type Life, law, type Scheme, type ShareSet, voidSets, wasTold } from '../life.ts';
 import { startStopped } from '../operator.ts';
@@ -23,8 +23,6 @@ interface Rekey {
 }
 
 const emptyPlace = (life: Life): string => join(mkdtempSync(join(life.folder, 'rekey-')), 'keys');
-const keyringTerm = async (life: Life): Promise<number> =>
-  (await askLeader(life, 'sys/key-status')).data?.term ?? 0;
 
 function runRekey(life: Life, { shares }: ShareSet, path: string, { scheme, compromised, kill }: Rekey) {
   async function* fromHolders(): AsyncGenerator<string> {
@@ -50,7 +48,7 @@ function runRekey(life: Life, { shares }: ShareSet, path: string, { scheme, comp
 function noteMissedKey(life: Life): void {
   const address = life.stopped && life.site.address(life.stopped);
   if (!address || !wasTold(life, new RegExp(`${address}.* missed the new encryption key`))) return;
-  life.stoppedLacksKey = true;
+  life.stoppedNeedsRestart = true;
   life.met('node missed a rotation');
 }
 

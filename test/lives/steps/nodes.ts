@@ -1,20 +1,25 @@
-import { ask, typeShares, until } from '../ask.ts';
+import fc from 'fast-check';
+import type { Transport } from '../../../src/http/transport.ts';
+import { ask, caughtUp, leader, typeShares, until } from '../ask.ts';
 import { type Life, law, running, wasTold } from '../life.ts';
-import { startStopped } from '../operator.ts';
+import { restartAndUnseal, startStopped } from '../operator.ts';
 import { connect, type Kill, kills, reportOf, runToEnd, type Script } from '../script.ts';
 import { machines } from '../site.ts';
 import { anyOne, pick, type Step, step } from '../step.ts';
 
 const spare = ({ members }: Life): string => machines.find(id => !members.includes(id)) as string;
-const sharesToJoin = ({ seal, valid }: Life) => (seal === 'shamir' ? { shares: valid.shares } : {});
 
-async function changeMembers(
+export function sharesToJoin({ seal, valid }: Life): { readonly shares?: readonly string[] } {
+  return seal === 'shamir' ? { shares: valid.shares } : {};
+}
+
+export async function changeMembers(
   life: Life,
   {
     joins,
     leaves,
     kill,
-  }: { readonly joins?: string; readonly leaves?: string; readonly kill: Kill | undefined },
+  }: { readonly joins?: string; readonly leaves?: string; readonly kill?: Kill | undefined },
   change: (script: Script) => Promise<unknown>,
 ): Promise<void> {
   if (joins) {
@@ -39,7 +44,54 @@ async function changeMembers(
   await life.site.wipe(leaves);
   life.members = life.members.filter(id => id !== leaves);
   if (life.stopped === leaves)
-    Object.assign(life, { stopped: undefined, neededByStopped: [], stoppedLacksKey: false });
+    Object.assign(life, { stopped: undefined, neededByStopped: [], stoppedNeedsRestart: false });
+}
+
+/** "Standbys after a restore" of docs/recovery.md says so. No report does, since no procedure knows of an earlier restore. */
+export async function restartJoined(life: Life, id: string): Promise<void> {
+  if (!life.site.isOpenBao || !life.wasRestored) return;
+  await restartAndUnseal(life, [id]);
+  await caughtUp(life, [id]);
+}
+
+/** Restarts a node as a service manager does, while `keepUnsealed` is watching it. */
+async function restartGracefully(life: Life, id: string): Promise<void> {
+  const { site, product, valid } = life;
+  const polls = { answered: 0, failed: 0 };
+  const through =
+    (transport: Transport): Transport =>
+    async request => {
+      try {
+        const response = await transport(request);
+        polls.answered++;
+        return response;
+      } catch (error) {
+        polls.failed++;
+        throw error;
+      }
+    };
+  // The second poll from now began after this moment, and the first has been judged by then.
+  const twoMore = async (kind: keyof typeof polls): Promise<void> => {
+    const goal = polls[kind] + 2;
+    await until(life, 'keepUnsealed to poll', async () => polls[kind] >= goal);
+  };
+  const events: string[] = [];
+  await using _keeping = product.keepUnsealed(connect(life, { clock: site.clock, through }).node(id).vault, {
+    shares: valid.shares,
+    hold: () => false,
+    // It is short enough to meet the moment in which a leader that stops says that it is sealed.
+    intervalMs: 200,
+    onEvent: ({ type }) => events.push(type),
+  });
+  await twoMore('answered');
+  await site.terminate(id);
+  await twoMore('failed');
+  await site.start(id, life.seal);
+  await until(
+    life,
+    () => `law 4: keepUnsealed to unseal ${id} after SIGTERM; it reported [${events}]`,
+    async () => events.includes('opened'),
+  );
 }
 
 export const nodeSteps: readonly Step[] = [
@@ -58,11 +110,12 @@ export const nodeSteps: readonly Step[] = [
   step('add a node', {
     choices: { kill: kills(50) },
     when: life => life.members.length === 3,
-    run(life, { kill }) {
+    async run(life, { kill }) {
       const joins = spare(life);
-      return changeMembers(life, { joins, kill }, ({ vault, node }) =>
+      await changeMembers(life, { joins, kill }, ({ vault, node }) =>
         life.product.addNode(vault, node(joins), sharesToJoin(life)),
       );
+      await restartJoined(life, joins);
     },
   }),
 
@@ -81,14 +134,33 @@ export const nodeSteps: readonly Step[] = [
   step('replace a node', {
     choices: { which: anyOne, kill: kills(80) },
     when: life => life.members.length === 3,
-    run(life, { which, kill }) {
+    async run(life, { which, kill }) {
       const [joins, leaves] = [spare(life), pick(life.members, which)];
-      return changeMembers(life, { joins, leaves, kill }, ({ vault, node }) =>
+      await changeMembers(life, { joins, leaves, kill }, ({ vault, node }) =>
         life.product.replaceNode(
           vault,
           { oldId: leaves, node: node(joins), join: sharesToJoin(life) },
           { stepDown: true },
         ),
+      );
+      await restartJoined(life, joins);
+    },
+  }),
+
+  step('SIGTERM under keepUnsealed', {
+    choices: { role: fc.constantFrom('leader', 'leader', 'standby') },
+    when: life => life.seal === 'shamir',
+    async run(life, { role }) {
+      const active = await leader(life);
+      life.met(`SIGTERM to a ${role}`);
+      await restartGracefully(
+        life,
+        role === 'leader'
+          ? active
+          : pick(
+              running(life).filter(id => id !== active),
+              0,
+            ),
       );
     },
   }),

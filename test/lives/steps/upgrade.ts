@@ -1,4 +1,4 @@
-import { ask, askLeader } from '../ask.ts';
+import { ask, leaderVersion } from '../ask.ts';
 import { type Life, law, wasTold } from '../life.ts';
 import { startStopped } from '../operator.ts';
 import { type Kill, kills, reportOf, runScript, runToEnd } from '../script.ts';
@@ -8,12 +8,13 @@ import { noteBackup } from './backups.ts';
 /** Upgrades where the site has a newer version, and restarts every node otherwise. */
 async function upgrade(life: Life, kill: Kill | undefined): Promise<void> {
   const { site, product, valid, seal } = life;
-  const { version } = await askLeader(life, 'sys/seal-status');
-  const to = site.newer?.version === version ? undefined : site.newer?.version;
+  const version = await leaderVersion(life);
+  const to = site.versions.newest === version ? undefined : site.versions.newest;
   const restarted = new Set<string>();
   const restart = async ({ id }: { readonly id: string }): Promise<void> => {
     restarted.add(id);
-    site.newer?.install();
+    site.install('newest');
+    await site.terminate(id);
     await site.start(id, seal);
   };
   const plan = { to, restart, shares: valid.shares };
@@ -48,6 +49,7 @@ async function upgrade(life: Life, kill: Kill | undefined): Promise<void> {
     'an upgrade leaves no backup of the old version',
   );
   await noteBackup(life, backup);
+  life.release = 'newest';
   if (to !== undefined) life.met('newer version');
 }
 
