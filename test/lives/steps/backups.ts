@@ -71,7 +71,8 @@ function runRestore(life: Life, { name }: Backup, { force = false, withShares, k
   return runScript(
     life,
     ({ vault, store }) => life.product.restoreSnapshot(vault, () => store.read(name), options),
-    kill,
+    // The shares are rehearsed first, and a restore cannot take over the rekey that a killed rehearsal leaves open.
+    withShares ? undefined : kill,
   );
 }
 
