@@ -19,15 +19,25 @@ const situations = [
   'recovery across a rekey',
   'restore across a migration',
   'restore across a rekey',
+  'restore across a rotation',
+  'restore backwards',
+  'restore forwards',
+  'rollback by restore',
+  'rollback in place',
+  'SIGTERM to a leader',
+  'SIGTERM to a standby',
 ];
+/** Sixty lives may miss these. The seeds of test/long/histories.test.ts meet them. */
+const rare = ['restore rejects a newer version', 'restore seals the nodes'];
 
-it(`${numRuns} lives of 30 steps keep the four laws, and meet every situation`, {
+it(`${numRuns} lives of 30 steps keep the five laws, and meet every situation`, {
   timeout: numRuns * 60_000,
 }, async () => {
   const { 'whole life': whole, ...met } = await playLives({ site: fakeSite, numRuns });
   console.table(met);
   expect(whole).toBe(numRuns);
-  expect(Object.keys(met).sort()).toEqual([...allSteps.map(({ name }) => name), ...situations].sort());
+  const usual = Object.keys(met).filter(name => !rare.includes(name));
+  expect(usual.sort()).toEqual([...allSteps.map(({ name }) => name), ...situations].sort());
 });
 
 it.each([
@@ -47,6 +57,19 @@ it.each([
   ).rejects.toThrow(broken);
 });
 
+it('a restore that does not name the stale standbys breaks the fifth law', async () => {
+  const product: Product = {
+    ...today,
+    restoreSnapshot: async (...given) => ({ ...(await today.restoreSnapshot(...given)), nodes: [] }),
+  };
+  const site = (seed: number) => fakeSite(seed, 'openbao-2.7');
+  await expect(
+    playLives({ site, product, only: ['restore'], length: 2, seed: 1, endOnFailure: true }),
+  ).rejects.toThrow(
+    /law 5: through node\d, team-1\/app gives 403 instead of "of team 1"; team-2\/app gives \d+ instead of 403/,
+  );
+});
+
 it.each<[string, string, RegExp, Partial<Product>]>([
   [
     'a recovery that always overwrites',
@@ -60,7 +83,7 @@ it.each<[string, string, RegExp, Partial<Product>]>([
   [
     'a recovery that only plans',
     'recover a secret',
-    /law 4: the data is not the reported one/,
+    /law 5: through node1, secret\/app gives 404/,
     {
       recoverSecrets: (vault, backup, plan) =>
         today.recoverSecrets(vault, backup, { ...plan, planOnly: true }),
