@@ -1,4 +1,6 @@
 // Credentials that the database does not accept yet, as on a lagging replica, or not any more.
+import { Socket } from 'node:net';
+import { setTimeout as pause } from 'node:timers/promises';
 import type { Pool } from 'pg';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { pgPool } from '../../src/engines/database/index.ts';
@@ -97,5 +99,29 @@ it('a static role uses its old password while the new one is rejected, or the se
   held.push(await pool.connect());
   expect(pool.totalCount).toBe(5);
   for (const client of held) client.release();
+  await pool.end();
+});
+
+it('stops using a revoked user while the server denies a new one', async () => {
+  await using lease = await fakeLease(postgres, 4);
+  const { user, root } = lease;
+  await createUser(postgres, user.data);
+  const pool = pgPool(pg.Pool, user, configFor(postgres));
+  const old = await userOf(pool);
+  await root.sys.policies.write('app', 'path "other" { capabilities = ["read"] }');
+  await root.request('POST /sys/leases/revoke', { body: { lease_id: user.leaseId } });
+  const denied = { code: 'PERMISSION_DENIED' };
+  await expect(user.ready({ verify: true })).rejects.toMatchObject(denied);
+  // The pauses let the lease try again, which must not bring the old user back.
+  for (const pauseMs of [0, 1100, 1100]) {
+    await pause(pauseMs);
+    await expect(userOf(pool)).rejects.toMatchObject(denied);
+  }
+  expect(pool.totalCount).toBe(0);
+
+  await root.sys.policies.write('app', 'path "database/creds/app" { capabilities = ["read"] }');
+  await vi.waitUntil(() => user.data.username !== old, patiently);
+  await createUser(postgres, user.data);
+  expect(await userOf(pool)).toBe(user.data.username);
   await pool.end();
 });

@@ -38,5 +38,5 @@ export async function fakeLease(postgres: Postgres, seed: number) {
   fake.onDatabaseUser(({ type, username }) => void (type === 'revoke' && revoked.push(username)));
   const session = await openSession(root, appRole({ roleId: 'app', secretId: 'app-secret' }));
   const user = await new LeaseSet(session).issue(database(session).leased('app'));
-  return { session, user, revoked, [Symbol.asyncDispose]: () => session.close() };
+  return { root, session, user, revoked, [Symbol.asyncDispose]: () => session.close() };
 }

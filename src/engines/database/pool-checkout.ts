@@ -194,7 +194,7 @@ export class PoolCheckout {
   /** Tries new credentials on a connection outside the pool, which may be full. Only the first attempt is awaited. */
   #probe(): Promise<unknown> | undefined {
     const { newest, isRotating } = this.#logins;
-    if (!isRotating || this.#pool.ending || this.#logins.source.state === 'closed') return undefined;
+    if (!isRotating || this.#pool.ending || this.#logins.source.state === 'ended') return undefined;
     if (this.#probing === undefined && newest.retryAtMs <= this.#clock.monotonicMs()) {
       const attempt = this.#tryLogin(newest).finally(() => {
         this.#probing = undefined;

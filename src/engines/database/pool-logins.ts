@@ -58,14 +58,14 @@ export class PoolLogins {
   /** Whether a connection that is closed now may be impossible to replace. */
   get keepsConnections(): boolean {
     const { state } = this.source;
-    return state !== 'closed' && (state !== 'fresh' || this.isRotating);
+    return state !== 'ended' && (state !== 'fresh' || this.isRotating);
   }
 
   /** `doubtful` connections belong to a user that the server may have dropped. */
   statusOf(login: PoolLogin): 'current' | 'doubtful' | 'retired' {
     const { revokes, state } = this.source;
     if (!revokes) return 'current';
-    if (state === 'closed' || login.serial < (this.#accepted?.serial ?? 0)) return 'retired';
+    if (state === 'ended' || login.serial < (this.#accepted?.serial ?? 0)) return 'retired';
     return state === 'stale' || login !== this.newest ? 'doubtful' : 'current';
   }
 

@@ -14,17 +14,23 @@ export interface PoolSource {
   /** Whether the open connections of replaced credentials stop working. A new password does not affect them. */
   readonly revokes: boolean;
   readonly newest: DatabaseCredentials | undefined;
-  /** `failing`: they work, but were not renewed. `stale`: they have expired, and there are no newer ones. */
-  readonly state: 'fresh' | 'failing' | 'stale' | 'closed';
+  /**
+   * `failing`: they work, but were not renewed. `stale`: they have expired, and there are no newer ones. `ended`: the
+   * lease was closed, or it has ended and the server denies a new one.
+   */
+  readonly state: 'fresh' | 'failing' | 'stale' | 'ended';
   /** Why there are no newer credentials. */
   readonly problem: unknown;
   /** Updates `newest` for a connection that has `limitMs` to log in. Throws if there are no credentials to try. */
   read(limitMs: number | undefined): Promise<void>;
-  /** Asks for credentials if they have expired or, with `verify`, were revoked. Does not wait for the server. */
+  /** Asks for credentials if they have expired or, with `verify`, were revoked. Does not wait out an outage. */
   poll(verify?: boolean): Promise<void>;
   /** Delays the revocation of `newest` until the returned function is called. */
   hold(): () => void;
 }
+
+/** How long a new connection waits for the server, if it could try the last password instead. */
+const patienceMs = 1000;
 
 export function poolSource(credentials: PoolCredentials): PoolSource {
   if (typeof credentials === 'function') return staticSource(credentials);
@@ -37,13 +43,18 @@ export function poolSource(credentials: PoolCredentials): PoolSource {
 
 function leasedSource(lease: RenewingLease<DatabaseCredentials>): PoolSource {
   let failure: unknown;
-  const isClosed = (): boolean => !lease.usable && isVaultError(failure, 'SESSION_CLOSED');
+  /** A denial holds until there are new credentials, also while the lease tries again or the server is down. */
+  let ended: { readonly data: DatabaseCredentials; readonly error: unknown } | undefined;
+  const hasEnded = (): boolean => !lease.usable && ended !== undefined && ended.data === lease.data;
 
   async function poll(verify = false): Promise<void> {
-    failure = await lease.ready({ verify, timeoutMs: 1 }).then(
+    // `problem` may be that of a renewal. Only the response to the next attempt shows whether new ones are denied.
+    const timeoutMs = isDenial(lease.problem) && !hasEnded() ? patienceMs : 1;
+    failure = await lease.ready({ verify, timeoutMs }).then(
       () => undefined,
       (error: unknown) => error,
     );
+    if (isDenial(failure) || isVaultError(failure, 'SESSION_CLOSED')) ended = { data: lease.data, error: failure };
   }
 
   return {
@@ -53,7 +64,7 @@ function leasedSource(lease: RenewingLease<DatabaseCredentials>): PoolSource {
     },
     get state() {
       if (lease.usable) return lease.problem === undefined ? 'fresh' : 'failing';
-      return isClosed() ? 'closed' : 'stale';
+      return hasEnded() ? 'ended' : 'stale';
     },
     get problem() {
       if (lease.usable) return undefined;
@@ -65,15 +76,19 @@ function leasedSource(lease: RenewingLease<DatabaseCredentials>): PoolSource {
     },
     async read() {
       await poll();
-      if (isClosed()) throw failure;
+      if (hasEnded()) throw ended?.error;
     },
     poll,
     hold: () => lease.hold(),
   };
 }
 
-/** How long a new connection waits for the server, if it could try the last password instead. */
-const patienceMs = 1000;
+/** Whether the server is up and refuses the request, or the login for it. */
+function isDenial(error: unknown): boolean {
+  if (!isVaultError(error)) return false;
+  if (error.code === 'LOGIN_FAILED') return isDenial(error.cause);
+  return ['PERMISSION_DENIED', 'CREDENTIALS_REJECTED', 'INVALID_REQUEST', 'NOT_FOUND'].includes(error.code);
+}
 
 function staticSource(read: ReadCredentials): PoolSource {
   let newest: DatabaseCredentials | undefined;
