@@ -125,3 +125,15 @@ it('stops using a revoked user while the server denies a new one', async () => {
   expect(await userOf(pool)).toBe(user.data.username);
   await pool.end();
 });
+
+it('a static role waits for a slow server once its last password is rejected', async () => {
+  const login = { username: 'slow', password: 'old' };
+  await createUser(postgres, login);
+  let read = async () => login;
+  const pool = pgPool(pg.Pool, () => read(), { ...configFor(postgres), maxUses: 1 });
+  await userOf(pool);
+  await postgres.sql(`ALTER ROLE slow PASSWORD 'new'`);
+  read = () => pause(1300).then(() => ({ ...login, password: 'new' }));
+  expect(await userOf(pool)).toBe('slow');
+  await pool.end();
+});

@@ -61,7 +61,7 @@ export function clientWithLogin(Client: PgClientClass, options: PgConfig, logins
 
     async #logIn(): Promise<PgClient> {
       try {
-        if (!loginOf.has(this)) await logins.source.read(this.#limitMs);
+        if (!loginOf.has(this)) await logins.source.read(this.#limitMs, logins.next.failures > 0);
         if (this.#ended) throw new Error('Connection terminated');
         await this.#logInAs(loginOf.get(this) ?? logins.next);
         return this;

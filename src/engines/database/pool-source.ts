@@ -22,7 +22,7 @@ export interface PoolSource {
   /** Why there are no newer credentials. */
   readonly problem: unknown;
   /** Updates `newest` for a connection that has `limitMs` to log in. Throws if there are no credentials to try. */
-  read(limitMs: number | undefined): Promise<void>;
+  read(limitMs: number | undefined, isRejected: boolean): Promise<void>;
   /** Asks for credentials if they have expired or, with `verify`, were revoked. Does not wait out an outage. */
   poll(verify?: boolean): Promise<void>;
   /** Delays the revocation of `newest` until the returned function is called. */
@@ -31,6 +31,7 @@ export interface PoolSource {
 
 /** How long a new connection waits for the server, if it could try the last password instead. */
 const patienceMs = 1000;
+const longestReadMs = 30_000;
 
 export function poolSource(credentials: PoolCredentials): PoolSource {
   if (typeof credentials === 'function') return staticSource(credentials);
@@ -102,14 +103,15 @@ function staticSource(read: ReadCredentials): PoolSource {
     get problem() {
       return problem;
     },
-    async read(limitMs) {
+    async read(limitMs, isRejected) {
       if (newest === undefined) {
         newest = await read({ signal: limitMs ? AbortSignal.timeout(limitMs) : undefined });
         return;
       }
       try {
-        // Half of the connection's time is left for the login.
-        const waitMs = limitMs ? Math.min(patienceMs, limitMs / 2) : patienceMs;
+        // Half of the connection's time is left for the last password, unless the database has rejected it.
+        const fullMs = limitMs || Number.POSITIVE_INFINITY;
+        const waitMs = isRejected ? Math.min(longestReadMs, fullMs) : Math.min(patienceMs, fullMs / 2);
         newest = (await runAtMost(waitMs, async signal => read({ signal })))?.value ?? newest;
         problem = undefined;
       } catch (error) {
