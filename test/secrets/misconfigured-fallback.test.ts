@@ -34,12 +34,30 @@ describe.each(Object.entries(readers))('the fallback of %s', (_, read) => {
 
   it.each([
     [400, 'role "ap" could not be found'],
+    [400, 'invalid role name "ap"'],
     [403, 'service account name not authorized'],
   ])('does not hide a login that is rejected with %i: %s', async (status, words) => {
     const { fake, vault } = slowFake(0);
-    fake.faults.on({ path: 'auth/jwt/login' }).respond(status, { errors: [words] });
+    fake.faults.on({ method: 'POST', path: 'auth/jwt/login' }).respond(status, { errors: [words] });
+    fake.faults
+      .on({ method: 'GET', path: 'auth/jwt/login' })
+      .respond(405, { errors: ['unsupported operation'] });
     await using session = await open(vault, jwt({ role: 'ap', jwt: 'a.b.c' }));
     expect((await failure(read(session))).code).toBe('LOGIN_FAILED');
+  });
+
+  it.each([
+    [403, 'permission denied'],
+    [400, 'error validating token: error verifying token signature: fetching keys oidc: get keys failed'],
+    [400, 'ldap operation failed: failed to connect to LDAP server'],
+  ])('is used if the identity provider may be down, after %i: %s', async (status, words) => {
+    const { fake, vault } = slowFake(0);
+    fake.faults.on({ method: 'POST', path: 'auth/jwt/login' }).respond(status, { errors: [words] });
+    fake.faults
+      .on({ method: 'GET', path: 'auth/jwt/login' })
+      .respond(405, { errors: ['unsupported operation'] });
+    await using session = await open(vault, jwt({ role: 'app', jwt: 'a.b.c' }));
+    expect(await read(session)).toEqual(fallback);
   });
 
   it('does not hide a missing CA', async () => {

@@ -1,6 +1,9 @@
 import { isVaultError } from '../../core/errors.ts';
 import { isTrustFailure, transportErrorCode } from '../../http/transport.ts';
 
+/** How servers say that a role does not exist, or is not for this service account. */
+const wrongRole = /invalid role name|role .* could not be found|(service account name|namespace) not authorized/;
+
 /** Whether a failed login or connection shows that a setting is wrong, so that waiting for the server does not help. */
 export function isMisconfiguration(error: unknown): boolean {
   if (!isVaultError(error)) return false;
@@ -8,9 +11,9 @@ export function isMisconfiguration(error: unknown): boolean {
     case 'LOGIN_FAILED':
       return error.name === 'MfaRequiredError' || isMisconfiguration(error.cause);
     case 'PERMISSION_DENIED':
-      // Any other denied login may be a lockout, which others may have caused and which ends by itself.
-      return error.name === 'AuthMountMissingError' || 'noLockout' in error;
     case 'INVALID_REQUEST':
+      // The status alone proves nothing: a lockout and an unreachable identity provider get 400 or 403 too.
+      return error.name === 'AuthMountMissingError' || wrongRole.test(error.message);
     case 'NOT_FOUND':
     case 'UNSUPPORTED_BY_SERVER':
       return true;
