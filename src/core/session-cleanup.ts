@@ -16,7 +16,8 @@ export function acceptCleanups(session: object): ReadonlySet<SessionCleanup> {
 
 /** Returns a function that removes the cleanup again. A program's own stand-in for a session runs none. */
 export function addCleanup(session: object, cleanup: SessionCleanup): () => void {
-  const cleanups = (session as { readonly [key]?: Set<SessionCleanup> })[key];
-  cleanups?.add(cleanup);
-  return () => cleanups?.delete(cleanup);
+  const cleanups: unknown = Reflect.get(session, key);
+  if (!(cleanups instanceof Set)) return () => {};
+  cleanups.add(cleanup);
+  return () => cleanups.delete(cleanup);
 }

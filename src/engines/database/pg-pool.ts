@@ -8,12 +8,12 @@ import { type PoolCredentials, poolSource } from './pool-source.ts';
 /** What is used of `pg.Pool`. */
 interface PgPool extends CheckoutPool {
   Client: PgClientClass;
-  readonly options: CheckoutPool['options'] & {
+  options: CheckoutPool['options'] & {
     readonly min?: number;
     readonly max?: number;
     maxLifetimeSeconds?: number;
   };
-  on(event: 'connect', listener: (client: PgClient) => void): void;
+  on?(event: 'connect', listener: (client: PgClient) => void): void;
   connect(callback?: Callback): Promise<PgClient> | undefined;
   query(...args: unknown[]): unknown;
 }
@@ -52,6 +52,7 @@ export function pgPool<Config extends object | undefined, Pool extends object>(
     new Pool({ maxLifetimeSeconds: defaultLifetimeSeconds, ...config } as Config);
   if (!made || !('Client' in made)) throw new InvalidInputError('Pool', 'must be the class Pool of "pg"');
   const pool = made as unknown as PgPool;
+  pool.options ??= {}; // a mock may have none
   pool.Client = clientWithLogin(pool.Client, pool.options, logins);
   const connect = pool.connect.bind(pool) as () => Promise<PgClient>;
   const checkout = new PoolCheckout(pool, connect, logins, systemClock);
@@ -62,7 +63,7 @@ export function pgPool<Config extends object | undefined, Pool extends object>(
 
 function routeThrough(checkout: PoolCheckout, pool: PgPool): void {
   let isInQuery = false;
-  pool.query = (...args) => {
+  const query: PgPool['query'] = (...args) => {
     isInQuery = true;
     try {
       // The method is looked up for each call, because tracing libraries replace it.
@@ -71,6 +72,8 @@ function routeThrough(checkout: PoolCheckout, pool: PgPool): void {
       isInQuery = false;
     }
   };
+  // A mock may have its spy as a field, which has to stay.
+  if (!Object.hasOwn(pool, 'query')) pool.query = query;
   pool.connect = callback => {
     const connected = checkout.checkOut(isInQuery);
     if (!callback) return connected;
@@ -97,6 +100,6 @@ function takeOverLimits(checkout: PoolCheckout, pool: PgPool): void {
   // `pg` cannot postpone the end of a connection's lifetime, so its own timer is turned off.
   options.maxLifetimeSeconds = 0;
   if (maxLifetimeSeconds)
-    pool.on('connect', client => checkout.expireAfter(maxLifetimeSeconds * 1000, client));
+    pool.on?.('connect', client => checkout.expireAfter(maxLifetimeSeconds * 1000, client));
   Object.defineProperty(pool, 'expiredCount', { get: () => checkout.expiredCount });
 }

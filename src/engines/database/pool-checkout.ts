@@ -188,7 +188,9 @@ export class PoolCheckout {
   }
 
   #statusOf(client: PgClient): ReturnType<PoolLogins['statusOf']> {
-    return this.#logins.statusOf(loginOf.get(client) as PoolLogin);
+    const login = loginOf.get(client);
+    // A mock of the pool hands out clients of its own.
+    return login === undefined ? 'current' : this.#logins.statusOf(login);
   }
 
   /** Tries new credentials on a connection outside the pool, which may be full. Only the first attempt is awaited. */
