@@ -137,3 +137,19 @@ it('a static role waits for a slow server once its last password is rejected', a
   expect(await userOf(pool)).toBe('slow');
   await pool.end();
 });
+
+it('changes the user although the database has no spare connection', async () => {
+  await using lease = await fakeLease(postgres, 5);
+  const { user, session, revoked } = lease;
+  const old = user.data.username;
+  await createUser(postgres, user.data);
+  await postgres.sql('CREATE DATABASE crowded CONNECTION LIMIT 1');
+  const pool = pgPool(pg.Pool, user, { ...configFor(postgres), database: 'crowded', max: 1 });
+  await userOf(pool);
+  await session.login();
+  await vi.waitUntil(() => user.data.username !== old, patiently);
+  await createUser(postgres, user.data);
+  await vi.waitFor(async () => expect(await userOf(pool)).toBe(user.data.username), patiently);
+  await vi.waitFor(() => expect(revoked).toEqual([old]), patiently);
+  await pool.end();
+});

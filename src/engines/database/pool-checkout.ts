@@ -216,8 +216,10 @@ export class PoolCheckout {
       client.on('error', ignore);
       await client.connect()?.finally(() => client.end(ignore));
     } catch (error) {
+      // With "too many connections", only closing those of the old user makes room for the new one.
+      if (Object(error).code === '53300') this.#logins.accepted(login);
       // The client has counted a rejection. Any other failure needs the backoff too.
-      if (!isRejectedLogin(error)) this.#logins.failed(login);
+      else if (!isRejectedLogin(error)) this.#logins.failed(login);
     }
   }
 }
