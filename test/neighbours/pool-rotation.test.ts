@@ -153,3 +153,20 @@ it('changes the user although the database has no spare connection', async () =>
   await vi.waitFor(() => expect(revoked).toEqual([old]), patiently);
   await pool.end();
 });
+
+it('calls `stream` only for connections that it opens', async () => {
+  await using lease = await fakeLease(postgres, 6);
+  const { user, session } = lease;
+  const old = user.data.username;
+  await createUser(postgres, user.data);
+  const sockets: Socket[] = [];
+  const stream = () => sockets[sockets.push(new Socket()) - 1];
+  const pool = pgPool(pg.Pool, user, { ...configFor(postgres), stream });
+  await userOf(pool);
+  await session.login();
+  await vi.waitUntil(() => user.data.username !== old, patiently);
+  await createUser(postgres, user.data);
+  await vi.waitUntil(async () => (await userOf(pool)) === user.data.username, patiently);
+  await pool.end();
+  expect(sockets.filter(socket => !socket.bytesWritten).length).toBe(0);
+});

@@ -20,6 +20,7 @@ export interface PgClient {
 
 export interface PgConfig {
   readonly connectionTimeoutMillis?: number | undefined;
+  readonly stream?: unknown;
 }
 
 export type PgClientClass = new (config?: PgConfig) => PgClient;
@@ -41,7 +42,8 @@ export function clientWithLogin(Client: PgClientClass, options: PgConfig, logins
     constructor(config?: PgConfig) {
       super(config);
       this.#limitMs = config?.connectionTimeoutMillis;
-      this.#hasOwnUser = config !== options && this.user !== new Client(options).user;
+      // The constructor of `pg` calls `stream`, which may open a socket.
+      this.#hasOwnUser = config !== options && this.user !== new Client({ ...options, stream: undefined }).user;
     }
 
     override connect(callback?: Callback): Promise<PgClient> | undefined {
