@@ -43,7 +43,8 @@ export function clientWithLogin(Client: PgClientClass, options: PgConfig, logins
       super(config);
       this.#limitMs = config?.connectionTimeoutMillis;
       // The constructor of `pg` calls `stream`, which may open a socket.
-      this.#hasOwnUser = config !== options && this.user !== new Client({ ...options, stream: undefined }).user;
+      this.#hasOwnUser =
+        config !== options && this.user !== new Client({ ...options, stream: undefined }).user;
     }
 
     override connect(callback?: Callback): Promise<PgClient> | undefined {

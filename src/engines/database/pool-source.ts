@@ -55,7 +55,8 @@ function leasedSource(lease: RenewingLease<DatabaseCredentials>): PoolSource {
       () => undefined,
       (error: unknown) => error,
     );
-    if (isDenial(failure) || isVaultError(failure, 'SESSION_CLOSED')) ended = { data: lease.data, error: failure };
+    if (isDenial(failure) || isVaultError(failure, 'SESSION_CLOSED'))
+      ended = { data: lease.data, error: failure };
   }
 
   return {
