@@ -1,4 +1,6 @@
 // Credentials that the database does not accept yet, as on a lagging replica, or not any more.
+import { Socket } from 'node:net';
+import { setTimeout as pause } from 'node:timers/promises';
 import type { Pool } from 'pg';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { pgPool } from '../../src/engines/database/index.ts';
@@ -98,4 +100,73 @@ it('a static role uses its old password while the new one is rejected, or the se
   expect(pool.totalCount).toBe(5);
   for (const client of held) client.release();
   await pool.end();
+});
+
+it('stops using a revoked user while the server denies a new one', async () => {
+  await using lease = await fakeLease(postgres, 4);
+  const { user, root } = lease;
+  await createUser(postgres, user.data);
+  const pool = pgPool(pg.Pool, user, configFor(postgres));
+  const old = await userOf(pool);
+  await root.sys.policies.write('app', 'path "other" { capabilities = ["read"] }');
+  await root.request('POST /sys/leases/revoke', { body: { lease_id: user.leaseId } });
+  const denied = { code: 'PERMISSION_DENIED' };
+  await expect(user.ready({ verify: true })).rejects.toMatchObject(denied);
+  // The pauses let the lease try again, which must not bring the old user back.
+  for (const pauseMs of [0, 1100, 1100]) {
+    await pause(pauseMs);
+    await expect(userOf(pool)).rejects.toMatchObject(denied);
+  }
+  expect(pool.totalCount).toBe(0);
+
+  await root.sys.policies.write('app', 'path "database/creds/app" { capabilities = ["read"] }');
+  await vi.waitUntil(() => user.data.username !== old, patiently);
+  await createUser(postgres, user.data);
+  expect(await userOf(pool)).toBe(user.data.username);
+  await pool.end();
+});
+
+it('a static role waits for a slow server once its last password is rejected', async () => {
+  const login = { username: 'slow', password: 'old' };
+  await createUser(postgres, login);
+  let read = async () => login;
+  const pool = pgPool(pg.Pool, () => read(), { ...configFor(postgres), maxUses: 1 });
+  await userOf(pool);
+  await postgres.sql(`ALTER ROLE slow PASSWORD 'new'`);
+  read = () => pause(1300).then(() => ({ ...login, password: 'new' }));
+  expect(await userOf(pool)).toBe('slow');
+  await pool.end();
+});
+
+it('changes the user although the database has no spare connection', async () => {
+  await using lease = await fakeLease(postgres, 5);
+  const { user, session, revoked } = lease;
+  const old = user.data.username;
+  await createUser(postgres, user.data);
+  await postgres.sql('CREATE DATABASE crowded CONNECTION LIMIT 1');
+  const pool = pgPool(pg.Pool, user, { ...configFor(postgres), database: 'crowded', max: 1 });
+  await userOf(pool);
+  await session.login();
+  await vi.waitUntil(() => user.data.username !== old, patiently);
+  await createUser(postgres, user.data);
+  await vi.waitFor(async () => expect(await userOf(pool)).toBe(user.data.username), patiently);
+  await vi.waitFor(() => expect(revoked).toEqual([old]), patiently);
+  await pool.end();
+});
+
+it('calls `stream` only for connections that it opens', async () => {
+  await using lease = await fakeLease(postgres, 6);
+  const { user, session } = lease;
+  const old = user.data.username;
+  await createUser(postgres, user.data);
+  const sockets: Socket[] = [];
+  const stream = () => sockets[sockets.push(new Socket()) - 1];
+  const pool = pgPool(pg.Pool, user, { ...configFor(postgres), stream });
+  await userOf(pool);
+  await session.login();
+  await vi.waitUntil(() => user.data.username !== old, patiently);
+  await createUser(postgres, user.data);
+  await vi.waitUntil(async () => (await userOf(pool)) === user.data.username, patiently);
+  await pool.end();
+  expect(sockets.filter(socket => !socket.bytesWritten).length).toBe(0);
 });

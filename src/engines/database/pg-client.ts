@@ -20,6 +20,7 @@ export interface PgClient {
 
 export interface PgConfig {
   readonly connectionTimeoutMillis?: number | undefined;
+  readonly stream?: unknown;
 }
 
 export type PgClientClass = new (config?: PgConfig) => PgClient;
@@ -41,7 +42,9 @@ export function clientWithLogin(Client: PgClientClass, options: PgConfig, logins
     constructor(config?: PgConfig) {
       super(config);
       this.#limitMs = config?.connectionTimeoutMillis;
-      this.#hasOwnUser = config !== options && this.user !== new Client(options).user;
+      // The constructor of `pg` calls `stream`, which may open a socket.
+      this.#hasOwnUser =
+        config !== options && this.user !== new Client({ ...options, stream: undefined }).user;
     }
 
     override connect(callback?: Callback): Promise<PgClient> | undefined {
@@ -61,7 +64,7 @@ export function clientWithLogin(Client: PgClientClass, options: PgConfig, logins
 
     async #logIn(): Promise<PgClient> {
       try {
-        if (!loginOf.has(this)) await logins.source.read(this.#limitMs);
+        if (!loginOf.has(this)) await logins.source.read(this.#limitMs, logins.next.failures > 0);
         if (this.#ended) throw new Error('Connection terminated');
         await this.#logInAs(loginOf.get(this) ?? logins.next);
         return this;

@@ -188,13 +188,15 @@ export class PoolCheckout {
   }
 
   #statusOf(client: PgClient): ReturnType<PoolLogins['statusOf']> {
-    return this.#logins.statusOf(loginOf.get(client) as PoolLogin);
+    const login = loginOf.get(client);
+    // A mock of the pool hands out clients of its own.
+    return login === undefined ? 'current' : this.#logins.statusOf(login);
   }
 
   /** Tries new credentials on a connection outside the pool, which may be full. Only the first attempt is awaited. */
   #probe(): Promise<unknown> | undefined {
     const { newest, isRotating } = this.#logins;
-    if (!isRotating || this.#pool.ending || this.#logins.source.state === 'closed') return undefined;
+    if (!isRotating || this.#pool.ending || this.#logins.source.state === 'ended') return undefined;
     if (this.#probing === undefined && newest.retryAtMs <= this.#clock.monotonicMs()) {
       const attempt = this.#tryLogin(newest).finally(() => {
         this.#probing = undefined;
@@ -214,8 +216,10 @@ export class PoolCheckout {
       client.on('error', ignore);
       await client.connect()?.finally(() => client.end(ignore));
     } catch (error) {
+      // With "too many connections", only closing those of the old user makes room for the new one.
+      if (Object(error).code === '53300') this.#logins.accepted(login);
       // The client has counted a rejection. Any other failure needs the backoff too.
-      if (!isRejectedLogin(error)) this.#logins.failed(login);
+      else if (!isRejectedLogin(error)) this.#logins.failed(login);
     }
   }
 }
