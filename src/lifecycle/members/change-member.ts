@@ -3,18 +3,20 @@ import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
 import type { RaftConfiguration } from '../../raft/routes.ts';
+import type { CallOptions } from '../../routes.ts';
 import type { MembershipOptions, MembershipResult } from './membership-options.ts';
 import { changeSteps, stepReporter } from './membership-progress.ts';
 import { describePlan, type MembershipChange } from './quorum.ts';
 import { QuorumAtRiskError } from './quorum-at-risk-error.ts';
 import { expectAllNodes, leaderRefusal, refusalsOfLead } from './refusals-of-leader.ts';
+import { type MembersSeen, removalCheck } from './removal-check.ts';
 import { resumable } from './resumable.ts';
 import { settledPlan } from './settled-plan.ts';
 import { raftLeader, stepAside, throughLeader } from './through-leader.ts';
 
 /**
  * Removes a node from a cluster, unless that would cost the quorum. Returns when neither the cluster's configuration nor
- * autopilot lists it any more.
+ * autopilot lists it any more. A non-voter that autopilot promotes in the meantime is removed again.
  *
  * Wire: `GET /sys/storage/raft/configuration`, `GET .../autopilot/state`, `POST .../remove-peer`, and
  * `PUT /sys/step-down` with `stepDown`; `GET /sys/ha-status` where autopilot is off. Token: read; update on
@@ -133,11 +135,12 @@ async function carryOut(
   if (plan.refusals.length > 0) throw new QuorumAtRiskError(plan);
   report('change');
   await make(leader);
+  const read =
+    wanted.kind === 'remove' ? removalCheck(wanted.id, plan.before.voters.includes(wanted.id)) : readOnce;
   await pollUntil(
     throughLeader(vault, leader, async (current, call) => {
-      const configuration = await current.raft.configuration(call);
-      const state = await current.raft.autopilot.state(call);
-      return done(configuration) && (state === undefined || agrees(configuration, state.voters));
+      const { configuration, state, pending } = await read(current, call);
+      return !pending && done(configuration) && (state === undefined || agrees(configuration, state.voters));
     }),
     settled => settled === true,
     {
@@ -152,6 +155,10 @@ async function carryOut(
   );
   report('finished');
   return { plan, table, changed: true, nextSteps };
+}
+
+async function readOnce({ raft }: VaultClient, call: CallOptions): Promise<MembersSeen> {
+  return { configuration: await raft.configuration(call), state: await raft.autopilot.state(call) };
 }
 
 function agrees(configuration: RaftConfiguration, voters: readonly string[]): boolean {

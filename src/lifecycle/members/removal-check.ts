@@ -1,0 +1,42 @@
+import type { VaultClient } from '../../client.ts';
+import { hasVaultHeaders, unlessBlocked } from '../../http/errors/intermediary.ts';
+import type { AutopilotState, RaftConfiguration } from '../../raft/routes.ts';
+import type { CallOptions } from '../../routes.ts';
+
+const route = 'GET /sys/storage/raft/configuration';
+
+/** What one poll has read from the leader. */
+export interface MembersSeen {
+  readonly configuration: RaftConfiguration;
+  readonly state: AutopilotState | undefined;
+  /** True while autopilot may still undo the change. */
+  readonly pending?: boolean;
+}
+
+/**
+ * Returns the poll that follows a removal. Autopilot promotes non-voters from a state that is some seconds old, and a
+ * promotion adds a server that is absent. So a non-voter is only removed when that state no longer lists it, and the
+ * configuration, read after the state, does not either. If it has returned, it is removed again.
+ */
+export function removalCheck(
+  id: string,
+  wasVoter: boolean,
+): (leader: VaultClient, call: CallOptions) => Promise<MembersSeen> {
+  let promotable = !wasVoter;
+  return async (leader, call) => {
+    const reply = await leader.send({ ...call, route, needs: ['data.config'] });
+    const { config } = (reply.body as { data: { config: RaftConfiguration } }).data;
+    const state = await leader.raft.autopilot.state(call);
+    const seen = { configuration: config, state };
+    // The state of a mock may never change.
+    if (state === undefined || !hasVaultHeaders(reply)) return seen;
+    // A node that has just become a voter is still a non-voter in the state.
+    promotable ||= state.servers[id]?.status === 'non-voter';
+    if (!promotable) return seen;
+    const configuration = await leader.raft.configuration(call).catch(unlessBlocked);
+    if (configuration === undefined) return seen;
+    if (configuration.servers.some(server => server.node_id === id && server.voter && !server.leader))
+      await leader.raft.removePeer(id, call);
+    return { configuration, state, pending: state.servers[id] !== undefined };
+  };
+}
