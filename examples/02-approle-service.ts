@@ -80,6 +80,7 @@ http.listen(settings.port, () => {
 await new Promise<void>(resolve => ending.signal.addEventListener('abort', () => resolve(), { once: true }));
 
 // Graceful shutdown, as in docs/service.md. Running requests get 20 seconds, and need the token until they end.
+http.prependListener('request', (_, response) => response.setHeader('Connection', 'close'));
 setTimeout(() => http.closeAllConnections(), 20_000).unref();
 await new Promise(resolve => http.close(resolve));
 await session.close();

@@ -41,6 +41,7 @@ server.listen(Number(PORT), HOST, () => log({ type: 'listening', address: server
 
 // Graceful shutdown, as in docs/service.md. Running requests get 20 seconds.
 await stopping;
+server.prependListener('request', (_, response) => response.setHeader('Connection', 'close'));
 setTimeout(() => server.closeAllConnections(), 20_000).unref();
 await once(server.close(), 'close');
 await session.close(); // revokes the token, and with it the database user

@@ -29,5 +29,6 @@ await once(server.listen(Number(process.env.PORT ?? 8080), process.env.HOST), 'l
 console.log(JSON.stringify(server.address()));
 
 await stopping;
+server.prependListener('request', (_, response) => response.setHeader('Connection', 'close'));
 setTimeout(() => server.closeAllConnections(), 20_000).unref(); // within the grace period of 30 seconds
 await once(server.close(), 'close');

@@ -47,7 +47,9 @@ it.each(['openbao-2.7.2', 'vault-2.0.1'] as const)(
     expect(await command(whoAmI)).toBe('userpass-ada');
     await root.write('sys/seal', {});
     expect(await command(whoAmI)).toBe('SEALED 0');
+    expect(await command(logIn)).toBe('SEALED 0');
     await cluster.first.stop();
     expect(await command(whoAmI)).toBe('NETWORK 0');
+    expect(await command(logIn)).toMatch(/^NETWORK [0-3]$/);
   },
 );

@@ -1,7 +1,9 @@
 /** Sends SIGTERM to every page and example that handles a signal. */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { Agent, get } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { buildSync } from 'esbuild';
@@ -137,8 +139,36 @@ async function runManualsService(): Promise<void> {
   }
 }
 
+/** Returns the error that ends a client which sends one request after the other on one connection. */
+async function stopBusyServer(): Promise<unknown> {
+  const program = `import { createServer } from 'node:http';
+    const [pool, session] = [{ end() {} }, { close() {} }];
+    const server = createServer((_, response) => {
+      console.log('running');
+      setTimeout(() => response.end(), 200);
+    });
+    ${blockOf('docs/service.md', 'SIGTERM')}
+    server.listen(Number(process.env.PORT), '127.0.0.1', () => console.log('listening'));`;
+  const port = await freePort();
+  const service = start([saved('busy.ts', program)], { PORT: String(port) });
+  await service.printed('listening');
+  // The requests are queued, so the connection is never idle.
+  const agent = new Agent({ keepAlive: true, maxSockets: 1 });
+  const sent = Array.from({ length: 200 }, async () => {
+    const [response] = await once(get({ host: '127.0.0.1', port, agent }), 'response');
+    response.resume();
+  });
+  const failure = Promise.all(sent).catch(({ code }) => code);
+  await service.printed('running');
+  expect(await service.terminate()).toBe(0);
+  return await failure;
+}
+
 const cases: Record<(typeof signalHandlers)[number], (file: string) => Promise<void>> = {
-  'docs/service.md': runManualsService,
+  async 'docs/service.md'() {
+    await runManualsService();
+    expect(await stopBusyServer()).toBe('ECONNREFUSED');
+  },
 
   async 'docs/backup.md'(page) {
     const program = `import { VaultClient } from '@org/vault-lifecycle';
