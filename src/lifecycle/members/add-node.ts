@@ -11,10 +11,12 @@ import { describePlan, type MembershipPlan } from './quorum.ts';
 import { QuorumAtRiskError } from './quorum-at-risk-error.ts';
 import { resumable } from './resumable.ts';
 import { settledPlan } from './settled-plan.ts';
+import { staleMountSteps } from './stale-mounts.ts';
 import { raftLeader, throughLeader } from './through-leader.ts';
 
 type Join = Omit<JoinPlan, 'member'>;
 type AddOptions = Omit<MembershipOptions, 'stepDown'>;
+type Added = Pick<MembershipResult, 'nextSteps'>;
 
 /** Returns what adding a node would do to the quorum, and changes nothing. */
 export function addNode(
@@ -26,6 +28,9 @@ export function addNode(
 /**
  * Adds a node to a cluster, and returns when it votes and has all data: {@link joinNode}, then
  * autopilot's promotion, then the node's own index. When it was interrupted, run it again: it continues from there.
+ *
+ * On OpenBao 2.6 and later, `nextSteps` says to restart a node that serves other mounts than the leader, as it can after a
+ * restore. For that, the token of `vault` reads `sys/mounts` and `sys/auth` on both nodes. A read that fails is skipped.
  *
  * @throws {@link QuorumAtRiskError} when so many voters are dead that one more would cost the quorum;
  *   {@link InvalidInputError} when the cluster lists another server under this id.
@@ -42,7 +47,8 @@ export function addNode(
  *   token: process.env.VAULT_TOKEN,
  * });
  * const node = { id: 'vault-4', vault: new VaultClient({ address: 'https://vault-4.example:8200' }) };
- * await addNode(vault, node, { shares: promptShares({ threshold: 3 }) });
+ * const { nextSteps } = await addNode(vault, node, { shares: promptShares({ threshold: 3 }) });
+ * for (const step of nextSteps) console.log(step);
  * ```
  */
 export function addNode(
@@ -50,7 +56,8 @@ export function addNode(
   node: ClusterNode,
   join: Join,
   options?: AddOptions,
-): Promise<void>;
+  // biome-ignore lint/suspicious/noConfusingVoidType: Callers may return this promise as a `Promise<void>`.
+): Promise<Added & void>;
 export async function addNode(
   vault: ClientOrSession<VaultClient>,
   node: ClusterNode,
@@ -95,7 +102,7 @@ async function bringIn(
   node: ClusterNode,
   join: Join,
   options: AddOptions,
-): Promise<void> {
+): Promise<Added> {
   const { signal, timeoutMs = 120_000 } = options;
   const report = stepReporter(addSteps, node.id, options.onProgress);
   report('plan');
@@ -115,11 +122,13 @@ async function bringIn(
   await joinNode(node, { ...join, member: vault }, { signal, timeoutMs });
   report('catch-up');
   const target = BigInt(raft_committed_index ?? 0);
-  await pollUntil(
+  const caughtUp = await pollUntil(
     throughLeader(vault, leader, async (current, call) => {
       const { servers } = await current.raft.configuration(call);
       const own = await node.vault.sys.leader(call);
       return {
+        leader: current,
+        own,
         server: servers.find(server => server.node_id === node.id),
         index: BigInt(own.raft_applied_index ?? 0),
       };
@@ -137,7 +146,9 @@ async function bringIn(
         `${node.id} ${seen?.server?.voter === true ? `is at index ${seen.index} of ${target}` : 'does not vote yet'}`,
     },
   );
+  const nextSteps = caughtUp ? await staleMountSteps(caughtUp.leader, node, caughtUp.own, signal) : [];
   report('finished');
+  return { nextSteps };
 }
 
 /** A client that also finds the leader when the new node has come to lead. */

@@ -61,17 +61,24 @@ export async function replaceNode(
     const leader = await raftLeader(all, 'replaceNode', options);
     await expectOldMember(leader, change, options);
     // Both steps are planned before the first is made.
-    const added = { id: node.id, voter: true, leader: false, healthy: true };
-    return await settledPlan(leader, { kind: 'remove', id: oldId }, options, [added]);
+    const voter = { id: node.id, voter: true, leader: false, healthy: true };
+    return await settledPlan(leader, { kind: 'remove', id: oldId }, options, [voter]);
   });
   if (plan.leader && options.stepDown !== true)
     throw new QuorumAtRiskError({ ...plan, refusals: [leaderRefusal(oldId)] });
   if (plan.refusals.length > 0) throw new QuorumAtRiskError(plan);
   if (plan.leader) expectAllNodes(client, oldId);
   if (options.planOnly) return { plan, table: describePlan(plan), changed: false, nextSteps: [] };
-  await addNode(all, node, join, { ...options, onProgress: partOfReplacement('add', onProgress) });
+  const added = await addNode(all, node, join, {
+    ...options,
+    onProgress: partOfReplacement('add', onProgress),
+  });
   try {
-    return await removeNode(all, oldId, { ...options, onProgress: partOfReplacement('remove', onProgress) });
+    const removed = await removeNode(all, oldId, {
+      ...options,
+      onProgress: partOfReplacement('remove', onProgress),
+    });
+    return { ...removed, nextSteps: [...added.nextSteps, ...removed.nextSteps] };
   } catch (error) {
     // Much may have happened while the new one joined; the old one may lead by now.
     if (!(error instanceof QuorumAtRiskError)) throw error;

@@ -47,7 +47,7 @@ export async function changeMembers(
     Object.assign(life, { stopped: undefined, neededByStopped: [], stoppedNeedsRestart: false });
 }
 
-/** "Standbys after a restore" of docs/recovery.md says so. No report does, since no procedure knows of an earlier restore. */
+/** "Standbys after a restore" of docs/recovery.md says so. `nextSteps` says so only if the mounts differ, not the policies. */
 export async function restartJoined(life: Life, id: string): Promise<void> {
   if (!life.site.isOpenBao || !life.wasRestored) return;
   await restartAndUnseal(life, [id]);

@@ -1,0 +1,59 @@
+import type { VaultClient } from '../../client.ts';
+import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
+import { sleep } from '../../core/wait.ts';
+import type { Leader } from '../../sys/routes.ts';
+import { optionalRequest } from '../snapshots/optional-request.ts';
+
+type List = 'mounts' | 'auth';
+
+/** A standby shows a new mount a moment after the leader does. */
+const lagMs = 3000;
+const intervalMs = 500;
+
+/**
+ * Returns a step if a node that has caught up serves other mounts than the leader. After a restore, a new node of OpenBao can
+ * load its mounts while it replays the log from before the restore, and it keeps them when the snapshot arrives.
+ *
+ * @param status - The node's own response to `sys/leader`.
+ */
+export async function staleMountSteps(
+  leader: VaultClient,
+  node: ClusterNode,
+  status: Leader,
+  signal: AbortSignal | undefined,
+): Promise<string[]> {
+  // Only OpenBao, from 2.6, omits `performance_standby`.
+  if (status.is_self === true || status.performance_standby !== undefined) return [];
+  const standby = leader.withNodes([addressOf(node)]);
+  const differs = async (list: List): Promise<boolean> => {
+    const expected = await ownMounts(leader, list, signal);
+    return expected !== undefined && expected !== ((await ownMounts(standby, list, signal)) ?? expected);
+  };
+  for (let waitedMs = 0; (await differs('mounts')) || (await differs('auth')); waitedMs += intervalMs) {
+    if (waitedMs >= lagMs) {
+      return [
+        `restart and unseal ${node.id} (${addressOf(node)}), and keep it out of the load balancer until then: its secrets engines or ` +
+          "auth methods differ from the leader's. An OpenBao node that joins after a restore can keep those from before the restore",
+      ];
+    }
+    await sleep(leader.clock, intervalMs, { signal, where: 'addNode' });
+  }
+  return [];
+}
+
+/** Returns the paths and accessors that one node lists, or `undefined` if the request fails. */
+function ownMounts(
+  vault: VaultClient,
+  list: List,
+  signal: AbortSignal | undefined,
+): Promise<string | undefined> {
+  return optionalRequest(
+    vault.withNamespace('').withReads('any'),
+    async (node, call) =>
+      Object.entries(await node.sys[list].list(call))
+        .map(([path, mount]) => `${path} ${mount?.accessor}`)
+        .sort()
+        .join(),
+    signal,
+  );
+}
