@@ -25,8 +25,9 @@ describeOnServer('openbao-2.7.2', 'a node that joins after a restore', flavor =>
     const current = { stale: false, nextSteps: [] };
 
     await vault.sys.mounts.enable('later', { type: 'kv' });
+    const value = 'x'.repeat(16_000);
     for (let round = 0; round < 100; round++)
-      await Promise.all(Array.from({ length: 30 }, (_, key) => vault.write(`later/${key}`, { round })));
+      await Promise.all(Array.from({ length: 30 }, (_, key) => vault.write(`later/${key}`, { value })));
     await restoreSnapshot(vault, () => store.read(snapshot));
     // The node keeps the old mounts only if it loads them before it has replayed the log, which is a race.
     const joined = await add();
