@@ -17,9 +17,9 @@ describeOnServer('openbao-2.7.2', 'a node that joins after a restore', flavor =>
     const { snapshot } = await takeBackup(vault, store);
     const add = async (): Promise<{ stale: boolean; nextSteps: readonly string[] }> => {
       // As a non-voter, the node can restart while the leader keeps its quorum.
-      const added = await addNode(vault, node, { shares, nonVoter: true });
+      const { nextSteps } = await addNode(vault, node, { shares, nonVoter: true });
       const mounts = await node.vault.withToken(token).withReads('any').sys.mounts.list();
-      return { stale: 'later/' in mounts, ...added };
+      return { stale: 'later/' in mounts, nextSteps };
     };
     const stale = { stale: true, nextSteps: [expect.stringContaining('restart and unseal node2')] };
     const current = { stale: false, nextSteps: [] };
