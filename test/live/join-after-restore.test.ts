@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { VaultClient } from '../../src/client.ts';
 import { addNode, restoreSnapshot, takeBackup } from '../../src/lifecycle/index.ts';
 import { MemoryStore } from '../lifecycle/memory-store.ts';
@@ -6,7 +6,7 @@ import { initAndUnseal, type ServerNode, startCluster } from '../servers/index.t
 import { describeOnServer, showLogsIfThisTestFails } from '../servers/vitest/index.ts';
 
 describeOnServer('openbao-2.7.2', 'a node that joins after a restore', flavor => {
-  it('is named in nextSteps as long as it serves the old mounts', async () => {
+  it('is named in a warning as long as it serves the old mounts', async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 2, timing: 'restore' });
     showLogsIfThisTestFails(cluster);
     const [first, second] = cluster.nodes as readonly [ServerNode, ServerNode];
@@ -17,7 +17,9 @@ describeOnServer('openbao-2.7.2', 'a node that joins after a restore', flavor =>
     const { snapshot } = await takeBackup(vault, store);
     const add = async (): Promise<{ stale: boolean; nextSteps: readonly string[] }> => {
       // As a non-voter, the node can restart while the leader keeps its quorum.
-      const { nextSteps } = await addNode(vault, node, { shares, nonVoter: true });
+      using warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+      await addNode(vault, node, { shares, nonVoter: true });
+      const nextSteps = warn.mock.calls.flat();
       const mounts = await node.vault.withToken(token).withReads('any').sys.mounts.list();
       return { stale: 'later/' in mounts, nextSteps };
     };

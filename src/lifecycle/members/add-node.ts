@@ -16,7 +16,6 @@ import { raftLeader, throughLeader } from './through-leader.ts';
 
 type Join = Omit<JoinPlan, 'member'>;
 type AddOptions = Omit<MembershipOptions, 'stepDown'>;
-type Added = Pick<MembershipResult, 'nextSteps'>;
 
 /** Returns what adding a node would do to the quorum, and changes nothing. */
 export function addNode(
@@ -29,7 +28,7 @@ export function addNode(
  * Adds a node to a cluster, and returns when it votes and has all data: {@link joinNode}, then
  * autopilot's promotion, then the node's own index. When it was interrupted, run it again: it continues from there.
  *
- * On OpenBao 2.6 and later, `nextSteps` says to restart a node that serves other mounts than the leader, as it can after a
+ * On OpenBao 2.6 and later, a warning on the console says to restart a node that serves other mounts than the leader, as it can after a
  * restore. For that, the token of `vault` reads `sys/mounts` and `sys/auth` on both nodes. A read that fails is skipped.
  *
  * @throws {@link QuorumAtRiskError} when so many voters are dead that one more would cost the quorum;
@@ -47,8 +46,7 @@ export function addNode(
  *   token: process.env.VAULT_TOKEN,
  * });
  * const node = { id: 'vault-4', vault: new VaultClient({ address: 'https://vault-4.example:8200' }) };
- * const { nextSteps } = await addNode(vault, node, { shares: promptShares({ threshold: 3 }) });
- * for (const step of nextSteps) console.log(step);
+ * await addNode(vault, node, { shares: promptShares({ threshold: 3 }) });
  * ```
  */
 export function addNode(
@@ -56,8 +54,7 @@ export function addNode(
   node: ClusterNode,
   join: Join,
   options?: AddOptions,
-  // biome-ignore lint/suspicious/noConfusingVoidType: Callers may return this promise as a `Promise<void>`.
-): Promise<Added & void>;
+): Promise<void>;
 export async function addNode(
   vault: ClientOrSession<VaultClient>,
   node: ClusterNode,
@@ -66,8 +63,19 @@ export async function addNode(
 ): Promise<unknown> {
   const all = withNewNode(clientOf(vault), node);
   checkPlaces(node, join, options);
-  const run = options.planOnly ? dryRun : bringIn;
-  return await resumable<unknown>(`addNode ${node.id}`, () => run(all, node, join, options));
+  if (options.planOnly) return await resumable(`addNode ${node.id}`, () => dryRun(all, node, join, options));
+  for (const step of await addMember(all, node, join, options)) console.warn(`addNode: ${step}`);
+  return undefined;
+}
+
+/** Does the work of {@link addNode} with a client that knows the new node too, and returns the next steps. */
+export function addMember(
+  all: VaultClient,
+  node: ClusterNode,
+  join: Join,
+  options: AddOptions,
+): Promise<string[]> {
+  return resumable(`addNode ${node.id}`, () => bringIn(all, node, join, options));
 }
 
 /** Refuses options that stand in the wrong argument. */
@@ -102,7 +110,7 @@ async function bringIn(
   node: ClusterNode,
   join: Join,
   options: AddOptions,
-): Promise<Added> {
+): Promise<string[]> {
   const { signal, timeoutMs = 120_000 } = options;
   const report = stepReporter(addSteps, node.id, options.onProgress);
   report('plan');
@@ -148,7 +156,7 @@ async function bringIn(
   );
   const nextSteps = caughtUp ? await staleMountSteps(caughtUp.leader, node, caughtUp.own, signal) : [];
   report('finished');
-  return { nextSteps };
+  return nextSteps;
 }
 
 /** A client that also finds the leader when the new node has come to lead. */

@@ -3,7 +3,7 @@ import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
-import { addNode, checkPlaces, expectMember, withNewNode } from './add-node.ts';
+import { addMember, checkPlaces, expectMember, withNewNode } from './add-node.ts';
 import { removeNode } from './change-member.ts';
 import type { JoinPlan } from './join-node.ts';
 import type { MembershipOptions, MembershipResult } from './membership-options.ts';
@@ -19,7 +19,7 @@ import { raftLeader } from './through-leader.ts';
  * Replaces a node, dead or alive, by a new one. The new one joins first, so that the cluster is never weaker than before.
  * Writers can go on meanwhile.
  *
- * @throws what {@link addNode} and {@link removeNode} throw. After a failure the new node may be a member already,
+ * @throws what `addNode` and {@link removeNode} throw. After a failure the new node may be a member already,
  *   and the same call goes on from there. When the old one is gone as well it says so, as an error: a mistyped
  *   `oldId` looks the same.
  *
@@ -69,7 +69,7 @@ export async function replaceNode(
   if (plan.refusals.length > 0) throw new QuorumAtRiskError(plan);
   if (plan.leader) expectAllNodes(client, oldId);
   if (options.planOnly) return { plan, table: describePlan(plan), changed: false, nextSteps: [] };
-  const added = await addNode(all, node, join, {
+  const nextSteps = await addMember(all, node, join, {
     ...options,
     onProgress: partOfReplacement('add', onProgress),
   });
@@ -78,7 +78,7 @@ export async function replaceNode(
       ...options,
       onProgress: partOfReplacement('remove', onProgress),
     });
-    return { ...removed, nextSteps: [...added.nextSteps, ...removed.nextSteps] };
+    return { ...removed, nextSteps: [...nextSteps, ...removed.nextSteps] };
   } catch (error) {
     // Much may have happened while the new one joined; the old one may lead by now.
     if (!(error instanceof QuorumAtRiskError)) throw error;

@@ -60,11 +60,15 @@ export async function settle(
   );
   if (outcome === 'sealed') {
     const hasSameShares = shares.valid === 'same' && shares.mark?.seal === 'shamir';
-    const absent = seen.filter(({ address }) => !there.includes(address));
+    // A node that has not sealed itself still has the old keyring in memory, even if it has received the snapshot.
+    const nodes = seen.map(
+      (node): RestoredNode => (hasSameShares && node.state === 'applied' ? { ...node, state: 'away' } : node),
+    );
+    const unsealed = nodes.filter(({ state }) => state !== 'sealed');
     const steps = hasSameShares
-      ? [...unsealSteps(seen), ...absent.flatMap(node => nextStepOf(node, shares, isOpenBao))]
-      : restartSteps(seen, shares);
-    return { state: 'restart-needed', leader, nodes: seen, nextSteps: [...steps, ...shareSteps(shares)] };
+      ? [...unsealSteps(nodes), ...unsealed.flatMap(node => nextStepOf(node, shares, isOpenBao))]
+      : restartSteps(nodes, shares);
+    return { state: 'restart-needed', leader, nodes, nextSteps: [...steps, ...shareSteps(shares)] };
   }
 
   // A node loads its state anew when it applies a snapshot as the leader, and when it becomes the leader.

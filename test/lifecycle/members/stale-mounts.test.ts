@@ -1,8 +1,8 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import { fetchTransport } from '../../../src/http/fetch-transport.ts';
 import type { Transport } from '../../../src/http/transport.ts';
-import { addNode } from '../../../src/lifecycle/members/add-node.ts';
+import { addNode as add } from '../../../src/lifecycle/members/add-node.ts';
 import { replaceNode } from '../../../src/lifecycle/members/replace-node.ts';
 import { createFakeCluster, type FakeFlavor } from '../../../src/testing/index.ts';
 import { movingClock } from '../../moving-clock.ts';
@@ -27,6 +27,13 @@ function withNewcomer(
   const vault = new VaultClient({ ...options, address: fake.node('node1').url, token });
   const node = { id, vault: new VaultClient({ ...options, address }) };
   return { vault, node, join: { shares }, lists };
+}
+
+/** Returns the warnings of `addNode`. */
+async function addNode(...args: Parameters<typeof add>) {
+  using warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  expect(await add(...args)).toBeUndefined();
+  return { nextSteps: warn.mock.calls.flat() };
 }
 
 const old = (): Response => Response.json({ data: { 'old/': { accessor: 'old_1' } } });

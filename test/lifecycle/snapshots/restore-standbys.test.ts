@@ -426,3 +426,18 @@ describe.each(['openbao-2.7', 'vault-1.21'] as const)(
     });
   },
 );
+
+it('a standby that a sealing restore did not reach is to be restarted', async () => {
+  const { cluster, vault, connect, urls, snapshot: first, save } = await backedUp();
+  await vault.request('POST /sys/rotate');
+  cluster.clock.advance('3m');
+  const second = await save();
+  await restoreSnapshot(vault, first);
+  const cuttingOff = connect(({ path }) => {
+    if (path.includes('snapshot-force')) cluster.partition(['node1', 'node2'], ['node3']);
+    return undefined;
+  });
+  const report = await restoreSnapshot(cuttingOff, second, { force: true });
+  expect(states(report)).toEqual(['sealed', 'sealed', 'away']);
+  expect(report.nextSteps).toContainEqual(expect.stringMatching(new RegExp(`^${urls[2]} .*then restart it`)));
+});

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import type { BackupManifest } from '../../../src/lifecycle/index.ts';
-import { ask, askLeader, keyringTerm } from '../ask.ts';
+import { ask, askLeader, caughtUp, keyringTerm } from '../ask.ts';
 import { destroyUnneeded, noteGeneration, replaceValid } from '../custody.ts';
 import { type Backup, type Life, law, running, wasTold } from '../life.ts';
 import { changeTeam, logIn, restartAndUnseal, startStopped, unseal, writeSecret } from '../operator.ts';
@@ -98,6 +98,13 @@ async function restore(life: Life, backup: Backup, how: Restore): Promise<void> 
   if (wasTold(life, /^unseal .* with the same key shares/)) {
     for (const id of running(life))
       law(1, await unseal(life, id, life.valid), 'the same shares do not unseal a node');
+    const missed = running(life).filter(id =>
+      wasTold(life, new RegExp(`^${life.site.address(id)} .*restart it`)),
+    );
+    for (const id of missed) {
+      await caughtUp(life, [id]);
+      await restartAndUnseal(life, [id]);
+    }
     return;
   }
   const named = (id: string): boolean =>
