@@ -109,7 +109,7 @@ it('a restore names a node that was down, which on OpenBao returns with its old 
   const { leader, nodes, nextSteps } = await whileTimePasses(restoreSnapshot(vault, snapshot));
   expect(nodes[at]).toEqual({ address: down.address, state: 'away' });
   const steps = nextSteps.filter(step => step.includes(down.address));
-  expect(steps.map(step => step.includes('then restart it'))).toEqual([isStale]);
+  expect(steps.map(step => step.includes('then restart it'))).toEqual([true]);
 
   const caughtUp = async (): Promise<unknown> => {
     const { raft_committed_index: goal = 0 } = await vault.withNode(leader).sys.leader();

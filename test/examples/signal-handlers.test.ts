@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { codeBlocksOf, handlesSignal, signalHandlers } from './signal-handlers.ts';
+import { codeBlocksOf, handlesSignal, recipeHandlers, signalHandlers } from './signal-handlers.ts';
 
 function filesIn(folder: string): string[] {
   return readdirSync(folder, { withFileTypes: true })
@@ -19,5 +19,5 @@ it('every page and example that handles a signal is among those that are sent SI
   const files = ['README.md', ...filesIn('docs'), ...filesIn('examples')].filter(
     file => /\.(?:md|[cm]?[jt]sx?)$/.test(file) && !/\.(?:node-)?test\./.test(file),
   );
-  expect(files.flatMap(handlersIn).sort()).toEqual(signalHandlers);
+  expect(files.flatMap(handlersIn).sort()).toEqual([...signalHandlers, ...recipeHandlers].sort());
 });
