@@ -180,7 +180,7 @@ export class PoolCheckout {
     };
     client.on('error', onError);
     await Promise.all([probing, this.#logins.source.poll()]);
-    // This query fails if the user was dropped, and in a failed transaction.
+    // This query fails in a failed transaction, and for a dropped user unless its role has `SET ROLE`.
     if (this.#statusOf(client) === 'retired') isBroken = true;
     else await client.query('SELECT current_user').catch(onError);
     client.off('error', onError);
