@@ -5,7 +5,6 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import {
   type AppRoleCredentials,
-  type BackupManifest,
   type BootstrapPlan,
   bootstrapCluster,
   findLeader,
@@ -26,25 +25,25 @@ import { type Subject, type SubjectNode, start } from './target.ts';
 const init = { secret_shares: 3, secret_threshold: 2 };
 
 describe('a cluster that is bootstrapped, backed up, rekeyed and restored', () => {
-  const backups = new MemoryStore();
   const credentials = new Map<string, AppRoleCredentials>();
   let folder: string;
   let subject: Subject;
   let vault: VaultClient;
   let first: KeyStore;
   let second: KeyStore;
-  let backup: BackupManifest;
-  beforeAll(async () => {
+  async function setUp(): Promise<void> {
     folder = mkdtempSync(join(tmpdir(), 'generations-'));
     subject = await start({ timing: 'restore' });
     vault = subject.connect({ clock: subject.clock });
     first = await keyFile(join(folder, 'first.json'));
     second = await keyFile(join(folder, 'second.json'));
-  });
-  afterAll(async () => {
+  }
+  async function tearDown(): Promise<void> {
     await subject.stop();
     rmSync(folder, { recursive: true });
-  });
+  }
+  beforeAll(setUp);
+  afterAll(tearDown);
 
   async function logIn(role: string): Promise<VaultClient> {
     const { mount, role_id, secret_id } = credentials.get(role) as AppRoleCredentials;
@@ -87,7 +86,8 @@ describe('a cluster that is bootstrapped, backed up, rekeyed and restored', () =
   });
 
   it('marks its key file and its backup alike', async () => {
-    backup = await takeBackup(await logIn('admin'), backups);
+    const backups = new MemoryStore();
+    const backup = await takeBackup(await logIn('admin'), backups);
     expect(backup.mark).toMatchObject({
       seal: 'shamir',
       shares: 3,
@@ -115,7 +115,14 @@ describe('a cluster that is bootstrapped, backed up, rekeyed and restored', () =
   });
 
   it('restores the backup from before the rekey only by force, and then the shares that it names unseal', async () => {
+    // Vault sometimes deadlocks at the start of a restore, so each attempt of this test has a server of its own.
+    await tearDown().then(setUp);
+    await bootstrap(first);
     const admin = await logIn('admin');
+    const backups = new MemoryStore();
+    const backup = await takeBackup(admin, backups);
+    await rekeyCluster(admin, { ...init, shares: storedShares(first), keyStore: second });
+
     const source = () => backups.read(backup.snapshot);
     const phases = new Set<string>();
     const refused = await failure(

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import { verifySnapshot } from '../../src/raft/archive/index.ts';
 import { fact } from './facts.ts';
@@ -9,14 +9,18 @@ import type { SubjectNode } from './target.ts';
 let subject: ReadySubject;
 let leader: VaultClient;
 let active: SubjectNode;
-beforeAll(async () => {
+async function setUp(): Promise<void> {
   // Not the shared cluster: a restore leaves the standbys of OpenBao stale.
   subject = await startReady({ nodes: 3, timing: 'restore' });
   active = await subject.active();
   leader = subject.root.withNode(active.address);
-});
-
+}
+beforeAll(setUp);
 afterAll(async () => await subject.stop());
+// Vault sometimes deadlocks at the start of a restore. A second try needs servers that work.
+beforeEach(async ({ task }) => {
+  if (task.result?.retryCount) await subject.stop().then(setUp);
+});
 
 async function bytesOf(stream: ReadableStream<Uint8Array>): Promise<Uint8Array> {
   return new Uint8Array(await new Response(stream).arrayBuffer());

@@ -6,7 +6,7 @@ import { findLeader, surveyCluster, unsealNode } from '../../src/lifecycle/index
 import { backupFolder } from '../../src/node/index.ts';
 import { needsProgram } from '../needs-program.ts';
 import { AgeKey } from '../node/keys/age/age-tool.ts';
-import { createCertificateAuthority, startCluster } from '../servers/index.ts';
+import { createCertificateAuthority, startCluster, waitUntil } from '../servers/index.ts';
 import { describeOnServer, showLogsIfThisTestFails } from '../servers/vitest/index.ts';
 import { runProgram } from './manual-reader.ts';
 
@@ -121,7 +121,11 @@ for (const id of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
       await findLeader(vault, { timeoutMs: 60_000 });
 
       // Two of three disks are lost.
-      writeFileSync('survey.json', JSON.stringify(await surveyCluster(vault)));
+      const earlier = await waitUntil('the leader has heard from both standbys', async () => {
+        const survey = await surveyCluster(vault);
+        return survey.nodes.every(node => node.id !== undefined) && survey;
+      });
+      writeFileSync('survey.json', JSON.stringify(earlier));
       const [survivor, ...lost] = cluster.nodes;
       for (const node of lost) await node.kill();
       await survivor.restart();
