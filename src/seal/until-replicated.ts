@@ -1,6 +1,8 @@
 import type { VaultClient } from '../client.ts';
+import { appliedIndexOf } from '../cluster/applied-index.ts';
 import { askNodes, eachNode, patientNodeTimeoutMs } from '../cluster/ask-nodes.ts';
 import { pollUntil } from '../core/poll.ts';
+import type { Leader } from '../sys/routes.ts';
 
 export interface Replication {
   /** The addresses of nodes that have not confirmed the new keys. Also ids, if the client does not know all members. */
@@ -19,28 +21,26 @@ export interface Replication {
  */
 export async function untilReplicated(vault: VaultClient, signal?: AbortSignal): Promise<Replication> {
   let nodes = eachNode(vault);
-  const indexes = async (field: 'raft_committed_index' | 'raft_applied_index') => {
+  const indexes = async (indexOf: (status: Leader) => bigint) => {
     // A node that is unreachable or sealed is not waited for, and one that hangs only once.
     const answers = await askNodes(nodes, (node, call) => node.sys.leader(call), {
       nodeTimeoutMs: patientNodeTimeoutMs,
       signal,
     });
     nodes = nodes.filter((_, index) => answers[index]?.error?.code !== 'TIMEOUT');
-    return answers.flatMap(({ address, answer }) =>
-      answer ? [{ address, index: BigInt(answer[field] ?? 0) }] : [],
-    );
+    return answers.flatMap(({ address, answer }) => (answer ? [{ address, index: indexOf(answer) }] : []));
   };
   let written = 0n;
   const committed = await pollBriefly(
     vault,
-    () => indexes('raft_committed_index'),
+    () => indexes(status => BigInt(status.raft_committed_index ?? 0)),
     () => true,
     signal,
   );
   for (const { index } of committed ?? []) if (index > written) written = index;
   const applied = await pollBriefly(
     vault,
-    () => indexes('raft_applied_index'),
+    () => indexes(appliedIndexOf),
     all => all.every(({ index }) => index >= written),
     signal,
   );

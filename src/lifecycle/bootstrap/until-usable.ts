@@ -1,3 +1,4 @@
+import { appliedIndexOf } from '../../cluster/applied-index.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { pollUntil } from '../../core/poll.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
@@ -22,8 +23,8 @@ export async function untilUsable(run: BootstrapRun, active: ClusterNode, login:
       const vault = login.at(node).withReads('any');
       await pollUntil(
         async signal => {
-          const { raft_applied_index = 0 } = await node.vault.sys.leader({ signal });
-          if (BigInt(raft_applied_index) < target) return ['what the leader has'];
+          if (appliedIndexOf(await node.vault.sys.leader({ signal })) < target)
+            return ['what the leader has'];
           const ready = await Promise.all(engines.map(path => isUpgraded(vault, path, { signal })));
           return engines.filter((_, index) => !ready[index]);
         },

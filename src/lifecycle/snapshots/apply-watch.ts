@@ -1,4 +1,5 @@
 import type { VaultClient } from '../../client.ts';
+import { appliedIndexOf } from '../../cluster/applied-index.ts';
 import { askNodes, eachNode } from '../../cluster/ask-nodes.ts';
 import { leaderWentAway } from '../../cluster/find-leader.ts';
 import { askForLeader } from '../../cluster/leader-search.ts';
@@ -107,9 +108,7 @@ export class ApplyWatch {
     );
     return {
       applied: views
-        .filter(
-          ({ leader: own }) => target !== undefined && own && BigInt(own.raft_applied_index ?? 0) >= target,
-        )
+        .filter(({ leader: own }) => target !== undefined && own && appliedIndexOf(own) >= target)
         .map(view => view.address),
       sealed,
       silent: views
