@@ -1,5 +1,8 @@
+import { InvalidInputError } from '../../core/errors.ts';
 import type { WireRequest } from '../wire/message.ts';
-import { checkMatch, type RequestMatch, requestMatches } from './request-match.ts';
+import { checkArgument } from './check-argument.ts';
+import { secretFinder } from './find-secret.ts';
+import { checkMatch, decodePath, type RequestMatch, requestMatches } from './request-match.ts';
 
 /** One request that reached a node, and its status. */
 export interface LoggedRequest {
@@ -58,7 +61,7 @@ export function servedRequest(
 ): ServedRequest {
   const mark = target.indexOf('?');
   const encoded = mark === -1 ? target : target.slice(0, mark);
-  const path = encoded.includes('%') ? decode(encoded) : encoded;
+  const path = encoded.includes('%') ? decodePath(encoded) : encoded;
   return {
     atMs,
     node,
@@ -79,6 +82,12 @@ function utf8({ buffer, byteOffset, length }: Uint8Array): string {
 export class RequestLog {
   #entries: LoggedRequest[] = [];
   #keeps = true;
+  readonly #nodes: readonly { readonly id: string }[] | undefined;
+
+  /** @param nodes - The nodes that a filter may name, besides those in the log. Default: any. */
+  constructor(nodes?: readonly { readonly id: string }[]) {
+    this.#nodes = nodes;
+  }
 
   /** Returns every logged request, the oldest first. */
   all(): readonly LoggedRequest[] {
@@ -87,7 +96,7 @@ export class RequestLog {
 
   /** Returns the logged requests that match, the oldest first. */
   match(match: RequestMatch): readonly LoggedRequest[] {
-    checkMatch('requests.match', match);
+    this.#checkMatch('requests.match', match);
     return this.#entries.filter(entry => requestMatches(match, entry));
   }
 
@@ -116,16 +125,25 @@ export class RequestLog {
   }
 
   /**
-   * Throws if a secret was sent in a path, query, header or body. `except` names requests that may contain it: for an
-   * unseal share, `{ path: '/v1/sys/unseal' }`. The error does not show the secret.
+   * Throws if a secret was sent in a path, query, header or body: as it is, percent-encoded, in a form, with JSON
+   * escapes, in base64, base64url or hex, or in several of these inside each other. Compressed and encrypted data is not
+   * searched. `except` names requests that may contain it: for an unseal share, `{ path: '/v1/sys/unseal' }`. The error
+   * does not show the secret.
    */
   assertNeverSent(secret: string, except?: RequestMatch): void {
+    checkArgument('assertNeverSent', secret, {
+      must: 'a string',
+      accepts: value => typeof value === 'string',
+    });
     if (secret.length < 4)
       throw new RangeError('assertNeverSent: the secret must have at least 4 characters');
-    if (except !== undefined) checkMatch('assertNeverSent', except);
+    if (!this.#keeps)
+      throw new InvalidInputError('assertNeverSent', 'no request was logged; remove the call of keepNothing');
+    if (except !== undefined) this.#checkMatch('assertNeverSent', except);
+    const isIn = secretFinder(secret);
     for (const entry of this.#entries) {
       if (except && requestMatches(except, entry)) continue;
-      const place = placeOf(entry, secret);
+      const place = placeOf(entry, secret, isIn);
       if (place !== undefined) {
         throw new Error(
           `the secret was sent: ${entry.method} ${place === 'path' ? '…' : entry.path} on ${entry.node}, in the ${place}`,
@@ -133,21 +151,20 @@ export class RequestLog {
       }
     }
   }
-}
 
-function placeOf(entry: LoggedRequest, secret: string): string | undefined {
-  if (entry.path.includes(secret)) return 'path';
-  if (entry.query.includes(secret) || decode(entry.query).includes(secret)) return 'query';
-  if (entry.body.includes(secret) || entry.body.includes(JSON.stringify(secret).slice(1, -1))) return 'body';
-  for (const [name, value] of Object.entries(entry.headers))
-    if (value.includes(secret)) return `header ${name}`;
-  return undefined;
-}
-
-function decode(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
+  /** A node that a reset has removed still has its requests in the log. */
+  #checkMatch(where: string, match: RequestMatch): void {
+    const isLogged = this.#entries.some(({ node }) => node === match?.node);
+    checkMatch(where, match, isLogged ? undefined : this.#nodes);
   }
+}
+
+function placeOf(entry: LoggedRequest, secret: string, isIn: (text: string) => boolean): string | undefined {
+  const part = (['path', 'query', 'body'] as const).find(name => isIn(entry[name]));
+  if (part !== undefined) return part;
+  for (const [name, value] of Object.entries(entry.headers)) {
+    if (name === secret.toLowerCase()) return 'name of a header';
+    if (isIn(value)) return `header ${name}`;
+  }
+  return undefined;
 }

@@ -84,7 +84,7 @@ export class Harness implements World {
   readonly nodes: FakeNode[] = [];
   readonly groups: RaftGroup[] = [];
   readonly faults: Faults;
-  readonly requests: RequestLog = new RequestLog();
+  readonly requests: RequestLog = new RequestLog(this.nodes);
   readonly seed: number | string;
   readonly auditLines: EventLog<AuditedLine> = new EventLog();
   readonly events: EventLog<WorldEvent> = new EventLog();
