@@ -112,7 +112,7 @@ export interface World {
   readonly databaseListeners: ReadonlySet<DatabaseListener>;
   /** Called when policies have allowed the present request. */
   onAllowed(access: NeededAccess): void;
-  /** Engines that a test has mounted, by the uuid of their mounts. */
+  /** The stubs of a test, by the uuid of the mount and the path below it: `UUID/`, `UUID/oidc/`. */
   readonly stubs: ReadonlyMap<string, Engine>;
   readonly nodes: readonly FakeNode[];
   readonly groups: readonly RaftGroup[];

@@ -191,6 +191,9 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
    * checks tokens and policies, audits and wraps; the handler answers. A `reset` to an earlier mark removes the
    * engine. If a type without routes in the fake is mounted there already, the handler answers for that mount.
    *
+   * With a path inside a mount, such as `identity/oidc`, the handler answers that path and all below it, and the fake
+   * answers the rest. A mount that exists keeps its type, description, options and TTLs.
+   *
    * @throws {@link InvalidInputError} if the path is taken, or if no node is active.
    */
   stubEngine(path: string, engine: StubEngine | StubHandler): void {

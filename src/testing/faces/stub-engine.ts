@@ -6,7 +6,9 @@ import type { Answer, LoginGrant, SecretLease } from '../endpoint/answer.ts';
 import type { Call, Engine } from '../endpoint/engine.ts';
 import type { Harness } from '../front/harness.ts';
 import type { Operation } from '../policy/decision.ts';
+import type { Mount } from '../records/mount.ts';
 import type { TokenEntry } from '../records/token.ts';
+import { rawHandler } from '../sys/raw-handlers.ts';
 import type { Json, JsonObject } from '../wire/json.ts';
 import { Refusal } from '../wire/refusal.ts';
 
@@ -101,7 +103,7 @@ export interface StubEngine {
   revoke?(lease: StubLeaseView): void;
 }
 
-/** Mounts a test's own engine on the active node, or supplies the routes of a mount that has none. */
+/** Mounts a test's own engine on the active node, or supplies routes of a mount that exists. */
 export function mountStub(harness: Harness, path: string, engine: StubEngine | StubHandler): void {
   const stub: StubEngine = typeof engine === 'function' ? { handle: engine } : engine;
   const full = `${path.replace(/^\/+|\/+$/g, '')}/`;
@@ -114,15 +116,10 @@ export function mountStub(harness: Harness, path: string, engine: StubEngine | S
     throw new InvalidInputError('stubEngine', 'no node is active; initialize and unseal first');
   const { mounts } = node.core;
   const taken = mounts.all().find(mount => full.startsWith(mount.path) || mount.path.startsWith(full));
-  if (taken?.path === full && !harness.engines.serves(taken) && !harness.stubs.has(taken.uuid)) {
-    harness.stubs.set(taken.uuid, engineOf(stub, taken.type, isAuth));
+  if (taken !== undefined) {
+    harness.stubs.set(freeKey(harness, taken, full), engineOf(stub, taken.type, isAuth));
     return;
   }
-  if (taken !== undefined)
-    throw new InvalidInputError(
-      'stubEngine',
-      `${taken.path} is mounted there; unmount it or take another path`,
-    );
   const type = stub.type ?? full.replace(/^auth\//, '').slice(0, -1);
   const mount = mounts.add({
     path: full,
@@ -136,8 +133,24 @@ export function mountStub(harness: Harness, path: string, engine: StubEngine | S
       ...(isAuth && { token_type: 'default-service' }),
     },
   });
-  harness.stubs.set(mount.uuid, engineOf(stub, type, isAuth));
+  harness.stubs.set(`${mount.uuid}/`, engineOf(stub, type, isAuth));
   node.group?.changes.spread();
+}
+
+/** The key of a stub in a mount that exists: the mount's uuid, so that it follows a remount, and the path below it. */
+function freeKey({ engines, facts, stubs }: Harness, mount: Mount, path: string): string {
+  const key = `${mount.uuid}/${path.slice(mount.path.length)}`;
+  const isInside = path.length > mount.path.length;
+  if (!isInside && (path !== mount.path || engines.serves(mount) || stubs.has(key)))
+    throw new InvalidInputError(
+      'stubEngine',
+      `${mount.path} is mounted there; unmount it, take another path, or stub a path inside it, such as "${mount.path}ROUTE"`,
+    );
+  if (stubs.has(key))
+    throw new InvalidInputError('stubEngine', `${path} has a stub already; reset the fake first`);
+  if (rawHandler(path.slice(0, -1), facts) !== undefined)
+    throw new InvalidInputError('stubEngine', `no engine answers ${path}; use faults.on({ path }).respond()`);
+  return key;
 }
 
 const methods = ['GET', 'POST', 'DELETE', 'LIST', 'SCAN', 'PATCH'] as const;

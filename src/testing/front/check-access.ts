@@ -13,9 +13,14 @@ const open: Decision = { allowed: true, root: false, sudo: false, granting: [] }
  * because it is audited first.
  */
 export function checkAccess(exchange: LogicalExchange): Refusal | undefined {
-  const { core, mount } = exchange;
+  const { core, input, mount } = exchange;
   // Without the engine, nobody knows which paths need a token. The next step says that the fake lacks it.
-  if (mount && mount.type !== 'ns_identity' && !mount.dead && core.servingEngineOf(mount) === undefined)
+  if (
+    mount &&
+    mount.type !== 'ns_identity' &&
+    !mount.dead &&
+    core.servingEngineOf(mount, input.path) === undefined
+  )
     return undefined;
   return checkToken(exchange) ?? checkPolicies(exchange);
 }

@@ -18,12 +18,12 @@ export function runEndpoint(exchange: LogicalExchange): Answer | undefined {
     throw refuse(`no handler for route ${JSON.stringify(path)}. route entry not found.`, 404);
   if (mount.dead)
     throw refuse(`no handler for route ${JSON.stringify(path)}. route entry found, but backend is nil.`, 404);
-  const engine = core.servingEngineOf(mount);
+  const engine = core.servingEngineOf(mount, path);
   if (engine === undefined) throw new UnsupportedByFake(`${wire.method} /${path} (a ${mount.type} mount)`);
+  const isStub = core.stubOf(mount, path) !== undefined;
   if (operation === 'help') {
     const { facts } = node;
-    const { storageType, stubs, diagnostics } = node.world;
-    const isStub = stubs.has(mount.uuid);
+    const { storageType, diagnostics } = node.world;
     return answerHelp({
       facts,
       mount,
@@ -36,7 +36,7 @@ export function runEndpoint(exchange: LogicalExchange): Answer | undefined {
   }
   if (core.namespace.path !== '') checkOwnSeal(path, namespaceKeys(node, core) !== undefined);
   if (hit.kind === 'hit') {
-    if (core.facts.vault2) checkNewFields(exchange);
+    if (core.facts.vault2 && !isStub) checkNewFields(exchange);
     const answer = hit.endpoint.run(exchange.callWith(checkedInput(exchange, hit)));
     return withParameterWarnings(exchange, hit, answer);
   }

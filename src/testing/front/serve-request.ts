@@ -227,7 +227,7 @@ function findEndpoint(
   const { core } = from;
   const isUnloaded = core.namespace.path !== '' && core.namespaces.closure(core.namespace) === 'unloaded';
   const mount = isUnloaded ? undefined : core.mounts.matching(input.path);
-  const engine = mount && core.servingEngineOf(mount);
+  const engine = mount && core.servingEngineOf(mount, input.path);
   const path = input.path.slice(mount?.path.length ?? 0);
   let hit: RouteHit = { kind: 'no-path' };
   if (engine && input.operation === 'help') hit = helpHit({ engine, facts: core.facts, path });

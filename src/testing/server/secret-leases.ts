@@ -39,7 +39,7 @@ export interface SecretLeasesParts {
   readonly random: Random;
   readonly mounts: MountTable;
   now(): number;
-  engineOf(mount: Mount): Engine | undefined;
+  engineOf(mount: Mount, path: string): Engine | undefined;
   placeOf(mount: Mount): Place;
 }
 
@@ -98,7 +98,7 @@ export class SecretLeases {
   ): { readonly lease: StoredLease; readonly warnings: readonly string[] } {
     if (!lease.renewable) throw refuse('lease is not renewable');
     const mount = this.#mountOf(lease);
-    const engine = mount && this.#parts.engineOf(mount);
+    const engine = mount && this.#parts.engineOf(mount, lease.path);
     if (mount === undefined) throw refuse('lease not found');
     const nowMs = this.#parts.now();
     const { ttl: wanted = lease.ttl, maxTtl = lease.maxTtl } =
@@ -126,7 +126,7 @@ export class SecretLeases {
     const mount = this.#mountOf(lease);
     if (mount === undefined) return;
     try {
-      this.#parts.engineOf(mount)?.leaseRevoked?.(lease, this.#parts.placeOf(mount));
+      this.#parts.engineOf(mount, lease.path)?.leaseRevoked?.(lease, this.#parts.placeOf(mount));
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
       if (!mayFail) return;

@@ -33,7 +33,7 @@ export interface ServerCoreParts {
   readonly onAuditLine: (line: AuditLine) => void;
   readonly engines: EngineCatalog;
   readonly databaseListeners: ReadonlySet<DatabaseListener>;
-  /** Engines that a test has mounted, by the uuid of their mounts. */
+  /** The stubs of a test, by the uuid of the mount and the path below it: `UUID/`, `UUID/oidc/`. */
   readonly stubs: ReadonlyMap<string, Engine>;
 }
 
@@ -80,7 +80,7 @@ export class ServerCore implements Core {
       random,
       mounts: this.mounts,
       now: () => clock.now(),
-      engineOf: mount => this.engineOf(mount),
+      engineOf: (mount, path) => this.engineOf(mount, path),
       placeOf: mount => this.#placeOf(mount),
     });
     this.audit = top?.audit ?? new AuditBroker(store, facts, parts.onAuditLine);
@@ -151,21 +151,28 @@ export class ServerCore implements Core {
   }
 
   /** The engine of a mount, to tell it that something happened. `undefined` if its code was never needed. */
-  engineOf(mount: Mount): Engine | undefined {
+  engineOf(mount: Mount, path?: string): Engine | undefined {
     if (mount.dead) return undefined;
-    return this.#stubs.get(mount.uuid) ?? this.#parts.engines.loadedEngineFor(mount);
+    return this.stubOf(mount, path) ?? this.#parts.engines.loadedEngineFor(mount);
   }
 
   /** The engine of a mount, for a request. */
-  servingEngineOf(mount: Mount): Engine | undefined {
+  servingEngineOf(mount: Mount, path?: string): Engine | undefined {
     if (mount.dead) return undefined;
-    return this.#stubs.get(mount.uuid) ?? this.#parts.engines.engineFor(mount);
+    return this.stubOf(mount, path) ?? this.#parts.engines.engineFor(mount);
+  }
+
+  /** The test's stub for a path of a mount. Of several, the one with the longest path answers. */
+  stubOf(mount: Mount, path: string = mount.path): Engine | undefined {
+    const wanted = `${mount.uuid}/${path.slice(mount.path.length)}/`;
+    const keys = [...this.#stubs.keys()].filter(key => wanted.startsWith(key));
+    return this.#stubs.get(keys.sort().at(-1) ?? '');
   }
 
   /** The endpoint of a path, to read its properties. `undefined` if the engine's code is not loaded. */
   endpointAt(path: string, operation: Operation): Endpoint | undefined {
     const mount = this.mounts.matching(path);
-    const engine = mount && this.engineOf(mount);
+    const engine = mount && this.engineOf(mount, path);
     if (mount === undefined || engine === undefined) return undefined;
     return endpointOf(routeIndexOf(engine, this.facts.flavor).find(path.slice(mount.path.length), operation));
   }
@@ -210,6 +217,8 @@ export class ServerCore implements Core {
 
   #onRenewal(entry: TokenEntry): Partial<LoginGrant> | undefined {
     const mount = this.mounts.matching(entry.path);
-    return mount && this.servingEngineOf(mount)?.renewed?.(entry, this.mounts.storage(mount), this);
+    return (
+      mount && this.servingEngineOf(mount, entry.path)?.renewed?.(entry, this.mounts.storage(mount), this)
+    );
   }
 }

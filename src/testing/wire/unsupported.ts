@@ -12,7 +12,7 @@ export class UnsupportedByFake {
   toError(): VaultError {
     return new VaultError(
       'UNSUPPORTED_BY_FAKE',
-      `${this.what}: the fake does not support this; use a real server for this test, or stub the engine`,
+      `${this.what}: the fake does not support this; use a real server for this test, or stub the engine or its route with stubEngine`,
     );
   }
 }
