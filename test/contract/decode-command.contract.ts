@@ -1,20 +1,28 @@
 import { spawnSync } from 'node:child_process';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { workshop } from '../certificates/tools.ts';
 import { serverBinary } from '../servers/flavors.ts';
 import { sharedNode } from './shared.ts';
 import { target } from './target.ts';
+import { fakeFlavorOf } from './target-ids.ts';
 
 /** `abcd`, encoded with the one-time password `ABCD`. */
 const encoded = 'ICAgIA';
 
-async function command(flags: string): Promise<[number | null, string, string]> {
-  const { flavor, line } = target();
+async function command(flags: string, withToken = true): Promise<[number | null, string, string]> {
+  const { flavor } = target();
   const args = ['operator', 'generate-root', ...flags.split(' ')];
   const input = `${encoded}\n`;
+  const { active, fake, nodes, rootToken } = await sharedNode();
+  const node = await active();
+  const listening = await fake?.listen();
+  onTestFinished(() => listening?.close());
+  const env = {
+    HOME: workshop().folder,
+    VAULT_ADDR: listening?.urls[nodes.indexOf(node)] ?? node.address,
+    ...(withToken && { VAULT_TOKEN: rootToken }),
+  };
   if (flavor !== undefined) {
-    const { active, rootToken } = await sharedNode();
-    const env = { HOME: workshop().folder, VAULT_ADDR: (await active()).address, VAULT_TOKEN: rootToken };
     const { status, stdout, stderr } = spawnSync(serverBinary(flavor), args, {
       env,
       input,
@@ -25,7 +33,7 @@ async function command(flags: string): Promise<[number | null, string, string]> 
   const { launch } = await import('../../src/testing/launcher/launch.ts');
   const [out, err]: [string[], string[]] = [[], []];
   const status = await launch('vault', args, {
-    env: { VAULT_FAKE_FLAVOR: line },
+    env: { ...env, VAULT_FAKE_FLAVOR: fakeFlavorOf(target()) },
     input: async () => input,
     out: text => out.push(text),
     err: text => err.push(text),
@@ -54,4 +62,12 @@ it.each([
   ],
 ])('operator generate-root %s ends with %i', { timeout: 120_000 }, async (flags, ...outcome) => {
   expect(await command(flags)).toEqual(outcome);
+});
+
+it('operator generate-root -decode needs a token, except on Vault 1', { timeout: 120_000 }, async () => {
+  const denied =
+    /^Error getting root generation status: Error making API request\.\n\nURL: GET \S+\/attempt\nCode: 403\. Errors:\n\n\* permission denied\n$/;
+  expect(await command(`-decode=${encoded} -otp=ABCD`, false)).toEqual(
+    fakeFlavorOf(target()) === 'vault-1.21' ? [0, 'abcd', ''] : [2, '', expect.stringMatching(denied)],
+  );
 });

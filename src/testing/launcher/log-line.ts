@@ -8,11 +8,10 @@ export class ServerLog {
   readonly #least: number;
   readonly #json: boolean;
 
-  constructor(write: (text: string) => void, level: string | undefined, format: string | undefined) {
+  constructor(write: (text: string) => void, least: LogLevel, json: boolean) {
     this.#write = write;
-    const named = order.indexOf((level ?? 'info').toLowerCase() as LogLevel);
-    this.#least = named === -1 ? order.indexOf('info') : named;
-    this.#json = format === 'json';
+    this.#least = order.indexOf(least);
+    this.#json = json;
   }
 
   /** `text` may start with a part of the server: `core: vault is unsealed`. */

@@ -1,8 +1,11 @@
 import type { Facts } from '../wire/flavor.ts';
+import { defaultAddress, getJson, tlsOptions } from './ask-server.ts';
 import { type LauncherIo, LauncherProblem } from './launcher-io.ts';
-import { FlagError, readFlags } from './read-flags.ts';
+import { FlagError, type ReadFlags, readFlags } from './read-flags.ts';
 import { clientFlags } from './server-flags.ts';
 import { serverEnv } from './server-options.ts';
+import { statusHeaders } from './status-headers.ts';
+import { storedToken } from './store-token.ts';
 
 /** Whether the arguments are those of `operator generate-root -decode`. */
 export function asksToDecode([command, subcommand, ...flags]: readonly string[]): boolean {
@@ -13,12 +16,22 @@ export function asksToDecode([command, subcommand, ...flags]: readonly string[])
   );
 }
 
-/** Prints the root token. The real command first asks the server how it encodes tokens; the fake has only one way. */
+/** Prints the root token. Returns 1 for wrong arguments, and 2 if the server does not report its root generation. */
 export async function runDecode(args: readonly string[], facts: Facts, io: LauncherIo): Promise<number> {
   try {
-    const { flags } = readFlags(args, { ...clientFlags, format: 'string', decode: 'string', otp: 'string' });
+    const { flags, lists } = readFlags(args, {
+      ...clientFlags,
+      format: 'string',
+      decode: 'string',
+      otp: 'string',
+    });
     const [encoded = '', otp] = [flags.get('decode'), flags.get('otp')];
     if (!otp) throw new LauncherProblem('Missing otp: use -otp to supply it');
+    const problem = await statusProblem({ flags, lists }, facts, io);
+    if (problem !== undefined) {
+      io.err(`Error getting root generation status: ${problem}\n`);
+      return 2;
+    }
     const token = decode(encoded === '-' ? (await io.input()).trim() : encoded, Buffer.from(otp));
     const asJson = (flags.get('format') ?? serverEnv(facts, io, 'FORMAT')) === 'json';
     io.out(asJson ? `${JSON.stringify({ token }, null, 2)}\n` : token);
@@ -27,6 +40,35 @@ export async function runDecode(args: readonly string[], facts: Facts, io: Launc
     if (!(error instanceof LauncherProblem || error instanceof FlagError)) throw error;
     io.err(`${error.message}\n`);
     return 1;
+  }
+}
+
+/** Like the real command, asks the server how it encodes tokens. Only Vault 1 responds to that without a token. */
+async function statusProblem(
+  { flags, lists }: Omit<ReadFlags, 'rest'>,
+  facts: Facts,
+  io: LauncherIo,
+): Promise<string | undefined> {
+  const address = flags.get('address') ?? serverEnv(facts, io, 'ADDR');
+  // Scripts for Vault 1 may decode without any server, because no token is checked.
+  if (address === undefined && facts.flavor === 'vault-1.21') return undefined;
+  const path = `/v1/sys/${facts.openbao ? 'generate-root-token' : 'generate-root'}/attempt`;
+  const token = storedToken(facts, io);
+  const namespace = flags.get('ns') ?? flags.get('namespace') ?? serverEnv(facts, io, 'NAMESPACE');
+  const headers = {
+    ...Object.fromEntries(statusHeaders(lists.get('header') ?? [], undefined)),
+    ...(token && { 'X-Vault-Token': token }),
+    ...(namespace && { 'X-Vault-Namespace': namespace }),
+  };
+  const options = { ...tlsOptions(flags, facts, io), headers };
+  try {
+    const url = new URL(path, address ?? defaultAddress);
+    const { status, body } = await getJson(url, options);
+    if (status === 200) return undefined;
+    const errors = [body['errors'] ?? []].flat().map(error => `* ${error}`);
+    return `Error making API request.\n\nURL: GET ${url.href}\nCode: ${status}. Errors:\n\n${errors.join('\n')}`;
+  } catch (error) {
+    return (error as Error).message;
   }
 }
 

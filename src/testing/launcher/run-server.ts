@@ -4,11 +4,13 @@ import { openDiagnostics } from '../faces/fake.ts';
 import { createFakeVault, type FakeVault } from '../faces/fake-vault.ts';
 import type { ServerConfig } from '../server-config/index.ts';
 import type { Facts, FakeFlavor } from '../wire/flavor.ts';
+import { writeClusterJson } from './cluster-json.ts';
 import { type DevTls, makeDevTls } from './dev-tls.ts';
 import { followFake } from './follow-fake.ts';
 import { type LauncherIo, LauncherProblem } from './launcher-io.ts';
-import { ServerLog } from './log-line.ts';
+import type { ServerLog } from './log-line.ts';
 import { openListeners, type WantedListener } from './open-listeners.ts';
+import { openLog } from './open-log.ts';
 import { runThreeNodes } from './run-three-nodes.ts';
 import { devText, serverBanner, startedText } from './server-banner.ts';
 import { readServerOptions, type ServerOptions, serverEnv } from './server-options.ts';
@@ -28,16 +30,18 @@ explicitly.`;
 /** Runs `server` until a signal ends it. Returns the exit code. */
 export async function runServer(args: readonly string[], facts: Facts, io: LauncherIo): Promise<number> {
   const options = readServerOptions(args, facts, io);
-  const { flags, config } = options;
-  const level = flags.get('log-level') ?? serverEnv(facts, io, 'LOG_LEVEL') ?? config.logLevel;
-  const format = flags.get('log-format') ?? serverEnv(facts, io, 'LOG_FORMAT') ?? config.logFormat;
-  const write = flags.get('combine-logs') === 'true' ? io.out : io.err;
-  const log = new ServerLog(write, level, format);
-  for (const warning of options.warnings) log.line('warn', warning);
-  if (!options.threeNode) checkStorage(options, facts);
-  const code = options.threeNode
-    ? await runThreeNodes(options, facts, io, log)
-    : await runOne(options, facts, io, log, level ?? '');
+  const { flags, threeNode } = options;
+  const { log, level, close } = openLog(options, facts, io);
+  let code: number;
+  try {
+    for (const warning of options.warnings) log.line('warn', warning);
+    if (!threeNode) checkStorage(options, facts);
+    code = await (threeNode
+      ? runThreeNodes(options, facts, io, log)
+      : runOne(options, facts, io, log, level));
+  } finally {
+    close();
+  }
   // a server has no request that it could print
   const wanted = ['output-curl-string', 'output-policy'].find(name => flags.get(name) === 'true');
   if (wanted === undefined) return code;
@@ -91,7 +95,7 @@ async function runOne(
   const listeners: WantedListener[] = [...config.listeners];
   if (dev) {
     devTls = options.devTls
-      ? makeDevTls(flags.get('dev-tls-cert-dir'), options.lists.get('dev-tls-san') ?? [])
+      ? makeDevTls(flags.get('dev-tls-cert-dir') || undefined, options.lists.get('dev-tls-san') ?? [])
       : undefined;
     listeners.unshift({ address: options.devAddress, ...(devTls && { tls: devTls.files }) });
   }
@@ -108,7 +112,8 @@ async function runOne(
         logLevel: level,
       })}`,
     );
-    if (dev && flags.get('dev-kv-v1') === 'true') await useKv1(fake);
+    if (dev && options.devKv !== '2') await replaceKv(fake, options.devKv);
+    writeClusterJson(options, [apiAddress], devTls?.caFile ?? '', fake.keys.root);
     slowDown(fake, options);
     io.out(startedText(facts));
     if (dev && fake.keys.root !== '') {
@@ -192,12 +197,13 @@ function logStart(log: ServerLog, unsealed: boolean): void {
   }
 }
 
-async function useKv1(fake: FakeVault<FakeFlavor>): Promise<void> {
+async function replaceKv(fake: FakeVault<FakeFlavor>, version: '1' | undefined): Promise<void> {
   const headers = { 'X-Vault-Token': fake.keys.root };
   await fake.fetch('/v1/sys/mounts/secret', { method: 'DELETE', headers });
+  if (version === undefined) return;
   const body = JSON.stringify({
     type: 'kv',
-    options: { version: '1' },
+    options: { version },
     description: 'key/value secret storage',
   });
   await fake.fetch('/v1/sys/mounts/secret', { method: 'POST', headers, body });

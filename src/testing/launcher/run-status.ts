@@ -1,12 +1,11 @@
-import { readFileSync } from 'node:fs';
-import { request } from 'node:http';
-import { request as secureRequest } from 'node:https';
+import type { RequestOptions } from 'node:https';
 import type { Facts } from '../wire/flavor.ts';
+import { defaultAddress, getJson, tlsOptions } from './ask-server.ts';
 import type { LauncherIo } from './launcher-io.ts';
 import { LauncherProblem } from './launcher-io.ts';
 import { FlagError, type ReadFlags, readFlags } from './read-flags.ts';
 import { clientFlags } from './server-flags.ts';
-import { serverEnv, systemError } from './server-options.ts';
+import { serverEnv } from './server-options.ts';
 import { curlLine, type StatusHeaders, statusHeaders } from './status-headers.ts';
 
 type Status = Readonly<Record<string, unknown>>;
@@ -23,24 +22,20 @@ export async function runStatus(args: readonly string[], facts: Facts, io: Launc
 }
 
 async function status({ flags, lists }: ReadFlags, facts: Facts, io: LauncherIo): Promise<number> {
-  const value = (flag: string, name: string): string | undefined =>
-    flags.get(flag) ?? serverEnv(facts, io, name);
-  const address = value('address', 'ADDR') ?? 'https://127.0.0.1:8200';
-  const skip = value('tls-skip-verify', 'SKIP_VERIFY');
-  const insecure = skip === 'true' || skip === '1';
+  const address = flags.get('address') ?? serverEnv(facts, io, 'ADDR') ?? defaultAddress;
   const showsCurl = flags.get('output-curl-string') === 'true';
   const url = new URL('/v1/sys/seal-status', address);
-  let trust: object;
+  let trust: RequestOptions;
   let headers: StatusHeaders;
   try {
-    trust = trustOf(value('ca-cert', 'CACERT'), insecure);
+    trust = tlsOptions(flags, facts, io);
     headers = statusHeaders(lists.get('header') ?? [], flags.get('wrap-ttl'));
   } catch (error) {
     const unable = showsCurl ? '\nUnable to generate cURL string from command' : '';
     throw new LauncherProblem((error as Error).message + unable);
   }
   if (showsCurl) {
-    io.out(`${curlLine(url, headers, { insecure, facts, io })}\n`);
+    io.out(`${curlLine(url, headers, { insecure: !trust.rejectUnauthorized, facts, io })}\n`);
     return 0;
   }
   if (flags.get('output-policy') === 'true') {
@@ -51,8 +46,9 @@ async function status({ flags, lists }: ReadFlags, facts: Facts, io: LauncherIo)
   let leader: Status;
   try {
     const options = { ...trust, headers: Object.fromEntries(headers) };
-    seal = await getJson(url, options);
-    leader = seal['sealed'] === false ? await getJson(new URL('/v1/sys/leader', address), options) : {};
+    seal = (await getJson(url, options)).body;
+    leader =
+      seal['sealed'] === false ? (await getJson(new URL('/v1/sys/leader', address), options)).body : {};
   } catch (error) {
     throw new LauncherProblem(`Error checking seal status: ${(error as Error).message}`);
   }
@@ -73,40 +69,6 @@ function statusFlags(args: readonly string[], facts: Facts): ReadFlags {
     if (error instanceof FlagError) throw new LauncherProblem(error.message);
     throw error;
   }
-}
-
-function trustOf(caFile: string | undefined, insecure: boolean): object {
-  if (caFile === undefined) return { rejectUnauthorized: !insecure };
-  try {
-    return { rejectUnauthorized: !insecure, ca: readFileSync(caFile) };
-  } catch (error) {
-    const what = systemError('open', caFile, error);
-    throw new LauncherProblem(`failed to setup TLS config: Error loading CA File: ${what}`);
-  }
-}
-
-function getJson(url: URL, trust: object): Promise<Status> {
-  return new Promise((resolve, reject) => {
-    const send = url.protocol === 'https:' ? secureRequest : request;
-    const sent = send(url, { ...trust, agent: false, timeout: 60_000 }, response => {
-      let text = '';
-      response.setEncoding('utf8');
-      response.on('data', part => {
-        text += part;
-      });
-      response.on('error', reject);
-      response.on('end', () => {
-        try {
-          resolve(JSON.parse(text) as Status);
-        } catch {
-          reject(new Error(`Get "${url.href}": status ${response.statusCode}, no JSON`));
-        }
-      });
-    });
-    sent.on('timeout', () => sent.destroy(new Error('timed out')));
-    sent.on('error', error => reject(new Error(`Get "${url.href}": ${error.message}`)));
-    sent.end();
-  });
 }
 
 function statusTable(status: Status, leader: Status): string {

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createFakeCluster } from '../faces/fake-cluster.ts';
 import type { Facts } from '../wire/flavor.ts';
+import { writeClusterJson } from './cluster-json.ts';
 import { followFake } from './follow-fake.ts';
 import { type LauncherIo, LauncherProblem } from './launcher-io.ts';
 import type { ServerLog } from './log-line.ts';
@@ -35,11 +36,7 @@ export async function runThreeNodes(
     const token = await prepare(cluster.lb(), rootToken, options);
     slowDown(cluster, options);
     storeToken(token, options.flags, io);
-    const json = options.flags.get('dev-cluster-json');
-    if (json !== undefined) {
-      const nodes = urls.map(url => ({ api_address: url }));
-      writeFileSync(json, `${JSON.stringify({ nodes, ca_cert_path: caFile, root_token: token })}\n`);
-    }
+    writeClusterJson(options, urls, caFile, token);
     io.out(clusterText(facts, { folder, urls, caFile, keys: keysBase64, token }));
     io.out(`\n${startedText(facts)}`);
     log.line('info', 'core: vault is unsealed');
@@ -54,7 +51,7 @@ export async function runThreeNodes(
 async function prepare(
   fetch: typeof globalThis.fetch,
   rootToken: string,
-  { flags, devRootToken }: ServerOptions,
+  { devKv: version, devRootToken }: ServerOptions,
 ): Promise<string> {
   const send = async (path: string, body: object): Promise<void> => {
     await fetch(path, {
@@ -63,12 +60,12 @@ async function prepare(
       body: JSON.stringify(body),
     });
   };
-  const version = flags.get('dev-kv-v1') === 'true' ? '1' : '2';
-  await send('/v1/sys/mounts/secret', {
-    type: 'kv',
-    options: { version },
-    description: 'key/value secret storage',
-  });
+  if (version !== undefined)
+    await send('/v1/sys/mounts/secret', {
+      type: 'kv',
+      options: { version },
+      description: 'key/value secret storage',
+    });
   if (devRootToken === undefined) return rootToken;
   await send('/v1/auth/token/create', {
     id: devRootToken,

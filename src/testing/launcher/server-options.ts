@@ -11,7 +11,7 @@ import {
 import type { Facts } from '../wire/flavor.ts';
 import { type LauncherIo, LauncherProblem } from './launcher-io.ts';
 import { FlagError, type ReadFlags, readFlags } from './read-flags.ts';
-import { absenceOf, serverFlagsOf } from './server-flags.ts';
+import { absenceOf, checkExperiments, serverFlagsOf } from './server-flags.ts';
 
 /** Options from the command line, the environment and the configuration files. */
 export interface ServerOptions {
@@ -24,6 +24,8 @@ export interface ServerOptions {
   readonly devTls: boolean;
   readonly devAddress: string;
   readonly devRootToken: string | undefined;
+  /** The version of KV at `secret/`, if it is mounted. */
+  readonly devKv: '1' | '2' | undefined;
 }
 
 export function readServerOptions(args: readonly string[], facts: Facts, io: LauncherIo): ServerOptions {
@@ -32,7 +34,13 @@ export function readServerOptions(args: readonly string[], facts: Facts, io: Lau
   const env = (name: string): string | undefined => serverEnv(facts, io, name);
   const threeNode = on('dev-three-node');
   const devTls = on('dev-tls');
-  const dev = on('dev') || threeNode || devTls;
+  const dev = ['dev', 'dev-kv-v1', 'dev-no-kv', 'dev-three-node', 'dev-tls', 'dev-transactional'].some(on);
+  const forOneNode = lists.has('dev-tls-san') ? 'dev-tls-san' : ['dev-transactional'].find(on);
+  if (threeNode && forOneNode !== undefined)
+    throw new LauncherProblem(
+      `vault-fake: the fake does not support -${forOneNode} with -dev-three-node; leave out one of them`,
+    );
+  checkExperiments(lists.get('experiment') ?? [], facts);
   const pluginFolder = flags.get('dev-plugin-dir');
   if (dev && pluginFolder) checkPluginFolder(pluginFolder);
   const fromEnv = env('CONFIG_PATH');
@@ -60,8 +68,9 @@ export function readServerOptions(args: readonly string[], facts: Facts, io: Lau
     dev,
     threeNode,
     devTls,
-    devAddress: flags.get('dev-listen-address') ?? env('DEV_LISTEN_ADDRESS') ?? '127.0.0.1:8200',
-    devRootToken: flags.get('dev-root-token-id') ?? env('DEV_ROOT_TOKEN_ID'),
+    devAddress: (flags.get('dev-listen-address') ?? env('DEV_LISTEN_ADDRESS')) || '127.0.0.1:8200',
+    devRootToken: (flags.get('dev-root-token-id') ?? env('DEV_ROOT_TOKEN_ID')) || undefined,
+    devKv: on('dev-no-kv') ? undefined : on('dev-kv-v1') ? '1' : '2',
   };
 }
 

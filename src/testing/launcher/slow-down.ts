@@ -2,8 +2,8 @@ import type { Fake } from '../faces/fake.ts';
 import type { ServerOptions } from './server-options.ts';
 
 /**
- * `-dev-latency`: how many milliseconds each writing request waits, with up to `-dev-latency-jitter` percent more or
- * less. Real storage waits at each of its writes.
+ * `-dev-latency`: how many milliseconds each writing request waits. Real storage waits at each of its writes. The wait
+ * is the middle of every range that `-dev-latency-jitter` allows.
  */
 export function slowDown(fake: Pick<Fake, 'faults'>, { dev, flags }: ServerOptions): void {
   const latency = Number(flags.get('dev-latency') ?? 0);

@@ -1,11 +1,8 @@
-import { existsSync } from 'node:fs';
-import { homedir } from 'node:os';
-import { join } from 'node:path';
 import type { Facts } from '../wire/flavor.ts';
 import { fieldSeconds } from '../wire/go-duration.ts';
 import { goDuration } from '../wire/go-time.ts';
 import { type LauncherIo, LauncherProblem } from './launcher-io.ts';
-import { serverEnv } from './server-options.ts';
+import { storedToken } from './store-token.ts';
 
 export type StatusHeaders = readonly (readonly [name: string, value: string])[];
 
@@ -37,9 +34,7 @@ interface CurlContext {
 /** The same request as a `curl` command. Real ones print the headers in random order. */
 export function curlLine(url: URL, headers: StatusHeaders, { insecure, facts, io }: CurlContext): string {
   const cli = facts.openbao ? 'bao' : 'vault';
-  const hasToken =
-    serverEnv(facts, io, 'TOKEN') !== undefined ||
-    existsSync(join(io.env['HOME'] ?? homedir(), '.vault-token'));
+  const hasToken = storedToken(facts, io) !== undefined;
   const shown = hasToken ? [...headers, ['X-Vault-Token', `$(${cli} print token)`] as const] : headers;
   const words = [
     'curl',

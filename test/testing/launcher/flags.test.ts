@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
@@ -21,6 +21,76 @@ describe('flags of a dev server', () => {
       1,
       'flag provided but not defined: -dev-transactional\n',
     ]);
+  });
+
+  test.each([
+    ['vault', '-dev-kv-v1', '1'],
+    ['bao', '-dev-kv-v1', '1'],
+    ['vault', '-dev-transactional', '2'],
+    ['vault', '-dev-no-kv', undefined],
+    ['vault', '-dev-no-kv -dev-kv-v1', undefined],
+  ])('%s server %s implies -dev, with KV version %s', async (name, flags, version) => {
+    const launched = await serve(name, [...dev.slice(1), ...flags.split(' ')]);
+    const mounts = await fetch(`${addressOf(launched)}/v1/sys/mounts`, {
+      headers: { 'X-Vault-Token': 'root' },
+    });
+    expect((await mounts.json()).data['secret/']?.options.version).toBe(version);
+  });
+
+  test('-dev-cluster-json describes a single server', async () => {
+    const file = join(folder, 'cluster.json');
+    const launched = await serve('bao', [...dev, `-dev-cluster-json=${file}`]);
+    expect(readFileSync(file, 'utf8')).toBe(
+      `{"nodes":[{"api_address":"${addressOf(launched)}"}],"ca_cert_path":"","root_token":"root"}\n`,
+    );
+    const secure = await serve('vault', [...dev, '-dev-tls', `-dev-cluster-json=${file}`]);
+    expect(secure.out()).toContain(`VAULT_CACERT='${JSON.parse(readFileSync(file, 'utf8')).ca_cert_path}'`);
+  });
+
+  test('an empty flag is the same as an absent one', async () => {
+    const empty = [
+      '-dev-root-token-id=',
+      '-dev-tls-cert-dir=',
+      '-dev-cluster-json=',
+      '-log-file=',
+      '-log-level=',
+    ];
+    expect((await serve('bao', [...dev, '-dev-tls', ...empty])).out()).toMatch(/Root Token: s\.\w{24}\n/);
+  });
+
+  test('-log-file gets the log lines too', async () => {
+    const launched = await serve('bao', [...dev, `-log-file=${folder}/`, '-log-format=JSON']);
+    expect(launched.err()).toContain('"@message":"vault is unsealed"');
+    expect(readFileSync(join(folder, 'bao.log'), 'utf8')).toBe(launched.err());
+  });
+
+  test('-log-level takes the other names of a level', async () => {
+    const launched = await serve('bao', [...dev, '-log-level=warning']);
+    expect([launched.err().includes('[WARN]'), launched.err().includes('[INFO]')]).toEqual([true, false]);
+  });
+
+  test('flags that change nothing on the fake are accepted', async () => {
+    const flags = ['-disable-gated-logs', '-ns=a', '-experiment=kmip.client_api.alpha1'];
+    expect((await serve('vault', [...dev, ...flags], { VAULT_FAKE_FLAVOR: 'vault-2.0' })).out()).toContain(
+      'Root Token',
+    );
+  });
+
+  test.each([
+    ['openbao-2.7', '-dev-no-kv', 'flag provided but not defined: -dev-no-kv'],
+    ['vault-1.21', '-dev-four-cluster', 'flag provided but not defined: -dev-four-cluster'],
+    ['vault-1.21', '-dev-plugin-pgp-key=k', 'flag provided but not defined: -dev-plugin-pgp-key'],
+    ['vault-2.0', '-dev-plugin-pgp-key=k', 'the fake does not support -dev-plugin-pgp-key'],
+    ['openbao-2.6', '-test-verify-only', 'the fake does not support -test-verify-only'],
+    ['vault-1.21', '-experiment=kmip.client_api.alpha1', 'invalid experiment(s): kmip.client_api.alpha1'],
+    ['vault-1.21', '-dev-three-node -dev-tls-san=a', 'does not support -dev-tls-san with -dev-three-node'],
+    ['openbao-2.7', '-log-level=loud', 'unknown log level: loud'],
+    ['openbao-2.7', '-log-format=loud', 'unknown log format: loud'],
+    ['openbao-2.7', '-log-file=/no/such/a.log', 'failed to setup logging: open /no/such/a.log: no such file'],
+  ])('%s rejects %s', async (VAULT_FAKE_FLAVOR, flags, problem) => {
+    const launched = start('vault', ['server', ...dev, ...flags.split(' ')], { VAULT_FAKE_FLAVOR });
+    launched.signal('SIGTERM');
+    expect([await launched.code, launched.out()]).toEqual([1, expect.stringContaining(problem)]);
   });
 
   test('-dev-latency delays requests that write', async () => {
@@ -148,6 +218,28 @@ describe('flags of status', () => {
       const launched = start('vault', ['status', at, flag]);
       expect([await launched.code, launched.out(), launched.err()]).toEqual([1, '', `${problem}\n`]);
     }
+  });
+});
+
+describe('operator generate-root -decode', () => {
+  const decode = ['operator', 'generate-root', '-decode=ICAgIA', '-otp=ABCD'];
+
+  test('uses the token that a dev server has stored, and its CA', async () => {
+    const launched = await serve('bao', ['-dev-tls', '-dev-listen-address=127.0.0.1:0']);
+    const env = { BAO_ADDR: addressOf(launched), BAO_CACERT: /CACERT='(.+)'/.exec(launched.out())?.[1] };
+    const outcome = await run('bao', decode, env);
+    rmSync(join(folder, '.vault-token'));
+    expect(outcome).toEqual([0, 'abcd']);
+    expect(await run('bao', decode, env)).toEqual([2, expect.stringContaining('Code: 403')]);
+  });
+
+  test('needs no server as Vault 1.21, unless it is given an address', async () => {
+    expect(await run('vault', decode)).toEqual([0, 'abcd']);
+    const launched = await serve('vault', [...dev, '-dev-skip-init']);
+    expect(await run('vault', [...decode, `-address=${addressOf(launched)}`])).toEqual([
+      2,
+      expect.stringContaining('Error getting root generation status'),
+    ]);
   });
 });
 

@@ -11,7 +11,7 @@ it('writes audit lines and keeps no requests, so that a server can run for days'
     written += text;
   };
   const signal = () => new Promise<never>(() => {});
-  followFake(vault, new ServerLog(out, 'error', undefined), {
+  followFake(vault, new ServerLog(out, 'error', false), {
     env: {},
     input: async () => '',
     out,
