@@ -25,6 +25,7 @@ function routesOf(line: string, run: (route: string) => Endpoint['run']): [strin
   const only: FakeFlavor[] = [
     ...(flags.includes('openbao') ? openbao : []),
     ...(flags.includes('openbao-2.7') ? (['openbao-2.7'] as const) : []),
+    ...(flags.includes('vault-2.0') ? (['vault-2.0'] as const) : []),
     ...(flags.includes('vault') ? vaultFlavors : []),
   ];
   return words.slice(0, -1).map(method => {

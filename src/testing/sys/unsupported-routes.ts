@@ -4,9 +4,11 @@ import { readRouteListing } from './route-listing.ts';
 
 /**
  * Routes below `sys/` that real servers have and the fake does not support, from their API descriptions (OpenBao
- * 2.7.2 and 2.6.2, Vault 1.21.0). A request throws after its token and policies were checked.
+ * 2.7.2 and 2.6.2, Vault 2.0.1 and 1.21.0). A request throws after its token and policies were checked.
  */
 const listing = `
+  POST /sys/activation-flags/enable-scim/activate # vault-2.0
+  GET /sys/billing/overview # vault-2.0
   LIST /sys/external-keys/configs # openbao-2.7
   GET POST PATCH DELETE /sys/external-keys/configs/{config} # openbao-2.7
   LIST /sys/external-keys/configs/{config}/keys # openbao-2.7
@@ -25,8 +27,8 @@ const listing = `
   GET /sys/pprof/threadcreate
   GET /sys/pprof/trace
   POST /sys/workflows/execute/{+path} # openbao
-  LIST /sys/workflows/manage # openbao
-  GET POST DELETE /sys/workflows/manage/{+path} # openbao
+  LIST SCAN /sys/workflows/manage # openbao
+  GET LIST SCAN POST DELETE /sys/workflows/manage/{+path} # openbao
   POST /sys/workflows/trace/{+path} # openbao
 `;
 

@@ -3,7 +3,9 @@ import type { Engine } from '../../endpoint/engine.ts';
 import { sanitizePolicies } from '../../server/sanitize-policies.ts';
 import { checkLockout, countFailure, forgetFailures } from '../../server/user-lockout.ts';
 import type { Storage } from '../../storage/storage.ts';
+import { vaultFlavors } from '../../wire/flavor.ts';
 import { refuse } from '../../wire/refusal.ts';
+import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { findAccount } from '../directory/accounts.ts';
 import { type Directory, logInAt, renewalAt } from '../directory/directory-login.ts';
 import { configRoutes, listIn, mappingRoutes } from '../directory/directory-routes.ts';
@@ -96,6 +98,13 @@ export const ldapEngine: Engine = {
       }),
     }),
     ...endpoints({
+      'POST /auth/{+ldap}/config/rotate-root': {
+        fields: {},
+        only: vaultFlavors,
+        run() {
+          throw new UnsupportedByFake('auth/ldap/config/rotate-root');
+        },
+      },
       'POST /auth/{+ldap}/login/{+username}': {
         fields: { password: 'string' },
         unauthenticated: true,
