@@ -158,6 +158,25 @@ describeOnServers('a fault made through the API', flavor => {
       await expectOnly('APR-1', () => root.write('shop/auth/approle/role/a', { ...role, secret_id_ttl: 0 }));
     });
 
+  it('APR-1 alone finds a secret ID from before its role was limited, and its fix destroys it', () =>
+    expectOnly('APR-1', async () => {
+      await root.write('auth/approle/role/older', { ...role, secret_id_ttl: 0 });
+      await root.write('auth/approle/role/older/secret-id');
+      await root.write('auth/approle/role/older', role);
+    }));
+
+  it('APR-4 alone finds a token from before its role was limited, and its fix revokes it', () =>
+    expectOnly('APR-4', async () => {
+      await root.write('auth/approle/role/older', {
+        role_id: 'older',
+        token_ttl: '48h',
+        token_max_ttl: '48h',
+      });
+      const { secret_id } = await root.auth.approle().createSecretId('older');
+      await root.withToken(undefined).auth.approle().login({ role_id: 'older', secret_id });
+      await root.write('auth/approle/role/older', role);
+    }));
+
   it('KEY-2 alone finds a rekey that was left, and its fix mends it', () =>
     expectOnly('KEY-2', () => root.write(`${rekey}/init`, { secret_shares: 3, secret_threshold: 2 })));
 

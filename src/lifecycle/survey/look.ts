@@ -19,6 +19,12 @@ interface ReadOptions<Value> {
   readonly local?: boolean;
 }
 
+/** A number of entries that several lists share. */
+export interface RequestBudget {
+  readonly limit: number;
+  used: number;
+}
+
 /** Requests at a time for one node. A burst of TLS handshakes can cost a leader that is short of CPU its place. */
 const lanes = 5;
 
@@ -119,10 +125,17 @@ export class Look {
     node: VaultClient,
     path: string,
     see: (name: string) => Promise<Seen<Value | null>>,
+    budget: RequestBudget = { limit: Number.POSITIVE_INFINITY, used: 0 },
   ): Promise<SeenList<Value>> {
-    const { value: names, unseen } = await this.list(node, path);
+    const { value: listed, unseen } = await this.list(node, path);
     if (unseen !== undefined) return [{ path, unseen }];
     const found: SeenList<Value>[number][] = [];
+    const names = listed.slice(0, budget.limit - budget.used);
+    budget.used += names.length;
+    if (names.length < listed.length) {
+      const reason = `${listed.length - names.length} of ${listed.length} entries are past the survey's limit of ${budget.limit}`;
+      found.push({ path, ...this.#miss(node, path, { code: 'NOT_ASKED', reason }) });
+    }
     let next = 0;
     const lane = async (): Promise<void> => {
       while (next < names.length && !this.#call.signal.aborted) {

@@ -22,7 +22,10 @@ export interface SurveyOptions {
   readonly timeoutMs?: number | undefined;
   /** `status` reads nodes, members, autopilot and audit devices. `full`, the default, also reads the settings. */
   readonly depth?: 'status' | 'full' | undefined;
-  /** Also looks up every token. That changes nothing, but takes one `POST` for each token. Default false. */
+  /**
+   * Also inspects the credentials that exist: every token and up to 1000 secret IDs, with one `POST` each, and the
+   * generation of the key shares, if the token may read a snapshot. That changes nothing. Default false.
+   */
   readonly lookUpTokens?: boolean | undefined;
   /** Called when the state of a node is known. `done` and `total` count nodes. */
   readonly onProgress?:

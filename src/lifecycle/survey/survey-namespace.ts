@@ -1,9 +1,10 @@
 import type { VaultClient } from '../../client.ts';
 import type { Policy } from '../../sys/routes.ts';
-import { allFields, type Look } from './look.ts';
+import { allFields, type Look, type RequestBudget } from './look.ts';
 import { notAsked, type Seen, type SeenList } from './seen.ts';
 import { folders, type SurveyedMount, surveyMounts } from './survey-mounts.ts';
-import { type SurveyedToken, surveyTokens } from './survey-tokens.ts';
+import { type SurveyedSecretId, surveySecretIds } from './survey-secret-ids.ts';
+import { type IssuedToken, type SurveyedToken, surveyTokens } from './survey-tokens.ts';
 import {
   type SurveyedAppRole,
   type SurveyedLoginRole,
@@ -23,8 +24,10 @@ export interface NamespaceSettings {
   readonly policies: SeenList<string>;
   /** Root tokens, and tokens that need never end. */
   readonly tokens: SeenList<SurveyedToken>;
+  readonly issuedTokens?: SeenList<IssuedToken> | undefined;
   readonly tokenRoles: SeenList<SurveyedTokenRole>;
   readonly appRoles: SeenList<SurveyedAppRole>;
+  readonly secretIds?: SeenList<SurveyedSecretId> | undefined;
   /** The roles of Kubernetes, JWT, OIDC and certificate logins. */
   readonly loginRoles?: SeenList<SurveyedLoginRole> | undefined;
   readonly mfa: SeenList<SurveyedMfa>;
@@ -35,11 +38,15 @@ export interface NamespaceSettings {
 
 export const loginTypes: readonly string[] = ['kubernetes', 'jwt', 'oidc', 'cert'];
 
-/** Reads the namespace of `look`. */
+/**
+ * Reads the namespace of `look`.
+ *
+ * @param lookups - The budget for secret IDs. Without one, neither they nor tokens are looked up.
+ */
 export function surveyNamespace(
   vault: VaultClient,
   look: Look,
-  lookUpTokens: boolean,
+  lookups: RequestBudget | undefined,
 ): Promise<NamespaceSettings> {
   const tables = {
     secrets: surveyMounts(vault, look, 'sys/mounts'),
@@ -62,13 +69,19 @@ export function surveyNamespace(
     return lists.flat();
   };
   const tokenRoles = look.readAll(vault, 'auth/token/roles', surveyedTokenRole);
+  const appRoles = inEach('auth', ['approle'], surveyedAppRole);
+  const tokens = Promise.all([tokenRoles, tables.auth]).then(([roles, authMethods]) =>
+    surveyTokens(vault, look, lookups !== undefined, roles, authMethods),
+  );
   return allFields<NamespaceSettings>({
     mounts: tables.secrets,
     authMethods: tables.auth,
     policies: look.readAll(vault, 'sys/policies/acl', ({ policy }: Policy) => policy),
-    tokens: tokenRoles.then(roles => surveyTokens(vault, look, lookUpTokens, roles)),
+    tokens: tokens.then(found => found.tokens),
+    issuedTokens: tokens.then(found => found.issuedTokens),
     tokenRoles,
-    appRoles: inEach('auth', ['approle'], surveyedAppRole),
+    appRoles,
+    secretIds: appRoles.then(roles => surveySecretIds(vault, look, roles, lookups)),
     loginRoles: inEach('auth', loginTypes, surveyedLoginRole),
     mfa: look.readAll(vault, 'identity/mfa/login-enforcement', surveyedMfa),
     transitKeys: inEach(
@@ -88,7 +101,7 @@ export function surveyNamespace(
 export async function surveyNamespaces(
   vault: VaultClient,
   root: Look,
-  { lookUpTokens, home = '' }: { readonly lookUpTokens: boolean; readonly home: string | undefined },
+  { lookups, home = '' }: { readonly lookups: RequestBudget | undefined; readonly home: string | undefined },
 ): Promise<SeenList<NamespaceSettings>> {
   const found: SeenList<NamespaceSettings>[number][] = [];
   const paths = new Set(['', home]);
@@ -98,7 +111,7 @@ export async function surveyNamespaces(
     for (const child of children) paths.add(path + child.replace(/\/?$/, '/'));
     if (unseen !== undefined) found.push({ path: `${path}sys/namespaces`, unseen });
     if (path !== '' && (unseen === undefined || unseen.code === 'PERMISSION_DENIED'))
-      found.push({ path, value: await surveyNamespace(vault, look, lookUpTokens) });
+      found.push({ path, value: await surveyNamespace(vault, look, lookups) });
   }
   return found;
 }

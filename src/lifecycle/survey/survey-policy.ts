@@ -19,7 +19,8 @@ interface SurveyPolicyOptions extends Pick<SurveyOptions, 'lookUpTokens'>, Mount
 
 /**
  * Returns the text of an ACL policy for {@link surveyCluster}. It can change nothing and read no secret. Pass the
- * cluster's mounts and namespaces: a wildcard for them would also match KV secrets.
+ * cluster's mounts and namespaces: a wildcard for them would also match KV secrets. It does not allow
+ * snapshots: for BKP-1 to pass, add `read` on `sys/storage/raft/snapshot`.
  *
  * @throws {@link InvalidInputError} for a path that a policy would read as a wildcard or a template.
  *
@@ -88,6 +89,11 @@ function namespaceRules(
     ...foldersOf('authMethods', authMethods, folders.auth).map(folder => `auth/${folder}`),
     ...foldersOf('mounts', mounts, folders.secrets),
   ];
+  const appRoles = lookUpTokens
+    ? ['+/role', ...foldersOf('authMethods', authMethods, new Map([['approle', 'role']]))].map(
+        folder => `auth/${folder}/+`,
+      )
+    : [];
   return [
     ...rules(
       ['read'],
@@ -101,6 +107,10 @@ function namespaceRules(
     ),
     ...rules(['list', 'sudo'], lookUpTokens ? ['auth/token/accessors/'] : [], namespace),
     ...rules(['update'], lookUpTokens ? ['auth/token/lookup-accessor'] : [], namespace),
+    ...appRoles.flatMap(role => [
+      ...rules(['list'], [`${role}/secret-id/`], namespace),
+      ...rules(['update'], [`${role}/secret-id-accessor/lookup`], namespace),
+    ]),
   ];
 }
 

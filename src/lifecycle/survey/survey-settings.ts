@@ -1,11 +1,14 @@
 import type { VaultClient } from '../../client.ts';
 import { type Duration, durationMs } from '../../core/duration.ts';
+import type { KeyMark } from '../../seal/marks/key-mark.ts';
+import { readClusterMark } from '../../seal/marks/read-cluster-mark.ts';
 import type { KeyStatus } from '../../sys/routes.ts';
 import { allFields, type Look, only } from './look.ts';
 import { lacksNamespaces } from './scope.ts';
-import type { Seen, SeenList } from './seen.ts';
+import { notAsked, type Seen, type SeenList } from './seen.ts';
 import type { SurveyedNode } from './survey.ts';
 import { type NamespaceSettings, surveyNamespace, surveyNamespaces } from './survey-namespace.ts';
+import { maxSecretIds } from './survey-secret-ids.ts';
 import { type SurveyedToken, surveyedToken } from './survey-tokens.ts';
 
 /** In seconds. */
@@ -23,6 +26,8 @@ export interface ClusterSettings extends NamespaceSettings {
   readonly leaseTimes?: Seen<LeaseTimes> | undefined;
   /** Whether encrypted key shares of a rekey are still in storage. */
   readonly shareBackups: SeenList<boolean>;
+  /** The current key shares. It has no `generation` if the token may not read a snapshot. */
+  readonly keyMark?: Seen<KeyMark> | undefined;
   readonly keyInstalledAt: Seen<string>;
   readonly rotatesKey: Seen<boolean>;
   /** The interval of that rotation. 0 if it has none. */
@@ -64,11 +69,12 @@ export async function surveySettings(
       seconds: durationMs(data.interval) / 1000,
     }),
   );
-  const root = surveyNamespace(vault, look, lookUpTokens);
+  const lookups = lookUpTokens ? { limit: maxSecretIds, used: 0 } : undefined;
+  const root = surveyNamespace(vault, look, lookups);
   const rest = allFields<Omit<ClusterSettings, keyof NamespaceSettings>>({
     namespaces: lacksNamespaces(node)
       ? []
-      : ownToken.then(({ value }) => surveyNamespaces(vault, look, { lookUpTokens, home: value?.namespace })),
+      : ownToken.then(({ value }) => surveyNamespaces(vault, look, { lookups, home: value?.namespace })),
     ownToken,
     // sys/ cannot be tuned, so it shows the server's own times.
     leaseTimes: look.read(
@@ -80,6 +86,10 @@ export async function surveySettings(
       },
     ),
     shareBackups: Promise.all(backups.map(hasBackup)),
+    // Only a snapshot shows a rekey that has kept the number of shares.
+    keyMark: lookUpTokens
+      ? look.see(vault, 'sys/storage/raft/snapshot', ({ signal }) => readClusterMark(vault, signal))
+      : notAsked('the generation of the key shares is in a snapshot; allow reading one with lookUpTokens'),
     keyInstalledAt: look.read(vault, 'sys/key-status', (key: KeyStatus) =>
       new Date(key.install_time).toISOString(),
     ),

@@ -1,8 +1,10 @@
 import type { TokenInfo } from '../../auth/routes.ts';
 import type { VaultClient } from '../../client.ts';
 import { isVaultError } from '../../core/errors.ts';
+import { longestSeconds } from './grants/lifetime.ts';
 import type { Look } from './look.ts';
-import { notAsked, type SeenList } from './seen.ts';
+import { notAsked, type Seen, type SeenList } from './seen.ts';
+import { folders, type SurveyedMount } from './survey-mounts.ts';
 import type { SurveyedTokenRole } from './surveyed-roles.ts';
 
 /** A token, without the token itself. */
@@ -19,6 +21,16 @@ export interface SurveyedToken {
   readonly policies?: readonly string[] | undefined;
   /** Not set in the root namespace. */
   readonly namespace?: string | undefined;
+}
+
+/** A token that a role has issued, or that has over 32 days left. */
+export interface IssuedToken extends SurveyedToken, Pick<TokenInfo, 'ttl' | 'explicit_max_ttl'> {
+  /** Only its own. */
+  readonly policies: readonly string[];
+  /** Such as `auth/approle/role/web`. The role may have been changed or deleted since. */
+  readonly role?: string | undefined;
+  readonly ageSeconds: number;
+  readonly renewable: boolean;
 }
 
 export function surveyedToken(info: TokenInfo): SurveyedToken {
@@ -40,12 +52,17 @@ export async function surveyTokens(
   look: Look,
   isWanted: boolean,
   roles: SeenList<SurveyedTokenRole>,
-): Promise<SeenList<SurveyedToken>> {
+  authMethods: Seen<readonly SurveyedMount[]>,
+): Promise<{ readonly tokens: SeenList<SurveyedToken>; readonly issuedTokens: SeenList<IssuedToken> }> {
   const path = 'auth/token/accessors';
-  if (!isWanted)
-    return [{ path, ...notAsked('looking up tokens takes POST requests; allow them with lookUpTokens') }];
+  if (!isWanted) {
+    const none = [
+      { path, ...notAsked('looking up tokens takes POST requests; allow them with lookUpTokens') },
+    ];
+    return { tokens: none, issuedTokens: none };
+  }
   const byPath = new Map(roles.map(({ path, value }) => [path, value]));
-  return await look.each(vault, path, accessor =>
+  const found = await look.each(vault, path, accessor =>
     look.see(vault, 'auth/token/lookup-accessor', async call => {
       try {
         const { body } = await vault.send({
@@ -56,7 +73,9 @@ export async function surveyTokens(
         });
         const { data } = body as { readonly data: TokenInfo };
         const token = surveyedToken(withLimitsOf(byPath.get(`auth/token/roles/${data.role ?? ''}`), data));
-        return token.isRoot || !token.expires || token.renewsForever ? token : null;
+        const lasting = token.isRoot || !token.expires || token.renewsForever ? token : undefined;
+        const issued = issuedToken(data, authMethods.value ?? []);
+        return lasting || issued ? { lasting, issued } : null;
       } catch (error) {
         // It has ended since it was listed.
         if (isVaultError(error) && /invalid accessor|bad token/.test(error.message)) return null;
@@ -64,6 +83,43 @@ export async function surveyTokens(
       }
     }),
   );
+  const gaps = found.filter(entry => entry.unseen !== undefined);
+  return {
+    tokens: [
+      ...found.flatMap(({ path, value }) => (value?.lasting ? { path, value: value.lasting } : [])),
+      ...gaps,
+    ],
+    issuedTokens: [
+      ...found.flatMap(({ path, value }) => (value?.issued ? { path, value: value.issued } : [])),
+      ...gaps,
+    ],
+  };
+}
+
+function issuedToken(info: TokenInfo, authMethods: readonly SurveyedMount[]): IssuedToken | undefined {
+  const role = roleOf(info, authMethods);
+  if (role === undefined && info.ttl <= longestSeconds) return undefined;
+  // All three times are the server's, so the client's clock does not matter.
+  const age = Date.parse(info.expire_time ?? '') / 1000 - info.ttl - info.creation_time;
+  return {
+    ...surveyedToken(info),
+    policies: info.policies ?? [],
+    role,
+    ageSeconds: age > 0 ? Math.floor(age) : 0,
+    ttl: info.ttl,
+    explicit_max_ttl: info.explicit_max_ttl,
+    renewable: info.renewable === true,
+  };
+}
+
+/** The type of the mount decides which metadata counts, because the metadata of a secret ID can have any key. */
+function roleOf({ path, role, meta }: TokenInfo, authMethods: readonly SurveyedMount[]): string | undefined {
+  if (role) return `auth/token/roles/${role}`;
+  const mount = authMethods.find(one => path.startsWith(one.path));
+  const folder = mount && folders.auth.get(mount.type);
+  if (mount === undefined || folder === undefined) return undefined;
+  const key = mount.type === 'approle' ? 'role_name' : mount.type === 'cert' ? 'cert_name' : 'role';
+  return `${mount.path}${folder}/${meta?.[key] ?? ''}`;
 }
 
 /** Each renewal takes these from the token's role, and a lookup does not show them. */

@@ -5,6 +5,8 @@ export type Command = readonly (string | Command)[];
 
 export interface Failure {
   readonly severity?: FindingSeverity | undefined;
+  /** What a person must do about this failure, in addition to the advice of its check. */
+  readonly advice?: string | undefined;
   /** What fixes it. It must make no setting looser than it is. */
   readonly command?: Command | undefined;
   /** What a person must make sure of. With it, the command is printed as a comment. */
@@ -31,7 +33,8 @@ export class Verdict {
   ): Omit<Finding, 'ignored'> {
     const { failures, gaps, tasks } = this;
     const unproven = tasks.length > 0 ? 'manual' : gaps.length > 0 ? 'unknown' : 'pass';
-    const fix = [...(advice ? [`# ${advice}`] : []), ...failures.flatMap(one => fixLine(cli, one) ?? [])];
+    const comments = [advice, ...failures.map(one => one.advice)].flatMap(text => (text ? `# ${text}` : []));
+    const fix = [...comments, ...failures.flatMap(one => fixLine(cli, one) ?? [])];
     return {
       id,
       title,

@@ -33,7 +33,7 @@ export async function operate({ folder, addresses, token, keys, sealAll }: Opera
   for (const flag of ['--tokens', '--backups', '--rules']) expect(doctor.out).toContain(flag);
   expect(doctor.out).not.toMatch(/lookUpTokens|listBackups/);
   const findings: { id: string; result: string }[] = JSON.parse(
-    (await run('doctor --json --backups backups')).out,
+    (await run('doctor --json --tokens --backups backups')).out,
   );
   expect(findings).toContainEqual(expect.objectContaining({ id: 'BKP-1', result: 'pass' }));
   const ignoring = (...results: string[]) => {
@@ -41,7 +41,7 @@ export async function operate({ folder, addresses, token, keys, sealAll }: Opera
       .filter(({ result }) => results.includes(result))
       .map(({ id }) => ({ id, reason: 'a test', until: '2999-01-01' }));
     writeFileSync(join(folder, 'rules.json'), `\ufeff${JSON.stringify({ ignore })}\r\n`, 'utf16le');
-    return run('doctor --rules rules.json --backups backups');
+    return run('doctor --rules rules.json --tokens --backups backups');
   };
   expect(await ignoring('fail')).toMatchObject({ code: 3, out: expect.stringMatching(/^Verdict: unknown/) });
   expect(await ignoring('fail', 'unknown')).toMatchObject({

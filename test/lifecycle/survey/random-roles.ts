@@ -181,7 +181,11 @@ export async function compareTokenRoles(root: VaultClient, count: number): Promi
   expect(new Set(measured.map(({ policies }) => policies.includes('ops'))).size).toBe(2);
 
   await sendWrites(root, before);
-  expect(await audit(root, 'TOK-4')).toMatchObject({ result: 'pass', evidence: [] });
+  // These surveys do not look up the tokens that the roles have issued.
+  expect(await audit(root, 'TOK-4')).toMatchObject({
+    result: 'unknown',
+    evidence: [expect.stringContaining('lookUpTokens')],
+  });
   for (const [index, earlier] of measured.entries()) {
     const { policies, hours = 0 } = await grantedBy(index);
     expect(earlier.policies.filter(name => name !== 'ops' && name !== 'new')).toEqual(

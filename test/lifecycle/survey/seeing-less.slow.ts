@@ -48,7 +48,11 @@ it('taking nodes, namespaces or rights from a survey never turns a fail into a p
 
   const options = {
     expectedMembers: cluster.nodes.map(({ id }) => id),
-    backups: { backups: [{ clusterId: whole.clusterId, takenAt: whole.at }] },
+    backups: {
+      backups: [
+        { clusterId: whole.clusterId, takenAt: whole.at, mark: whole.settings.value?.keyMark?.value },
+      ],
+    },
     lastDrillAt: whole.at,
   } as unknown as AuditOptions;
   const limits = checkAuditOptions(options, []);
@@ -86,6 +90,7 @@ async function fill(root: VaultClient): Promise<void> {
     'sys/auth/approle': { type: 'approle' },
     'sys/auth/jwt': { type: 'jwt' },
     'auth/approle/role/a': { ...tokens, secret_id_ttl: '1h', secret_id_num_uses: 1 },
+    'auth/approle/role/a/secret-id': {},
     'auth/jwt/role/a': { ...tokens, role_type: 'jwt', user_claim: 'sub', bound_subject: 'a' },
     'auth/token/roles/a': { allowed_policies_glob: 'a*' },
     'auth/token/create-orphan': { policies: ['app'], period: '1h' },

@@ -26,7 +26,10 @@ async function auditAfter(writes: Readonly<Record<string, object>>, options?: Au
   const { vault } = onFake(1);
   await vault.write('sys/auth/approle', { type: 'approle' });
   for (const [path, body] of Object.entries(writes)) await vault.write(path, body);
-  const findings = auditCluster(await surveyCluster(vault, { timeoutMs: 60_000 }), options);
+  const findings = auditCluster(
+    await surveyCluster(vault, { timeoutMs: 60_000, lookUpTokens: true }),
+    options,
+  );
   return (id: string) => finding(findings, id);
 }
 
@@ -84,7 +87,7 @@ it.each([[['Admin']], [[]]])(
   },
 );
 
-it('no fix limits the secret IDs of the emergency login', async () => {
+it('no fix limits the secret IDs of an emergency login that also has the default policy', async () => {
   const [name, policy] = Object.entries(emergencyPlan.policies ?? {})[0] ?? [];
   const of = await auditAfter({
     [`sys/policies/acl/${name}`]: { policy },
@@ -155,11 +158,32 @@ it('RFT-3 ignores a node of the client that is down and no member', () => {
 it.each([
   [12, 'pass'],
   [48, 'unknown'],
-])('a backup and a drill %i hours after the survey are %s', (hours, result) => {
-  const at = new Date(Date.parse(stored.at) + hours * 3_600_000).toISOString();
-  const backups = { backups: [{ clusterId: stored.clusterId, takenAt: at }] };
-  const findings = auditCluster(stored, { backups, lastDrillAt: at } as unknown as AuditOptions);
+])('a backup and a drill %i hours after the survey are %s', async (hours, result) => {
+  const survey = await surveyCluster(onFake(1).vault, { timeoutMs: 60_000, lookUpTokens: true });
+  const mark = survey.settings.value?.keyMark?.value;
+  const at = new Date(Date.parse(survey.at) + hours * 3_600_000).toISOString();
+  const backups = { backups: [{ clusterId: survey.clusterId, takenAt: at, mark }] };
+  const findings = auditCluster(survey, { backups, lastDrillAt: at } as unknown as AuditOptions);
   expect(['BKP-1', 'BKP-2'].map(id => finding(findings, id).result)).toEqual([result, result]);
+});
+
+it.each(['vault', 'openbao'] as const)('the fixes of AUD-1 and AUD-2 on %s are only about it', product => {
+  const device = {
+    path: 'a/',
+    type: 'file',
+    target: 'discard',
+    logRaw: false,
+    hmacAccessor: true,
+    hasPrefix: false,
+  };
+  const findings = auditCluster({ ...stored, product, auditDevices: { value: [device] } });
+  for (const id of ['AUD-1', 'AUD-2']) {
+    const { fix = '' } = finding(findings, id);
+    expect([fix.includes('OpenBao'), fix.includes('audit enable')]).toEqual([
+      product === 'openbao',
+      product === 'vault',
+    ]);
+  }
 });
 
 it('the fix of AUD-3 does not remove the last audit device', () => {

@@ -1,6 +1,6 @@
 import type { Check } from '../check.ts';
 import type { Inspection } from '../inspection.ts';
-import { type Command, type Failure, freeName } from '../verdict.ts';
+import { type Failure, freeName } from '../verdict.ts';
 
 const secretField =
   /password|passphrase|^(?:client_)?(?:token|secret)$|^secret_(?:id|key)$|private_key|^(?:jwt|plaintext|data)$/i;
@@ -11,7 +11,7 @@ export const auditChecks: readonly Check[] = [
     needs: 'the cluster',
     severity: 'critical',
     title: 'Requests are audited',
-    advice: 'Add two audit devices. OpenBao takes them as audit blocks in the configuration of every node.',
+    advice: 'Add two audit devices.',
     run(it) {
       const devices = it.see(it.survey.auditDevices);
       if (devices?.every(discards))
@@ -26,14 +26,13 @@ export const auditChecks: readonly Check[] = [
     needs: 'the cluster',
     severity: 'high',
     title: 'One failing audit device does not stop the cluster',
-    advice:
-      'Add a device that writes somewhere else. OpenBao takes it as an audit block in the configuration.',
+    advice: 'Add a device that writes somewhere else.',
     run(it) {
       const [target, other] = new Set(it.see(it.survey.auditDevices)?.map(device => device.target));
       if (target !== undefined && other === undefined)
         it.fail(
           `the audit log goes only to ${target}`,
-          target === 'stdout' ? toFile(it) : { command: enable(it, 'stdout', 'file_path=stdout') },
+          target === 'stdout' ? toFile(it) : enable(it, 'stdout', 'file_path=stdout'),
         );
     },
   },
@@ -77,6 +76,7 @@ export const auditChecks: readonly Check[] = [
     needs: 'every namespace',
     severity: 'high',
     title: 'No mount exempts a secret field from hashing',
+    advice: 'The log keeps what it already holds. Replace the secrets that were sent in these fields.',
     run(it) {
       for (const { path, config } of [it.here.mounts, it.here.authMethods].flatMap(
         all => it.see(all) ?? [],
@@ -153,13 +153,14 @@ function discards({ target }: { readonly target: string }): boolean {
 
 function toFile(it: Inspection): Failure {
   return {
-    command: enable(it, 'file', 'file_path=/var/log/vault/audit.log'),
+    ...enable(it, 'file', 'file_path=/var/log/vault/audit.log'),
     onlyIf: 'every node can write to this file',
   };
 }
 
-function enable(it: Inspection, name: string, option: string): Command | undefined {
-  if (it.survey.product !== 'vault') return undefined;
+function enable(it: Inspection, name: string, option: string): Failure {
+  if (it.survey.product !== 'vault')
+    return { advice: 'OpenBao takes audit devices as audit blocks in the configuration of every node.' };
   const taken = it.see(it.survey.auditDevices)?.map(({ path }) => path.replace(/\/.*/, '')) ?? [];
-  return ['audit', 'enable', `-path=${freeName(name, taken)}`, 'file', option];
+  return { command: ['audit', 'enable', `-path=${freeName(name, taken)}`, 'file', option] };
 }

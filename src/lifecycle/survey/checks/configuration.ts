@@ -37,7 +37,7 @@ export const configurationChecks: readonly Check[] = [
     severity: 'medium',
     title: 'Leases are short by default',
     advice:
-      'Set default_lease_ttl = "1h" and max_lease_ttl = "720h" in the configuration, and restart the node.',
+      'Set default_lease_ttl = "1h" and max_lease_ttl = "720h" in the configuration, and restart the node. Tokens and leases that exist keep their expiry: revoke the long ones.',
     run(it) {
       for (const [name, config] of it.configs()) {
         const longest = config.maxLeaseSeconds / hour || 768;

@@ -11,7 +11,7 @@ export const keyChecks: readonly Check[] = [
     needs: 'the cluster',
     severity: 'medium',
     title: 'No copy of the key shares is left in storage',
-    advice: 'First make sure that every holder can decrypt their share.',
+    advice: 'First make sure that every holder can decrypt their share. Snapshots that exist keep the copy.',
     run(it) {
       for (const [path, exists] of it.each(it.settings?.shareBackups))
         if (exists) it.fail(`${path} holds encrypted key shares`, { command: ['delete', path] });

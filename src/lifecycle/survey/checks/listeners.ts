@@ -28,7 +28,10 @@ export const listenerChecks: readonly Check[] = [
       'Set tls_cert_file and tls_key_file. Remove tls_disable, tls_min_version and tls_cipher_suites. Restart the node.',
     run(it) {
       for (const [name, { switches, tlsMinVersion, cipherSuites }] of listeners(it)) {
-        if (switches['tls_disable']) it.fail(`${name} has tls_disable`);
+        if (switches['tls_disable'])
+          it.fail(`${name} has tls_disable`, {
+            advice: 'Replace the tokens and secrets that were sent in clear.',
+          });
         if (tlsMinVersion === 'tls10' || tlsMinVersion === 'tls11')
           it.fail(`${name} accepts ${tlsMinVersion}`);
         for (const suite of cipherSuites)

@@ -1,14 +1,36 @@
 import { coversEveryone } from '../addresses.ts';
 import type { Check } from '../check.ts';
-import { durationText, leaseTimes, loginLifetime, longestSeconds, spanText } from '../grants/lifetime.ts';
+import {
+  doubtBatchTokens,
+  failSecretId,
+  failToken,
+  issuedTokens,
+  loginTokens,
+  secretIds,
+  staysValidText,
+} from '../grants/issued.ts';
+import {
+  durationText,
+  issuesBatchTokens,
+  leaseTimes,
+  loginLifetime,
+  longestSeconds,
+  remainingLifetime,
+  spanText,
+} from '../grants/lifetime.ts';
 import { loginRoles, policiesOf } from '../grants/login-roles.ts';
 import { anotherWayIn, Rights } from '../grants/rights.ts';
 import type { NamespaceInspection } from '../inspection.ts';
 import type { SeenList } from '../seen.ts';
+import { loginTypes } from '../survey-namespace.ts';
 import type { SurveyedAppRole, SurveyedLoginRole } from '../surveyed-roles.ts';
 
 const shortAndNarrow =
   'The service must log in again when its token ends. Narrow a powerful policy, or name it in adminPolicies.';
+const replaceSecretIds =
+  'Secret IDs that exist keep their limits. After changing the role, replace them with rotateSecretId, and destroy the old ones.';
+const replaceTokens =
+  'Tokens that exist keep their policies and limits. After changing the role, revoke them, so that their clients log in again.';
 
 export const loginChecks: readonly Check[] = [
   {
@@ -16,16 +38,17 @@ export const loginChecks: readonly Check[] = [
     needs: 'every namespace',
     severity: 'high',
     title: 'Secret IDs expire',
-    advice:
-      'First make sure that the service gets new secret IDs in time. Those that exist keep their lifetime.',
+    advice: `First make sure that the service gets new secret IDs in time. ${replaceSecretIds}`,
     run(it) {
       const rights = new Rights(it);
       for (const [path, role] of it.each(it.here.appRoles))
-        if (role.bind_secret_id && role.secret_id_ttl === 0)
+        if (role.bind_secret_id && role.secret_id_ttl === 0 && !isEmergency(rights, role))
           it.fail(`the secret IDs of ${path} never expire`, {
             command: ['write', path, 'secret_id_ttl=720h'],
             onlyIf: rights.beforeLimiting(policiesOf(role)),
           });
+      for (const [id, role] of secretIds(it))
+        if (!id.secret_id_ttl && !isEmergency(rights, role)) failSecretId(it, id, 'never expires');
     },
   },
   {
@@ -34,15 +57,28 @@ export const loginChecks: readonly Check[] = [
     severity: 'high',
     title: 'Secret IDs are limited in uses or to a network',
     advice:
-      'Set secret_id_bound_cidrs to the network of the service. Or, if it gets a new secret ID for each login:',
+      'Set secret_id_bound_cidrs to the network of the service, which also binds the secret IDs that exist. Or, if it gets a new secret ID for each login, limit the uses, and replace those that exist:',
     run(it) {
       const rights = new Rights(it);
       for (const [path, role] of it.each(it.here.appRoles))
-        if (role.bind_secret_id && role.secret_id_num_uses === 0 && !isBound(role))
+        if (
+          role.bind_secret_id &&
+          role.secret_id_num_uses === 0 &&
+          !isBound(role) &&
+          !isEmergency(rights, role)
+        )
           it.fail(`a secret ID of ${path} works any number of times, from anywhere`, {
             command: ['write', path, 'secret_id_num_uses=1'],
             onlyIf: rights.beforeLimiting(policiesOf(role)),
           });
+      for (const [id, role] of secretIds(it)) {
+        // A login must match the networks of both. For its token, those of the secret ID replace those of the role.
+        const ofToken = id.token_bound_cidrs.length > 0 ? id.token_bound_cidrs : role.token_bound_cidrs;
+        const isLimited =
+          id.secret_id_num_uses > 0 || [id.cidr_list, role.secret_id_bound_cidrs, ofToken].some(restricts);
+        if (!isLimited && !isEmergency(rights, role))
+          failSecretId(it, id, 'works any number of times, from anywhere');
+      }
     },
   },
   {
@@ -50,7 +86,8 @@ export const loginChecks: readonly Check[] = [
     needs: 'every namespace',
     severity: 'critical',
     title: 'A role ID alone does not log in from everywhere',
-    advice: 'The service needs a secret ID after this.',
+    advice:
+      'The service needs a secret ID after this. Then revoke the tokens of the role: anyone may have logged in.',
     run(it) {
       const rights = new Rights(it);
       for (const [path, role] of it.each(it.here.appRoles))
@@ -67,7 +104,7 @@ export const loginChecks: readonly Check[] = [
     severity: 'high',
     title: 'AppRole tokens are short-lived and not administrators',
     advice: shortAndNarrow,
-    run: it => judgeTokens(it, it.here.appRoles),
+    run: it => judgeTokens(it, ['approle'], it.here.appRoles),
   },
   {
     id: 'AUT-1',
@@ -88,7 +125,9 @@ export const loginChecks: readonly Check[] = [
             rule.auth_method_accessors?.includes(accessor) || rule.auth_method_types?.includes(type),
         );
         if (!isCovered && rules.length === it.here.mfa.length)
-          it.fail(`no MFA is enforced for all of ${path}`);
+          it.fail(`no MFA is enforced for all of ${path}`, {
+            advice: 'Tokens of earlier logins stay valid without a second factor. Revoke them afterwards.',
+          });
       }
     },
   },
@@ -111,6 +150,7 @@ export const loginChecks: readonly Check[] = [
         ];
         if (seconds > longestSeconds)
           it.fail(`a token of ${path} may last ${spanText(seconds)}`, {
+            advice: 'Tokens that exist keep their expiry. Revoke those that have longer left.',
             command: [
               'write',
               `sys/${path}tune`,
@@ -120,6 +160,9 @@ export const loginChecks: readonly Check[] = [
             onlyIf: path === 'auth/token/' ? anotherWayIn : undefined,
           });
       }
+      const rights = new Rights(it);
+      for (const token of issuedTokens(it))
+        if (token.ttl > longestSeconds) failToken(it, rights, token, staysValidText(token.ttl));
     },
   },
   {
@@ -128,18 +171,23 @@ export const loginChecks: readonly Check[] = [
     severity: 'high',
     title: 'Tokens of Kubernetes, JWT and certificate logins are short-lived and not administrators',
     advice: shortAndNarrow,
-    run: it => judgeTokens(it, loginRoles(it)),
+    run: it => judgeTokens(it, loginTypes, loginRoles(it)),
   },
 ];
 
 function judgeTokens(
   it: NamespaceInspection,
+  types: readonly string[],
   roles: SeenList<SurveyedLoginRole & Partial<SurveyedAppRole>>,
 ): void {
   const rights = new Rights(it);
   const limit = Math.ceil(it.limits.loginHours * 3600);
+  const isExempt = (policies: readonly string[]): boolean =>
+    types.includes('approle') && rights.onlyGeneratesRoot(policies);
   for (const [path, role] of it.each(roles)) {
     const policies = policiesOf(role);
+    if (isExempt(policies)) continue;
+    if (issuesBatchTokens(it, path, role)) doubtBatchTokens(it, path);
     const { first = 0, total = 0 } = loginLifetime(it, path, role) ?? {};
     const renewed = total > first ? `, and ${spanText(total)} if it is renewed` : '';
     const kept = Object.entries(role.resetByWrite ?? {}).map(([field, value]) => `${field}=${value}`);
@@ -148,20 +196,40 @@ function judgeTokens(
     if (total > limit)
       it.fail(`a token of ${path} lasts ${spanText(first)}${renewed}`, {
         severity: first > limit ? 'high' : 'medium',
+        advice: replaceTokens,
         // This field caps all others, and a period too.
         command: ['write', path, `token_explicit_max_ttl=${durationText(limit)}`, ...kept],
         // The token may be all that its holder has left.
         onlyIf: role.secret_id_ttl || role.secret_id_num_uses ? rights.beforeLimiting(policies) : undefined,
       });
-    const others = policies.filter(name => !rights.isAdmin(name));
-    const power = rights.powerOf(others);
-    if (power !== undefined)
-      it.fail(`${path} hands out "${others.join('", "')}", which lets a token ${power}`);
+    const power = unintendedPower(rights, policies);
+    if (power !== undefined) it.fail(`${path} hands out ${power}`, { advice: replaceTokens });
+  }
+  for (const [token, role] of loginTokens(it, types, roles)) {
+    if (isExempt(token.policies)) continue;
+    const seconds = remainingLifetime(it, token, role);
+    if (seconds > limit)
+      failToken(it, rights, token, staysValidText(seconds), token.ttl > limit ? 'high' : 'medium');
+    const power = unintendedPower(rights, token.policies);
+    if (power !== undefined) failToken(it, rights, token, `has ${power}`);
   }
 }
 
+function unintendedPower(rights: Rights, policies: readonly string[]): string | undefined {
+  const others = policies.filter(name => !rights.isAdmin(name));
+  const power = rights.powerOf(others);
+  return power && `"${others.join('", "')}", which lets a token ${power}`;
+}
+
+/** A break-glass login must still work after years and from any machine, and is of no use without key shares. */
+function isEmergency(rights: Rights, role: SurveyedAppRole): boolean {
+  return rights.onlyGeneratesRoot(policiesOf(role));
+}
+
 function isBound(role: SurveyedAppRole): boolean {
-  return [role.secret_id_bound_cidrs, role.token_bound_cidrs].some(
-    networks => networks?.length && !coversEveryone(networks),
-  );
+  return [role.secret_id_bound_cidrs, role.token_bound_cidrs].some(restricts);
+}
+
+function restricts(networks: readonly string[] | null): boolean {
+  return Boolean(networks?.length && !coversEveryone(networks));
 }

@@ -29,7 +29,11 @@ export const mountChecks: readonly Check[] = [
           });
       for (const [path, options] of it.each(it.here.pkiRoles))
         for (const option of options)
-          it.fail(`${path} has ${option}`, { command: ['patch', '--', path, `${option}=false`] });
+          it.fail(`${path} has ${option}`, {
+            advice:
+              'Certificates that exist stay valid. Review them, and revoke those for names that you do not allow.',
+            command: ['patch', '--', path, `${option}=false`],
+          });
     },
   },
   {

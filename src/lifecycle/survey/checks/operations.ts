@@ -1,3 +1,5 @@
+import { compareShares, describeMark } from '../../../seal/marks/key-mark.ts';
+import type { BackupManifest } from '../../backups/backup-manifest.ts';
 import type { Check } from '../check.ts';
 import type { Inspection } from '../inspection.ts';
 import { olderSurvey } from '../seen.ts';
@@ -52,8 +54,9 @@ export const operationChecks: readonly Check[] = [
     run(it) {
       const { clusterId } = it.survey;
       const all = it.options.backups?.backups;
-      const newest = all
-        ?.filter(backup => backup.clusterId === clusterId)
+      const own = all?.filter(backup => backup.clusterId === clusterId) ?? [];
+      const isRecent = (takenAt: string): boolean => it.daysSince(takenAt) * 24 <= it.limits.backupAgeHours;
+      const newest = own
         .map(({ takenAt }) => takenAt)
         .sort()
         .at(-1);
@@ -63,9 +66,14 @@ export const operationChecks: readonly Check[] = [
         it.manual('check your backups, or pass the result of listBackups as "backups"');
       else if (clusterId === undefined) it.unknown('the id of the cluster');
       else if (newest === undefined) it.fail('there is no verified backup of this cluster');
-      else if (it.daysSince(newest) * 24 > it.limits.backupAgeHours)
-        it.fail(`the newest backup is of ${newest}`);
-      else doubtIfAhead(it, 'the newest backup', newest);
+      else if (!isRecent(newest)) it.fail(`the newest backup is of ${newest}`);
+      else {
+        doubtIfAhead(it, 'the newest backup', newest);
+        judgeShares(
+          it,
+          own.filter(({ takenAt }) => isRecent(takenAt)),
+        );
+      }
     },
   },
   {
@@ -113,6 +121,28 @@ export const operationChecks: readonly Check[] = [
     run: it => it.manual('restart each node in turn, test with your peak load, and print the runbook'),
   },
 ];
+
+/** A restore brings back the key shares of the backup's time, and their holders may have destroyed them. */
+function judgeShares(it: Inspection, recent: readonly BackupManifest[]): void {
+  const seen = it.settings && (it.settings.keyMark ?? olderSurvey('the generation of the key shares'));
+  const seal = it.someNodes.find(({ state }) => state === 'active')?.seal.value;
+  const current = seen?.value ?? (seal && { seal: seal.type, shares: seal.n, threshold: seal.t });
+  const results = recent.map(({ mark }) => compareShares(mark, current));
+  if (results.includes('same')) return;
+  if (current !== undefined && !results.includes('unknown'))
+    it.fail(
+      `every recent backup needs key shares that were replaced; the cluster has ${describeMark(current)}`,
+      {
+        advice: 'Keep the old key shares as long as you keep the backups that need them.',
+      },
+    );
+  else if (it.see(seen) !== undefined)
+    it.unknown(
+      current?.generation === undefined
+        ? 'the generation of the key shares; that needs "read" on sys/storage/raft/snapshot'
+        : 'whether a recent backup has the current key shares; take a new one',
+    );
+}
 
 /** A wrong year or clock would pass until that day comes. One day is allowed for time zones. */
 function doubtIfAhead(it: Inspection, what: string, time: Date | string): void {

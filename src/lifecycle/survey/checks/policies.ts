@@ -1,8 +1,11 @@
 import { anyName } from '../../../policy/patterns.ts';
 import type { Check } from '../check.ts';
+import { doubtBatchTokens, failToken, loginTokens } from '../grants/issued.ts';
+import { issuesBatchTokens } from '../grants/lifetime.ts';
 import { loginRoles, policiesOf } from '../grants/login-roles.ts';
 import { Rights } from '../grants/rights.ts';
 import { isKv } from '../survey-mounts.ts';
+import { loginTypes } from '../survey-namespace.ts';
 
 /** What the `default` policy of either product allows when it is new. */
 const shipped = [
@@ -21,7 +24,8 @@ export const policyChecks: readonly Check[] = [
     needs: 'every namespace',
     severity: 'high',
     title: "Only your administrators' policies have their power",
-    advice: 'Narrow the policy. If it is meant for administrators, name it in adminPolicies.',
+    advice:
+      'Narrow the policy, and revoke the tokens and secret IDs that were created with its power. If it is meant for administrators, name it in adminPolicies.',
     run(it) {
       const rights = new Rights(it);
       for (const name of rights.names()) {
@@ -50,7 +54,8 @@ export const policyChecks: readonly Check[] = [
     needs: 'every namespace',
     severity: 'medium',
     title: 'No role reads a whole KV mount',
-    advice: 'Give each service a folder, and allow only that.',
+    advice:
+      'Give each service a folder, and allow only that. If you take a policy from a role, revoke the tokens that have it.',
     run(it) {
       const rights = new Rights(it);
       const mounts = it
@@ -60,11 +65,25 @@ export const policyChecks: readonly Check[] = [
             .filter(isKv)
             .map(({ path, version }) => ({ path: namespace + path, version })),
         );
-      for (const [name, role] of it.each([...it.here.appRoles, ...loginRoles(it)])) {
-        const grants = rights.grantsOf(policiesOf(role).filter(policy => !rights.isAdmin(policy)));
-        for (const { path, version } of mounts)
-          if (grants.at(path + (version === '2' ? 'data/' : '') + anyName)?.capabilities.has('read'))
-            it.fail(`${name} can read all of ${path}`);
+      if (mounts.length === 0) return;
+      const readBy = (policies: readonly string[]): readonly string[] => {
+        const grants = rights.grantsOf(policies.filter(policy => !rights.isAdmin(policy)));
+        return mounts
+          .filter(({ path, version }) =>
+            grants.at(path + (version === '2' ? 'data/' : '') + anyName)?.capabilities.has('read'),
+          )
+          .map(({ path }) => path);
+      };
+      const roles = [...it.here.appRoles, ...loginRoles(it)];
+      for (const [name, role] of it.each(roles)) {
+        for (const path of readBy(policiesOf(role))) it.fail(`${name} can read all of ${path}`);
+        if (issuesBatchTokens(it, name, role)) doubtBatchTokens(it, name);
+      }
+      for (const [token, role] of loginTokens(it, ['approle', ...loginTypes], roles)) {
+        // Where the role fails too, narrowing its policy also narrows its tokens.
+        const ofRole = role === undefined ? [] : readBy(policiesOf(role));
+        for (const path of readBy(token.policies))
+          if (!ofRole.includes(path)) failToken(it, rights, token, `can read all of ${path}`);
       }
     },
   },

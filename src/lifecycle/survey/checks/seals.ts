@@ -21,7 +21,8 @@ export const sealChecks: readonly Check[] = [
     needs: 'every node',
     severity: 'critical',
     title: 'No single key share opens the cluster',
-    advice: 'Make 5 shares with a threshold of 3, with rekeyCluster.',
+    advice:
+      'Make 5 shares with a threshold of 3, with rekeyCluster. Snapshots that exist keep the old share: replace them.',
     run(it) {
       for (const { t, n, recovery_seal } of schemes(it)) {
         if (t !== 1 || n === 0) continue;
@@ -78,7 +79,7 @@ export const sealChecks: readonly Check[] = [
     severity: 'medium',
     title: 'No seal is left over or kept on the host',
     advice:
-      'Remove a disabled seal block after the migration. Move from a static seal to a KMS or to transit.',
+      'Remove a disabled seal block after the migration. Move from a static seal to a KMS or to transit. Snapshots that exist keep the old seal.',
     run(it) {
       for (const [name, { seals }] of it.configs()) {
         for (const { type, disabled } of seals) {

@@ -1,10 +1,19 @@
 import type { Check } from '../check.ts';
 import type { FindingSeverity } from '../finding.ts';
-import { durationText, longestSeconds, spanText, tokenRoleLifetime } from '../grants/lifetime.ts';
+import { doubtBatchTokens, failToken, issuedTokens, loginTokens, staysValidText } from '../grants/issued.ts';
+import {
+  durationText,
+  longestSeconds,
+  remainingLifetime,
+  spanText,
+  tokenRoleLifetime,
+} from '../grants/lifetime.ts';
+import { loginRoles } from '../grants/login-roles.ts';
 import { anotherWayIn, Rights } from '../grants/rights.ts';
 import { allows, hasLists, isOpenEnded, narrowerLists } from '../grants/token-roles.ts';
 import type { NamespaceInspection } from '../inspection.ts';
 import { olderSurvey } from '../seen.ts';
+import { loginTypes } from '../survey-namespace.ts';
 import type { SurveyedToken } from '../survey-tokens.ts';
 import type { SurveyedTokenRole } from '../surveyed-roles.ts';
 
@@ -44,8 +53,13 @@ export const tokenChecks: readonly Check[] = [
       // The period of a token can come from its role.
       tokenRoles(it);
       const rights = new Rights(it);
-      for (const token of tokens(it))
-        if (token.renewsForever && it.daysSince(token.createdAt) > it.limits.tokenAgeDays)
+      // A lookup does not show a period that a login role got after the login.
+      const periodic = loginTokens(it, ['approle', ...loginTypes], [...it.here.appRoles, ...loginRoles(it)])
+        .filter(([token, role]) => !Number.isFinite(remainingLifetime(it, token, role)))
+        .map(([token]) => token)
+        .filter(token => !token.renewsForever);
+      for (const token of [...tokens(it).filter(token => token.renewsForever), ...periodic])
+        if (it.daysSince(token.createdAt) > it.limits.tokenAgeDays)
           report(it, rights, token, 'is periodic and has no parent');
     },
   },
@@ -54,12 +68,22 @@ export const tokenChecks: readonly Check[] = [
     needs: 'every namespace',
     severity: 'high',
     title: 'Token roles limit what they hand out',
-    advice: 'Add the policies that the role needs to allowed_policies.',
+    advice:
+      'Add the policies that the role needs to allowed_policies. Tokens that exist keep their policies and expiry: revoke and replace them.',
     run(it) {
       const rights = new Rights(it);
       for (const [path, role] of tokenRoles(it)) {
         judgePolicies(it, rights, path, role);
         judgeLifetime(it, rights, path, role);
+        if (role.token_type?.endsWith('batch')) doubtBatchTokens(it, path);
+      }
+      for (const token of issuedTokens(it)) {
+        if (!token.role?.startsWith('auth/token/')) continue;
+        const powerful = powerfulAmong(token.policies, rights);
+        if (powerful.length > 0)
+          failToken(it, rights, token, `has an administrator's power: "${powerful.join('", "')}"`);
+        // A renewal applies the role's current limits, so only the time that it already has can exceed them.
+        if (token.ttl > longestSeconds) failToken(it, rights, token, staysValidText(token.ttl), 'medium');
       }
     },
   },
@@ -90,11 +114,14 @@ function policiesFor(role: SurveyedTokenRole, rights: Rights): readonly string[]
   );
 }
 
+function powerfulAmong(policies: readonly string[], rights: Rights): readonly string[] {
+  const alone = policies.filter(name => rights.isAdmin(name) || rights.powerOf([name]));
+  return alone.length === 0 && rights.powerOf(policies) ? policies.filter(name => name !== 'default') : alone;
+}
+
 function judgePolicies(it: NamespaceInspection, rights: Rights, path: string, role: SurveyedTokenRole): void {
   const granted = policiesFor(role, rights);
-  const alone = granted.filter(name => rights.isAdmin(name) || rights.powerOf([name]));
-  const powerful =
-    alone.length === 0 && rights.powerOf(granted) ? granted.filter(name => name !== 'default') : alone;
+  const powerful = powerfulAmong(granted, rights);
   const fix = {
     command: ['write', path, ...narrowerLists(role, powerful)],
     onlyIf: rights.beforeLimiting(granted),

@@ -1,6 +1,7 @@
 import type { Inspection, NamespaceInspection } from '../inspection.ts';
 import type { SurveyedMount } from '../survey-mounts.ts';
 import type { LeaseTimes } from '../survey-settings.ts';
+import type { IssuedToken } from '../survey-tokens.ts';
 import type { SurveyedLoginRole, SurveyedTokenRole } from '../surveyed-roles.ts';
 
 /** 32 days: the default and the maximum of a server that sets neither. */
@@ -22,6 +23,28 @@ export function loginLifetime(
   const first = Math.min(role.token_period || role.token_ttl || times.default_lease_ttl, most);
   if (isBatch(mount.token_type, role.token_type)) return { first, total: first };
   return { first, total: role.token_period ? end : most };
+}
+
+/**
+ * The seconds that the token of a login has left if it is renewed as far as the server allows. A renewal takes the
+ * period and the maximum from the role as it is now, but `explicit_max_ttl` from the token. Without a role it fails.
+ */
+export function remainingLifetime(
+  it: NamespaceInspection,
+  token: IssuedToken,
+  role: SurveyedLoginRole | undefined,
+): number {
+  if (role === undefined || !token.renewable) return token.ttl;
+  const mount = mountAt(it, token.role ?? '');
+  const times = mount && leaseTimes(it, mount);
+  if (times === undefined) return token.ttl;
+  const most = role.token_period ? forever : Math.min(times.max_lease_ttl, role.token_max_ttl || forever);
+  return Math.max(token.ttl, Math.min(most, token.explicit_max_ttl || forever) - token.ageSeconds);
+}
+
+/** Whether a login with this role gets a batch token. */
+export function issuesBatchTokens(it: NamespaceInspection, path: string, role: SurveyedLoginRole): boolean {
+  return isBatch(mountAt(it, path)?.token_type, role.token_type);
 }
 
 /** The most seconds that a caller can get from a token role, for each type of token. 0 if it makes none of that type. */

@@ -9,6 +9,8 @@ import { policiesOf, policyName } from './login-roles.ts';
 
 const folder = 'sys/policies/acl';
 const rootGeneration = ['sys/generate-root/update', 'sys/generate-root-token/update'];
+const emergencyPath =
+  /^(?:sys\/generate-root(?:-token)?\/(?:attempt|update)|auth\/token\/(?:lookup|renew|revoke)-self)$/;
 
 export const anotherWayIn = 'every administrator has another way to log in';
 
@@ -56,9 +58,21 @@ export class Rights {
     const mayBeAdmin = names.some(name => this.isAdmin(name) || !this.blocksOf(name) || this.powerOf([name]));
     const isComplete = this.#it.here.policies.every(({ unseen }) => unseen === undefined);
     if (mayBeAdmin || !isComplete || this.powerOf(names)) return anotherWayIn;
+    return this.#mayGenerateRoot(names) ? 'there is another login that may generate a root token' : undefined;
+  }
+
+  /** Whether these policies allow a root token generation, which also takes key shares, and nothing else. */
+  onlyGeneratesRoot(names: readonly string[]): boolean {
+    const isNarrow = (name: string): boolean =>
+      this.blocksOf(name)?.every(
+        ({ path, capabilities }) => emergencyPath.test(path) || capabilities.includes('deny'),
+      ) === true;
+    return !names.includes('root') && names.every(isNarrow) && this.#mayGenerateRoot(names);
+  }
+
+  #mayGenerateRoot(names: readonly string[]): boolean {
     const grants = this.grantsOf(names);
-    const isEmergency = rootGeneration.some(path => grants.at(path)?.capabilities.has('update'));
-    return isEmergency ? 'there is another login that may generate a root token' : undefined;
+    return rootGeneration.some(path => grants.at(path)?.capabilities.has('update'));
   }
 
   #ownPower(names: readonly string[]): string | undefined {

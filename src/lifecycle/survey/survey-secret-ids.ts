@@ -1,0 +1,73 @@
+import type { SecretIdInfo } from '../../auth/routes.ts';
+import type { VaultClient } from '../../client.ts';
+import { isVaultError } from '../../core/errors.ts';
+import type { Look, RequestBudget } from './look.ts';
+import { notAsked, type Seen, type SeenList } from './seen.ts';
+import type { SurveyedAppRole } from './surveyed-roles.ts';
+
+/** The limits of a secret ID. They are set when it is created, and do not follow a change of its role. */
+export interface SurveyedSecretId
+  extends Pick<SecretIdInfo, 'secret_id_ttl' | 'secret_id_num_uses' | 'cidr_list' | 'token_bound_cidrs'> {
+  readonly accessor: string;
+  /** Such as `auth/approle/role/web`. */
+  readonly role: string;
+  /** In ISO 8601. */
+  readonly createdAt: string;
+}
+
+/** The most secret IDs that one survey looks up, in all namespaces together. */
+export const maxSecretIds = 1000;
+
+/**
+ * Looks up the secret IDs of these roles.
+ *
+ * @param budget - `undefined` if the survey may send no `POST`.
+ */
+export async function surveySecretIds(
+  vault: VaultClient,
+  look: Look,
+  roles: SeenList<SurveyedAppRole>,
+  budget: RequestBudget | undefined,
+): Promise<SeenList<SurveyedSecretId>> {
+  const ofRole = async (role: string): Promise<SeenList<SurveyedSecretId>> => {
+    const path = `${role}/secret-id`;
+    if (budget === undefined)
+      return [
+        { path, ...notAsked('looking up secret IDs takes POST requests; allow them with lookUpTokens') },
+      ];
+    const lookup = `${role}/secret-id-accessor/lookup`;
+    const see = (accessor: string): Promise<Seen<SurveyedSecretId | null>> =>
+      look.see(vault, lookup, async call => {
+        try {
+          const { body } = await vault.send({
+            ...call,
+            route: 'POST /{+path}',
+            params: { path: look.namespace + lookup },
+            body: { secret_id_accessor: accessor },
+          });
+          // A secret ID that has expired since it was listed gets an empty response.
+          const info = (body as { readonly data: SecretIdInfo } | undefined)?.data;
+          return info === undefined ? null : surveyedSecretId(role, info);
+        } catch (error) {
+          // It was used up or destroyed since it was listed.
+          if (isVaultError(error, 'NOT_FOUND')) return null;
+          throw error;
+        }
+      });
+    return await look.each(vault, path, see, budget);
+  };
+  const lists = roles.filter(({ value }) => value?.bind_secret_id).map(({ path }) => ofRole(path));
+  return (await Promise.all(lists)).flat();
+}
+
+function surveyedSecretId(role: string, info: SecretIdInfo): SurveyedSecretId {
+  return {
+    accessor: info.secret_id_accessor,
+    role,
+    createdAt: new Date(info.creation_time).toISOString(),
+    secret_id_ttl: info.secret_id_ttl,
+    secret_id_num_uses: info.secret_id_num_uses,
+    cidr_list: info.cidr_list ?? [],
+    token_bound_cidrs: info.token_bound_cidrs ?? [],
+  };
+}

@@ -1,0 +1,285 @@
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import type { VaultClient } from '../../src/client.ts';
+import {
+  type AuditOptions,
+  auditCluster,
+  type BootstrapPlan,
+  bootstrapCluster,
+  listBackups,
+  rekeyCluster,
+  surveyCluster,
+  surveyPolicy,
+  takeBackup,
+} from '../../src/lifecycle/index.ts';
+import { MemoryStore } from '../lifecycle/memory-store.ts';
+import { finding } from '../lifecycle/survey/findings.ts';
+import { jwtMethod } from '../lifecycle/survey/random-roles.ts';
+import { type ReadySubject, startReady } from './shared.ts';
+import { start, target } from './target.ts';
+
+const thorough = { lookUpTokens: true, timeoutMs: 60_000 };
+const allow = (path: string, capability: string) => `path "${path}" { capabilities = ["${capability}"] }\n`;
+
+async function audit(vault: VaultClient, options?: AuditOptions) {
+  const findings = auditCluster(await surveyCluster(vault, thorough), options);
+  return (id: string) => finding(findings, id);
+}
+
+/** Sends the commands of a fix that destroy a secret ID or revoke a token. */
+async function replace(vault: VaultClient, { fix = '' }: { fix: string | undefined }): Promise<void> {
+  for (const [, path = '', secret_id_accessor] of fix.matchAll(/ write (\S+) secret_id_accessor=(\S+)/g))
+    await vault.write(path, { secret_id_accessor });
+  for (const [, accessor] of fix.matchAll(/ token revoke -accessor (\S+)/g))
+    await vault.write('auth/token/revoke-accessor', { accessor });
+}
+
+describe('after a setting was corrected', () => {
+  let subject: ReadySubject;
+  let root: VaultClient;
+  let surveyor: VaultClient;
+  beforeEach(async () => {
+    subject = await startReady({ storage: 'inmem' });
+    root = subject.root;
+    await root.sys.auth.enable('team/apps', { type: 'approle' });
+    await root.sys.mounts.enable('kv', { type: 'kv' });
+    await root.sys.policies.write('ops', allow('sys/policies/acl/*', 'update'));
+    await root.sys.policies.write('all-kv', allow('kv/*', 'read'));
+    await root.sys.policies.write(
+      'survey',
+      surveyPolicy({ lookUpTokens: true, authMethods: await root.sys.auth.list(), namespaces: { shop: {} } }),
+    );
+    const { auth } = await root.write('auth/token/create', { policies: ['survey'], no_default_policy: true });
+    surveyor = root.withToken(auth?.client_token);
+  }, 120_000);
+  afterEach(() => subject.stop());
+
+  async function expectFailureUntilReplaced(id: string, evidence: string, vault = root): Promise<void> {
+    const found = (await audit(surveyor))(id);
+    expect(found).toMatchObject({ result: 'fail', evidence: [expect.stringContaining(evidence)] });
+    expect(found.fix?.split('\n').filter(line => !line.startsWith('#'))).toEqual([]);
+    await replace(vault, found);
+    expect((await audit(surveyor))(id)).toMatchObject({ result: 'pass' });
+  }
+
+  it('APR-1 and APR-2 fail for each older secret ID that escapes it', async () => {
+    const approle = root.auth.approle('team/apps');
+    const elsewhere = ['192.0.2.0/24'];
+    for (const [role, id, secretId, correction] of [
+      ['ttl', 'APR-1', { num_uses: 5 }, { secret_id_ttl: '1h', secret_id_num_uses: 5 }],
+      ['uses', 'APR-2', {}, { secret_id_num_uses: 1 }],
+      ['wide', 'APR-2', { token_bound_cidrs: ['0.0.0.0/0'] }, { token_bound_cidrs: elsewhere }],
+    ] as const) {
+      await approle.writeRole(role, {});
+      const { secret_id } = await approle.createSecretId(role, secretId);
+      await approle.writeRole(role, correction);
+      const credentials = { role_id: await approle.readRoleId(role), secret_id };
+      for (const _ of [1, 2]) {
+        const { client_token } = await subject.vault.auth.approle('team/apps').login(credentials);
+        await root.withToken(client_token).auth.token.lookupSelf();
+      }
+      expect(JSON.stringify(await surveyCluster(surveyor, thorough)).includes(secret_id)).toBe(false);
+      await expectFailureUntilReplaced(id, `auth/team/apps/role/${role} `);
+    }
+  });
+
+  it("APR-2 passes if the role's networks also bind an older secret ID", async () => {
+    const approle = root.auth.approle('team/apps');
+    for (const field of ['secret_id_bound_cidrs', 'token_bound_cidrs']) {
+      await approle.writeRole(field, { role_id: field });
+      const { secret_id } = await approle.createSecretId(field);
+      await approle.writeRole(field, { [field]: ['192.0.2.0/24'] });
+      const using = subject.vault.auth
+        .approle('team/apps')
+        .login({ role_id: field, secret_id })
+        .then(({ client_token }) => root.withToken(client_token).auth.token.lookupSelf());
+      await expect(using).rejects.toThrow(/CIDR|permission denied/);
+    }
+    expect((await audit(surveyor))('APR-2').result).toBe('pass');
+  });
+
+  it('APR-4, AUT-3 and POL-3 fail for each older token that escapes it', async () => {
+    await root.sys.auth.enable('ci', { type: 'jwt' });
+    await root.write('auth/ci/config', jwtMethod.config);
+    const methods = {
+      'APR-4': {
+        mount: 'auth/team/apps',
+        role: { role_id: 'web', bind_secret_id: false, secret_id_bound_cidrs: '0.0.0.0/0' },
+        login: { role_id: 'web' },
+      },
+      'AUT-3': { mount: 'auth/ci', role: jwtMethod.role('web'), login: jwtMethod.login('web') },
+    };
+    for (const [id, { mount, role, login }] of Object.entries(methods)) {
+      const path = `${mount}/role/web`;
+      const short = { token_ttl: '1h', token_max_ttl: '2h' };
+      for (const [check, evidence, before, after] of [
+        [id, 'up to 768h', { token_ttl: '1h' }, { token_explicit_max_ttl: '24h' }],
+        [id, 'forever', { token_ttl: '1h' }, { token_period: '1h', token_explicit_max_ttl: '24h' }],
+        [id, 'up to 48h', { token_ttl: '48h' }, short],
+        [id, 'up to 48h', { token_ttl: '48h' }, undefined],
+        [id, '"ops"', { ...short, token_policies: 'ops' }, { token_policies: 'other' }],
+        ['POL-3', 'all of kv/', { ...short, token_policies: 'all-kv' }, { token_policies: 'other' }],
+      ] as const) {
+        await root.write(path, { ...role, ...before });
+        await subject.vault.write(`${mount}/login`, login);
+        await (after ? root.write(path, { ...role, ...after }) : root.delete(path));
+        await expectFailureUntilReplaced(check, evidence);
+        await root.delete(path);
+      }
+      // Unlike token_explicit_max_ttl, a lower token_max_ttl applies at the next renewal.
+      await root.write(path, { ...role, token_ttl: '1h' });
+      const { auth } = await subject.vault.write(`${mount}/login`, login);
+      await root.write(path, { ...role, ...short });
+      const renewed = await root.write('auth/token/renew', { token: auth?.client_token, increment: '99h' });
+      expect(renewed.auth?.lease_duration).toBeLessThanOrEqual(7200);
+      expect((await audit(surveyor))(id).result).toBe('pass');
+    }
+  }, 120_000);
+
+  it('TOK-3 finds a token whose role became periodic after the login', async () => {
+    const role = { role_id: 'web', bind_secret_id: false, secret_id_bound_cidrs: '0.0.0.0/0' };
+    await root.write('auth/team/apps/role/web', role);
+    await subject.vault.write('auth/team/apps/login', { role_id: 'web' });
+    const later = async () => {
+      const survey = { ...(await surveyCluster(surveyor, thorough)), at: '2999-01-01T00:00:00Z' };
+      return finding(auditCluster(survey), 'TOK-3').result;
+    };
+    expect(await later()).toBe('pass');
+    await root.write('auth/team/apps/role/web', { token_period: '1h' });
+    expect(await later()).toBe('fail');
+  });
+
+  it('TOK-4 and AUT-2 fail for each older token that escapes it', async () => {
+    await root.write('auth/token/roles/ci', { allowed_policies: 'ops', token_type: 'service' });
+    await root.write('auth/token/create/ci', { policies: ['ops'] });
+    await root.write('auth/token/roles/ci', { allowed_policies: 'other' });
+    await expectFailureUntilReplaced('TOK-4', '"ops"');
+    for (const [id, path] of [
+      ['TOK-4', 'auth/token/create/ci'],
+      ['AUT-2', 'auth/token/create'],
+    ] as const) {
+      await root.write('sys/auth/token/tune', { max_lease_ttl: '9000h' });
+      await root.write(path, { policies: ['other'], ttl: '8000h' });
+      await root.write('sys/auth/token/tune', { max_lease_ttl: '768h' });
+      await expectFailureUntilReplaced(id, 'up to 8000h');
+    }
+  });
+
+  if (target().line.startsWith('openbao'))
+    it('older secret IDs and tokens are found in a namespace', async () => {
+      await root.write('sys/namespaces/shop');
+      const shop = root.withNamespace('shop');
+      await shop.sys.auth.enable('approle', { type: 'approle' });
+      await shop.auth.approle().writeRole('Web', { role_id: 'web', token_ttl: '1h' });
+      const { secret_id } = await shop.auth.approle().createSecretId('Web');
+      await shop.withToken(undefined).auth.approle().login({ role_id: 'web', secret_id });
+      await shop.auth.approle().writeRole('Web', { secret_id_ttl: '1h', token_explicit_max_ttl: '2h' });
+      await expectFailureUntilReplaced('APR-1', 'namespace shop/: ', shop);
+      await expectFailureUntilReplaced('APR-4', 'up to 768h', shop);
+    });
+});
+
+it('BKP-1 does not pass after a rekey until there is a new backup', { timeout: 120_000 }, async () => {
+  const subject = await startReady();
+  try {
+    const root = subject.connect({ token: subject.rootToken, clock: subject.clock });
+    const clientWith = async (name: string, policy: string) => {
+      await root.sys.policies.write(name, policy);
+      return root.withToken((await root.write('auth/token/create', { policies: [name] })).auth?.client_token);
+    };
+    const policy = surveyPolicy({ lookUpTokens: true });
+    const withoutSnapshot = await clientWith('narrow', policy);
+    const surveyor = await clientWith('survey', policy + allow('sys/storage/raft/snapshot', 'read'));
+    const store = new MemoryStore();
+    const results = async () => {
+      const backups = await listBackups(store);
+      return [
+        (await audit(surveyor, { backups }))('BKP-1').result,
+        (await audit(withoutSnapshot, { backups }))('BKP-1').result,
+      ];
+    };
+    let shares = subject.unsealKeys;
+    const rekey = (secret_shares: number) =>
+      rekeyCluster(root, {
+        secret_shares,
+        secret_threshold: 2,
+        shares,
+        onKeys({ keys }) {
+          shares = keys;
+        },
+      });
+
+    await takeBackup(root, store);
+    expect(await results()).toEqual(['pass', 'unknown']);
+    await rekey(3);
+    expect(await results()).toEqual(['fail', 'unknown']);
+    await takeBackup(root, store);
+    expect(await results()).toEqual(['pass', 'unknown']);
+    await rekey(4);
+    expect(await results()).toEqual(['fail', 'fail']);
+  } finally {
+    await subject.stop();
+  }
+});
+
+it("the manual's bootstrap passes with its emergency login, once the other roles are limited", {
+  timeout: 120_000,
+}, async () => {
+  const subject = await start();
+  try {
+    const vault = subject.connect({ clock: subject.clock });
+    const nodes = subject.nodes.map(({ id }) => ({ id, vault }));
+    const delivered: Record<string, { role_id: string; secret_id: string }> = {};
+    const logIn = async (role: string, mount = 'approle') =>
+      vault.withToken(
+        (await vault.auth.approle(mount).login(delivered[role] ?? { role_id: '' })).client_token,
+      );
+    const plan: BootstrapPlan = {
+      init: { secret_shares: 5, secret_threshold: 3 },
+      onKeys() {},
+      mounts: { secret: { type: 'kv-v2' } },
+      policies: {
+        admin: 'path "*" { capabilities = ["create", "read", "update", "patch", "delete", "list", "sudo"] }',
+        app: allow('secret/data/app/*', 'read'),
+      },
+      appRoles: { approle: { admin: { token_policies: ['admin'] }, app: { token_policies: ['app'] } } },
+      emergencyLogin: true,
+      deliver({ role, role_id, secret_id }) {
+        delivered[role] = { role_id, secret_id };
+      },
+      admin: () => logIn('admin'),
+    };
+    await bootstrapCluster(nodes, plan);
+    await logIn('emergency', 'emergency');
+
+    let admin = await logIn('admin');
+    const options = { adminPolicies: ['admin'] };
+    const open = async () =>
+      auditCluster(await surveyCluster(admin, thorough), options).filter(
+        ({ id, result }) => /^(?:APR|AUT|TOK|POL|MNT|SEAL)-/.test(id) && result !== 'pass',
+      );
+    expect((await open()).map(({ id }) => id)).toEqual(['APR-1', 'APR-2', 'APR-4']);
+
+    const limits = {
+      secret_id_ttl: '720h',
+      secret_id_bound_cidrs: ['127.0.0.0/8'],
+      token_explicit_max_ttl: '8h',
+    };
+    for (const role of ['admin', 'app']) await admin.auth.approle().writeRole(role, limits);
+    const older = await open();
+    expect(older.map(({ id }) => id)).toEqual(['APR-1', 'APR-4']);
+
+    const { secret_id } = await admin.auth.approle().createSecretId('admin');
+    delivered['admin'] = { role_id: await admin.auth.approle().readRoleId('admin'), secret_id };
+    admin = await logIn('admin');
+    for (const found of older) await replace(admin, found);
+    expect(await open()).toEqual([]);
+    await logIn('emergency', 'emergency');
+
+    await admin.auth.approle('emergency').writeRole('emergency', {
+      token_policies: ['emergency-generate-root', 'app'],
+    });
+    expect((await open()).map(({ id }) => id)).toEqual(['APR-1', 'APR-2', 'APR-4']);
+  } finally {
+    await subject.stop();
+  }
+});
