@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import {
   type AuditOptions,
@@ -13,7 +13,7 @@ import {
 } from '../../src/lifecycle/index.ts';
 import { MemoryStore } from '../lifecycle/memory-store.ts';
 import { finding } from '../lifecycle/survey/findings.ts';
-import { jwtMethod } from '../lifecycle/survey/random-roles.ts';
+import { appRoleMethod, jwtMethod } from '../lifecycle/survey/random-roles.ts';
 import { type ReadySubject, startReady } from './shared.ts';
 import { start, target } from './target.ts';
 
@@ -37,7 +37,7 @@ describe('after a setting was corrected', () => {
   let subject: ReadySubject;
   let root: VaultClient;
   let surveyor: VaultClient;
-  beforeEach(async () => {
+  beforeAll(async () => {
     subject = await startReady({ storage: 'inmem' });
     root = subject.root;
     await root.sys.auth.enable('team/apps', { type: 'approle' });
@@ -51,7 +51,12 @@ describe('after a setting was corrected', () => {
     const { auth } = await root.write('auth/token/create', { policies: ['survey'], no_default_policy: true });
     surveyor = root.withToken(auth?.client_token);
   }, 120_000);
-  afterEach(() => subject.stop());
+  afterAll(() => subject.stop());
+  // Disabling the auth method deletes the roles, secret IDs and tokens of the previous test.
+  beforeEach(async () => {
+    await root.sys.auth.disable('team/apps');
+    await root.sys.auth.enable('team/apps', { type: 'approle' });
+  });
 
   async function expectFailureUntilReplaced(id: string, evidence: string, vault = root): Promise<void> {
     const found = (await audit(surveyor))(id);
@@ -97,43 +102,68 @@ describe('after a setting was corrected', () => {
     expect((await audit(surveyor))('APR-2').result).toBe('pass');
   });
 
-  it('APR-4, AUT-3 and POL-3 fail for each older token that escapes it', async () => {
-    await root.sys.auth.enable('ci', { type: 'jwt' });
-    await root.write('auth/ci/config', jwtMethod.config);
-    const methods = {
-      'APR-4': {
-        mount: 'auth/team/apps',
-        role: { role_id: 'web', bind_secret_id: false, secret_id_bound_cidrs: '0.0.0.0/0' },
-        login: { role_id: 'web' },
+  it('a secret ID that is destroyed during the survey is not a gap', async () => {
+    const approle = root.auth.approle('team/apps');
+    await approle.writeRole('web', { secret_id_ttl: '1h' });
+    const { secret_id_accessor } = await approle.createSecretId('web');
+    const vault = subject.connect({
+      token: subject.rootToken,
+      async transport(request) {
+        if (request.path.endsWith('secret-id-accessor/lookup'))
+          await approle.destroySecretIdAccessor('web', secret_id_accessor);
+        return await subject.transport(request);
       },
-      'AUT-3': { mount: 'auth/ci', role: jwtMethod.role('web'), login: jwtMethod.login('web') },
-    };
-    for (const [id, { mount, role, login }] of Object.entries(methods)) {
-      const path = `${mount}/role/web`;
-      const short = { token_ttl: '1h', token_max_ttl: '2h' };
-      for (const [check, evidence, before, after] of [
-        [id, 'up to 768h', { token_ttl: '1h' }, { token_explicit_max_ttl: '24h' }],
-        [id, 'forever', { token_ttl: '1h' }, { token_period: '1h', token_explicit_max_ttl: '24h' }],
-        [id, 'up to 48h', { token_ttl: '48h' }, short],
-        [id, 'up to 48h', { token_ttl: '48h' }, undefined],
-        [id, '"ops"', { ...short, token_policies: 'ops' }, { token_policies: 'other' }],
-        ['POL-3', 'all of kv/', { ...short, token_policies: 'all-kv' }, { token_policies: 'other' }],
-      ] as const) {
-        await root.write(path, { ...role, ...before });
-        await subject.vault.write(`${mount}/login`, login);
-        await (after ? root.write(path, { ...role, ...after }) : root.delete(path));
-        await expectFailureUntilReplaced(check, evidence);
-        await root.delete(path);
-      }
-      // Unlike token_explicit_max_ttl, a lower token_max_ttl applies at the next renewal.
-      await root.write(path, { ...role, token_ttl: '1h' });
-      const { auth } = await subject.vault.write(`${mount}/login`, login);
-      await root.write(path, { ...role, ...short });
-      const renewed = await root.write('auth/token/renew', { token: auth?.client_token, increment: '99h' });
-      expect(renewed.auth?.lease_duration).toBeLessThanOrEqual(7200);
-      expect((await audit(surveyor))(id).result).toBe('pass');
+    });
+    expect((await surveyCluster(vault, thorough)).settings.value?.secretIds).toEqual([]);
+  });
+
+  it.each([
+    ['APR-4', 'auth/team/apps', appRoleMethod],
+    ['AUT-3', 'auth/ci', jwtMethod],
+  ])('%s and POL-3 fail for each older token that escapes it', async (id, mount, method) => {
+    if (method.config) {
+      await root.write(`sys/${mount}`, { type: method.type });
+      await root.write(`${mount}/config`, method.config);
     }
-  }, 120_000);
+    const logInAndCorrect = async (name: string, before: object, after?: object) => {
+      const path = `${mount}/role/${name}`;
+      await root.write(path, { ...method.role(name), ...before });
+      const { auth } = await subject.vault.write(`${mount}/login`, method.login(name));
+      await (after ? root.write(path, { ...method.role(name), ...after }) : root.delete(path));
+      return auth?.client_token;
+    };
+    const hoursAfterRenewal = async (token?: string) => {
+      const { auth } = await root.write('auth/token/renew', { token, increment: '99h' });
+      return Math.round((auth?.lease_duration ?? 0) / 3600);
+    };
+    const [hour, short] = [{ token_ttl: '1h' }, { token_ttl: '1h', token_max_ttl: '2h' }];
+    const capped = await logInAndCorrect('capped', hour, { token_explicit_max_ttl: '24h' });
+    const lowered = await logInAndCorrect('lowered', hour, short);
+    await logInAndCorrect('periodic', hour, { token_period: '1h', token_explicit_max_ttl: '24h' });
+    await logInAndCorrect('long', { token_ttl: '48h' }, short);
+    await logInAndCorrect('deleted', { token_ttl: '48h' });
+    await logInAndCorrect('ops', { ...short, token_policies: 'ops' }, { token_policies: 'other' });
+    await logInAndCorrect('reader', { ...short, token_policies: 'all-kv' }, { token_policies: 'other' });
+
+    const found = await audit(surveyor);
+    const problems = (check: string) =>
+      found(check)
+        .evidence.map(line => line.split('/role/')[1])
+        .sort();
+    expect(problems(id)).toEqual([
+      'capped stays valid for up to 768h',
+      'deleted stays valid for up to 48h',
+      'long stays valid for up to 48h',
+      expect.stringContaining('ops has "default", "ops"'),
+      'periodic can be renewed forever',
+    ]);
+    expect(problems('POL-3')).toEqual(['reader can read all of kv/']);
+    expect([await hoursAfterRenewal(capped), await hoursAfterRenewal(lowered)]).toEqual([99, 2]);
+
+    for (const check of [id, 'POL-3']) await replace(root, found(check));
+    const fixed = await audit(surveyor);
+    expect([fixed(id).result, fixed('POL-3').result]).toEqual(['pass', 'pass']);
+  });
 
   it('TOK-3 finds a token whose role became periodic after the login', async () => {
     const role = { role_id: 'web', bind_secret_id: false, secret_id_bound_cidrs: '0.0.0.0/0' };
@@ -203,7 +233,7 @@ it('BKP-1 does not pass after a rekey until there is a new backup', { timeout: 1
         secret_shares,
         secret_threshold: 2,
         shares,
-        onKeys({ keys }) {
+        onKeys({ keys = [] }) {
           shares = keys;
         },
       });

@@ -70,7 +70,6 @@ it('a survey looks up 1000 secret IDs of all roles together, and the rest is unk
 });
 
 it.each([
-  [404, { data: { error: 'failed to find accessor entry for secret_id_accessor' } }, 'pass'],
   [204, undefined, 'pass'],
   [403, { errors: ['permission denied'] }, 'unknown'],
   [200, { data: {} }, 'unknown'],

@@ -1,8 +1,8 @@
-import { compareShares, describeMark } from '../../../seal/marks/key-mark.ts';
+import { compareShares, describeMark, type KeyMark } from '../../../seal/marks/key-mark.ts';
 import type { BackupManifest } from '../../backups/backup-manifest.ts';
 import type { Check } from '../check.ts';
 import type { Inspection } from '../inspection.ts';
-import { olderSurvey } from '../seen.ts';
+import { olderSurvey, type Seen } from '../seen.ts';
 import { freeName } from '../verdict.ts';
 
 export const operationChecks: readonly Check[] = [
@@ -124,7 +124,8 @@ export const operationChecks: readonly Check[] = [
 
 /** A restore brings back the key shares of the backup's time, and their holders may have destroyed them. */
 function judgeShares(it: Inspection, recent: readonly BackupManifest[]): void {
-  const seen = it.settings && (it.settings.keyMark ?? olderSurvey('the generation of the key shares'));
+  const seen: Seen<KeyMark> | undefined =
+    it.settings && (it.settings.keyMark ?? olderSurvey('the generation of the key shares'));
   const seal = it.someNodes.find(({ state }) => state === 'active')?.seal.value;
   const current = seen?.value ?? (seal && { seal: seal.type, shares: seal.n, threshold: seal.t });
   const results = recent.map(({ mark }) => compareShares(mark, current));
