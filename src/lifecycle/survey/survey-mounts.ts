@@ -16,6 +16,9 @@ export interface SurveyedMount extends Pick<MountInfo, 'type' | 'accessor' | 'co
   readonly answers?: Seen<boolean> | undefined;
 }
 
+/** 32 days: the default and the maximum of a server that sets neither. */
+export const longestSeconds = 2_764_800;
+
 /** For each type of mount whose roles or keys a survey reads: the folder that has them. */
 export const folders: Readonly<Record<'auth' | 'secrets', ReadonlyMap<string, string>>> = {
   auth: new Map([

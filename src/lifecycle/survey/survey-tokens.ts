@@ -1,10 +1,9 @@
 import type { TokenInfo } from '../../auth/routes.ts';
 import type { VaultClient } from '../../client.ts';
 import { isVaultError } from '../../core/errors.ts';
-import { longestSeconds } from './grants/lifetime.ts';
 import type { Look } from './look.ts';
 import { notAsked, type Seen, type SeenList } from './seen.ts';
-import { folders, type SurveyedMount } from './survey-mounts.ts';
+import { folders, longestSeconds, type SurveyedMount } from './survey-mounts.ts';
 import type { SurveyedTokenRole } from './surveyed-roles.ts';
 
 /** A token, without the token itself. */

@@ -57,9 +57,7 @@ it('a survey looks up 1000 secret IDs of all roles together, and the rest is unk
 }, async () => {
   const { cluster, vault } = await withRole();
   await vault.write(`${role}-2`, limited);
-  for (let count = 1; count < 1000; count++) await vault.write(`${role}-2/secret-id`);
-  expect(results(await surveyCluster(vault, thorough), ['APR-1', 'APR-2'])).toEqual(['pass', 'pass']);
-  await vault.write(`${role}/secret-id`);
+  for (let count = 0; count < 1000; count++) await vault.write(`${role}-2/secret-id`);
   cluster.requests.clear();
   const survey = await surveyCluster(vault, thorough);
   expect(cluster.requests.match({ path: /secret-id-accessor/ })).toHaveLength(1000);

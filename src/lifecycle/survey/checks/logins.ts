@@ -14,7 +14,6 @@ import {
   issuesBatchTokens,
   leaseTimes,
   loginLifetime,
-  longestSeconds,
   remainingLifetime,
   spanText,
 } from '../grants/lifetime.ts';
@@ -22,6 +21,7 @@ import { loginRoles, policiesOf } from '../grants/login-roles.ts';
 import { anotherWayIn, Rights } from '../grants/rights.ts';
 import type { NamespaceInspection } from '../inspection.ts';
 import type { SeenList } from '../seen.ts';
+import { longestSeconds } from '../survey-mounts.ts';
 import { loginTypes } from '../survey-namespace.ts';
 import type { SurveyedAppRole, SurveyedLoginRole } from '../surveyed-roles.ts';
 

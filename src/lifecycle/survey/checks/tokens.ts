@@ -1,18 +1,13 @@
 import type { Check } from '../check.ts';
 import type { FindingSeverity } from '../finding.ts';
 import { doubtBatchTokens, failToken, issuedTokens, loginTokens, staysValidText } from '../grants/issued.ts';
-import {
-  durationText,
-  longestSeconds,
-  remainingLifetime,
-  spanText,
-  tokenRoleLifetime,
-} from '../grants/lifetime.ts';
+import { durationText, remainingLifetime, spanText, tokenRoleLifetime } from '../grants/lifetime.ts';
 import { loginRoles } from '../grants/login-roles.ts';
 import { anotherWayIn, Rights } from '../grants/rights.ts';
 import { allows, hasLists, isOpenEnded, narrowerLists } from '../grants/token-roles.ts';
 import type { NamespaceInspection } from '../inspection.ts';
 import { olderSurvey } from '../seen.ts';
+import { longestSeconds } from '../survey-mounts.ts';
 import { loginTypes } from '../survey-namespace.ts';
 import type { SurveyedToken } from '../survey-tokens.ts';
 import type { SurveyedTokenRole } from '../surveyed-roles.ts';

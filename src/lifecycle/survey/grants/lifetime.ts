@@ -1,11 +1,8 @@
 import type { Inspection, NamespaceInspection } from '../inspection.ts';
-import type { SurveyedMount } from '../survey-mounts.ts';
+import { longestSeconds, type SurveyedMount } from '../survey-mounts.ts';
 import type { LeaseTimes } from '../survey-settings.ts';
 import type { IssuedToken } from '../survey-tokens.ts';
 import type { SurveyedLoginRole, SurveyedTokenRole } from '../surveyed-roles.ts';
-
-/** 32 days: the default and the maximum of a server that sets neither. */
-export const longestSeconds = 2_764_800;
 
 const forever = Number.POSITIVE_INFINITY;
 
