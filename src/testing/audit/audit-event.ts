@@ -16,4 +16,6 @@ export interface AuditEvent {
   /** Set if the answer was wrapped. */
   readonly wrapInfo: WrapInfo | undefined;
   readonly error: string | undefined;
+  /** Set in the response of a standby that leaves the request to the active node. */
+  readonly isForwarded?: boolean | undefined;
 }

@@ -24,6 +24,7 @@ export function outcomeOf(event: AuditEvent, facts: Facts): Outcome {
   const routed = !denied || existenceChecked(request);
   const base: Outcome = { error, dataError: undefined, hasResponse: false, routed, auth: 'caller' };
   if (phase === 'request') return base;
+  if (event.isForwarded) return { ...base, hasResponse: true, ...forwardingFailure(event) };
   if (error === undefined) {
     const isLogin = request.token === undefined && answer?.auth !== undefined;
     const hasResponse = facts.openbao || answer !== undefined || event.wrapInfo !== undefined;
@@ -40,6 +41,17 @@ export function outcomeOf(event: AuditEvent, facts: Facts): Outcome {
     return { ...answered, error: 'invalid credentials', auth: 'nobody' };
   }
   return { ...answered, error: errorBehind(error, request) };
+}
+
+/** How a standby's own attempt ends. The code that creates tokens hides the storage error in the hashed data. */
+function forwardingFailure({ request, decision }: AuditEvent): Partial<Outcome> {
+  const readOnly = 'cannot write to readonly storage';
+  if (decision === undefined) return { error: 'please forward to the active node' };
+  if (request.token === undefined && request.mount.class === 'auth')
+    return { error: 'invalid request', dataError: readOnly, auth: 'nobody' };
+  if (request.path.startsWith('auth/token/create'))
+    return { error: multiError('invalid request'), dataError: readOnly };
+  return { error: multiError(readOnly) };
 }
 
 /** After the caller is known and before its policies decide, the server checks whether a write creates or updates. */

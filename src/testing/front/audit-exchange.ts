@@ -7,13 +7,14 @@ export interface Audited {
   readonly answer?: Answer | undefined;
   readonly wrapInfo?: WrapInfo | undefined;
   readonly refusal?: Refusal | undefined;
+  readonly isForwarded?: boolean | undefined;
 }
 
 /** Writes a request or its response to the audit devices. Throws the server's refusal if no device works. */
 export function auditExchange(
   exchange: LogicalExchange,
   phase: 'request' | 'response',
-  { answer, wrapInfo, refusal }: Audited,
+  { answer, wrapInfo, refusal, isForwarded }: Audited,
 ): void {
   const { caller, core, decision, request } = exchange;
   core.audit.log({
@@ -26,5 +27,6 @@ export function auditExchange(
     answer,
     wrapInfo,
     error: refusal === undefined ? undefined : (refusal.text ?? ''),
+    isForwarded,
   });
 }

@@ -8,10 +8,14 @@ import {
   quotaRules,
   ruleFor,
 } from '../server/quota-rules.ts';
+import { readRequest } from '../server/read-request.ts';
 import type { WireRequest, WireResponse } from '../wire/message.ts';
+import { Refusal } from '../wire/refusal.ts';
 import { errorsReply } from '../wire/reply.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 import { parseGoBool } from '../wire/weak-decode.ts';
+import { auditExchange } from './audit-exchange.ts';
+import { LogicalExchange } from './logical-exchange.ts';
 
 export interface RateVerdict {
   /** The answer if the request is over the limit. */
@@ -22,30 +26,47 @@ export interface RateVerdict {
 
 const unlimited: RateVerdict = { refusal: undefined, headers: [] };
 
-/** Counts a request on the active node against the rate limit of its path. */
+/** Counts a request against the rate limit of its path. Each node counts on its own, and only the active one has faults. */
 export function countRequest(node: FakeNode, wire: WireRequest, path: string): RateVerdict {
   const { core, world } = node;
-  const faults = world.faults.rateLimits;
+  const faults = node.isActive ? world.faults.rateLimits : [];
   if (core.store.version(rulesBucket) === 0 && faults.length === 0) return unlimited;
   const rules = quotaRules(core.store, core.mounts);
   if (rules.length === 0 && faults.length === 0) return unlimited;
   const target = core.namespaces.any ? namespaceTarget(core, wire, path) : undefined;
   if (target && target.namespace.path !== '') {
+    if (!node.isActive) return unlimited;
     throw new UnsupportedByFake('rate limits of requests in a namespace');
   }
   const config = quotaConfig(core.store);
   const asked = isListing(wire) && !path.endsWith('/') ? `${path}/` : path;
   if (isExempt(config, asked)) return unlimited;
   const verdict =
-    overFault(node, wire.remoteAddress) ?? overRule(node, rules, { asked, address: wire.remoteAddress });
+    overFault(node, faults, wire.remoteAddress) ??
+    overRule(node, rules, { asked, address: wire.remoteAddress });
   if (verdict === undefined) return unlimited;
   const { allowed, headers } = verdict;
   const shown = config.responseHeaders ? headers : [];
   if (allowed) return { refusal: undefined, headers: shown };
-  if (config.auditLogging && core.audit.on)
-    throw new UnsupportedByFake('the audit of a request over its limit');
   const text = `request path ${JSON.stringify(asked)}: rate limit quota exceeded`;
+  if (config.auditLogging && core.audit.on) auditRejection(node, wire, path, text);
   return { refusal: errorsReply(429, text), headers: shown };
+}
+
+/** The request is rejected before its token and its mount are looked up, so its only line has neither. */
+function auditRejection(node: FakeNode, wire: WireRequest, path: string, text: string): void {
+  const { core } = node;
+  try {
+    const input = { ...readRequest(wire, path, false, core.facts), clientToken: '' };
+    const exchange = new LogicalExchange({ node, core, wire }, input, {
+      mount: undefined,
+      hit: { kind: 'no-path' },
+    });
+    auditExchange(exchange, 'request', { refusal: new Refusal(429, text) });
+  } catch (error) {
+    // The response is 429 also if the body is malformed or no device works.
+    if (!(error instanceof Refusal)) throw error;
+  }
 }
 
 const rulesBucket = 'sys/quotas/';
@@ -65,8 +86,12 @@ function overRule(
 }
 
 /** A limit that was set as a fault works like a quota for all paths. */
-function overFault(node: FakeNode, address: string): Taken | undefined {
-  for (const fault of node.world.faults.rateLimits) {
+function overFault(
+  node: FakeNode,
+  faults: FakeNode['world']['faults']['rateLimits'],
+  address: string,
+): Taken | undefined {
+  for (const fault of faults) {
     const taken = take(node, { ...everything, uid: `fault ${fault.id}`, rate: fault.perSecond }, address);
     if (!taken.allowed && fault.strikes()) return taken;
   }

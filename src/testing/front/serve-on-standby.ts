@@ -6,8 +6,9 @@ import { asksForHelp, clientToken } from '../server/read-request.ts';
 import type { ServerCore } from '../server/server-core.ts';
 import type { WireRequest, WireResponse } from '../wire/message.ts';
 import { errorsReply, redirectReply } from '../wire/reply.ts';
+import { auditForwarded } from './audit-on-standby.ts';
 import { judgesHere } from './judges-here.ts';
-import { countRequest } from './rate-limit.ts';
+import { countRequest, type RateVerdict } from './rate-limit.ts';
 
 /** Serves a request with the data that `core` has. */
 export type ServeLogical = (
@@ -25,6 +26,8 @@ export function serveOnStandby(
   serve: ServeLogical,
 ): WireResponse {
   const readsOwnCopy = hasStandbyReads(node.world);
+  const ownLimit = readsOwnCopy && node.hasRateLimits ? countRequest(node, wire, path) : undefined;
+  if (ownLimit?.refusal) return withLimit(ownLimit.refusal, ownLimit);
   if (readsOwnCopy && asksForHelp(wire)) return helpOnStandby(node, wire, path, serve);
   const active = node.reachableActive();
   const known = node.world.nodes.find(one => one.id === node.state.knows);
@@ -33,7 +36,7 @@ export function serveOnStandby(
     return errorsReply(500, 'internal error');
   }
   const own = ownAnswer(node, wire, path, serve);
-  if (own) return own;
+  if (typeof own === 'object') return withLimit(own, ownLimit);
   if (readsOwnCopy && ofTheNode.test(path) && wire.method === 'GET')
     return errorsReply(400, 'cannot forward local-only request');
   const wants307 = asksFor307(node, wire, path);
@@ -44,23 +47,30 @@ export function serveOnStandby(
   }
   if (wants307 || active === undefined) return redirectReply(307, known.url + wire.target);
   const limit = active.hasRateLimits ? countRequest(active, wire, path) : undefined;
-  const response = limit?.refusal ?? serve(active, active.core, wire, path);
+  const forward = (): WireResponse => serve(active, active.core, wire, path);
+  const response =
+    limit?.refusal ??
+    (own === 'attempted' ? forward() : auditForwarded({ standby: node, active }, wire, forward));
+  return withLimit(response, limit);
+}
+
+function withLimit(response: WireResponse, limit: RateVerdict | undefined): WireResponse {
   return limit ? { ...response, headers: [...response.headers, ...limit.headers] } : response;
 }
 
-/** Answers from the standby's own copy. Returns `undefined` if that would need a write. */
+/** Answers from the standby's own copy. Returns `attempted` if that needed a write, and `undefined` if it did not try. */
 function ownAnswer(
   node: FakeNode,
   wire: WireRequest,
   path: string,
   serve: ServeLogical,
-): WireResponse | undefined {
+): WireResponse | 'attempted' | undefined {
   const isOwnMatter = hasStandbyReads(node.world) && ownMatter.test(path);
   if (!isOwnMatter && !readsHere(node, wire, path) && !judgesHere(node, wire, path)) return undefined;
   try {
     return serve(node, isOwnMatter ? node.core : node.copy, wire, path);
   } catch (error) {
-    if (error instanceof PassOnToActive) return undefined;
+    if (error instanceof PassOnToActive) return 'attempted';
     throw error;
   }
 }

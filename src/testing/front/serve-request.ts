@@ -203,8 +203,7 @@ function answerOf(exchange: LogicalExchange): Answer | undefined {
     audit('response', { answer, wrapInfo });
     return asksToWrap && wrapInfo ? { wrapInfo } : answer;
   } catch (thrown) {
-    if (thrown instanceof PassOnToActive)
-      audit('response', { refusal: refuseMulti('cannot write to readonly storage') });
+    if (thrown instanceof PassOnToActive) audit('response', { isForwarded: true });
     const error = thrown instanceof StorageFailure ? unwritten(exchange, thrown) : thrown;
     if (error instanceof Refusal) audit('response', { refusal: error });
     throw error;

@@ -31,6 +31,13 @@ export class AuditLine {
   }
 }
 
+/** What one line is written from. */
+export interface AuditRecord {
+  readonly device: AuditDevice;
+  readonly headers: AuditedHeaders;
+  readonly event: AuditEvent;
+}
+
 /** Called before each line: whether the device fails now. */
 export type AuditSinkFails = (device: string, phase: 'request' | 'response') => boolean;
 
@@ -42,6 +49,8 @@ export class AuditBroker {
   fails: AuditSinkFails = () => false;
   /** Set while nothing is audited. */
   muted = false;
+  /** While it is set, lines are collected here, because it is not yet known which node writes them. */
+  heldBack: AuditRecord[] | undefined;
 
   constructor(store: CoreStore, facts: Facts, onLine: (line: AuditLine) => void) {
     this.#store = store;
@@ -89,10 +98,15 @@ export class AuditBroker {
     let written = 0;
     for (const device of devices) {
       if (this.fails(device.path, event.phase)) continue;
-      this.#onLine(new AuditLine(device, () => formatAuditLine(event, device, headers, this.#facts)));
+      if (this.heldBack) this.heldBack.push({ device, headers, event });
+      else this.write({ device, headers, event });
       written++;
     }
     if (written === 0) throw refuse('internal error', 500);
+  }
+
+  write({ device, headers, event }: AuditRecord): void {
+    this.#onLine(new AuditLine(device, () => formatAuditLine(event, device, headers, this.#facts)));
   }
 
   #version = -1;

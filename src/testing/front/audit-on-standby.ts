@@ -1,0 +1,65 @@
+import type { AuditEvent } from '../audit/audit-event.ts';
+import type { FakeNode } from '../cluster/fake-node.ts';
+import { hasStandbyReads } from '../cluster/standby-reads.ts';
+import { type Random, seededRandom } from '../controls/seeded-random.ts';
+import type { AuditRecord } from '../server/audit-broker.ts';
+import { clientToken } from '../server/read-request.ts';
+import type { WireRequest, WireResponse } from '../wire/message.ts';
+
+/**
+ * Serves a forwarded request, and writes its audit lines where OpenBao does. A real standby runs a request until
+ * something has to be stored, and only then forwards it. The fake runs it once, on the active node, so that no handler
+ * is called twice, and derives the standby's lines from the result.
+ */
+export function auditForwarded(
+  { standby, active }: { readonly standby: FakeNode; readonly active: FakeNode },
+  wire: WireRequest,
+  serve: () => WireResponse,
+): WireResponse {
+  const { audit } = active.core;
+  if (!hasStandbyReads(standby.world) || !audit.on || wire.headers['x-vault-wrap-ttl'] !== undefined)
+    return serve();
+  const token = standby.copy.tokens.find(clientToken(wire.headers));
+  if (token !== undefined && token.num_uses !== 0) return serve();
+  const writes = active.group?.store.writes;
+  const records: AuditRecord[] = [];
+  audit.heldBack = records;
+  try {
+    return serve();
+  } finally {
+    audit.heldBack = undefined;
+    const events = records.map(({ event }) => event);
+    const isKnown = token !== undefined || events.some(needsNoToken);
+    const isForwarded = !isKnown || needsActive(events.at(-1), writes !== active.group?.store.writes);
+    if (isForwarded) writeAttempt(standby, records, isKnown);
+    for (const record of records) (isForwarded ? active : standby).core.audit.write(record);
+  }
+}
+
+function needsNoToken({ request, decision }: AuditEvent): boolean {
+  return request.token === undefined && decision?.allowed === true;
+}
+
+/** What only the active node knows or does, although the fake's storage does not change. */
+const ofTheActive = /^sys\/(ha-status|storage\/|internal\/counters|generate-root)/;
+
+function needsActive(last: AuditEvent | undefined, hasStored: boolean): boolean {
+  if (last === undefined || last.error !== undefined) return false;
+  return hasStored || last.answer?.login !== undefined || ofTheActive.test(last.request.path);
+}
+
+/** The standby's request ids have a stream of their own, so that they shift no seeded id. */
+const requestIds = new WeakMap<FakeNode, Random>();
+
+/** For a token that it does not know, a standby writes no request line. */
+function writeAttempt(standby: FakeNode, records: readonly AuditRecord[], isKnown: boolean): void {
+  const random = requestIds.get(standby) ?? seededRandom(`audit of ${standby.id}`);
+  requestIds.set(standby, random);
+  const id = random.uuid();
+  for (const record of records.filter(({ event }) => event.phase === 'request')) {
+    const request = { ...record.event.request, id, ...(!isKnown && { token: undefined }) };
+    const event = { ...record.event, request, ...(!isKnown && { decision: undefined }) };
+    if (isKnown) standby.core.audit.write({ ...record, event });
+    standby.core.audit.write({ ...record, event: { ...event, phase: 'response', isForwarded: true } });
+  }
+}
