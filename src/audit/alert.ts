@@ -1,6 +1,6 @@
 import { type Caller, callerOf, printable, shownPathOf } from './caller.ts';
 import type { AuditLogEntry } from './entry.ts';
-import { timeMsOf } from './request-facts.ts';
+import { isWrite, timeMsOf } from './request-facts.ts';
 
 export type AlertType =
   | 'root-token'
@@ -80,8 +80,12 @@ export function alertOf(
     operation,
     path,
     caller,
-    message: `${types.map(one => kinds[one].words).join(', ')}: ${operation} ${path} ${describeCaller(caller)}`,
+    message: `${types.map(one => wordsOf(one, entry)).join(', ')}: ${operation} ${path} ${describeCaller(caller)}`,
   };
+}
+
+function wordsOf(type: AlertType, entry: AuditLogEntry): string {
+  return type === 'sensitive-read' && isWrite(entry) ? 'sensitive write' : kinds[type].words;
 }
 
 function describeCaller({ display_name = 'an unnamed caller', role, remote_address }: Caller): string {

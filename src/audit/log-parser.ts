@@ -1,8 +1,9 @@
 import { checkInteger } from '../core/check-number.ts';
 import { InvalidInputError } from '../core/errors.ts';
 import { type AuditLogEntry, isEntry } from './entry.ts';
+import { type Found, findEntries } from './find-entries.ts';
 import { LineSplitter } from './line-splitter.ts';
-import { findEntry, type LinePart, parseObject, partOfCriLine, partOfRecord } from './unwrap-line.ts';
+import { type LinePart, parseObject, partOfCriLine, partOfDockerRecord } from './unwrap-line.ts';
 
 /** A line that was not read. Its text may hold secrets, and is not reported. */
 export interface SkippedLine {
@@ -20,7 +21,8 @@ export function lineLimit(maxLineBytes: number = 32 << 20): number {
 export function noEntryError(where: string, lines: number): InvalidInputError {
   const found = lines === 0 ? 'is empty' : `has no audit entry in ${lines} ${lines === 1 ? 'line' : 'lines'}`;
   const wanted = 'pass the log of an audit device: one JSON entry on each line, plain or as gzip';
-  return new InvalidInputError(where, `${found}; ${wanted}`);
+  const convert = '. Convert indented entries with: jq -c . FILE, and CSV with: mlr --icsv --ojsonl cat FILE';
+  return new InvalidInputError(where, `${found}; ${wanted}${lines === 0 ? '' : convert}`);
 }
 
 /** Turns the UTF-8 of a log into entries, piece by piece. */
@@ -46,35 +48,38 @@ export class LogParser {
   }
 
   *push(bytes: Uint8Array): Generator<AuditLogEntry> {
-    for (const text of this.#lines.push(bytes)) {
-      const entry = this.#read(text);
-      if (entry !== undefined) yield entry;
-    }
+    for (const text of this.#lines.push(bytes)) for (const entry of this.#read(text)) yield entry;
   }
 
   /** Reads a last line that has no newline. */
   *end(): Generator<AuditLogEntry> {
     this.#hasEnded = true;
-    const entry = this.#lines.isInsideLine ? this.#read(this.#lines.takeRest()) : undefined;
-    if (entry !== undefined) yield entry;
+    if (this.#lines.isInsideLine) yield* this.#read(this.#lines.takeRest());
     if (this.#begun.size > 0) this.#skip('cut');
   }
 
-  #read(text: string | undefined): AuditLogEntry | undefined {
+  #read(text: string | undefined): readonly AuditLogEntry[] {
     this.line += 1;
     if (text === undefined) return this.#skip('too-long');
     const record = parseObject(text);
-    if (isEntry(record)) return record;
-    // A shipper may have parsed the line, and put it into a field of its own record.
-    const inner = record && Object.values(record).find(isEntry);
-    if (inner !== undefined) return inner;
+    if (isEntry(record)) return [record];
+    if (record === undefined) {
+      const part = partOfCriLine(text);
+      return part === undefined ? this.#find(text) : this.#join(part);
+    }
     // Without --all, journalctl leaves out a line above 4096 bytes.
-    if (record?.['MESSAGE'] === null) return this.#skip('too-long');
-    const part = record === undefined ? partOfCriLine(text) : partOfRecord(record);
-    return part === undefined ? this.#find(text) : this.#join(part);
+    if (record['MESSAGE'] === null) return this.#skip('too-long');
+    // It writes a line with a control character as an array of bytes.
+    if (Array.isArray(record['MESSAGE']) && record['MESSAGE'].every(Number.isInteger))
+      return this.#find(new TextDecoder().decode(Uint8Array.from(record['MESSAGE'])));
+    const found = findEntries(text, record);
+    const part = partOfDockerRecord(record);
+    const isPart = part && (this.#begun.has(part.stream) || (!part.isLast && found.entries.length === 0));
+    if (isPart) return this.#join(part);
+    return part?.text.trim() === '' && found.entries.length === 0 ? [] : this.#take(found);
   }
 
-  #join(part: LinePart): AuditLogEntry | undefined {
+  #join(part: LinePart): readonly AuditLogEntry[] {
     const before = this.#begun.get(part.stream);
     if (before === undefined && part.isLast) return this.#find(part.text);
     const bytes = (before?.bytes ?? 0) + new TextEncoder().encode(part.text).length;
@@ -82,22 +87,27 @@ export class LogParser {
     const text = fits ? (before?.text ?? '') + part.text : '';
     if (!part.isLast) {
       this.#begun.set(part.stream, { text, bytes });
-      return undefined;
+      return [];
     }
     this.#begun.delete(part.stream);
     return fits ? this.#find(text) : this.#skip('too-long');
   }
 
-  #find(text: string): AuditLogEntry | undefined {
-    if (text.trim() === '') return undefined;
-    const { entry, isDamaged } = findEntry(text);
-    if (entry === undefined && this.#hasEnded) this.#skip('cut');
-    else if (isDamaged) this.#skip('damaged');
-    else if (entry === undefined) this.#skip('not-an-entry');
-    return entry;
+  #find(text: string): readonly AuditLogEntry[] {
+    // The closing bracket of an indented export is a complete last line, also without a newline.
+    if (this.#hasEnded && /^[\]}]\s*$/.test(text)) return this.#skip('not-an-entry');
+    return text.trim() === '' ? [] : this.#take(findEntries(text));
   }
 
-  #skip(reason: SkippedLine['reason']): undefined {
+  #take({ entries, isDamaged }: Found): readonly AuditLogEntry[] {
+    if (entries.length === 0 && this.#hasEnded) this.#skip('cut');
+    else if (isDamaged) this.#skip('damaged');
+    else if (entries.length === 0) this.#skip('not-an-entry');
+    return entries;
+  }
+
+  #skip(reason: SkippedLine['reason']): [] {
     this.#onSkip({ type: 'skipped', line: this.line, reason });
+    return [];
   }
 }

@@ -1,14 +1,17 @@
 import { InvalidInputError } from '../core/errors.ts';
 import { matches, wildcardsOf } from '../hcl/path-pattern.ts';
 import type { AuditLogEntry } from './entry.ts';
-import { fullPath, pathInMount } from './request-facts.ts';
+import { fullPath, isWrite, pathInMount } from './request-facts.ts';
 
 export type EntryTest = (entry: AuditLogEntry) => boolean;
 
 /** What KV version 2 puts between the mount and the name of a secret. */
-const kvPrefix = /^(?:data|subkeys|(?:detailed-)?metadata)\//;
+const kvPrefix = /^(?:data|subkeys|(?:detailed-)?metadata|(?:un)?delete|destroy)\//;
 
-/** Matches as a policy does. KV version 2 also matches without `data/` or `metadata/`, as the CLI names it. */
+/**
+ * Matches as a policy does. KV version 2 also matches without `data/` or `metadata/`, as the CLI names it. Any write to
+ * a secret also matches its `data/` path, because `destroy/` and `metadata/` remove the same values.
+ */
 export function pathFilter(where: string, pattern: string): EntryTest {
   if (typeof pattern !== 'string' || /^\/?$|^\/?v1\/|:\/\/|^\s|\s$|\*.|\+\*/.test(pattern)) {
     throw new InvalidInputError(
@@ -23,9 +26,11 @@ export function pathFilter(where: string, pattern: string): EntryTest {
   return entry => {
     const path = fullPath(entry);
     if (covers(path)) return true;
-    // An old mount keeps the type `generic` when it gets versions.
-    const { mount_type: type } = entry.request;
+    // An old mount keeps the type `generic` when it gets versions. Older versions of Vault log no type.
+    const { mount_type: type = 'kv' } = entry.request;
     const inKv = type === 'kv' || type === 'generic' ? pathInMount(entry) : '';
-    return kvPrefix.test(inKv) && covers(path.slice(0, -inKv.length) + inKv.replace(kvPrefix, ''));
+    if (!kvPrefix.test(inKv)) return false;
+    const [mount, name] = [path.slice(0, -inKv.length), inKv.replace(kvPrefix, '')];
+    return covers(mount + name) || (isWrite(entry) && covers(`${mount}data/${name}`));
   };
 }

@@ -1,18 +1,20 @@
 import { concatBytes } from '../core/bytes.ts';
 import { encodingOf } from '../core/text-encoding.ts';
 import { gunzip, isGzip } from './gunzip.ts';
+import { magicBytes, rejectOtherFormat } from './other-formats.ts';
 
 type Pieces = AsyncIterable<Uint8Array>;
 
 /** The bytes of a log as UTF-8, also if they come as gzip, as UTF-16, or as both. */
 export function plainBytes(pieces: Pieces, where: string): Pieces {
   const unpacked = byHead(pieces, (head, all) => (isGzip(head) ? gunzip(all, where) : all));
-  return byHead(unpacked, (head, all) =>
-    encodingOf(head) === 'utf-8' ? all : toUtf8(all, encodingOf(head)),
-  );
+  return byHead(unpacked, (head, all) => {
+    rejectOtherFormat(head, where);
+    return encodingOf(head) === 'utf-8' ? all : toUtf8(all, encodingOf(head));
+  });
 }
 
-/** Lets the first two bytes decide how all are read. */
+/** Lets the first bytes decide how all are read. */
 async function* byHead(pieces: Pieces, choose: (head: Uint8Array, all: Pieces) => Pieces): Pieces {
   const rest = pieces[Symbol.asyncIterator]();
   let head: Uint8Array = new Uint8Array(0);
@@ -21,10 +23,10 @@ async function* byHead(pieces: Pieces, choose: (head: Uint8Array, all: Pieces) =
     yield* { [Symbol.asyncIterator]: () => rest };
   }
   try {
-    while (head.length < 2) {
+    while (head.length < magicBytes) {
       const { done, value } = await rest.next();
       if (done) break;
-      head = head.length === 0 && value.length >= 2 ? value : concatBytes([head, value]);
+      head = head.length === 0 && value.length >= magicBytes ? value : concatBytes([head, value]);
     }
     yield* choose(head, all());
   } finally {

@@ -2,6 +2,7 @@ import { type Clock, systemClock } from '../core/clock.ts';
 import { notify } from '../core/notify.ts';
 import { abortedError } from '../core/on-abort.ts';
 import { type ByteSource, piecesOf } from '../raft/archive/byte-source.ts';
+import { isIncomplete, markIncomplete, mayLoseEntry, warn } from './data-loss.ts';
 import type { AuditLogEntry } from './entry.ts';
 import { LogParser, lineLimit, noEntryError, type SkippedLine } from './log-parser.ts';
 import { plainBytes } from './plain-bytes.ts';
@@ -9,7 +10,7 @@ import { plainBytes } from './plain-bytes.ts';
 export interface AuditLogOptions {
   /** A longer line is skipped. Default 32 MiB, at most 256 MiB. */
   readonly maxLineBytes?: number | undefined;
-  /** Called for each line that is skipped. */
+  /** Called for each line that is skipped. Without it, the first line that may have been an entry is a process warning. */
   readonly onEvent?: ((event: SkippedLine & { readonly at: string }) => void) | undefined;
   /** `done` is the number of bytes taken from the source. */
   readonly onProgress?: ((progress: { readonly done: number }) => void) | undefined;
@@ -26,10 +27,10 @@ const where = 'readAuditLog';
 
 /**
  * Yields an entry for each line of an audit log of Vault or OpenBao, in constant memory. It reads gzip, UTF-16, CRLF, a
- * device's `prefix`, and the wrappers of syslog and containers. Other lines are counted, and reported to `onEvent` by
- * their number. Sends nothing.
+ * device's `prefix`, the wrappers of syslog and containers, and the JSON records of log shippers and exports. Other
+ * lines are counted, and reported to `onEvent` by their number. Sends nothing.
  *
- * @throws {@link InvalidInputError} at the end of a log without any entry, and where gzip data is damaged.
+ * @throws {@link InvalidInputError} at the end of a log without any entry, for damaged gzip data, and for formats such as zstd.
  *
  * @example
  * ```ts
@@ -46,6 +47,13 @@ export function readAuditLog(source: ByteSource, options: AuditLogOptions = {}):
   const parser = new LogParser(lineLimit(options.maxLineBytes), skipped => {
     counts.skipped += 1;
     notify(onEvent, { ...skipped, at: new Date(clock.nowMs()).toISOString() });
+    if (!mayLoseEntry(skipped) || isIncomplete(log)) return;
+    markIncomplete(log);
+    if (onEvent !== undefined) return;
+    const what = `line ${skipped.line}: ${skipped.reason}`;
+    warn(
+      `${where}: entries may be missing (${what}), so results are incomplete; pass onEvent to list all such lines`,
+    );
   });
 
   async function* batches(): AsyncGenerator<Iterable<AuditLogEntry>> {
@@ -64,7 +72,8 @@ export function readAuditLog(source: ByteSource, options: AuditLogOptions = {}):
     if (counts.entries === 0) throw noEntryError('source', parser.line);
   }
 
-  return Object.assign(entries(), { counts });
+  const log: AuditLog = Object.assign(entries(), { counts });
+  return log;
 }
 
 async function* countedPieces(

@@ -1,10 +1,11 @@
 import type { VaultClient } from '../client.ts';
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
-import { InvalidInputError } from '../core/errors.ts';
+import { InvalidInputError, isVaultError } from '../core/errors.ts';
 import { abortedError } from '../core/on-abort.ts';
 import { credentialText, type Secret } from '../core/secret.ts';
 import { checkOptions } from '../http/request/check-options.ts';
 import { type AuditLogEntry, checkEntries, checkEntry, type Entries } from './entry.ts';
+import { ForwardedRequests } from './forwarded-requests.ts';
 
 interface TokenSearch {
   /** A token or its accessor, also a revoked one. Or the hash of either, as an alert has it: then nothing is sent. */
@@ -17,6 +18,9 @@ interface TokenSearch {
 /**
  * Yields the entries of the requests that a token sent. It asks the server how the token is hashed, so the device that
  * wrote the log must still exist: one that was disabled and enabled again has other hashes, and nothing is found.
+ *
+ * A request that an OpenBao standby has forwarded comes once, as the active node logged it. If the entries lack that
+ * copy, the standby's comes at the end.
  *
  * Wire: `POST /sys/audit-hash/{path}`, and without `device` also `GET /sys/audit`. Token: update for the first, read and
  * sudo for the second. Retried: yes.
@@ -41,17 +45,26 @@ export async function* tokenEntries(
   checkOptions(options, { rejects: ['wrapTtl', 'planOnly'] });
   const token = credentialText('token', options?.token);
   let known: Set<string> | undefined;
-  for await (const entry of entries) {
-    checkEntry(entry);
-    if (options.signal?.aborted) throw abortedError(options.signal, 'tokenEntries');
-    // Not before the loop: a stream that fails while nobody reads it ends the process.
-    known ??= new Set([...formsOf(token), ...(await hashesOf(client, token, options))]);
-    const names = namesOfToken(entry);
-    if (!names.some(name => known?.has(name))) continue;
-    // Once a token is revoked, its requests have only one of its names.
-    if (entry.type === 'request') for (const name of names) known.add(name);
-    yield entry;
+  const forwarded = new ForwardedRequests('served');
+  try {
+    for await (const entry of entries) {
+      checkEntry(entry);
+      if (options.signal?.aborted) throw abortedError(options.signal, 'tokenEntries');
+      // Not before the loop: a stream that fails while nobody reads it ends the process.
+      known ??= new Set([...formsOf(token), ...(await hashesOf(client, token, options))]);
+      for (const line of forwarded.overdueAt(entry)) yield line;
+      const names = namesOfToken(entry);
+      if (!names.some(name => known?.has(name))) continue;
+      // Once a token is revoked, its requests have only one of its names.
+      if (entry.type === 'request') for (const name of names) known.add(name);
+      yield* forwarded.push(entry);
+    }
+  } catch (error) {
+    // What a damaged file had before the damage is still evidence.
+    if (isVaultError(error, 'INVALID_INPUT')) yield* forwarded.end();
+    throw error;
   }
+  yield* forwarded.end();
 }
 
 async function hashesOf(

@@ -1,4 +1,5 @@
 import { printable } from '../audit/caller.ts';
+import { isIncomplete } from '../audit/data-loss.ts';
 import { type AuditLogEntry, isEntry } from '../audit/entry.ts';
 import { InvalidInputError } from '../core/errors.ts';
 import { hclString } from '../hcl/index.ts';
@@ -7,7 +8,8 @@ import { UsedAccess, type WhoseRequests } from './used-access.ts';
 
 /**
  * Returns the HCL of a policy that allows what a role did in an audit log, and nothing else. Denied requests are left
- * out, and so are those that need no policy. Sends nothing.
+ * out, and so are those that need no policy. If the log may have lost entries, a comment in the first line says so.
+ * Sends nothing.
  *
  * @throws {@link InvalidInputError} if no request counts, and for a path that a server would read as a pattern.
  *
@@ -51,7 +53,9 @@ export function leastPolicy(
 async function policyOfLog(entries: AsyncIterable<unknown>, options?: WhoseRequests): Promise<string> {
   const used = new UsedAccess(options);
   for await (const entry of entries) used.add(entry);
-  return writePolicy(used.needs());
+  const warning =
+    '# Incomplete: entries of the audit log may be missing, so this policy may allow too little.\n';
+  return (isIncomplete(entries) ? warning : '') + writePolicy(used.needs());
 }
 
 function writePolicy(needs: Needs): string {

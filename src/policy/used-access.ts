@@ -3,7 +3,8 @@ import { type AuditLogEntry, checkEntry } from '../audit/entry.ts';
 import {
   fullPath,
   hasFailed,
-  isDenied,
+  isAllowed,
+  isLogin,
   isRead,
   isWrite,
   pathInMount,
@@ -40,7 +41,7 @@ export class UsedAccess {
 
   add(entry: unknown): void {
     checkEntry(entry);
-    const grant = entry.auth?.policy_results?.granting_policies?.find(({ name }) => name);
+    const grant = grantOf(entry);
     if (grant === undefined || grant.name === 'response-wrapping' || !this.#counts(entry)) return;
     const namespace = grant.namespace_path ?? '';
     this.#namespace ??= namespace;
@@ -74,11 +75,32 @@ export class UsedAccess {
     // This endpoint checks for sudo itself, after the request was logged as allowed.
     if (entry.request.path === 'auth/token/revoke-orphan')
       return entry.type === 'response' && !hasFailed(entry);
-    return !isDenied(entry) && (isRead(entry) || isWrite(entry));
+    return isAllowed(entry) && (isRead(entry) || isWrite(entry));
   }
 }
 
+/** Servers log a seal and a step-down before a policy decides. The other paths need no policy. */
+const neverGranted = /^sys\/(?:seal$|step-down$|wrapping\/(?:unwrap|lookup)$|internal\/ui\/)/;
+
+/** The policy that allowed a request. Older versions of Vault name only the policies of the token. */
+function grantOf(entry: AuditLogEntry): Grant | undefined {
+  const { auth, request } = entry;
+  if (auth?.policy_results) return auth.policy_results.granting_policies?.find(({ name }) => name);
+  // In the response to a login, `auth` is the new token.
+  if (isLogin(entry) || entry.response?.auth || neverGranted.test(request.path)) return undefined;
+  const name = auth?.policies?.[0];
+  return name === undefined ? undefined : { name };
+}
+
+interface Grant {
+  readonly name?: string;
+  readonly namespace_path?: string;
+}
+
 function needsSudo(entry: AuditLogEntry): boolean {
-  const { path, mount_type } = entry.request;
-  return mount_type === 'pki' ? ofPki.includes(pathInMount(entry)) : sudoPaths.some(one => covers(one, path));
+  const { path, mount_type: type } = entry.request;
+  if (type === 'pki') return ofPki.includes(pathInMount(entry));
+  return (
+    sudoPaths.some(one => covers(one, path)) || (type === undefined && ofPki.includes(pathInMount(entry)))
+  );
 }

@@ -55,7 +55,7 @@ export async function busyDay(root: VaultClient): Promise<BusyDay> {
 
   const everyday = [
     login,
-    () => service.write('shop/data/pay/receipt', { data: { n: 1 } }),
+    () => service.write('shop/data/receipt', { data: { n: 1 } }),
     () => service.list('shop/metadata'),
     () => admin.read('sys/policies/acl/shop'),
     () => admin.read('sys/auth'),

@@ -169,6 +169,9 @@ it('refuses what is no log, and overwrites nothing that is no position', async (
   await expect(all(followAuditLog(folder))).rejects.toThrow('not a regular file');
   writeFileSync(path, 'other\n');
   await expect(follow()).rejects.toThrow('no audit entry');
+  writeFileSync(path, Buffer.from('28b52ffd0058', 'hex'));
+  await expect(follow()).rejects.toThrow('zstd -dc');
+  writeFileSync(path, '');
   write(1);
   await expect(follow([], { positionFile: join(folder, 'no/such') })).rejects.toThrow('cannot be written');
   await expect(follow([], { positionFile: path })).rejects.toThrow('the log itself');

@@ -1,8 +1,9 @@
 import { Readable } from 'node:stream';
 import { constants, gzipSync } from 'node:zlib';
 import fc from 'fast-check';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { type AuditLogOptions, readAuditLog } from '../../src/audit/index.ts';
+import { leastPolicy } from '../../src/policy/index.ts';
 import { failure } from '../failure.ts';
 import { all, entryOf, linesOf } from './logs.ts';
 
@@ -49,6 +50,17 @@ it.each(
     journald: each(line => JSON.stringify({ _PID: '7', MESSAGE: line })),
     'a shipper': each(line => JSON.stringify({ log: line, stream: 'stdout' })),
     'a shipper that parses': each(line => `{"host":"a","event":${line}}`),
+    Filebeat: each(message => JSON.stringify({ log: { offset: 0, file: { path: '/a' } }, message })),
+    'a record with other text in `log`': each(message => JSON.stringify({ log: 'a'.repeat(5000), message })),
+    Logstash: each(message => JSON.stringify({ message, event: { original: message } })),
+    'Loki, from logcli': each(line => JSON.stringify({ labels: { job: 'vault' }, line, timestamp: time })),
+    'Loki, around a record of Docker': each(line => JSON.stringify({ line: JSON.stringify({ log: line }) })),
+    Splunk: each(_raw =>
+      JSON.stringify({ preview: false, result: { _raw, 'auth.accessor': 'hmac-sha256:0' } }),
+    ),
+    'Elastic, a hit on each line': each(message => JSON.stringify({ _index: 'a', _source: { message } })),
+    'Elastic, parsed': each(line => `{"_index":"a","_source":{"vault":{"audit":${line}}}}`),
+    'CloudWatch, exported to S3': each(line => `${time} ${line}`),
     Docker: each(line => inParts(`${line}\n`, log => JSON.stringify({ log, stream: 'stdout', time }))),
     containerd: cri,
   }),
@@ -130,3 +142,84 @@ it('stops waiting for a silent source when the signal fires', async () => {
   const log = readAuditLog(new ReadableStream(), { signal: AbortSignal.timeout(1) });
   expect(await failure(all(log))).toMatchObject({ code: 'ABORTED' });
 });
+
+const lines = entries.map(entry => JSON.stringify(entry));
+
+it.each(
+  Object.entries({
+    'Loki, query_range': { data: { result: [{ stream: {}, values: lines.map(line => ['1', line]) }] } },
+    'Loki, from Grafana': lines.map(line => ({ line, timestamp: '1', fields: {} })),
+    'Splunk, search results': { preview: false, results: lines.map(_raw => ({ _raw, _time: time })) },
+    'Elastic, _search': { hits: { hits: lines.map(message => ({ _id: 'a', _source: { message } })) } },
+    'CloudWatch, filter-log-events': { events: lines.map(message => ({ timestamp: 1, message })) },
+    'CloudWatch, Logs Insights': { results: lines.map(value => [{ field: '@message', value }]) },
+  }),
+)('reads the export of %s, on one line or indented', async (_, document) => {
+  for (const indent of [0, 2]) {
+    const { ids, skipped } = await read(JSON.stringify(document, null, indent));
+    expect(ids).toEqual([1, 2, 3]);
+    expect(skipped.filter(one => !one.endsWith('not-an-entry'))).toEqual([]);
+  }
+});
+
+it('reads records that CloudWatch has joined without a newline, and reports a cut one', async () => {
+  const text = lines.map(message => JSON.stringify({ logEvents: [{ id: 'a', message }] })).join('');
+  expect(await read(text)).toEqual({ ids: [1, 2, 3], skipped: [] });
+  expect(await read(text.slice(0, -40))).toEqual({ ids: [1, 2], skipped: ['1 damaged'] });
+});
+
+it('reads a line that journalctl has written as an array of bytes', async () => {
+  const MESSAGE = [...Buffer.from(JSON.stringify(entryOf(1, 'read a\x7f')))];
+  expect(await read(`${JSON.stringify({ MESSAGE })}\n`)).toEqual({ ids: [1], skipped: [] });
+});
+
+it('reports the remains behind an entry, and a shortened line in a record', async () => {
+  const cut = linesOf(9).slice(0, 60);
+  expect(await read(`${lines[0]}${cut}\n${JSON.stringify({ events: [lines[2], cut] })}\n`)).toEqual({
+    ids: [1, 3],
+    skipped: ['1 damaged', '2 damaged'],
+  });
+});
+
+it('does not take the path of a damaged entry for an entry', async () => {
+  const forged = JSON.stringify(entryOf(2, `read ${linesOf(7).trim()}`)).slice(0, -5);
+  expect(await read(`${linesOf(1)}${forged}\n`)).toEqual({ ids: [1], skipped: ['2 damaged'] });
+});
+
+it.each([
+  ['28b52ffd0058', 'zstd -dc'],
+  ['fd377a585a00', 'xz -dc'],
+  ['425a6839314159', 'bzip2 -dc'],
+  ['04224d186440', 'lz4 -dc'],
+  ['504b0304140000000800', 'unzip -p'],
+  ['4c504b5348485248', 'journalctl'],
+])('rejects a file that begins with %s, and names the command %s', async (magic, command) => {
+  const bytes = Buffer.concat([Buffer.from(magic, 'hex'), plain]);
+  const error = await failure(all(readAuditLog(inPieces(bytes, 3))));
+  expect(error).toMatchObject({ code: 'INVALID_INPUT', message: expect.stringContaining(command) });
+});
+
+it('rejects indented entries, and names the command that converts them', async () => {
+  await expect(read(JSON.stringify(entryOf(1), null, 2))).rejects.toThrow('jq -c . FILE');
+});
+
+it.each([
+  ['a shortened line', `${linesOf(2).slice(0, 80)}\n`.repeat(2), true],
+  ['glued lines', linesOf(2).trim() + linesOf(3), true],
+  ['a line that is too long', `${'a'.repeat(2000)}\n`, true],
+  ['a cut end', '{"ti', true],
+  ["the server's own log", 'core: post-unseal setup complete\n', false],
+])(
+  'a log with %s says once whether it is incomplete, and so does its policy',
+  async (_, text, isIncomplete) => {
+    const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+    onTestFinished(() => warn.mockRestore());
+    for (const onEvent of [undefined, () => {}]) {
+      const policy = await leastPolicy(
+        readAuditLog(Buffer.from(linesOf(1) + text), { maxLineBytes: 1000, onEvent }),
+      );
+      expect(policy.startsWith('# Incomplete')).toBe(isIncomplete);
+      expect(warn.mock.calls).toEqual(isIncomplete ? [[expect.stringMatching(/line 2: .*incomplete/)]] : []);
+    }
+  },
+);

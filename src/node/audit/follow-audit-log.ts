@@ -1,5 +1,6 @@
 import { realpath } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
+import { markIncomplete, mayLoseEntry } from '../../audit/data-loss.ts';
 import type { AuditLogEntry } from '../../audit/entry.ts';
 import { lineLimit } from '../../audit/log-parser.ts';
 import type { AuditLog, AuditLogOptions } from '../../audit/read-audit-log.ts';
@@ -56,6 +57,7 @@ export function followAuditLog(path: string, options: FollowAuditLogOptions = {}
     intervalMs: checkNumber('intervalMs', options.intervalMs ?? 250, { unit: 'milliseconds' }),
     report(event: FileEvent): void {
       if (event.type === 'skipped') counts.skipped += 1;
+      if (isLoss(event)) markIncomplete(log);
       notify(onEvent, { ...event, at: new Date(clock.nowMs()).toISOString() });
     },
   };
@@ -91,8 +93,12 @@ function checkPaths(path: string, { positionFile, rotatedFolder }: FollowAuditLo
     throw new InvalidInputError('positionFile', 'is the log itself; choose another file');
 }
 
+function isLoss(event: FileEvent): boolean {
+  return event.type === 'skipped' ? mayLoseEntry(event) : event.type !== 'rotated';
+}
+
 function warnOfLoss(event: FileEvent): void {
-  if (event.type === 'rotated' || (event.type === 'skipped' && event.reason === 'not-an-entry')) return;
+  if (!isLoss(event)) return;
   const what = event.type === 'skipped' ? `line ${event.line}: ${event.reason}` : event.type;
   process.emitWarning(`followAuditLog: entries of ${event.file} may be missing (${what})`);
 }

@@ -1,6 +1,7 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import { gunzip, isGzip } from '../../audit/gunzip.ts';
 import { LogParser } from '../../audit/log-parser.ts';
+import { rejectOtherFormat } from '../../audit/other-formats.ts';
 import { timeMsOf } from '../../audit/request-facts.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { unlessMissing } from '../files/disk-file.ts';
@@ -49,6 +50,11 @@ export class LogFile implements AsyncDisposable {
       if (!isVaultError(error, 'INVALID_INPUT')) throw error;
     }
     return { lines: parser.line };
+  }
+
+  /** Throws for a format such as zstd. Call it after `identify`. */
+  checkFormat(): void {
+    rejectOtherFormat(this.#head, this.#path);
   }
 
   /** Yields what the file has now, from an offset in its unpacked bytes. */

@@ -74,6 +74,7 @@ export class LogFollower {
       throw new InvalidInputError(path, 'is not a regular file; read a pipe with readAuditLog');
     await using file = await LogFile.open(path);
     const { mark, lines = 0 } = (await file?.identify(maxLineBytes)) ?? {};
+    file?.checkFormat();
     if (mark === undefined && lines > 0) throw noEntryError(path, lines);
   }
 

@@ -1,0 +1,23 @@
+import type { SkippedLine } from './log-parser.ts';
+
+/** A log has this property, set to `true`, once it may have lost an entry. Each subpath is bundled, so it is registered. */
+const incomplete = Symbol.for('vault-lifecycle.audit.incomplete');
+
+export function mayLoseEntry({ reason }: SkippedLine): boolean {
+  return reason !== 'not-an-entry';
+}
+
+export function markIncomplete(log: object): void {
+  Object.defineProperty(log, incomplete, { value: true });
+}
+
+export function isIncomplete(log: object): boolean {
+  return incomplete in log;
+}
+
+/** Emits a process warning, or writes to the console in a runtime that has none. */
+export function warn(message: string): void {
+  const { process } = globalThis as { process?: { emitWarning?(message: string): void } };
+  if (process?.emitWarning) process.emitWarning(message);
+  else console.warn(message);
+}
