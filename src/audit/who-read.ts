@@ -1,5 +1,5 @@
 import { type Caller, callerOf, shownPathOf } from './caller.ts';
-import { checkEntries, checkEntry, type Entries } from './entry.ts';
+import { type AuditLogEntry, checkEntries, checkEntry, type Entries } from './entry.ts';
 import { pathFilter } from './path-filter.ts';
 import { RecentMap } from './recent.ts';
 import { fullPath, hasFailed, isAllowed, isDenied, isForwarded, isRead, timeMsOf } from './request-facts.ts';

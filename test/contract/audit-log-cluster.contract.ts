@@ -119,7 +119,7 @@ describe.each<[string, () => AuditLogEntry[]]>([
         ({ request: one }) => one.sender === sender && one.status !== 429 && typeof one.body !== 'string',
       );
       const decided = sent.flatMap(({ added }) =>
-        added[activeIndex]?.length ? added[activeIndex] : added.flat(),
+        added[activeIndex]?.length ? (added[activeIndex] ?? []) : added.flat(),
       );
       const namesOf = (entries: AuditLogEntry[]): string[] =>
         entries.map(({ type, request }) => `${request.path} ${type} ${request.id}`).sort();
