@@ -131,6 +131,8 @@ export async function checkAudit(rig: ClusterRig, leader: string): Promise<void>
   const token = await hashOf(rig.rootToken);
   const seen = new Map<string, { requests: number; responses: number }>();
   for (const entry of rig.cluster.audit.entries() as unknown as readonly AuditEntry[]) {
+    // A standby writes no request line for a token that it does not know yet.
+    if (entry.error === 'please forward to the active node') continue;
     const { id } = entry.request;
     const count = seen.get(id) ?? { requests: 0, responses: 0 };
     seen.set(id, count);
@@ -155,6 +157,7 @@ export async function checkAudit(rig: ClusterRig, leader: string): Promise<void>
 
 interface AuditEntry {
   readonly type: 'request' | 'response';
+  readonly error?: string;
   readonly request: { readonly id: string; readonly path: string; readonly client_token?: string };
 }
 
