@@ -29,6 +29,8 @@ async function afterBusyDay() {
 
 it('the programs of the manual run', async () => {
   const { vault, folder } = await afterBusyDay();
+  fs.copyFileSync(join(folder, 'audit.log'), join(folder, 'node1.log'));
+  fs.writeFileSync(join(folder, 'node2.log'), '');
   const manual = fs.readFileSync(new URL('../../docs/audit-log.md', import.meta.url), 'utf8');
   const outputs: string[] = [];
   for (const [, code = ''] of manual.matchAll(/^```ts\n(.*?)^```$/gms)) {
@@ -41,6 +43,7 @@ it('the programs of the manual run', async () => {
       vault,
       token,
       createReadStream: fs.createReadStream,
+      statSync: fs.statSync,
       followAuditLog: (path: string, options: object) =>
         followAuditLog(path, { ...options, signal: stop.signal }),
       console: { log: (...values: unknown[]) => lines.push(format(...values)) },
@@ -48,13 +51,14 @@ it('the programs of the manual run', async () => {
     };
     const here = code
       .replace(/^import .*/gm, '')
-      .replace(/'(audit\.log|position\.json)'/g, (_, name) => JSON.stringify(join(folder, name)));
+      .replace(/'(audit\.log|node\d\.log|position\.json)'/g, (_, name) => JSON.stringify(join(folder, name)));
     const body = `return (async () => {${transformSync(here, { loader: 'ts' }).code}})()`;
     await new Function(...Object.keys(scope), body)(...Object.values(scope));
     outputs.push(lines.join('\n'));
   }
   const expected = [
     /"type":"sensitive-read"/,
+    /reads: 1,.*denied: 25/s,
     /pay\/card.*skipped: 0/s,
     /^token \S+ 0 25$/m,
     /sys\/mounts/,
