@@ -4,6 +4,7 @@
  */
 import fc from 'fast-check';
 import { messageOf } from '../../src/core/is-error.ts';
+import { snapshotEntries } from '../../src/raft/archive/index.ts';
 import { keyringTerm } from './ask.ts';
 import type { Birth, Life } from './life.ts';
 import { allSteps, live } from './play.ts';
@@ -34,6 +35,8 @@ export interface Outcome {
   readonly met: readonly string[];
   /** The next steps and error messages of its procedures. */
   readonly told: readonly string[];
+  /** The `core/upgrade/` records of the snapshot that the step restored. Servers keep each for two minutes after a rotation. */
+  readonly upgradeKeys: readonly string[];
   /** What the laws found to be true after it. */
   readonly cluster: Pick<Life, 'release' | 'seal' | 'members' | 'stopped' | 'team'> & {
     readonly term: number;
@@ -80,10 +83,20 @@ export async function playHistory(site: Site, { seed, length }: History): Promis
       const told = met.includes('restore seals the nodes')
         ? heard.filter(line => line.startsWith('restoreSnapshot:'))
         : heard;
-      outcomes.push({ step, met, told: told.map(line => generalize(life, line)), cluster });
+      const upgradeKeys = met.some(name => /^restore (back|for)wards$/.test(name))
+        ? await upgradeKeysOf(life)
+        : [];
+      outcomes.push({ step, met, told: told.map(line => generalize(life, line)), upgradeKeys, cluster });
     }
   });
   return outcomes;
+}
+
+async function upgradeKeysOf({ store, lineage }: Life): Promise<string[]> {
+  const keys: string[] = [];
+  for await (const { key } of snapshotEntries(store.read(lineage.at(-1) as string)))
+    if (key.startsWith('core/upgrade/')) keys.push(key);
+  return keys;
 }
 
 /** Elections decide which node has which role, and whether a new version is already known to lead when an upgrade fails. */

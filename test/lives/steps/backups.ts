@@ -85,7 +85,7 @@ async function restore(life: Life, backup: Backup, how: Restore): Promise<void> 
   }
   if ('code' in ending && !force && wasTold(life, /"force"/))
     return await restore(life, backup, { ...how, force: true });
-  const { shares, nodes } = reportOf(ending);
+  const { shares, nodes, leader } = reportOf(ending);
   noteGeneration(life.valid, shares?.previousMark);
   if (wasTold(life, /shares (of the snapshot's time|that the snapshot's cluster had)/))
     replaceValid(life, backup.set);
@@ -93,8 +93,11 @@ async function restore(life: Life, backup: Backup, how: Restore): Promise<void> 
   if (wasTold(life, new RegExp(`configure the seal "${backup.seal}"`))) life.seal = backup.seal;
   if (life.stopped && wasTold(life, new RegExp(`${life.site.address(life.stopped)} .*restart it`)))
     life.stoppedNeedsRestart = true;
-  if (shares?.valid === 'same' && nodes.some(({ state }) => state === 'sealed'))
-    life.met('restore seals the nodes');
+  const having = (wanted: string): string[] =>
+    nodes.filter(({ state }) => state === wanted).map(({ address }) => address);
+  // A leader that loses an election in the middle of a restore seals itself, although the others have the snapshot.
+  if (having('sealed').includes(leader) && having('applied').length > 0) life.met('unsteady cluster');
+  else if (shares?.valid === 'same' && having('sealed').length > 0) life.met('restore seals the nodes');
   if (wasTold(life, /^unseal .* with the same key shares/)) {
     for (const id of running(life))
       law(1, await unseal(life, id, life.valid), 'the same shares do not unseal a node');
