@@ -7,7 +7,7 @@ export const doctor: Command = {
   usage: `doctor          what is wrong, and how to fix it
                   --rules FILE    JSON with options of auditCluster
                   --backups DIR   also checks the age of the backups there
-                  --tokens        also looks up every token`,
+                  --tokens        also looks up tokens and secret IDs`,
   flags: { rules: 'string', backups: 'string', tokens: 'boolean' },
   run,
 };
