@@ -54,7 +54,7 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
   'engines/directory': ['wire', 'storage', 'endpoint', 'engines'],
   'engines/github': ['wire', 'endpoint', 'engines', 'engines/directory'],
   'engines/kubernetes': ['wire', 'storage', 'endpoint', 'engines', 'engine-parts'],
-  'engines/ldap': ['wire', 'storage', 'endpoint', 'server', 'engines', 'engines/directory'],
+  'engines/ldap': ['wire', 'storage', 'endpoint', 'server', 'engines', 'engines/directory', 'engine-parts'],
   'engines/oidc': ['endpoint', 'engines/jwt'],
   'engines/okta': ['wire', 'endpoint', 'server', 'engines', 'engines/directory'],
   'engines/pki': ['wire', 'storage', 'endpoint', 'engines', 'x509', 'engine-parts'],

@@ -93,13 +93,21 @@ function wrong(text: string): ReturnType<typeof refuse> {
   return refuse(`error validating token: error verifying token signature: ${text}`);
 }
 
+export const trailingData = 'unexpected trailing data after parsed PEM block';
+
+/** Whether anything follows the first PEM block, such as a second key. */
+export function hasTrailingData(pem: string): boolean {
+  return /-----END [A-Z0-9 ]+-----\s*\S/.test(pem);
+}
+
 /** A public key from the configuration. Throws the server's refusal. */
 export function readPublicKey(pem: string): KeyObject {
   if (!/-----BEGIN [A-Z0-9 ]+-----.*-----END [A-Z0-9 ]+-----/s.test(pem)) {
     throw refuse('error parsing public key: data does not contain any valid public keys');
   }
   try {
-    if (/-----BEGIN ((RSA )?PUBLIC KEY|CERTIFICATE)-----/.test(pem)) return createPublicKey(pem);
+    const [, firstType = ''] = /-----BEGIN ([A-Z0-9 ]+)-----/.exec(pem) ?? [];
+    if (/^((RSA )?PUBLIC KEY|CERTIFICATE)$/.test(firstType)) return createPublicKey(pem);
   } catch {
     // reported below
   }

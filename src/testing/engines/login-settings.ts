@@ -8,6 +8,7 @@ import {
   newTokenSettings,
   type TokenSettings,
   tokenFields,
+  tokenFieldsOnly,
   tokenSettingsView,
 } from './token-fields.ts';
 
@@ -30,9 +31,10 @@ export function fieldsOf(table: SettingsTable): {
   const rows = Object.entries(table);
   return {
     fields: { ...tokenFields, ...Object.fromEntries(rows.map(([name, [type]]) => [name, type])) },
-    fieldsOnly: Object.fromEntries(
-      rows.flatMap(([name, [, , only]]) => (only ? [[name, flavorsOf[only]]] : [])),
-    ),
+    fieldsOnly: {
+      ...tokenFieldsOnly,
+      ...Object.fromEntries(rows.flatMap(([name, [, , only]]) => (only ? [[name, flavorsOf[only]]] : []))),
+    },
   };
 }
 

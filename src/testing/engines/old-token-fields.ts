@@ -1,4 +1,4 @@
-import type { InputOf } from '../endpoint/fields.ts';
+import type { FieldType, InputOf } from '../endpoint/fields.ts';
 import type { Json, JsonObject } from '../wire/json.ts';
 import { addressesOf, type TokenFieldsInput, type TokenSettings } from './token-fields.ts';
 
@@ -11,6 +11,13 @@ export const oldTokenFields = {
   policies: 'comma-strings',
   ttl: 'duration',
 } as const;
+
+/** The rows of a settings table for the old names that an auth method has. */
+export function oldNameRows(
+  ...names: readonly (keyof typeof oldTokenFields)[]
+): Record<string, readonly [FieldType]> {
+  return Object.fromEntries(names.map(name => [name, [oldTokenFields[name]]]));
+}
 
 /** An old name sets the new one, unless that is sent too. Once used, it is kept in `old` and also read back. */
 export function mergeOldNames(

@@ -1,5 +1,5 @@
 import type { FieldValue } from '../endpoint/fields.ts';
-import type { Facts } from '../wire/flavor.ts';
+import { type Facts, type FakeFlavor, vaultFlavors } from '../wire/flavor.ts';
 import { goQuote } from '../wire/go-quote.ts';
 import type { JsonObject } from '../wire/json.ts';
 import { refuse } from '../wire/refusal.ts';
@@ -20,6 +20,7 @@ export type TokenSettings = {
 };
 
 export const tokenFields = {
+  alias_metadata: 'kv-pairs',
   token_bound_cidrs: 'comma-strings',
   token_explicit_max_ttl: 'duration',
   token_max_ttl: 'duration',
@@ -31,6 +32,11 @@ export const tokenFields = {
   token_ttl: 'duration',
   token_type: 'string',
 } as const;
+
+/** The `fieldsOnly` of an endpoint that has {@link tokenFields}. */
+export const tokenFieldsOnly: { readonly alias_metadata: readonly FakeFlavor[] } = {
+  alias_metadata: vaultFlavors,
+};
 
 export type TokenFieldsInput = {
   readonly [K in keyof typeof tokenFields]?: FieldValue<(typeof tokenFields)[K]>;

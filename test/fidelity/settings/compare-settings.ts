@@ -7,7 +7,7 @@ import { startClouds } from '../../logins/cloud-stand-ins.ts';
 import { startHttpStandIn } from '../../logins/http-stand-in.ts';
 import { type FlavorId, initAndUnseal, startCluster } from '../../servers/index.ts';
 import { rawFetch } from '../raw-request.ts';
-import type { Area, Body, Difference, SettingsCase } from './settings-case.ts';
+import { type Area, type Body, type Difference, each, type SettingsCase } from './settings-case.ts';
 import { type FieldSchema, isEmpty, valuesFor } from './values.ts';
 
 const folder = new URL('./cases/', import.meta.url);
@@ -57,7 +57,9 @@ export async function compareSettings(id: FlavorId, cases: readonly SettingsCase
   const flavor = flavors.find(one => id.startsWith(one)) as FakeFlavor;
   // The server's HTTP requests go to a proxy on loopback that forwards nothing to other hosts.
   await using clouds = await startClouds();
-  await using mock = await startHttpStandIn(() => [404, {}]);
+  await using mock = await startHttpStandIn(({ url: { pathname, origin } }) =>
+    pathname === '/.well-known/openid-configuration' ? [200, { issuer: origin }] : [404, {}],
+  );
   await using cluster = await startCluster({ flavor: id, storage: 'inmem', env: clouds.env });
   const { rootToken } = await initAndUnseal(cluster);
   await using fake = createFakeVault({ flavor, rootToken: 'root', seed });
@@ -94,7 +96,7 @@ async function outcomeOf(
   } catch (error) {
     if ((error as { code?: unknown }).code === 'UNSUPPORTED_BY_FAKE') return unsupported;
     // A server closes the connection when its handler panics.
-    if (through === fetch && (error as { cause?: { code?: unknown } }).cause?.code === 'UND_ERR_SOCKET')
+    if (/^(UND_ERR_SOCKET|ECONNRESET)$/.test((error as { cause?: { code?: string } }).cause?.code ?? ''))
       return { accepted: false, text: 'closed the connection' };
     throw error;
   }
@@ -127,7 +129,7 @@ async function compareCase(one: SettingsCase, send: Send, result: Comparison): P
       }
     }
     if ((fake.accepted || real.accepted) && !path.includes('{n}')) await setUp();
-    return fake.accepted && real.accepted;
+    return real.accepted;
   };
 
   await setUp();
@@ -135,7 +137,9 @@ async function compareCase(one: SettingsCase, send: Send, result: Comparison): P
   const fields = await fieldsOf(one, send);
   await setUp();
   const changes: Body[] = [
-    ...fields.flatMap(([field, schema]) => valuesFor(schema).map(value => ({ [field]: value }))),
+    ...fields.flatMap(([field, schema]) =>
+      each(field, ...valuesFor(schema).filter(one.values ?? (() => true))),
+    ),
     ...(one.changes ?? []),
   ];
   const accepted: Body[] = [];

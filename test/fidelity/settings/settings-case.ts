@@ -7,7 +7,7 @@ export type Step = readonly [request: string, body?: Body];
 
 /**
  * One endpoint that stores settings. Everywhere, `{n}` stands for a number that is new in each request, and `{mock}` for
- * the host and port of a loopback HTTP server that responds with 404.
+ * the host and port of a loopback HTTP server that has an OIDC discovery document, and responds with 404 otherwise.
  */
 export interface SettingsCase {
   /** Unless `path` has `{n}`, this runs again after each accepted write, so it must undo one. */
@@ -20,6 +20,8 @@ export interface SettingsCase {
   readonly update?: boolean;
   /** The fields to vary. Default: all that the server's schema names. */
   readonly fields?: RegExp;
+  /** Chooses among the values that the schema suggests. Default: all. */
+  readonly values?: (value: unknown) => boolean;
   /** Fields that are never varied, each with the reason: above all, those that make a server connect to something. */
   readonly fixed?: Readonly<Record<string, string>>;
   /** Changes that the schema does not suggest: members of enums, conflicting pairs, limits. */

@@ -4,6 +4,7 @@ import type { Call, Engine } from '../../endpoint/engine.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import { refuse, refuseMulti } from '../../wire/refusal.ts';
 import { listPage, pageFields } from '../list-page.ts';
+import { tokenFieldsOnly } from '../token-fields.ts';
 import { logIn, nobody, renewedLogin } from './approle-login.ts';
 import {
   type AppRole,
@@ -93,6 +94,7 @@ const routes = endpoints({
   },
   'POST /auth/{+approle}/role/{role}': {
     fields: appRoleFields,
+    fieldsOnly: tokenFieldsOnly,
     exists: ({ storage, params }) => readAppRole(storage, params.role) !== undefined,
     run: call => writeAppRole(call, call.params.role),
   },

@@ -154,7 +154,7 @@ export function oldNames(before: AppRole, input: RoleInput): Partial<AppRole> {
     changed.token_policies = input.policies;
   }
   if (input.token_period !== undefined) {
-    changed.period = before.period > 0 || input.period ? input.token_period : 0;
+    changed.period = before.period > 0 || input.period !== undefined ? input.token_period : 0;
   } else if (input.period !== undefined) {
     changed.period = input.period;
     changed.token_period = input.period;

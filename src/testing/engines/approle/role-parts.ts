@@ -46,6 +46,7 @@ function plainPart(
 function secretIdCidrs(input: Readonly<Record<string, Json>>, name: string): Partial<AppRole> {
   const blocks = input[name] as readonly string[] | undefined;
   if (blocks === undefined) return {};
+  if (blocks.length === 0) throw refuse('missing bound_cidr_list');
   const wrong = firstWrongCidr(blocks);
   if (wrong !== undefined) throw refuse(`failed to validate CIDR blocks: invalid CIDR address: ${wrong}`);
   return { secret_id_bound_cidrs: blocks };

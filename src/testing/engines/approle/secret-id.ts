@@ -197,14 +197,20 @@ function parseMetadata(given: string): Record<string, string> {
     ? new TextDecoder().decode(Uint8Array.from(atob(given), char => char.charCodeAt(0)))
     : given;
   const object = parseTexts(text);
-  if (object !== undefined) return object;
+  if (object !== undefined) {
+    const [empty] = Object.entries(object).find(([key, value]) => key !== '' && value === '') ?? [];
+    if (empty !== undefined)
+      throw refuse(`failed to parse metadata: invalid value for key ${goQuote(empty)}`);
+    return object;
+  }
   const pairs = anyNames<string>();
-  for (const pair of text.split(',')) {
-    const at = pair.indexOf('=');
-    if (at === -1) {
-      throw refuse('failed to parse metadata: failed to parse the input: invalid <key,value> format');
-    }
-    pairs[pair.slice(0, at).trim()] = pair.slice(at + 1).trim();
+  const invalid = 'failed to parse metadata: failed to parse the input: invalid <key,value>';
+  for (const pair of text.split(',').filter(item => item.trim() !== '')) {
+    const [key = '', value, more] = pair.split('=').map(part => part.trim());
+    if (value === undefined || more !== undefined) throw refuse(`${invalid} format`);
+    if (key === '' || value === '')
+      throw refuse(`${invalid} pair: key: ${goQuote(key)} value: ${goQuote(value)}`);
+    pairs[key] = value;
   }
   return pairs;
 }

@@ -1,8 +1,9 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Engine } from '../../endpoint/engine.ts';
+import { certificatesIn } from '../../engine-parts/certificates-in.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { Refusal, refuse } from '../../wire/refusal.ts';
+import { Refusal, refuseMulti } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { checkSamePolicies, limitsOf } from '../login-grant.ts';
@@ -13,8 +14,8 @@ import {
   type SettingsTable,
   settingsView,
 } from '../login-settings.ts';
+import { limitProblems, rejectFirst } from '../setting-rules.ts';
 import { logIn } from './cert-login.ts';
-import { certificatesIn } from './trusts-chain.ts';
 
 const list = ['comma-strings', null] as const;
 const roleSettings: SettingsTable = {
@@ -29,6 +30,7 @@ const roleSettings: SettingsTable = {
   bound_cidrs: ['comma-strings'],
   certificate: ['string', ''],
   display_name: ['string', ''],
+  lease: ['int'],
   max_ttl: ['duration'],
   ocsp_ca_certificates: ['string', ''],
   ocsp_enabled: ['bool', false],
@@ -46,7 +48,11 @@ const roleSettings: SettingsTable = {
 function writeRole(call: Call): undefined {
   const name = String(call.params['name']).toLowerCase();
   const role = mergeSettings(call, `cert/${name}`);
-  if (certificatesIn(role.own['certificate']).length === 0) throw refuse('failed to parse certificate');
+  rejectFirst([
+    Number(role.own['ocsp_max_retries']) < 0 && refuseMulti('ocsp_max_retries can not be a negative number'),
+    ...limitProblems(call, role, { ttl: 'ttl should be shorter than max_ttl' }),
+    certificatesIn(role.own['certificate']).length === 0 && 'failed to parse certificate',
+  ]);
   call.storage.put(`cert/${name}`, {
     ...role,
     own: { ...role.own, display_name: role.own['display_name'] || name },
@@ -82,8 +88,16 @@ const routes = endpoints({
       role_cache_size: 'int',
     },
     fieldsOnly: { enable_metadata_on_failures: vaultFlavors, role_cache_size: vaultFlavors },
-    run: ({ storage, input }) =>
-      void storage.put('config', { ...storage.get<JsonObject>('config'), ...input }),
+    run({ storage, input, core }) {
+      const { ocsp_cache_size = 2, role_cache_size = 0 } = input;
+      rejectFirst([
+        (ocsp_cache_size < 2 || ocsp_cache_size > 100_000) &&
+          `invalid ${core.facts.openbao ? '' : 'ocsp '}cache size, must be >= 2 and <= 100000`,
+        (role_cache_size < -1 || role_cache_size > 100_000) &&
+          'invalid role cache size, must be <= 100000 or -1 to disable role caching',
+      ]);
+      return void storage.put('config', { ...storage.get<JsonObject>('config'), ...input });
+    },
   },
   'LIST /auth/{+cert}/certs': { fields: pageFields, run: call => listPage(call, call.storage.list('cert/')) },
   'GET /auth/{+cert}/certs/{name}': {

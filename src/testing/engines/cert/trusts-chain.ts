@@ -1,19 +1,7 @@
-import { X509Certificate } from 'node:crypto';
+import type { X509Certificate } from 'node:crypto';
+import { certificatesIn } from '../../engine-parts/certificates-in.ts';
 import { globMatches } from '../../engine-parts/glob-matches.ts';
 import type { JsonObject } from '../../wire/json.ts';
-
-/** The certificates in a PEM string that can be read. */
-export function certificatesIn(pem: unknown): readonly X509Certificate[] {
-  return (String(pem).match(/-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----/gs) ?? []).flatMap(
-    block => {
-      try {
-        return [new X509Certificate(block)];
-      } catch {
-        return [];
-      }
-    },
-  );
-}
 
 /** The values of one attribute of the subject, such as `CN`. */
 export function subjectPart(certificate: X509Certificate, name: 'CN' | 'O' | 'OU'): readonly string[] {

@@ -10,11 +10,12 @@ import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { findAccount } from '../directory/accounts.ts';
 import { checkAddress, grantOf, limitsOf } from '../login-grant.ts';
 import type { LoginSettings, SettingsTable } from '../login-settings.ts';
+import { oldNameRows } from '../old-token-fields.ts';
+import { clientProblems, roleProblems } from './aws-rules.ts';
 import {
   cloudConfigRoutes,
   cloudRoleRoutes,
   configOf,
-  hasBounds,
   listOf,
   requireUnset,
   roleOf,
@@ -121,18 +122,24 @@ export const awsEngine: Engine = {
   type: 'aws',
   class: 'auth',
   routes: {
-    ...cloudConfigRoutes('/auth/{+aws}/config/client', { table: client }),
+    ...cloudConfigRoutes('/auth/{+aws}/config/client', {
+      table: client,
+      problems: clientProblems,
+      checksExistence: true,
+    }),
     ...cloudRoleRoutes('aws', {
       table: {
         ...ofEc2,
+        ...oldNameRows('max_ttl', 'period', 'policies', 'ttl'),
         auth_type: ['string', 'iam'],
         bound_iam_principal_arn: ['comma-strings', []],
         resolve_aws_unique_ids: ['bool', true],
       },
-      check(own) {
-        const type = own['auth_type'] || 'iam';
-        if (type !== 'iam' && type !== 'ec2') throw refuse(`unrecognized auth_type: ${type}`);
-        if (!hasBounds(own)) throw refuse('at least one bound parameter should be specified on the role');
+      problems: roleProblems,
+      limits: {
+        ttl: 'ttl should be shorter than max ttl',
+        period: (period, longest) =>
+          `period of "${period}" is greater than the backend's maximum lease TTL of "${longest}"`,
       },
       view: ({ role_id }) => ({ role_id, bound_iam_principal_id: [] }),
     }),

@@ -4,11 +4,13 @@ import type { Call, Engine } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
 import { audiencesOf, timeClaim } from '../../engine-parts/read-claims.ts';
 import { unsupportedRoute } from '../../engine-parts/settings.ts';
-import { goQuoteList } from '../../wire/go-quote.ts';
+import { goQuote, goQuoteList } from '../../wire/go-quote.ts';
 import { goTime } from '../../wire/go-time.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { refuse, refuseMulti } from '../../wire/refusal.ts';
 import { checkAddress, grantOf, limitsOf } from '../login-grant.ts';
+import { oldNameRows } from '../old-token-fields.ts';
+import { enterpriseProblems, type Problem, scheduleProblem } from '../setting-rules.ts';
 import {
   claimsOf,
   cloudConfigRoutes,
@@ -18,6 +20,7 @@ import {
   listOf,
   requireUnset,
   roleOf,
+  type SettingsWrite,
 } from './cloud-routes.ts';
 
 const loginFields = {
@@ -100,6 +103,19 @@ const bounds = [
   'subscription_ids',
 ];
 
+function configProblems({ own }: SettingsWrite): Problem[] {
+  const environment = String(own['environment'] ?? '').toUpperCase();
+  return [
+    scheduleProblem(own),
+    Boolean(own['client_secret'] && own['identity_token_audience']) &&
+      "only one of 'client_secret' or 'identity_token_audience' can be set",
+    ...['tenant_id', 'resource'].map(name => !own[name] && refuseMulti(`${name} is required`)),
+    !/^(AZURE(PUBLIC|CHINA|USGOVERNMENT)CLOUD)?$/.test(environment) &&
+      refuseMulti(`err: no cloud configuration matching the name ${goQuote(environment)}`),
+    ...enterpriseProblems(own),
+  ];
+}
+
 /** Logins with an access token of Entra ID. Its signature is trusted, and so is what a login says of its machine. */
 export const azureEngine: Engine = {
   type: 'azure',
@@ -111,26 +127,32 @@ export const azureEngine: Engine = {
         client_secret: ['string'],
         environment: ['string', ''],
         max_retries: ['int', 3],
-        max_retry_delay: ['duration'],
+        max_retry_delay: ['signed-duration'],
         resource: ['string', ''],
-        retry_delay: ['duration'],
+        retry_delay: ['signed-duration'],
         root_password_ttl: ['duration', 15_768_000],
         tenant_id: ['string', ''],
       },
-      check(own) {
-        for (const name of ['tenant_id', 'resource'])
-          if (!own[name]) throw refuseMulti(`${name} is required`);
-      },
+      problems: configProblems,
+      checksExistence: true,
       view: ({ max_retry_delay = 60, retry_delay = 4 }) => ({
         max_retry_delay: Number(max_retry_delay) * 1e9,
         retry_delay: Number(retry_delay) * 1e9,
       }),
     }),
     ...cloudRoleRoutes('azure', {
-      table: Object.fromEntries(bounds.map(name => [`bound_${name}`, ['comma-strings', null]])),
-      check(own) {
-        if (!hasBounds(own))
-          throw refuse('must have at least one bound constraint when creating/updating a role');
+      table: {
+        ...Object.fromEntries(bounds.map(name => [`bound_${name}`, ['comma-strings', null]])),
+        ...oldNameRows('max_ttl', 'num_uses', 'period', 'policies', 'ttl'),
+      },
+      problems: ({ own }) => [
+        !hasBounds(own) && 'must have at least one bound constraint when creating/updating a role',
+      ],
+      limits: {
+        uses: 'token num uses cannot be negative',
+        ttl: 'ttl should not be greater than max_ttl',
+        period: (period, longest) =>
+          `token period of "${period}" is greater than the backend's maximum lease TTL of "${longest}"`,
       },
     }),
     ...endpoints({ 'POST /auth/{+azure}/login': { fields: loginFields, unauthenticated: true, run: logIn } }),

@@ -3,8 +3,9 @@ import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import { verifyJwt } from '../../engine-parts/verify-jwt.ts';
 import type { Storage } from '../../storage/storage.ts';
+import { goQuoteList } from '../../wire/go-quote.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse, refuseMulti } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { listPage } from '../list-page.ts';
 import {
@@ -15,15 +16,34 @@ import {
   type SettingsTable,
   settingsView,
 } from '../login-settings.ts';
-import { oldTokenFields } from '../old-token-fields.ts';
+import { type LimitMessages, limitProblems, type Problem, rejectFirst } from '../setting-rules.ts';
+
+/** The fields after a write, those that it sent, and those that were stored before it. */
+export interface SettingsWrite {
+  readonly own: JsonObject;
+  readonly sent: JsonObject;
+  readonly before: JsonObject | undefined;
+}
 
 /** A configuration or a role. */
 interface SettingsSpec {
   readonly table: SettingsTable;
-  /** Throws the server's refusal of a write. */
-  check?(own: JsonObject, before: JsonObject | undefined): void;
+  problems(write: SettingsWrite): readonly Problem[];
+  /** Rejects names that are not fields. Other endpoints ignore them. */
+  readonly isStrict?: boolean;
   /** What is read back besides the fields that have a default. */
   view?(own: JsonObject): JsonObject;
+}
+
+interface ConfigSpec extends SettingsSpec {
+  /** The first write needs `create`. Otherwise every write is an `update`. */
+  readonly checksExistence?: boolean;
+}
+
+interface RoleSpec extends SettingsSpec {
+  readonly limits: LimitMessages;
+  /** The fields that deprecated ones set. */
+  renamed?(sent: JsonObject): JsonObject;
 }
 
 const ofEnterprise: SettingsTable = {
@@ -37,7 +57,7 @@ const ofEnterprise: SettingsTable = {
 };
 
 /** @param unset - What is read before the first write. Default: 404. */
-export function cloudConfigRoutes(path: string, spec: SettingsSpec, unset?: JsonObject): RouteTable {
+export function cloudConfigRoutes(path: string, spec: ConfigSpec, unset?: JsonObject): RouteTable {
   const table = { ...spec.table, ...ofEnterprise };
   const { read, write } = endpoints({
     read: {
@@ -49,9 +69,15 @@ export function cloudConfigRoutes(path: string, spec: SettingsSpec, unset?: Json
     },
     write: {
       ...fieldsOf(table),
-      run({ storage, input }: Call) {
-        const own = { ...configOf(storage), ...input };
-        spec.check?.(own, undefined);
+      ...(spec.checksExistence && { exists: ({ storage }: Call) => storage.get('config') !== undefined }),
+      run(call: Call) {
+        const { storage, input } = call;
+        const before = storage.get<JsonObject>('config');
+        const own = { ...before, ...input };
+        rejectFirst([
+          spec.isStrict && unknownFields(call, table),
+          ...spec.problems({ own, sent: input, before }),
+        ]);
         return void storage.put('config', own);
       },
     },
@@ -60,9 +86,10 @@ export function cloudConfigRoutes(path: string, spec: SettingsSpec, unset?: Json
 }
 
 /** @param written - The answer to a write. Default: 204. */
-export function cloudRoleRoutes(type: string, spec: SettingsSpec, written?: Answer): RouteTable {
+export function cloudRoleRoutes(type: string, spec: RoleSpec, written?: Answer): RouteTable {
   const keyOf = ({ params }: Call): string => `role/${params['name']?.toLowerCase()}`;
   const stored = (call: Call) => call.storage.get<LoginSettings>(keyOf(call));
+  const { fields } = fieldsOf(spec.table);
   const { list, read, write, remove } = endpoints({
     list: { fields: {}, run: call => listPage(call, call.storage.list('role/')) },
     read: {
@@ -75,12 +102,17 @@ export function cloudRoleRoutes(type: string, spec: SettingsSpec, written?: Answ
       },
     },
     write: {
-      fields: { ...fieldsOf(spec.table).fields, ...oldTokenFields },
+      fields,
       exists: (call: Call) => stored(call) !== undefined,
       run(call: Call) {
         const role = mergeSettings(call, keyOf(call));
-        spec.check?.(role.own, stored(call)?.own);
-        call.storage.put(keyOf(call), { ...role, own: { role_id: call.core.random.uuid(), ...role.own } });
+        const own = { ...role.own, ...spec.renamed?.(call.input) };
+        rejectFirst([
+          spec.isStrict && unknownFields(call, fields),
+          ...spec.problems({ own, sent: call.request.data, before: stored(call)?.own }),
+          ...limitProblems(call, role, spec.limits),
+        ]);
+        call.storage.put(keyOf(call), { ...role, own: { role_id: call.core.random.uuid(), ...own } });
         return written;
       },
     },
@@ -94,6 +126,14 @@ export function cloudRoleRoutes(type: string, spec: SettingsSpec, written?: Answ
     [`POST ${path}/{name}`]: write,
     [`DELETE ${path}/{name}`]: remove,
   };
+}
+
+function unknownFields({ request, params }: Call, known: object): Problem {
+  // The `token_strictly_bind_ip` of OpenBao is among the shared fields, and only Vault has these auth methods.
+  const names = Object.keys(request.data).filter(
+    name => name === 'token_strictly_bind_ip' || !(Object.hasOwn(known, name) || Object.hasOwn(params, name)),
+  );
+  return names.length > 0 && refuseMulti(`unknown fields: ${goQuoteList(names.sort())}`, 422);
 }
 
 export function configOf(storage: Storage): JsonObject {

@@ -2,29 +2,29 @@ import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Engine } from '../../endpoint/engine.ts';
 import { unsupportedRoute } from '../../engine-parts/settings.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/refusal.ts';
 import type { SettingsTable } from '../login-settings.ts';
-import { cloudConfigRoutes, cloudRoleRoutes, listOf } from './cloud-routes.ts';
+import { oldNameRows } from '../old-token-fields.ts';
+import type { LimitMessages } from '../setting-rules.ts';
+import { cloudConfigRoutes, cloudRoleRoutes } from './cloud-routes.ts';
 import { logIn, metadataNames, renewed } from './gcp-login.ts';
+import { configProblems, oldBounds, renamedBounds, roleProblems } from './gcp-rules.ts';
 
 const config: SettingsTable = {
   credentials: ['string'],
   custom_endpoint: ['kv-pairs'],
   gce_alias: ['string'],
   gce_metadata: ['comma-strings', metadataNames.gce_metadata],
+  google_certs_endpoint: ['string'],
   iam_alias: ['string'],
   iam_metadata: ['comma-strings', metadataNames.iam_metadata],
+  service_account_email: ['string'],
 };
 
 function configView({ credentials, custom_endpoint, gce_alias, iam_alias }: JsonObject): JsonObject {
-  try {
-    const { client_email, client_id, private_key_id, project_id } = JSON.parse(
-      String(credentials || '{}'),
-    ) as JsonObject;
-    return { client_email, client_id, private_key_id, project_id, custom_endpoint, gce_alias, iam_alias };
-  } catch {
-    throw refuse('failed to read credentials');
-  }
+  const { client_email, client_id, private_key_id, project_id } = JSON.parse(
+    String(credentials || '{}'),
+  ) as JsonObject;
+  return { client_email, client_id, private_key_id, project_id, custom_endpoint, gce_alias, iam_alias };
 }
 
 const bounds = ['instance_groups', 'labels', 'projects', 'regions', 'service_accounts', 'zones'].map(
@@ -33,20 +33,20 @@ const bounds = ['instance_groups', 'labels', 'projects', 'regions', 'service_acc
 
 const role: SettingsTable = {
   ...Object.fromEntries(bounds.map(name => [name, ['comma-strings']])),
+  ...Object.fromEntries(Object.keys(oldBounds).map(name => [name, ['string']])),
+  ...oldNameRows('max_ttl', 'period', 'policies', 'ttl'),
   add_group_aliases: ['bool', false],
   allow_gce_inference: ['bool'],
   max_jwt_exp: ['duration'],
+  service_accounts: ['comma-strings'],
   type: ['string', ''],
 };
 
-function checkRole(own: JsonObject, before: JsonObject | undefined): void {
-  const { type } = own;
-  if (!type) throw refuse('role type cannot be empty');
-  if (before && before['type'] !== type) throw refuse('role type cannot be changed for an existing role');
-  if (type !== 'iam' && type !== 'gce') throw refuse(`role type '${type}' is invalid`);
-  if (type === 'iam' && listOf(own, 'bound_service_accounts').length === 0)
-    throw refuse('IAM role type must have at least one service account');
-}
+const limits: LimitMessages = {
+  ttl: 'ttl should be shorter than max_ttl',
+  period: (period, longest) =>
+    `'period' of '${period}' is greater than the backend's maximum lease TTL of '${longest}'`,
+};
 
 function roleView(own: JsonObject): JsonObject {
   const { type, role_id, allow_gce_inference = true, max_jwt_exp = 900 } = own;
@@ -62,8 +62,16 @@ export const gcpEngine: Engine = {
   type: 'gcp',
   class: 'auth',
   routes: {
-    ...cloudConfigRoutes('/auth/{+gcp}/config', { table: config, check: configView, view: configView }, {}),
-    ...cloudRoleRoutes('gcp', { table: role, check: checkRole, view: roleView }, { data: null }),
+    ...cloudConfigRoutes(
+      '/auth/{+gcp}/config',
+      { table: config, problems: configProblems, isStrict: true, view: configView },
+      {},
+    ),
+    ...cloudRoleRoutes(
+      'gcp',
+      { table: role, problems: roleProblems, limits, renamed: renamedBounds, isStrict: true, view: roleView },
+      { data: null },
+    ),
     ...endpoints({
       'POST /auth/{+gcp}/login': {
         fields: { role: 'string', jwt: 'string' },

@@ -11,14 +11,20 @@ import {
   type SettingsTable,
   settingsView,
 } from '../login-settings.ts';
+import { type Problem, rejectFirst } from '../setting-rules.ts';
 
-/** Reads and writes `config`. `complete` checks the fields after a write, and returns those that follow from them. */
-export function configRoutes(
-  type: string,
-  table: SettingsTable,
-  complete: (own: JsonObject) => JsonObject,
-  warningsOf: (own: JsonObject) => readonly string[] = () => [],
-): RouteTable {
+interface ConfigSpec {
+  /** The first write needs `create`. Otherwise every write is an `update`. */
+  readonly checksExistence?: boolean;
+  /** The fields that follow from those that were written. */
+  complete?(own: JsonObject, call: Call): JsonObject;
+  problems(own: JsonObject, call: Call): readonly Problem[];
+  warningsOf?(own: JsonObject): readonly string[];
+}
+
+/** Reads and writes `config`. */
+export function configRoutes(type: string, table: SettingsTable, spec: ConfigSpec): RouteTable {
+  const { warningsOf = () => [] } = spec;
   const { read, write } = endpoints({
     read: {
       fields: {},
@@ -34,9 +40,12 @@ export function configRoutes(
     },
     write: {
       ...fieldsOf(table),
+      ...(spec.checksExistence && { exists: ({ storage }: Call) => storage.get('config') !== undefined }),
       run(call: Call) {
         const config = mergeSettings(call, 'config');
-        call.storage.put('config', { ...config, own: { ...config.own, ...complete(config.own) } });
+        const own = { ...config.own, ...spec.complete?.(config.own, call) };
+        rejectFirst(spec.problems(own, call));
+        call.storage.put('config', { ...config, own });
         const warnings = warningsOf(config.own);
         return warnings.length > 0 ? { data: null, warnings } : undefined;
       },
@@ -49,6 +58,7 @@ export interface MappingSpec<F extends Fields> {
   readonly fields: F;
   /** The old kind of map: a missing entry is an empty answer, and a read of the folder lists it. */
   readonly isPathMap?: boolean;
+  readonly checksExistence?: boolean;
   /** What is stored and read back. */
   entry(input: InputOf<F>, name: string, storage: Storage): JsonObject;
   /** The name under which an entry is kept. Default: in lower case. */
@@ -75,6 +85,7 @@ export function mappingRoutes<const F extends Fields>(
     },
     write: {
       fields: spec.fields as Fields,
+      ...(spec.checksExistence && { exists: (call: Call) => call.storage.get(keyOf(call)) !== undefined }),
       run: call =>
         void call.storage.put(keyOf(call), spec.entry(call.input as InputOf<F>, nameOf(call), call.storage)),
     },

@@ -1,6 +1,7 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Engine } from '../../endpoint/engine.ts';
 import { refuse, refuseMulti } from '../../wire/refusal.ts';
+import { urlProblem } from '../../wire/url-problem.ts';
 import { findAccount } from '../directory/accounts.ts';
 import { type Directory, logInAt, renewalAt } from '../directory/directory-login.ts';
 import { configRoutes, listIn, mappingRoutes } from '../directory/directory-routes.ts';
@@ -36,6 +37,7 @@ const mapRoutes = (folder: string): Engine['routes'] =>
   mappingRoutes('github', folder, {
     fields: { value: 'string' },
     isPathMap: true,
+    checksExistence: true,
     entry: ({ value }, key) => ({ key, value }),
   });
 
@@ -44,9 +46,16 @@ export const githubEngine: Engine = {
   type: 'github',
   class: 'auth',
   routes: {
-    ...configRoutes('github', settings, own => {
-      if (!own['organization']) throw refuse('organization is a required parameter');
-      return { base_url: own['base_url'] && String(own['base_url']).replace(/\/?$/, '/') };
+    ...configRoutes('github', settings, {
+      complete: ({ base_url }) =>
+        base_url === undefined ? {} : { base_url: String(base_url).replace(/\/?$/, '/') },
+      problems({ organization, base_url }) {
+        const problem = urlProblem(String(base_url ?? ''));
+        return [
+          !organization && 'organization is a required parameter',
+          problem && `error parsing given base_url: ${problem}`,
+        ];
+      },
     }),
     ...mapRoutes('map/teams'),
     ...mapRoutes('map/users'),

@@ -1,11 +1,15 @@
 import type { Call } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
-import { algorithms, readPublicKey } from '../../engine-parts/verify-jwt.ts';
+import { certificatesIn } from '../../engine-parts/certificates-in.ts';
+import { algorithms, hasTrailingData, readPublicKey, trailingData } from '../../engine-parts/verify-jwt.ts';
 import type { Storage } from '../../storage/storage.ts';
+import type { Facts } from '../../wire/flavor.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { refuse } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
+import { urlProblem } from '../../wire/url-problem.ts';
+import { type Problem, rejectFirst } from '../setting-rules.ts';
 
 export const configFields = {
   bound_issuer: 'string',
@@ -24,6 +28,7 @@ export const configFields = {
   oidc_response_types: 'comma-strings',
   override_allowed_server_names: 'comma-strings',
   provider_config: 'map',
+  skip_jwks_validation: 'bool',
   unsupported_critical_cert_extensions: 'comma-strings',
 } as const;
 
@@ -74,7 +79,11 @@ export function writeConfig({ storage, input, core }: Call<InputOf<typeof config
     throw refuse("both 'oidc_client_id' and 'oidc_client_secret' must be set for OIDC");
   }
   if (oidc_client_id && !forBrowsers) throw refuse("'oidc_discovery_url' must be set for OIDC");
-  for (const pem of pubkeys) readPublicKey(pem);
+  if (forBrowsers && !input.skip_jwks_validation) rejectFirst(discoveryProblems(input, core.facts));
+  for (const pem of pubkeys) {
+    if (hasTrailingData(pem)) throw refuse(`error parsing public key: ${trailingData}`);
+    readPublicKey(pem);
+  }
   const algs = input.jwt_supported_algs ?? [];
   for (const alg of algs) {
     if (algorithms.includes(alg)) continue;
@@ -86,6 +95,10 @@ export function writeConfig({ storage, input, core }: Call<InputOf<typeof config
   if (!types.every(type => /^(code|id_token)$/.test(type))) {
     throw refuse(`invalid response_types [${types.join(' ')}]. 'code' and 'id_token' are allowed`);
   }
+  if (types.includes('id_token') && mode !== 'form_post')
+    throw refuse('query response_mode may not be used with an id_token response_type');
+  if (provider === undefined && Object.keys(input.provider_config ?? {}).length > 0)
+    throw refuse("invalid provider_config: 'provider' field not found in provider_config");
   checkProvider(provider);
   storage.put('config', {
     bound_issuer: input.bound_issuer ?? '',
@@ -98,6 +111,28 @@ export function writeConfig({ storage, input, core }: Call<InputOf<typeof config
     oidc_response_types: types,
   });
   return undefined;
+}
+
+/** What a server rejects before it connects to the provider. Only OpenBao 2.7 says why. */
+function discoveryProblems(input: InputOf<typeof configFields>, { flavor, openbao }: Facts): Problem[] {
+  const { oidc_discovery_url: url = '', oidc_discovery_ca_pem: caPem, jwt_supported_algs = [] } = input;
+  const unparsable = urlProblem(url);
+  const algorithm = jwt_supported_algs.find(name => !algorithms.includes(name));
+  const reason = [
+    unparsable && `issuer ${url} is invalid (${unparsable}): invalid issuer`,
+    !/^https?:/i.test(url) && `issuer ${url} schema is not http or https: invalid issuer`,
+    algorithm !== undefined && `unsupported algorithm ${algorithm}: invalid parameter`,
+    caPem && certificatesIn(caPem).length === 0 && 'invalid CA certificate',
+  ].find(Boolean);
+  const details = `: error creating provider: NewConfig: invalid provider config: Config.Validate: ${reason}`;
+  return [
+    // A server appends this path itself, so no provider would respond.
+    url.includes('/.well-known/') &&
+      (openbao
+        ? "'oidc_discovery_url' contains '.well-known' component"
+        : 'error checking oidc discovery URL'),
+    reason && `error checking oidc discovery URL${flavor === 'openbao-2.7' ? details : ''}`,
+  ];
 }
 
 function checkProvider(provider: unknown): void {

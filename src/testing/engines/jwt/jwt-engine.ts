@@ -1,10 +1,12 @@
 import type { LoginGrant } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Engine } from '../../endpoint/engine.ts';
+import { openbao } from '../../engine-parts/settings.ts';
 import type { TokenEntry } from '../../records/token.ts';
 import { refuseMulti } from '../../wire/refusal.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { limitsOf } from '../login-grant.ts';
+import { tokenFieldsOnly } from '../token-fields.ts';
 import { configFields, configView, readConfig, writeConfig } from './jwt-config.ts';
 import { logIn } from './jwt-login.ts';
 import { readRole, roleFields, roleView, writeRole } from './jwt-role.ts';
@@ -30,7 +32,11 @@ const routes = endpoints({
       return config && { data: configView(config, core.facts.openbao) };
     },
   },
-  'POST /auth/{+jwt}/config': { fields: configFields, run: writeConfig },
+  'POST /auth/{+jwt}/config': {
+    fields: configFields,
+    fieldsOnly: { skip_jwks_validation: openbao },
+    run: writeConfig,
+  },
   'LIST /auth/{+jwt}/role': {
     fields: pageFields,
     run: call => listPage(call, call.storage.list('role/')),
@@ -44,6 +50,7 @@ const routes = endpoints({
   },
   'POST /auth/{+jwt}/role/{name}': {
     fields: roleFields,
+    fieldsOnly: { ...tokenFieldsOnly, poll_interval: openbao },
     exists: ({ storage, params }) => readRole(storage, params.name) !== undefined,
     run: call => writeRole(call, call.params.name),
   },

@@ -7,7 +7,9 @@ import { goQuote } from '../../wire/go-quote.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { refuse } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
+import { goPrint } from '../../wire/weak-decode.ts';
 import { mergeOldNames, oldTokenFields } from '../old-token-fields.ts';
+import { type LimitMessages, limitProblems, rejectFirst } from '../setting-rules.ts';
 import {
   mergeTokenSettings,
   newTokenSettings,
@@ -32,6 +34,7 @@ const ownFields = {
   oauth2_metadata: 'comma-strings',
   oidc_disable_confirmation: 'bool',
   oidc_scopes: 'comma-strings',
+  poll_interval: 'int',
   role_type: 'string',
   token_policies_template_claims: 'bool',
   user_claim: 'string',
@@ -92,6 +95,12 @@ const newRole: Omit<JwtRole, 'name'> = {
   old: {},
 };
 
+const limits: LimitMessages = {
+  ttl: 'ttl should not be greater than max ttl',
+  period: (period, longest) =>
+    `'period' of '"${period}"' is greater than the backend's maximum lease TTL of '"${longest}"'`,
+};
+
 export function readRole(storage: Storage, name: string): JwtRole | undefined {
   return storage.get<JwtRole>(`role/${name.toLowerCase()}`);
 }
@@ -133,6 +142,12 @@ export function writeRole(call: Call<RoleInput>, roleName: string): Answer | und
     oidc_scopes: input.oidc_scopes ?? before.oidc_scopes,
     callback_mode: input.callback_mode ?? before.callback_mode,
   };
+  rejectFirst([
+    ...limitProblems(call, role, limits),
+    core.facts.openbao &&
+      !/^(client|direct|device)$/.test(role.callback_mode) &&
+      `invalid 'callback_mode': ${role.callback_mode}`,
+  ]);
   checkClaims(role);
   if (role.user_claim === '') throw refuse('a user claim must be defined on the role');
   if (roleType === 'oidc' && !role.allowed_redirect_uris?.length) {
@@ -170,8 +185,11 @@ function checkClaims(role: JwtRole): void {
     throw refuse(`invalid 'bound_claims_type': ${role.bound_claims_type}`);
   }
   if (role.bound_claims_type === 'glob') {
-    for (const value of Object.values(role.bound_claims ?? {}).flat()) {
-      if (typeof value !== 'string') throw refuse(`claim is not a string: ${String(value)}`);
+    for (const claim of Object.values(role.bound_claims ?? {})) {
+      if (typeof claim === 'object' && !Array.isArray(claim))
+        throw refuse(`claim is not a string or list: ${goPrint(claim)}`);
+      const wrong = [claim].flat().find(value => typeof value !== 'string');
+      if (wrong !== undefined) throw refuse(`claim is not a string: ${goPrint(wrong)}`);
     }
   }
   const targets = Object.values(role.claim_mappings ?? {});

@@ -1,6 +1,6 @@
 import type { Call } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
-import { readPublicKey } from '../../engine-parts/verify-jwt.ts';
+import { hasTrailingData, readPublicKey, trailingData } from '../../engine-parts/verify-jwt.ts';
 import { refuse } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 
@@ -41,6 +41,7 @@ export function writeConfig({ storage, input, core }: Call<InputOf<typeof config
   for (const key of pem_keys) {
     if (!pem.test(key))
       throw refuse(`data does not contain any valid ${openbao ? '' : 'RSA or ECDSA '}public keys`);
+    if (openbao && hasTrailingData(key)) throw refuse(trailingData);
     readPublicKey(key);
   }
   storage.put('config', {

@@ -4,6 +4,7 @@ import { vaultFlavors } from '../../wire/flavor.ts';
 import { refuseMulti } from '../../wire/refusal.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { limitsOf } from '../login-grant.ts';
+import { tokenFieldsOnly } from '../token-fields.ts';
 import { configFields, type KubernetesConfig, writeConfig } from './kubernetes-config.ts';
 import { bindingProblem, logIn, type ServiceAccount } from './kubernetes-login.ts';
 import { readRole, roleFields, roleView, writeRole } from './kubernetes-role.ts';
@@ -34,6 +35,7 @@ const routes = endpoints({
   },
   'POST /auth/{+kubernetes}/role/{name}': {
     fields: roleFields,
+    fieldsOnly: tokenFieldsOnly,
     exists: ({ storage, params }) => readRole(storage, params.name) !== undefined,
     run: call => writeRole(call, call.params.name),
   },

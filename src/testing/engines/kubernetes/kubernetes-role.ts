@@ -4,9 +4,9 @@ import type { InputOf } from '../../endpoint/fields.ts';
 import type { Storage } from '../../storage/storage.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { refuse } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { mergeOldNames, oldTokenFields } from '../old-token-fields.ts';
+import { type LimitMessages, limitProblems, type Problem, rejectFirst } from '../setting-rules.ts';
 import {
   mergeTokenSettings,
   newTokenSettings,
@@ -50,12 +50,14 @@ export function writeRole(call: Call<InputOf<typeof roleFields>>, name: string):
   const role: KubernetesRole = {
     ...mergeTokenSettings(before ?? newTokenSettings, input, core.facts.openbao),
     ...mergeOldNames(before?.old ?? {}, input),
-    aliasSource: input.alias_name_source || (before?.aliasSource ?? 'serviceaccount_uid'),
+    aliasSource: before
+      ? (input.alias_name_source ?? before.aliasSource)
+      : input.alias_name_source || 'serviceaccount_uid',
     audience: input.audience ?? before?.audience ?? '',
     names: input.bound_service_account_names ?? before?.names ?? [],
     namespaces: input.bound_service_account_namespaces ?? before?.namespaces ?? [],
   };
-  checkRole(role);
+  rejectFirst([...limitProblems(call, role, limits), ...roleProblems(role)]);
   storage.put(`role/${name.toLowerCase()}`, role);
   const warnings: string[] = [];
   if (role.token_max_ttl > core.mounts.ttls(mount).maxSeconds) {
@@ -71,20 +73,21 @@ export function writeRole(call: Call<InputOf<typeof roleFields>>, name: string):
   return warnings.length > 0 ? { data: null, warnings } : undefined;
 }
 
-function checkRole({ names, namespaces, aliasSource, token_ttl, token_max_ttl }: KubernetesRole): void {
-  if (token_max_ttl > 0 && token_ttl > token_max_ttl)
-    throw refuse('token ttl should not be greater than token max ttl');
-  if (names.length === 0) throw refuse('"bound_service_account_names" can not be empty');
-  if ([names, namespaces].some(list => list.length > 1 && list.includes('*')))
-    throw refuse('can not mix "*" with values');
-  if (namespaces.length === 0) {
-    throw refuse(
+const limits: LimitMessages = {
+  ttl: 'token ttl should not be greater than token max ttl',
+  period: (period, longest) =>
+    `token period of '"${period}"' is greater than the backend's maximum lease TTL of '"${longest}"'`,
+};
+
+function roleProblems({ names, namespaces, aliasSource }: KubernetesRole): Problem[] {
+  return [
+    names.length === 0 && '"bound_service_account_names" can not be empty',
+    [names, namespaces].some(list => list.length > 1 && list.includes('*')) && 'can not mix "*" with values',
+    namespaces.length === 0 &&
       '"bound_service_account_namespaces" can not be empty if "bound_service_account_namespace_selector" is not set',
-    );
-  }
-  if (!/^serviceaccount_(uid|name)$/.test(aliasSource)) {
-    throw refuse('invalid alias_name_source, must be one of: serviceaccount_uid, serviceaccount_name');
-  }
+    !/^serviceaccount_(uid|name)$/.test(aliasSource) &&
+      'invalid alias_name_source, must be one of: serviceaccount_uid, serviceaccount_name',
+  ];
 }
 
 export function roleView(role: KubernetesRole, facts: Facts): JsonObject {

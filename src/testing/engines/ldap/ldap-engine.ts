@@ -8,6 +8,7 @@ import { findAccount } from '../directory/accounts.ts';
 import { type Directory, logInAt, renewalAt } from '../directory/directory-login.ts';
 import { configRoutes, listIn, mappingRoutes } from '../directory/directory-routes.ts';
 import type { LoginSettings, SettingsTable } from '../login-settings.ts';
+import { configProblems } from './ldap-rules.ts';
 
 const settings: SettingsTable = {
   anonymous_group_search: ['bool', false],
@@ -76,12 +77,15 @@ const directory: Directory = {
   },
 };
 
-/** Logins of the users that `setDirectory` names. Addresses and filters are stored, and not used. */
+/** Logins of the users that `setDirectory` names. Addresses and filters are checked and stored, and not used. */
 export const ldapEngine: Engine = {
   type: 'ldap',
   class: 'auth',
   routes: {
-    ...configRoutes('ldap', settings, () => ({})),
+    ...configRoutes('ldap', settings, {
+      complete: ({ schema }) => ({ schema: schema || 'openldap' }),
+      problems: configProblems,
+    }),
     ...mappingRoutes('ldap', 'groups', {
       fields: { policies: 'comma-strings' },
       keyOf,

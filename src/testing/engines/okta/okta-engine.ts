@@ -2,6 +2,7 @@ import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Engine } from '../../endpoint/engine.ts';
 import { sanitizePolicies } from '../../server/sanitize-policies.ts';
 import { refuse } from '../../wire/refusal.ts';
+import { urlProblem } from '../../wire/url-problem.ts';
 import { findAccount } from '../directory/accounts.ts';
 import { type Directory, logInAt, renewalAt } from '../directory/directory-login.ts';
 import { configRoutes, listIn, mappingRoutes } from '../directory/directory-routes.ts';
@@ -14,6 +15,7 @@ const settings: SettingsTable = {
   max_ttl: ['duration'],
   org_name: ['string', ''],
   organization: ['string', ''],
+  production: ['bool'],
   token: ['string'],
   ttl: ['duration'],
 };
@@ -48,16 +50,22 @@ export const oktaEngine: Engine = {
   type: 'okta',
   class: 'auth',
   routes: {
-    ...configRoutes(
-      'okta',
-      settings,
-      own => {
-        const name = own['org_name'] || own['organization'];
-        if (!name) throw refuse('org_name is missing');
+    ...configRoutes('okta', settings, {
+      checksExistence: true,
+      complete({ org_name }, { input }) {
+        const name = org_name || input['organization'] || '';
         return { org_name: name, organization: name };
       },
-      own => (own['bypass_okta_mfa'] ? [bypassWarning] : []),
-    ),
+      problems({ org_name }, { input, storage }) {
+        // The server really joins the two with a comma for this check.
+        const problem = 'base_url' in input && urlProblem(`https://${org_name},${input['base_url']}`);
+        return [
+          !org_name && !storage.get('config') && 'org_name is missing',
+          problem && `Error parsing given base_url: ${problem}`,
+        ];
+      },
+      warningsOf: own => (own['bypass_okta_mfa'] ? [bypassWarning] : []),
+    }),
     ...mappingRoutes('okta', 'groups', {
       fields: { policies: 'comma-strings' },
       entry: ({ policies = [] }) => ({ policies: sanitizePolicies(policies) }),

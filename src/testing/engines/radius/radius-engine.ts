@@ -15,8 +15,10 @@ const settings: SettingsTable = {
   port: ['int', 1812],
   read_timeout: ['duration', 10],
   secret: ['string'],
-  unregistered_user_policies: ['comma-strings', []],
+  unregistered_user_policies: ['string', []],
 };
+
+const rootPolicy = 'root policy cannot be granted by an auth method';
 
 const directory: Directory = {
   unconfigured: refuse('radius backend not configured'),
@@ -47,19 +49,26 @@ export const radiusEngine: Engine = {
   type: 'radius',
   class: 'auth',
   routes: {
-    ...configRoutes('radius', settings, own => {
-      const missing = ['host', 'secret'].find(name => !own[name]);
-      if (missing !== undefined) throw refuse(`config parameter \`${missing}\` cannot be empty`);
-      return {};
+    ...configRoutes('radius', settings, {
+      checksExistence: true,
+      complete: (_own, { input: { unregistered_user_policies: text } }) =>
+        typeof text === 'string'
+          ? { unregistered_user_policies: text.trim() === '' ? [] : text.split(',') }
+          : {},
+      problems: own => [
+        ...['host', 'secret'].map(name => !own[name] && `config parameter \`${name}\` cannot be empty`),
+        [own['unregistered_user_policies']].flat().includes('root') && rootPolicy,
+      ],
     }),
     ...mappingRoutes('radius', 'users', {
+      checksExistence: true,
       fields: { policies: 'comma-strings' },
       // OpenBao stores a name as it is, and looks for it in lower case.
       keyOf: (name, { core, request }) =>
         core.facts.openbao && request.operation === 'read' ? name.toLowerCase() : name,
       entry(input) {
         const policies = sanitizePolicies(input.policies ?? []);
-        if (policies.includes('root')) throw refuse('root policy cannot be granted by an auth method');
+        if (policies.includes('root')) throw refuse(rootPolicy);
         return { policies };
       },
     }),

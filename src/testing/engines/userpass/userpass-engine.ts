@@ -7,6 +7,7 @@ import { checkLockout, countFailure, forgetFailures } from '../../server/user-lo
 import { Refusal, refuse, refuseMulti } from '../../wire/refusal.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { checkAddress, grantOf, limitsOf } from '../login-grant.ts';
+import { tokenFieldsOnly } from '../token-fields.ts';
 import {
   isPassword,
   knownUser,
@@ -92,6 +93,7 @@ const routes = endpoints({
   },
   'POST /auth/{+userpass}/users/{username}': {
     fields: userFields,
+    fieldsOnly: tokenFieldsOnly,
     exists: ({ storage, params }) => readUser(storage, params.username) !== undefined,
     run(call) {
       writeUser(call, call.params.username);

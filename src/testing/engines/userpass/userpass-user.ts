@@ -91,6 +91,7 @@ export function newPassword({ input, core }: Call<UserInput>): string {
         : '"password" and "password_hash" cannot be supplied together',
     );
   }
+  if (Buffer.byteLength(password) > 72) throw refuseMulti('bcrypt: password length exceeds 72 bytes');
   if (hash === '') return hashPassword(password);
   if (/^\$2[aby]?\$\d\d\$[./A-Za-z0-9]{53}$/.test(hash)) {
     throw new UnsupportedByFake('a userpass password_hash');

@@ -1,0 +1,53 @@
+import { createPrivateKey, type KeyObject } from 'node:crypto';
+import { certificatesIn } from '../../engine-parts/certificates-in.ts';
+import type { JsonObject } from '../../wire/json.ts';
+import { refuseMulti } from '../../wire/refusal.ts';
+import { templateProblem } from '../../wire/template-problem.ts';
+import { enterpriseProblems, type Problem, scheduleProblem } from '../setting-rules.ts';
+
+const tlsVersion = /^tls1[0-3]$/;
+
+/** What a server checks in an LDAP configuration. It does not connect to the directory for that. */
+export function configProblems(own: JsonObject): Problem[] {
+  const text = (name: string, preset = ''): string => String(own[name] ?? preset);
+  const [min, max] = [text('tls_min_version', 'tls12'), text('tls_max_version', 'tls12')];
+  const schedule = scheduleProblem(own);
+  return [
+    ...['userfilter', 'groupfilter'].map(name => {
+      const problem = templateProblem(text(name));
+      return problem && `invalid ${name}: template: queryTemplate:1: ${problem}`;
+    }),
+    certificateProblem(text('certificate')),
+    keyPairProblem(text('client_tls_cert'), text('client_tls_key')),
+    !tlsVersion.test(min) && "invalid 'tls_min_version'",
+    !tlsVersion.test(max) && "invalid 'tls_max_version'",
+    max < min && "'tls_max_version' must be greater than or equal to 'tls_min_version'",
+    schedule && refuseMulti(schedule),
+    ...enterpriseProblems(own),
+  ];
+}
+
+/** Only the first PEM block counts. */
+function certificateProblem(pem: string): Problem {
+  if (pem === '') return undefined;
+  const [block, type] = /-----BEGIN ([^-]+)-----.*?-----END \1-----/s.exec(pem) ?? [];
+  const failed = 'failed to parse server tls cert: failed to';
+  if (type !== 'CERTIFICATE') return `${failed} decode PEM block in the certificate`;
+  return certificatesIn(block).length === 0 && `${failed} parse certificate x509: malformed certificate`;
+}
+
+function keyPairProblem(certificatePem: string, keyPem: string): Problem {
+  if (certificatePem === '' && keyPem === '') return undefined;
+  if (certificatePem === '' || keyPem === '') return 'both client_tls_cert and client_tls_key must be set';
+  const failed = 'failed to parse client X509 key pair: tls:';
+  const [certificate] = certificatesIn(certificatePem);
+  if (certificate === undefined) return `${failed} failed to find any PEM data in certificate input`;
+  let key: KeyObject;
+  try {
+    key = createPrivateKey(keyPem);
+  } catch {
+    // OpenSSL has many codes for a text that is not a key, and this call fails for no other reason.
+    return `${failed} failed to find any PEM data in key input`;
+  }
+  return !certificate.checkPrivateKey(key) && `${failed} private key does not match public key`;
+}

@@ -1,0 +1,25 @@
+import { goQuote } from './go-quote.ts';
+
+/** The error of Go's `url.Parse`, which accepts much that `new URL` rejects, such as a bare word. */
+export function urlProblem(url: string): string | undefined {
+  const reason = reasonOf(url);
+  return reason && `parse ${goQuote(url)}: ${reason}`;
+}
+
+function reasonOf(url: string): string | undefined {
+  if (/[^ -~\u0080-\uffff]/.test(url)) return 'net/url: invalid control character in URL';
+  if (url.startsWith(':')) return 'missing protocol scheme';
+  const [, scheme, authority, path = ''] = /^([a-z][a-z\d+.-]*:)?(?:\/\/([^/?#]*))?([^?#]*)/i.exec(url) ?? [];
+  if (authority === undefined && !path.startsWith('/')) {
+    if (scheme) return undefined;
+    if (/^[^/]*:/.test(path)) return 'first path segment in URL cannot contain colon';
+  }
+  const host = authority?.replace(/.*@/, '') ?? '';
+  if (/\[[^\]]*$/.test(host)) return "missing ']' in host";
+  const [port] = /:[^:\]]*$/.exec(host) ?? [];
+  if (port && !/^:\d*$/.test(port)) return `invalid port ${goQuote(port)} after host`;
+  const [character] = /[ \\^`{|}]/.exec(host) ?? [];
+  if (character) return `invalid character ${goQuote(character)} in host name`;
+  const [badEscape] = /%(?![\da-f]{2}).{0,2}/i.exec(host + path) ?? [];
+  return badEscape && `invalid URL escape ${goQuote(badEscape)}`;
+}
