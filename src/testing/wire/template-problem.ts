@@ -5,7 +5,7 @@ const functions =
 const opening = /^(if|range|with|block|define)$/;
 const keywords = /^(else|end|template|break|continue)$/;
 const token =
-  /\s+|\/\*.*?\*\/|"(?:\\.|[^"\\])*"|`[^`]*`|'(?:\\.|[^'\\])+'|:=|[|(),=]|[-+]?[\p{L}\d_.$]+|-(?=\s|\}\})/suy;
+  /\s+|\/\*.*?\*\/|"(?:\\.|[^"\\])*"|`[^`]*`|'(?:\\.|[^'\\])+'|:=|[|(),=]|(?:[-+](?=\d))?[\p{L}\d_.$]+|-(?=\s|\}\})/suy;
 
 /** Why Go's `text/template` cannot parse a text: its delimiters, characters, functions or nesting. */
 export function templateProblem(text: string): string | undefined {

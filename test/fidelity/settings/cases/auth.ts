@@ -63,6 +63,9 @@ const templates = [
     '{{if .UserDN}}a{{end}}',
     '{{if .UserDN}}a',
     '{{end}}',
+    '{{.User-Name}}',
+    '{{- .Username -}}',
+    '{{if}}a{{end}}',
     '{{.UserDN | html}}',
   ],
 ];
