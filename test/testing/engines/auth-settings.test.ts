@@ -70,6 +70,10 @@ const table: Record<string, readonly [valid: object, ...Row[]]> = {
     [{ oidc_discovery_ca_pem: '' }],
     [{ skip_jwks_validation: 'yes' }, 'error converting input'],
   ],
+  'vault-2.0 oidc/config': [oidc,
+    [{ unsupported_critical_cert_extensions: 'bogus' }, 'error checking oidc discovery URL'],
+    [{ unsupported_critical_cert_extensions: '7' }],
+  ],
   'openbao-2.7 jwt/role/app': [jwtRole,
     ttls,
     period,
@@ -214,6 +218,14 @@ describe('the settings of an auth method', () => {
     const before = await read();
     expect(await write(change)).toContain(error);
     expect(await read()).toEqual(before);
+  });
+
+  it('may lose the name of the Okta organization in an update', async () => {
+    const { write, read } = await mounted('vault-2.0 okta/config');
+    expect(await write({ org_name: '' })).toBe('org_name is missing');
+    expect(await write({ org_name: 'acme' })).toBe('accepted');
+    expect(await write({ org_name: '', organization: '' })).toBe('accepted');
+    expect(await read()).toMatchObject({ org_name: '' });
   });
 
   it.each([

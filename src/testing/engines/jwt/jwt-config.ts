@@ -131,6 +131,9 @@ function discoveryProblems(input: InputOf<typeof configFields>, { flavor, openba
       (openbao
         ? "'oidc_discovery_url' contains '.well-known' component"
         : 'error checking oidc discovery URL'),
+    !openbao &&
+      input.unsupported_critical_cert_extensions?.some(oid => !/^-?\d+(\.-?\d+)*$/.test(oid)) &&
+      'error checking oidc discovery URL',
     reason && `error checking oidc discovery URL${flavor === 'openbao-2.7' ? details : ''}`,
   ];
 }
