@@ -1,4 +1,5 @@
 import type { Fake } from '../../src/testing/index.ts';
+import type { FakeFlavor } from '../../src/testing/wire/flavor.ts';
 
 export interface Asked {
   readonly status: number;
@@ -20,7 +21,7 @@ export interface Asked {
 
 /** One request to a fake as the root token, or as whom `options` names. */
 export async function ask(
-  fake: Fake & { readonly fetch: typeof globalThis.fetch },
+  fake: Fake<FakeFlavor> & { readonly fetch: typeof globalThis.fetch },
   what: string,
   body?: unknown,
   options: { readonly token?: string; readonly headers?: Readonly<Record<string, string>> } = {},

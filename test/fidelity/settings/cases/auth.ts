@@ -1,3 +1,4 @@
+import { generateKeyPairSync } from 'node:crypto';
 import { cloudIssuer, cloudSettings, googleKey } from '../../../logins/cloud-stand-ins.ts';
 import { jwtIssuer } from '../../../logins/jwt-issuer.ts';
 import { createCertificateAuthority } from '../../../servers/certificate-authority.ts';
@@ -27,7 +28,8 @@ const pems = [
   `# note\n${caPem}`,
   `${keyPem}${caPem}`,
 ];
-const publicKeys = [...pems, jwtIssuer('ES256').publicPem, jwtIssuer('EdDSA').publicPem];
+const edwardsPem = generateKeyPairSync('ed25519').publicKey.export({ type: 'spki', format: 'pem' });
+const publicKeys = [...pems, jwtIssuer('ES256').publicPem, edwardsPem];
 const arn = 'arn:aws:iam::123456789012:role/app';
 
 const tokenChanges: readonly Body[] = [
