@@ -24,7 +24,7 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
   'engines/jwt': ['wire', 'storage', 'records', 'endpoint', 'engines', 'engine-parts'],
   'engines/kv': ['wire', 'storage', 'policy', 'endpoint', 'audit', 'engines'],
   'engines/transit': ['wire', 'controls', 'storage', 'endpoint', 'engines', 'engine-parts'],
-  'engines/identity': ['wire', 'records', 'endpoint', 'server'],
+  'engines/identity': ['wire', 'records', 'endpoint', 'server', 'engines'],
   pgp: ['wire', 'controls', 'endpoint'],
   'password-policy': ['wire', 'controls'],
   'sys/plugins': ['wire', 'endpoint', 'server'],

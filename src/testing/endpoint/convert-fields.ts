@@ -3,6 +3,7 @@ import type { Facts } from '../wire/flavor.ts';
 import { DurationError, fieldSeconds } from '../wire/go-duration.ts';
 import type { Json, JsonObject } from '../wire/json.ts';
 import { refuse } from '../wire/refusal.ts';
+import { timeProblem } from '../wire/time-problem.ts';
 import {
   frameDecoder,
   itemsOf,
@@ -140,7 +141,7 @@ function toTime(value: Json): string | Refused {
   if (typeof value === 'number') return new Date(value * 1000).toISOString().replace('.000Z', 'Z');
   if (typeof value === 'string') {
     if (/^\d+$/.test(value)) return toTime(Number(value));
-    if (/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)$/.test(value)) return value;
+    if (timeProblem(value) === undefined) return value;
   }
   return new Refused('could not parse string as date and time');
 }

@@ -1,6 +1,7 @@
 import type { AuditDevice } from '../records/audit-device.ts';
 import { type Refusal, refuse } from '../wire/refusal.ts';
 import { parseGoBool } from '../wire/weak-decode.ts';
+import { checkHttpOptions, checkSocketOptions } from './check-audit-target.ts';
 import type { ServerCore } from './server-core.ts';
 
 export interface AuditSpec {
@@ -19,7 +20,7 @@ export function enableAudit(core: ServerCore, spec: AuditSpec, declared: boolean
   const path = spec.path.endsWith('/') ? spec.path : `${spec.path}/`;
   const options = spec.options ?? {};
   const invalid = facts.openbao ? '' : ': invalid configuration';
-  if (options['prefix'] !== undefined && options['prefix'] !== '') {
+  if (facts.openbao ? options['prefix'] !== undefined : options['prefix']) {
     throw refuse(
       facts.openbao
         ? 'audit log prefixing is not allowed'
@@ -36,6 +37,8 @@ export function enableAudit(core: ServerCore, spec: AuditSpec, declared: boolean
   if (!facts.openbao && ['filter', 'fallback', 'exclude'].some(name => options[name] !== undefined)) {
     throw refuse('enterprise-only options supplied: invalid configuration');
   }
+  if (!facts.openbao && parseGoBool(options['skip_test'] || 'false') === undefined)
+    throw refuse("cannot parse supplied 'skip_test' setting: invalid configuration");
   checkOptions(core, spec.type, options);
   const device: AuditDevice = {
     path,
@@ -55,7 +58,7 @@ export function enableAudit(core: ServerCore, spec: AuditSpec, declared: boolean
 function checkOptions(core: ServerCore, type: string, options: Readonly<Record<string, string>>): void {
   const { facts } = core;
   const vault = (text: string): Refusal => refuse(`unable to create new audit backend: ${text}`);
-  const format = options['format'];
+  const format = facts.openbao ? options['format'] : options['format']?.trim().toLowerCase();
   if (format !== undefined && format !== 'json' && !(format === 'jsonx' && !facts.openbao)) {
     throw refuse(
       format === 'jsonx'
@@ -72,16 +75,21 @@ function checkOptions(core: ServerCore, type: string, options: Readonly<Record<s
       ? refuse(`strconv.ParseBool: parsing ${JSON.stringify(text)}: invalid syntax`)
       : vault(`unable to parse ${JSON.stringify(name)}: invalid configuration`);
   }
+  if (type === 'socket') checkSocketOptions(options, facts);
+  if (type === 'http') checkHttpOptions(options);
   if (type !== 'file') return;
   const file = options['file_path'] ?? options['path'] ?? '';
   if (file === '')
     throw facts.openbao
       ? refuse('file_path is required')
       : vault('"file_path" is required: invalid configuration');
-  const mode = options['mode'];
-  if (mode !== undefined && !/^0?[0-7]+$/.test(mode)) {
+  const mode = facts.openbao ? options['mode'] : options['mode'] || undefined;
+  const isOctal = /^[0-7]+$/.test(mode ?? '0');
+  if (mode !== undefined && (!isOctal || Number.parseInt(mode, 8) >= 2 ** 32)) {
     throw facts.openbao
-      ? refuse(`strconv.ParseUint: parsing ${JSON.stringify(mode)}: invalid syntax`)
+      ? refuse(
+          `strconv.ParseUint: parsing ${JSON.stringify(mode)}: ${isOctal ? 'value out of range' : 'invalid syntax'}`,
+        )
       : vault(`invalid mode: ${mode}`);
   }
   if (facts.openbao) return;

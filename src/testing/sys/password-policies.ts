@@ -9,6 +9,7 @@ import {
   parsePasswordPolicy,
 } from '../password-policy/parse-password-policy.ts';
 import { scanKeys } from '../server/scan-keys.ts';
+import { vaultFlavors } from '../wire/flavor.ts';
 import { decodeBase64 } from '../wire/go-base64.ts';
 import { refuseMulti } from '../wire/refusal.ts';
 
@@ -32,8 +33,13 @@ const routes = endpoints({
     run: ({ core, params }) => ({ data: { policy: stored(core, params.name) } }),
   },
   'POST /sys/policies/password/{+name}': {
-    fields: { policy: 'string' },
-    run: ({ core, params, input }) => write(core, params.name, input.policy ?? ''),
+    fields: { policy: 'string', entropy_source: 'string' },
+    fieldsOnly: { entropy_source: vaultFlavors },
+    run({ core, params, input: { policy = '', entropy_source: source = '' } }) {
+      if (!['', 'platform', 'seal'].includes(source))
+        throw refuseMulti(`unsupported entropy source ${source}`, 400);
+      return write(core, params.name, policy);
+    },
   },
   'DELETE /sys/policies/password/{+name}': {
     fields: {},

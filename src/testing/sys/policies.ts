@@ -23,6 +23,15 @@ const writeFields = {
   allow_slashes_in_identity_templates: 'bool',
 } as const;
 
+const fieldsOnly = {
+  expiration: openbao,
+  ttl: openbao,
+  cas: openbao,
+  cas_required: openbao,
+  allow_wildcards_in_identity_templates: openbao,
+  allow_slashes_in_identity_templates: openbao,
+} as const;
+
 interface PolicyInput {
   readonly policy?: string;
   readonly rules?: string;
@@ -53,6 +62,7 @@ const routes = endpoints({
   },
   'POST /sys/policies/acl/{+name}': {
     fields: writeFields,
+    fieldsOnly,
     run: call => write(call, call.params.name, call.input),
   },
   'PATCH /sys/policies/acl/{+name}': {
@@ -96,6 +106,7 @@ const routes = endpoints({
   },
   'POST /sys/policy/{+name}': {
     fields: { ...writeFields, rules: 'string' },
+    fieldsOnly,
     run(call) {
       const { rules, ...rest } = call.input;
       const old = rules !== undefined && (rest.policy ?? '') === '';
@@ -178,7 +189,7 @@ function write(call: AnyCall, asked: string, input: PolicyInput): Answer | undef
   refuseProtected(name, 'update', facts);
   const known = policies.get(name);
   const stored = facts.openbao ? withFlags(call, known, text, input) : { ...plain(known), text };
-  if (facts.openbao) checkCas(known, input.cas, facts.flavor === 'openbao-2.7');
+  if (facts.openbao) checkCas(known, input, facts.flavor === 'openbao-2.7');
   policies.put(name, { ...stored, modified: goTime(core.now()), version: (known?.version ?? 0) + 1 });
   const warns = name !== asked && facts.flavor !== 'openbao-2.7';
   return warns ? { data: null, warnings: [`policy name was converted to ${name}`] } : undefined;
@@ -218,7 +229,8 @@ function withFlags(
   if (input.expiration !== undefined && (input.ttl ?? 0) !== 0) {
     throw refuse("cannot supply both 'expiration' and 'ttl' for policies");
   }
-  const expiration = input.ttl ? goTime(core.now() + input.ttl * 1000) : input.expiration;
+  const expiration =
+    input.expiration ?? (input.ttl === undefined ? undefined : goTime(core.now() + input.ttl * 1000));
   if (expiration !== undefined && Date.parse(expiration) <= core.now()) {
     throw refuse('refusing to update policy as expiration time has already elapsed');
   }
@@ -237,11 +249,11 @@ function withFlags(
 
 function checkCas(
   known: StoredPolicy | undefined,
-  cas: number | bigint | undefined,
+  { cas, cas_required }: PolicyInput,
   namesNumbers: boolean,
 ): void {
   if (cas === undefined) {
-    if (known?.cas_required) throw refuse('check-and-set parameter required for this call');
+    if (cas_required || known?.cas_required) throw refuse('check-and-set parameter required for this call');
     return;
   }
   const wanted = Number(cas);

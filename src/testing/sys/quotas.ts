@@ -12,9 +12,10 @@ import {
   quotaRules,
 } from '../server/quota-rules.ts';
 import type { ServerCore } from '../server/server-core.ts';
+import { checkName } from '../wire/check-name.ts';
 import { vaultFlavors } from '../wire/flavor.ts';
 import type { JsonObject } from '../wire/json.ts';
-import { refuse, refuseMulti } from '../wire/refusal.ts';
+import { refuse } from '../wire/refusal.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 
 /** Rate limits and their configuration. These editions have no limits for the number of leases. */
@@ -64,7 +65,7 @@ export const quotaRoutes: RouteTable = endpoints({
     fields: {},
     run(call) {
       const core = coreOf(call);
-      const rule = quotaRule(core.root, core.mounts, checkedName(call.params.name));
+      const rule = quotaRule(core.root, core.mounts, checkName(call.params.name));
       return rule && { data: shown(core, rule) };
     },
   },
@@ -83,7 +84,7 @@ export const quotaRoutes: RouteTable = endpoints({
     run(call) {
       const core = coreOf(call);
       const { input } = call;
-      const name = checkedName(call.params.name);
+      const name = checkName(call.params.name);
       const rate = input.rate ?? 0;
       if (rate <= 0) throw refuse("'rate' is invalid");
       const place = placeOf(core, input.path ?? '');
@@ -113,7 +114,7 @@ export const quotaRoutes: RouteTable = endpoints({
   'DELETE /sys/quotas/rate-limit/{name}': {
     fields: {},
     run(call) {
-      deleteQuotaRule(call.core.root, checkedName(call.params.name));
+      deleteQuotaRule(call.core.root, checkName(call.params.name));
       return undefined;
     },
   },
@@ -167,7 +168,10 @@ function checkVaultOnly(
   },
   isGlobal: boolean,
 ): void {
-  const { inheritable, group_by: grouping = 'ip' } = input;
+  const { inheritable } = input;
+  const grouping = input.group_by || 'ip';
+  if (!['ip', 'none', 'entity_then_ip', 'entity_then_none'].includes(grouping))
+    throw refuse(`invalid grouping mode ${JSON.stringify(grouping)}`);
   if (grouping !== 'ip') {
     throw refuse(`grouping mode ${JSON.stringify(grouping)} is only available in Vault Enterprise`);
   }
@@ -194,11 +198,6 @@ function shown({ facts, mounts }: ServerCore, rule: QuotaRule): JsonObject {
     type: 'rate-limit',
     ...(!facts.openbao && { group_by: moved ? '' : 'ip', secondary_rate: 0 }),
   };
-}
-
-function checkedName(name: string): string {
-  if (!/^\w(([\w-.]+)?\w)?$/.test(name)) throw refuseMulti('unsupported path', 404);
-  return name;
 }
 
 function enterpriseOnly(): never {

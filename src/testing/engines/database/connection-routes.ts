@@ -3,12 +3,14 @@ import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Place, RouteTable } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
 import { frameWarnings } from '../../endpoint/frame-warnings.ts';
+import { canonicalVersion, missingVersion } from '../../server/plugin-versions.ts';
 import { shipsWith } from '../../server/shipped-plugins.ts';
-import { vaultFlavors } from '../../wire/flavor.ts';
-import { multiError, refuse } from '../../wire/refusal.ts';
+import { type Facts, vaultFlavors } from '../../wire/flavor.ts';
+import { multiError, type Refusal, refuse } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { changeUser } from './change-user.ts';
+import { detailsProblem } from './check-details.ts';
 import { newPassword } from './new-password.ts';
 import { type Connection, connectionOf, Failure } from './records.ts';
 
@@ -91,10 +93,7 @@ function write(
   const old = storage.get<Connection>(`config/${name}`);
   const plugin_name = input.plugin_name ?? old?.plugin_name ?? '';
   if (plugin_name === '') throw refuse('empty plugin name');
-  if (!shipsWith(facts, 'database', plugin_name)) {
-    const missing = `plugin not found in the catalog: ${plugin_name}`;
-    throw refuse(`error creating database object: invalid database version: ${multiError(missing, missing)}`);
-  }
+  checkPlugin(facts, plugin_name, input.plugin_version);
   const enterprise = Object.keys(enterpriseFields).find(key => request.data[key]);
   if (enterprise && !facts.openbao) throw new UnsupportedByFake(`${enterprise} of a database connection`);
   const given = Object.fromEntries(
@@ -102,8 +101,8 @@ function write(
   );
   const connection_details = { ...old?.connection_details, ...given };
   const url = String(connection_details['connection_url'] ?? '');
-  if (url === '' && plugin_name.includes('sql'))
-    throw refuse('error creating database object: connection_url cannot be empty');
+  const problem = detailsProblem(plugin_name, connection_details, facts);
+  if (problem !== undefined) throw refuse(`error creating database object: ${problem}`);
   storage.put(`config/${name}`, {
     plugin_name,
     plugin_version: input.plugin_version ?? old?.plugin_version ?? '',
@@ -121,6 +120,17 @@ function write(
     ...(facts.openbao ? frameWarnings(Object.keys(given).sort(), []) : []),
   ];
   return { data: null, warnings };
+}
+
+function checkPlugin(facts: Facts, name: string, asked = ''): void {
+  const fail = (missing: string): Refusal =>
+    refuse(`error creating database object: invalid database version: ${multiError(missing, missing)}`);
+  if (!shipsWith(facts, 'database', name)) throw fail(`plugin not found in the catalog: ${name}`);
+  if (asked === '') return;
+  const version = canonicalVersion(asked, facts);
+  const missing = missingVersion(facts, 'database', name, version);
+  // Unlike a mount, a connection may name any version that is marked as built in.
+  if (missing !== undefined && !/\+(.*\.)?builtin(\.|$)/.test(version)) throw fail(missing);
 }
 
 function rotateRoot(place: Place, name: string): undefined {

@@ -2,8 +2,9 @@ import { endpoints } from '../../endpoint/endpoints.ts';
 import type { RouteTable } from '../../endpoint/engine.ts';
 import { refuse } from '../../wire/refusal.ts';
 import { listPage, pageFields } from '../list-page.ts';
+import { checkCredential } from './check-credential.ts';
 import { createUser } from './leased-users.ts';
-import type { AnyRole, Role } from './records.ts';
+import type { Role } from './records.ts';
 
 const newRole: Role = {
   db_name: '',
@@ -44,11 +45,11 @@ export const roleRoutes: RouteTable = endpoints({
       max_ttl: 'duration',
     },
     exists: ({ storage, params }) => storage.get(`role/${params.name}`) !== undefined,
-    run({ storage, params: { name }, input }) {
+    run({ core, storage, params: { name }, input }) {
       if (storage.get(`static-role/${name}`) !== undefined) throw refuse(nameIsTaken);
       const role: Role = { ...(storage.get<Role>(`role/${name}`) ?? newRole), ...input };
       if (role.db_name === '') throw refuse('database name is required');
-      checkCredentialType(role);
+      checkCredential(role, core.facts);
       storage.put(`role/${name}`, {
         ...role,
         revocation_statements: role.revocation_statements.filter(Boolean),
@@ -65,9 +66,3 @@ export const roleRoutes: RouteTable = endpoints({
     run: call => createUser(call, call.params.name, call.caller.display_name),
   },
 });
-
-export function checkCredentialType({ credential_type: type }: AnyRole): void {
-  if (!['password', 'rsa_private_key', 'client_certificate'].includes(type)) {
-    throw refuse(`invalid credential_type ${JSON.stringify(type)}`);
-  }
-}

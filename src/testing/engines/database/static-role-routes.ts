@@ -6,8 +6,9 @@ import { goTime } from '../../wire/go-time.ts';
 import { refuse } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { listPage, pageFields } from '../list-page.ts';
+import { checkCredential } from './check-credential.ts';
 import { connectionOf, type StaticRole } from './records.ts';
-import { anyRoleFields, checkCredentialType, nameIsTaken } from './role-routes.ts';
+import { anyRoleFields, nameIsTaken } from './role-routes.ts';
 import { dueMs, rotate } from './static-rotation.ts';
 
 const fields = {
@@ -99,7 +100,7 @@ function write(call: RoleCall<InputOf<typeof fields>>): undefined {
     );
   }
   if (role.rotation_period < 5) throw refuse('rotation_period must be 5 seconds or more');
-  checkCredentialType(role);
+  checkCredential(role, core.facts);
   if (role.credential_type !== 'password')
     throw new UnsupportedByFake(`a static role of type ${role.credential_type}`);
   if (old) storage.put(`static-role/${params.name}`, role);

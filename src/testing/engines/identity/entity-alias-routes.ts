@@ -17,6 +17,7 @@ import type { Facts } from '../../wire/flavor.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import type { Json } from '../../wire/json.ts';
 import { type Refusal, refuse } from '../../wire/refusal.ts';
+import { checkAliasMetadata } from './check-metadata.ts';
 import { loneAliasView, mountsOfList } from './identity-views.ts';
 
 const aliasFields = {
@@ -44,6 +45,7 @@ function conflict({ vault2 }: Facts, text: string): Refusal {
 function writeAlias(call: AliasCall, id = ''): Answer | undefined {
   const { core, input } = call;
   const { name = '', mount_accessor: accessor = '' } = input;
+  checkAliasMetadata(input.custom_metadata);
   if (id !== '') {
     const owner = entityByAliasId(core.root, id);
     const alias = owner?.aliases.find(each => each.id === id);

@@ -16,6 +16,7 @@ import { directGroups, removeMember } from '../../server/group-records.ts';
 import { newEntity } from '../../server/identity-store.ts';
 import type { Json } from '../../wire/json.ts';
 import { refuse } from '../../wire/refusal.ts';
+import { checkMetadata } from './check-metadata.ts';
 import { identityPolicies } from './identity-policies.ts';
 import { entityView, mountsOfList } from './identity-views.ts';
 import { mergeEntities, mergeFields } from './merge-entities.ts';
@@ -42,6 +43,8 @@ function writeEntity(call: Call<EntityInput, unknown>, id = '', name = ''): Answ
   if (known && sameName && sameName.id !== known.id)
     throw refuse(`entity name ${facts.vault2 ? `'${name}' ` : ''}is already in use`);
   const policies = input.policies && identityPolicies(input.policies, facts);
+  if (facts.vault2 && call.request.data['scim_client_id']) throw refuse('cannot set scim_client_id', 403);
+  checkMetadata('entity', input.metadata);
   const before = known ? reread(known) : newEntity(random, facts, core.now());
   putEntity(root, {
     ...before,

@@ -86,7 +86,13 @@ function listAliases({ core }: Call): Answer {
 }
 
 const routes = endpoints({
-  'POST /identity/group-alias': { fields: aliasFields, run: call => writeAlias(call, call.input.id) },
+  'POST /identity/group-alias': {
+    fields: aliasFields,
+    run(call) {
+      if (call.input.id === '') throw refuse('empty group alias ID');
+      return writeAlias(call, call.input.id);
+    },
+  },
   'LIST /identity/group-alias/id': { fields: {}, run: listAliases },
   'GET /identity/group-alias/id/{id}': {
     fields: {},

@@ -18,6 +18,7 @@ import { unnamed } from '../../server/identity-store.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import type { Json } from '../../wire/json.ts';
 import { refuse, refuseMulti } from '../../wire/refusal.ts';
+import { checkMetadata } from './check-metadata.ts';
 import { identityPolicies } from './identity-policies.ts';
 import { groupView, mountsOfList } from './identity-views.ts';
 
@@ -51,14 +52,15 @@ export function newGroup({ random, facts }: Core, nowMs: number): Group {
 }
 
 /** Creates a group, or updates the one with this id or name. */
-function writeGroup({ core, input }: Call<GroupInput, unknown>, id = '', name = ''): Answer | undefined {
+function writeGroup(call: Call<GroupInput, unknown>, id = '', name = ''): Answer | undefined {
+  const { core, input } = call;
   const { root, facts } = core;
   const byId = readGroup(root, id);
   if (id !== '' && byId === undefined) throw refuse('invalid group ID');
   const known = byId ?? groupByName(root, name);
   const before = known ? rereadGroup(known) : newGroup(core, core.now());
   const policies = input.policies && identityPolicies(input.policies, facts);
-  const type = input.type ?? before.type;
+  const type = input.type || before.type;
   if (known && type !== known.type) throw refuse('group type cannot be changed');
   if (type !== 'internal' && type !== 'external') throw refuse(`invalid group type ${goQuote(type)}`);
   const sameName = groupByName(root, name);
@@ -67,6 +69,8 @@ function writeGroup({ core, input }: Call<GroupInput, unknown>, id = '', name = 
     if (input.member_entity_ids) throw refuse("member entities can't be set manually for external groups");
     if (input.member_group_ids) throw refuse("member groups can't be set for external groups");
   }
+  if (facts.vault2 && call.request.data['scim_client_id']) throw refuse('cannot set scim_client_id');
+  checkMetadata('group', input.metadata);
   const members = input.member_entity_ids && distinct(input.member_entity_ids);
   for (const member of members ?? []) {
     if (readEntity(root, member) === undefined) throw refuseMulti(`invalid entity ID ${goQuote(member)}`);
@@ -158,7 +162,12 @@ function listById({ core }: Call): Answer {
 const routes = endpoints({
   'POST /identity/group': {
     fields: groupFields,
-    run: call => writeGroup(call, call.input.id, call.input.name),
+    run(call) {
+      const { id, name } = call.input;
+      if (id === '') throw refuse('empty group ID');
+      if (id === undefined && name === '') throw refuse('empty group name');
+      return writeGroup(call, id, name);
+    },
   },
   'LIST /identity/group/id': { fields: {}, run: listById },
   'GET /identity/group/id/{id}': {

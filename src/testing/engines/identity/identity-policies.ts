@@ -6,6 +6,6 @@ export function identityPolicies(policies: readonly string[], facts: Facts): rea
   const trimmed = policies.map(policy => policy.trim()).filter(policy => policy !== '');
   const names = facts.openbao ? trimmed.map(policy => policy.toLowerCase()) : trimmed;
   const kept = [...new Set(names)].sort();
-  if (kept.includes('root')) throw refuse('policies cannot contain root');
+  if (kept.some(name => name.toLowerCase() === 'root')) throw refuse('policies cannot contain root');
   return kept;
 }

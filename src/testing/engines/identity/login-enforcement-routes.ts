@@ -1,6 +1,7 @@
 import type { Core } from '../../endpoint/core.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { RouteTable } from '../../endpoint/engine.ts';
+import type { InputOf } from '../../endpoint/fields.ts';
 import { readEntity } from '../../server/entity-records.ts';
 import { readGroup } from '../../server/group-records.ts';
 import {
@@ -11,6 +12,7 @@ import {
   mfaMethod,
   putLoginEnforcement,
 } from '../../server/mfa-records.ts';
+import { checkName } from '../../wire/check-name.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { refuse } from '../../wire/refusal.ts';
 
@@ -41,6 +43,7 @@ const routes = endpoints({
   'POST /identity/mfa/login-enforcement/{name}': {
     fields,
     run({ core, input, params: { name } }) {
+      checkName(name);
       const enforcement: LoginEnforcement = {
         id: loginEnforcement(core.root, name)?.id ?? core.random.uuid(),
         name,
@@ -50,7 +53,7 @@ const routes = endpoints({
         identity_group_ids: input.identity_group_ids ?? [],
         identity_entity_ids: input.identity_entity_ids ?? [],
       };
-      check(core, enforcement);
+      check(core, enforcement, input);
       putLoginEnforcement(core.root, enforcement);
       return undefined;
     },
@@ -70,14 +73,14 @@ function shown(enforcement: LoginEnforcement): JsonObject {
   return { ...enforcement, namespace_id: 'root', namespace_path: '' };
 }
 
-function check(core: Core, enforcement: LoginEnforcement): void {
+function check(core: Core, enforcement: LoginEnforcement, input: InputOf<typeof fields>): void {
   const { mfa_method_ids, auth_method_accessors, auth_method_types } = enforcement;
   const { identity_group_ids, identity_entity_ids } = enforcement;
-  if (mfa_method_ids.length === 0) throw refuse('missing method ids');
+  // Servers require that the fields are sent, and accept them empty.
+  if (input.mfa_method_ids === undefined) throw refuse('missing method ids');
   if (mfa_method_ids.some(id => mfaMethod(core.root, id) === undefined))
     throw refuse("one of the provided method ids doesn't exist");
-  const conditions = [auth_method_accessors, auth_method_types, identity_group_ids, identity_entity_ids];
-  if (conditions.every(list => list.length === 0)) {
+  if (Object.keys(input).every(name => name === 'mfa_method_ids')) {
     throw refuse(
       'One of auth_method_accessors, auth_method_types, identity_group_ids, identity_entity_ids must be specified',
     );

@@ -19,6 +19,7 @@ import { type TotpAlgorithm, toBase32 } from '../../server/totp.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { refuse, refuseMulti } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
+import { unusedInput } from '../unused-fields.ts';
 
 const totpFields = {
   method_name: 'string',
@@ -69,7 +70,9 @@ const routes = endpoints({
   'GET /identity/mfa/method/totp/{method_id}': { fields: {}, run: ({ core, params }) => read(core, params) },
   'POST /identity/mfa/method/totp': {
     fields: totpFields,
-    run({ core, input }) {
+    run(call) {
+      const { core, input } = call;
+      checkSelfEnrollment(call);
       const named = mfaMethods(core.root).find(({ name }) => name !== '' && name === input.method_name);
       const method = changed(named ?? { ...fresh, id: core.random.uuid() }, input);
       putMfaMethod(core.root, method);
@@ -78,8 +81,10 @@ const routes = endpoints({
   },
   'POST /identity/mfa/method/totp/{method_id}': {
     fields: totpFields,
-    run({ core, input, params }) {
+    run(call) {
+      const { core, input, params } = call;
       const known = byId(core, params);
+      checkSelfEnrollment(call);
       // the size of the QR code is not stored
       if (known) putMfaMethod(core.root, changed({ ...known, qr_size: fresh.qr_size }, input));
       return undefined;
@@ -139,6 +144,14 @@ function listing(core: Core): Answer {
   return { data: { keys: methods.map(({ id }) => id), key_info: info } };
 }
 
+function checkSelfEnrollment(call: Call<unknown>): void {
+  if (
+    !call.core.facts.openbao &&
+    unusedInput(call, { enable_self_enrollment: 'bool' }).enable_self_enrollment
+  )
+    throw refuse('enable_self_enrollment is an enterprise only feature');
+}
+
 function changed(method: TotpMethod, input: InputOf<typeof totpFields>): TotpMethod {
   const { method_name: name = method.name, algorithm = method.algorithm, ...numbers } = input;
   const made = { ...method, ...(numbers as Partial<TotpMethod>), name };
@@ -148,8 +161,9 @@ function changed(method: TotpMethod, input: InputOf<typeof totpFields>): TotpMet
   if (made.digits !== 6 && made.digits !== 8) throw refuse('digits can only be 6 or 8');
   if (made.skew !== 0 && made.skew !== 1) throw refuse('skew must be 0 or 1');
   if (made.key_size <= 0) throw refuse('key_size must be greater than zero');
-  if (made.max_validation_attempts <= 0) throw refuse('max_validation_attempts must be greater than zero');
-  return { ...made, algorithm: algorithm as TotpAlgorithm };
+  if (made.max_validation_attempts < 0) throw refuse('max_validation_attempts must be greater than zero');
+  const max_validation_attempts = made.max_validation_attempts || fresh.max_validation_attempts;
+  return { ...made, max_validation_attempts, algorithm: algorithm as TotpAlgorithm };
 }
 
 function target(

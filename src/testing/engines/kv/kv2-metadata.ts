@@ -2,11 +2,11 @@ import type { Answer } from '../../endpoint/answer.ts';
 import type { Core } from '../../endpoint/core.ts';
 import type { Call } from '../../endpoint/engine.ts';
 import { anyNames } from '../../wire/any-names.ts';
-import { goQuote } from '../../wire/go-quote.ts';
 import { goDuration } from '../../wire/go-time.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
 import { multiError, refuse } from '../../wire/refusal.ts';
 import { goPrint } from '../../wire/weak-decode.ts';
+import { customMetadataProblems } from '../custom-metadata.ts';
 import { folderOf, pageOf, scanKeys } from '../list-page.ts';
 import {
   dropKey,
@@ -116,52 +116,21 @@ function checkAndSet({ core, input, storage }: Call<MetadataInput>, key: KeyMeta
   }
 }
 
-const where = 'custom_metadata validation failed';
-const maxNames = 64;
-const maxNameLength = 128;
-const maxValueLength = 512;
-
 function customMetadata(given: JsonObject, openbao: boolean): Record<string, string> {
   const texts = anyNames<string>();
   for (const [name, value] of Object.entries(given)) {
     if (typeof value === 'object' && value !== null) {
       const type = Array.isArray(value) ? '[]interface {}' : 'map[string]interface {}';
       const shown = openbao ? '' : `, value: '${goPrint(value)}'`;
-      throw refuse(`${where}: '' expected type 'string', got unconvertible type '${type}'${shown}`);
+      throw refuse(
+        `custom_metadata validation failed: '' expected type 'string', got unconvertible type '${type}'${shown}`,
+      );
     }
     texts[name] = value === true ? '1' : value === false ? '0' : String(value ?? '');
   }
-  const problems = problemsOf(texts);
-  if (problems.length > 0) throw refuse(multiError(...problems.map(problem => `${where}: ${problem}`)));
+  const problems = customMetadataProblems(texts);
+  if (problems.length > 0) throw refuse(multiError(...problems));
   return texts;
-}
-
-function problemsOf(texts: Readonly<Record<string, string>>): string[] {
-  const entries = Object.entries(texts);
-  if (entries.length > maxNames) {
-    return [`payload must contain at most ${maxNames} keys, provided ${entries.length}`];
-  }
-  const problems: string[] = [];
-  for (const [name, value] of entries) {
-    const shown = goQuote(name);
-    const nameLength = new TextEncoder().encode(name).length;
-    const valueLength = new TextEncoder().encode(value).length;
-    if (nameLength === 0 || nameLength > maxNameLength) {
-      problems.push(`length of key ${shown} is ${nameLength} but must be 0 < len(key) <= ${maxNameLength}`);
-    }
-    if (valueLength === 0 || valueLength > maxValueLength) {
-      problems.push(
-        `length of value for key ${shown} is ${valueLength} but must be 0 < len(value) <= ${maxValueLength}`,
-      );
-    }
-    if (!isPrintable(name)) problems.push(`key ${shown} (${name}) contains unprintable characters`);
-    if (!isPrintable(value)) problems.push(`value for key ${shown} contains unprintable characters`);
-  }
-  return problems;
-}
-
-function isPrintable(text: string): boolean {
-  return /^[\p{L}\p{M}\p{N}\p{P}\p{S} ]*$/u.test(text);
 }
 
 /** Deletes a key with all its versions. */

@@ -2,17 +2,26 @@ import { createPrivateKey, createPublicKey, type KeyObject } from 'node:crypto';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
-import { type KeyKind, newPrivateKey } from '../../engine-parts/private-key.ts';
+import { newPrivateKey } from '../../engine-parts/private-key.ts';
 import { refuse } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { type Signer, writeCertificate, writeSigningRequest } from '../../x509/documents.ts';
 import { alternativeNames, basicConstraints, keyUsage } from '../../x509/extensions.ts';
 import { distinguishedName } from '../../x509/names.ts';
+import { unusedInput } from '../unused-fields.ts';
 import { certificateData, encoded, expiryMsOf, keyData, serialOf } from './certificate-answer.ts';
-import { checkRequest, endOf, namesOf, readCsr, requestFields } from './certificate-request.ts';
+import {
+  checkHashBits,
+  checkRequest,
+  endOf,
+  namesOf,
+  readCsr,
+  requestFields,
+} from './certificate-request.ts';
+import { checkConstraints, checkNewName } from './check-authority.ts';
 import { rebuildCrl } from './crl.ts';
 import { importIssuers } from './import-issuers.ts';
-import { addIssuer, chainOf, signingIssuer, urlExtensions } from './issuers.ts';
+import { addIssuer, allIssuers, chainOf, signingIssuer, urlExtensions } from './issuers.ts';
 import { subjectFields } from './pki-role.ts';
 import { urlWarnings } from './url-routes.ts';
 
@@ -41,7 +50,7 @@ const forIntermediates =
   'Since this certificate is an intermediate, it might be useful to regenerate this certificate after fixing this problem for the root mount.';
 
 /** Makes and stores the key of an authority. `exported` is its PEM, if the caller asked for it. */
-function generateKey(call: Call<AuthorityInput & KeyKind, { readonly type: string }>): {
+function generateKey(call: Call<InputOf<typeof generateFields>, { readonly type: string }>): {
   keyId: string;
   signer: Signer;
   exported: string | undefined;
@@ -52,9 +61,18 @@ function generateKey(call: Call<AuthorityInput & KeyKind, { readonly type: strin
   if (type !== 'internal' && type !== 'exported')
     throw refuse('the "exported" path parameter must be "internal", "existing", exported" or "kms"');
   checkRequest(call);
+  const { signature_bits = 0 } = unusedInput(call, { signature_bits: 'int' });
+  checkHashBits(input.key_type ?? 'rsa', signature_bits, core.facts);
+  if (core.facts.flavor === 'openbao-2.7' && call.request.data['external_key_ref'])
+    throw refuse(`cannot specify "external_key_ref" on "${type}"-typed generation requests`);
+  checkNewName('key', input.key_name, storage.list('key-name/'));
   const pem = newPrivateKey(input, core.random);
   const keyId = core.random.uuid();
+  // A request that is rejected later must not use up the name of its key.
+  namesOf(call, input.common_name ?? '');
+  endOf(call);
   storage.put(`key/${keyId}`, pem);
+  if (input.key_name) storage.put(`key-name/${input.key_name.trim()}`, keyId);
   const signer = { name: distinguishedName(input.common_name ?? '', input), key: createPrivateKey(pem) };
   return { keyId, signer, exported: type === 'exported' ? pem : undefined };
 }
@@ -102,6 +120,12 @@ export const authorityRoutes: RouteTable = endpoints({
     fields: generateFields,
     run(call) {
       const { common_name = '', issuer_name = '', key_name = '' } = call.input;
+      checkNewName(
+        'issuer',
+        call.input.issuer_name,
+        allIssuers(call.storage).map(({ name }) => name),
+      );
+      checkConstraints(call, true);
       const { keyId, signer, exported } = generateKey(call);
       const { pem, warnings } = certify(call, signer, common_name, createPublicKey(signer.key));
       const id = call.core.random.uuid();
@@ -128,6 +152,9 @@ export const authorityRoutes: RouteTable = endpoints({
     run(call) {
       const { input, storage } = call;
       checkRequest(call);
+      checkConstraints(call, false);
+      unusedInput(call, { signature_bits: 'int' });
+      if (input.issuer_ref === '') throw refuse('missing issuer reference');
       const issuer = signingIssuer(storage, input.issuer_ref);
       const csr = readCsr(input.csr);
       const { pem, warnings } = certify(

@@ -4,11 +4,14 @@ import type { Call } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
 import { requireDefaults, splitList, withZeroes } from '../../engine-parts/settings.ts';
 import type { Facts } from '../../wire/flavor.ts';
+import { goQuote } from '../../wire/go-quote.ts';
 import { goDuration } from '../../wire/go-time.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse, refuseMulti } from '../../wire/refusal.ts';
+import { timeProblem } from '../../wire/time-problem.ts';
 import { fromPem } from '../../x509/der.ts';
 import { readSigningRequest, type SigningRequest } from '../../x509/documents.ts';
 import type { AlternativeNames } from '../../x509/names.ts';
+import { unusedInput } from '../unused-fields.ts';
 
 export const requestFields = {
   common_name: 'string',
@@ -25,29 +28,41 @@ export const requestFields = {
 
 export type RequestInput = InputOf<typeof requestFields>;
 
-const unsupported = withZeroes(
-  {
-    not_before: 'string',
-    serial_number: 'string',
-    key_ref: 'string',
-    skid: 'string',
-    other_sans: 'comma-strings',
-    user_ids: 'comma-strings',
-    key_usage: 'comma-strings',
-    ext_key_usage: 'comma-strings',
-    permitted_dns_domains: 'comma-strings',
-    excluded_dns_domains: 'comma-strings',
-    use_pss: 'bool',
-    use_csr_values: 'bool',
-  },
-  {},
-);
+const unsupportedFields = {
+  not_before: 'string',
+  serial_number: 'string',
+  key_ref: 'string',
+  skid: 'string',
+  other_sans: 'comma-strings',
+  user_ids: 'comma-strings',
+  key_usage: 'comma-strings',
+  ext_key_usage: 'comma-strings',
+  permitted_dns_domains: 'comma-strings',
+  excluded_dns_domains: 'comma-strings',
+  use_pss: 'bool',
+  use_csr_values: 'bool',
+} as const;
 
 export function checkRequest(call: Call<RequestInput>): void {
-  requireDefaults(call, call.request.data, unsupported);
+  requireDefaults(call, unusedInput(call, unsupportedFields), withZeroes(unsupportedFields, {}));
   if (!['pem', 'der', 'pem_bundle'].includes(call.input.format ?? 'pem')) {
     throw refuse('the "format" path parameter must be "pem", "der", or "pem_bundle"');
   }
+}
+
+/** Servers check the size of the hash only for RSA. */
+export function checkHashBits(keyType: string, bits: number, { openbao }: Facts): void {
+  if (keyType === 'rsa' && ![0, 256, 384, 512].includes(bits))
+    throw refuse(`unsupported hash signature algorithm${openbao ? '' : ' for keyType rsa'}: ${bits}`);
+}
+
+/** Go's parser is lenient. It rejects control characters, invalid escapes, and invalid schemes, hosts and ports. */
+export function isUri(text: string): boolean {
+  const host = /^(?:[^/?#]*:)?\/\/(?:[^/?#]*@)?([^/?#]*)/.exec(text)?.[1] ?? '';
+  const hasScheme = /^[a-z][a-z\d+.-]*:/i.test(text);
+  if (/\p{Cc}/u.test(text) || (!hasScheme && /^[^/?#]*:/.test(text))) return false;
+  if (hasScheme && !/^[^:]*:\//.test(text)) return true;
+  return !/^[^?]*%(?![\da-f]{2})/i.test(text) && /^(\[.*\]|[^ \\^`{|}:]*)(:\d*)?$/.test(host);
 }
 
 export function readCsr(pem = ''): SigningRequest {
@@ -93,6 +108,9 @@ export function namesOf(
   };
   const wrong = ips.find(ip => !isIP(ip));
   if (wrong !== undefined) throw refuse(`the value "${wrong}" is not a valid IP address`);
+  const uri = csr ? undefined : uris.find(each => !isUri(each));
+  if (uri !== undefined)
+    throw refuse(`the provided URI Subject Alternative Name ${goQuote(uri)} is not a valid URI`);
   const own = input.exclude_cn_from_sans ? [] : [commonName];
   const all = csr ? [...names, ...own] : [...own, ...names];
   const invalid = (csr ? own : all).find(name => !name.includes('@') && hasEmptyLabel(name, core.facts));
@@ -102,6 +120,11 @@ export function namesOf(
   if (vault2 && !csr && dropped !== undefined)
     throw refuse(`subject alternate name ${dropped} is not a valid DNS name and cannot be included as a SAN`);
   const kept = [...all.filter(isHost).map(toAscii), ...all.filter(name => name.includes('@'))];
+  const foreign = kept.find(name => /\P{ASCII}/u.test(name));
+  if (foreign !== undefined)
+    throw refuseMulti(
+      `unable to create certificate: x509: ${goQuote(foreign)} cannot be encoded as an IA5String`,
+    );
   return { names: [...new Set(openbao ? kept : kept.sort())], ips, uris };
 }
 
@@ -111,18 +134,16 @@ export function endOf(
   role?: { readonly ttl: number; readonly max_ttl: number; readonly not_after: string },
 ): { readonly notAfterMs: number; readonly warnings: readonly string[] } {
   const fixed = role?.not_after || input.not_after;
+  // OpenBao parses the time first, even an empty one.
+  const isParsed = core.facts.openbao ? fixed !== undefined : fixed && !input.ttl;
+  const problem = isParsed ? timeProblem(fixed ?? '') : undefined;
+  if (problem !== undefined) throw refuse(problem);
   if (fixed) {
     if (input.ttl)
       throw refuse(
         'Either ttl or not_after should be provided. Both should not be provided in the same request.',
       );
-    const notAfterMs = Date.parse(fixed);
-    const afterDate = /^\d{4}-\d\d-\d\d(?!T)(.*)/.exec(fixed)?.[1];
-    if (Number.isNaN(notAfterMs) || afterDate !== undefined)
-      throw refuse(
-        `parsing time "${fixed}" as "2006-01-02T15:04:05Z07:00": cannot parse "${afterDate ?? fixed}" as "${afterDate === undefined ? 2006 : 'T'}"`,
-      );
-    return { notAfterMs, warnings: [] };
+    return { notAfterMs: Date.parse(fixed), warnings: [] };
   }
   const { defaultSeconds, maxSeconds } = core.mounts.ttls(mount);
   const ttlMs = (input.ttl || role?.ttl || defaultSeconds) * 1000;

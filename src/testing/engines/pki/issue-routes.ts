@@ -5,7 +5,7 @@ import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import { newPrivateKey } from '../../engine-parts/private-key.ts';
 import { openbao } from '../../engine-parts/settings.ts';
 import { goTime } from '../../wire/go-time.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse, refuseMulti } from '../../wire/refusal.ts';
 import { type SigningRequest, writeCertificate } from '../../x509/documents.ts';
 import { alternativeNames, basicConstraints, extendedKeyUsage, keyUsage } from '../../x509/extensions.ts';
 import { distinguishedName } from '../../x509/names.ts';
@@ -43,6 +43,9 @@ function issue(call: Call<RequestInput>, role: Role, csr?: SigningRequest): Answ
       `The certificate's Not Before (${goTime(notBeforeMs)}) is later than the certificate's Not After (${goTime(notAfterMs)})`,
     );
   }
+  if (notBeforeMs > notAfterMs) throw refuse('notAfter before notBefore');
+  if (!openbao && call.request.data['cert_metadata'] !== undefined)
+    throw refuseMulti('certificate metadata is only supported on Vault Enterprise');
   const key = csr ? undefined : newPrivateKey(role, core.random);
   const subject = distinguishedName(asked.commonName, role);
   const pem = writeCertificate(issuer.signer, {

@@ -10,9 +10,12 @@ import {
   shownSettings,
   withZeroes,
 } from '../../engine-parts/settings.ts';
+import { checkName } from '../../wire/check-name.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
 import { Refusal, refuse } from '../../wire/refusal.ts';
 import { listPage, pageFields } from '../list-page.ts';
+import { checkHashBits } from './certificate-request.ts';
+import { checkStoredSettings } from './check-role.ts';
 import { findIssuer } from './issuers.ts';
 
 export const subjectFields = {
@@ -116,9 +119,10 @@ const defaults: Role = withZeroes(
 
 /** Returns a role to issue with. */
 export function usableRole(call: Call<unknown>, name: string): Role {
-  const role = call.storage.get<Role>(`role/${name}`);
+  const role = call.storage.get<Role & typeof storedDefaults>(`role/${name}`);
   if (role === undefined) throw refuse(`unknown role: ${name}`);
-  requireDefaults(call, role, storedDefaults);
+  const serial_number_source = role.serial_number_source || storedDefaults.serial_number_source;
+  requireDefaults(call, { ...role, serial_number_source }, storedDefaults);
   return role;
 }
 
@@ -174,10 +178,16 @@ export const roleRoutes: RouteTable = endpoints({
     fields: { ...appliedFields, ...subjectFields, ...storedFields, signature_bits: 'int' },
     fieldsOnly,
     run(call) {
+      checkName(call.params.name);
       const role = { ...defaults, ...storedDefaults, signature_bits: 0, ...call.input };
+      role.issuer_ref ||= defaults.issuer_ref;
+      if (role.cn_validations.length === 0) role.cn_validations = storedDefaults.cn_validations;
       if (role.max_ttl > 0 && role.ttl > role.max_ttl)
         throw refuse('"ttl" value must be less than "max_ttl" value');
       role.key_bits = roleKeyBits(call, role);
+      if (call.core.facts.flavor === 'openbao-2.6')
+        checkHashBits(role.key_type, role.signature_bits, call.core.facts);
+      checkStoredSettings(role, call.core.facts);
       const warnings = warningsOf(call, role);
       role.generate_lease &&= !role.no_store;
       if (presetsHash(call, role)) role.signature_bits ||= 256;

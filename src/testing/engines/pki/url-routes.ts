@@ -2,7 +2,9 @@ import { endpoints } from '../../endpoint/endpoints.ts';
 import type { RouteTable } from '../../endpoint/engine.ts';
 import { requireDefaults, withZeroes } from '../../engine-parts/settings.ts';
 import type { Storage } from '../../storage/storage.ts';
+import type { Facts } from '../../wire/flavor.ts';
 import { refuse } from '../../wire/refusal.ts';
+import { isUri } from './certificate-request.ts';
 import { type Urls, urlExtensions } from './issuers.ts';
 
 const fields = {
@@ -12,6 +14,16 @@ const fields = {
   ocsp_servers: 'comma-strings',
   enable_templating: 'bool',
 } as const;
+
+/** OpenBao requires a scheme and a host. Vault also accepts `host:port`, and the absolute path of a file. */
+function isUrl(text: string, { openbao }: Facts): boolean {
+  if (/\{\{(issuer_id|cluster_path|cluster_aia_path)\}\}/.test(text)) return false;
+  if (openbao) return isUri(text) && /^[^:/]+:\/\/[^/]/.test(text);
+  const url = text.includes(':') && !text.includes('://') ? `http://${text}` : text;
+  const [, host, path = ''] = /^(?:[^:/]+:\/\/|(?=\/))([^/?#]*)([^?#]*)/.exec(url) ?? [];
+  if (host === undefined || host.startsWith('.') || text.length <= 3 || !isUri(url)) return false;
+  return host !== '' || path === '' || path.includes('.');
+}
 
 /** What servers say about each new authority until `config/urls` is written. */
 export function urlWarnings(storage: Storage): string[] {
@@ -31,9 +43,8 @@ export const urlRoutes: RouteTable = endpoints({
     run(call) {
       requireDefaults(call, call.input, { enable_templating: false, delta_crl_distribution_points: [] });
       for (const [name, urls] of Object.entries(call.input)) {
-        // Servers also take an address without a scheme.
-        const wrong = Array.isArray(urls) && urls.find(url => !/^\S+[.:]\S+$/.test(url));
-        if (wrong)
+        const wrong = Array.isArray(urls) ? urls.find(url => !isUrl(url, call.core.facts)) : undefined;
+        if (wrong !== undefined)
           throw refuse(`invalid URL found in Authority Information Access (AIA) parameter ${name}: ${wrong}`);
       }
       const data = withZeroes(fields, { ...call.storage.get<Urls>('urls'), ...call.input });

@@ -77,7 +77,7 @@ function readPublicKey(line = ''): Buffer {
 }
 
 function principalsOf({ input, core }: SignCall, role: Role, type: 'user' | 'host'): string[] {
-  const principals = splitList(input.valid_principals ?? (type === 'user' ? role.default_user : ''));
+  const principals = splitList(input.valid_principals || (type === 'user' ? role.default_user : ''));
   if (principals.length === 0 && !role.allow_empty_principals) {
     throw refuse(
       core.facts.openbao

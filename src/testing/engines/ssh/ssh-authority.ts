@@ -4,7 +4,8 @@ import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import { type KeyKind, newPrivateKey } from '../../engine-parts/private-key.ts';
 import { requireDefaults } from '../../engine-parts/settings.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { refuse, refuseMulti } from '../../wire/refusal.ts';
+import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { lineOf, publicKeyOf } from './ssh-format.ts';
 
 type Authority = { readonly id: string; readonly privateKey: string; readonly publicKey: string };
@@ -34,10 +35,18 @@ function readAuthority(call: Call<unknown>): Answer {
 
 /** Servers take the names of OpenSSH too. */
 function kindOf({ key_type = 'rsa', key_bits = 0 }: KeyKind): KeyKind {
-  const curve = /^ecdsa-sha2-nistp(\d+)$/.exec(key_type);
+  const curve = /^ecdsa-sha2-nistp(256|384|521)$/.exec(key_type);
   if (curve) return { key_type: 'ec', key_bits: Number(curve[1]) };
-  const type = key_type.replace(/^ssh-/, '');
-  return { key_type: type, key_bits: key_bits || (type === 'rsa' ? 4096 : 0) };
+  if (/^(ssh-)?ed25519$/.test(key_type)) return { key_type: 'ed25519' };
+  if (key_type === 'ec') {
+    if ([0, 256, 384, 521].includes(key_bits)) return { key_type, key_bits };
+    throw refuseMulti(`unknown ECDSA key pair algorithm and bits: ec / ${key_bits}`);
+  }
+  if (!/^(ssh-)?rsa$/.test(key_type)) throw refuseMulti(`unknown ssh key pair algorithm: ${key_type}`);
+  const bits = key_bits || 4096;
+  if (bits < 2048) throw refuseMulti(`refusing to generate weak rsa key: ${bits} bits < 2048 bits`);
+  if (![2048, 3072, 4096, 8192].includes(bits)) throw new UnsupportedByFake(`an RSA key with ${bits} bits`);
+  return { key_type: 'rsa', key_bits: bits };
 }
 
 export const authorityRoutes: RouteTable = endpoints({

@@ -6,14 +6,20 @@ import {
   requireDefaults,
   type Settings,
   shownSettings,
+  splitList,
   withZeroes,
 } from '../../engine-parts/settings.ts';
-import { refuse } from '../../wire/refusal.ts';
+import { checkName } from '../../wire/check-name.ts';
+import { goQuote } from '../../wire/go-quote.ts';
+import type { Json } from '../../wire/json.ts';
+import { refuse, refuseMulti } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { listPage, pageFields } from '../list-page.ts';
+import { firstWrongCidr } from '../parse-addresses.ts';
+import { unusedInput } from '../unused-fields.ts';
 
 const appliedFields = {
-  key_type: 'string',
+  key_type: 'lower-string',
   allowed_users: 'string',
   default_user: 'string',
   allowed_domains: 'string',
@@ -66,12 +72,38 @@ export function usableRole(call: Call<unknown>, name: string): Role {
 
 function checkRole(role: Role): void {
   if (role.key_type === 'otp') throw new UnsupportedByFake('one-time passwords of the ssh engine');
+  if (role.key_type === 'dynamic') throw refuse('dynamic key type roles are no longer supported');
   if (role.key_type !== 'ca') throw refuse(role.key_type === '' ? 'missing key type' : 'invalid key type');
+  if (!['default', 'ssh-rsa', 'rsa-sha2-256', 'rsa-sha2-512'].includes(role.algorithm_signer))
+    throw refuseMulti(`unknown algorithm signer ${goQuote(role.algorithm_signer)}`);
   if (!role.allow_user_certificates && !role.allow_host_certificates) {
     throw refuse("Either 'allow_user_certificates' or 'allow_host_certificates' must be set to 'true'");
   }
   if (role.max_ttl > 0 && role.ttl > role.max_ttl)
     throw refuse('"ttl" value must be less than "max_ttl" when both are specified');
+  for (const lengths of Object.values(role.allowed_user_key_lengths)) checkKeyLengths(lengths ?? null);
+}
+
+function checkKeyLengths(lengths: Json): void {
+  const start = 'error processing allowed_user_key_lengths';
+  for (const length of typeof lengths === 'string' ? splitList(lengths) : [lengths].flat()) {
+    if (length === null || typeof length === 'boolean') continue;
+    if (typeof length === 'object') throw refuse(`${start}: could not parse value from input`);
+    if (!/^[-+]?\d+$/.test(String(length)))
+      throw refuse(`${start}: strconv.ParseInt: parsing ${goQuote(String(length))}: invalid syntax`);
+  }
+}
+
+/** Servers check the settings of one-time passwords for every type of role. */
+function checkOtpSettings(call: Call<unknown>): void {
+  const input = unusedInput(call, { port: 'int', cidr_list: 'string', exclude_cidr_list: 'string' });
+  for (const [name, list] of [
+    ['cidr_list', input.cidr_list],
+    ['exclude_cidr_list entry', input.exclude_cidr_list],
+  ]) {
+    const wrong = list ? firstWrongCidr(list.split(',')) : undefined;
+    if (wrong !== undefined) throw refuseMulti(`failed to validate ${name}: invalid CIDR address: ${wrong}`);
+  }
 }
 
 export const roleRoutes: RouteTable = endpoints({
@@ -97,11 +129,17 @@ export const roleRoutes: RouteTable = endpoints({
   'POST /{+ssh}/roles/{name}': {
     fields: { ...appliedFields, ...storedFields },
     fieldsOnly,
-    run({ storage, params, input }) {
+    run(call) {
+      const { storage, params, input } = call;
+      // These names may also contain an at sign.
+      checkName(params.name.replaceAll('@', '-'));
+      checkOtpSettings(call);
       const role = {
         ...storedDefaults,
-        ...withZeroes(appliedFields, { algorithm_signer: 'default', not_before_duration: 30 }),
+        ...withZeroes(appliedFields, { not_before_duration: 30 }),
         ...input,
+        algorithm_signer: input.algorithm_signer || 'default',
+        issuer_ref: input.issuer_ref || 'default',
       };
       checkRole(role);
       storage.put(`role/${params.name}`, role);

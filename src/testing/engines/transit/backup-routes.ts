@@ -1,6 +1,7 @@
 import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import { checkName } from '../../wire/check-name.ts';
 import { decodeBase64, toBase64 } from '../../wire/go-base64.ts';
 import { GoSyntaxError, parseGoJson } from '../../wire/go-json-parse.ts';
 import { writeGoJson } from '../../wire/go-json-write.ts';
@@ -9,7 +10,7 @@ import { isObject } from '../../wire/parse-body.ts';
 import { refuse, refuseMulti } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { toBackup } from './backup-format.ts';
-import { checkName, findKey } from './find-key.ts';
+import { findKey } from './find-key.ts';
 import { orRefuse } from './key-failure.ts';
 import { fromBackup } from './restore-format.ts';
 import { failIfSoftDeleted, putKey, storedKey } from './transit-key.ts';

@@ -1,6 +1,7 @@
 import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import { checkName } from '../../wire/check-name.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
 import { refuse } from '../../wire/refusal.ts';
@@ -8,7 +9,7 @@ import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { type CipherItem, checkContexts, emptyItem, readCipherBatch } from './cipher-batch.ts';
 import { cipherOptions, type Direction } from './cipher-options.ts';
 import { type CipherOptions, decryptWithKey, encryptWithKey } from './encrypt-with-key.ts';
-import { checkName, findKey } from './find-key.ts';
+import { findKey } from './find-key.ts';
 import { batchAnswer, singleAnswer } from './item-results.ts';
 import { attempt, KeyFailure } from './key-failure.ts';
 import { isSent } from './request-input.ts';

@@ -1,10 +1,11 @@
 import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import { checkName } from '../../wire/check-name.ts';
 import { refuse, refuseMulti } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { byokExport } from './byok-export.ts';
-import { checkName, findKey } from './find-key.ts';
+import { findKey } from './find-key.ts';
 import { orRefuse } from './key-failure.ts';
 import { keyType } from './key-types.ts';
 import { failIfSoftDeleted, type KeyVersion, type TransitKey, versionsAsked } from './transit-key.ts';

@@ -1,5 +1,4 @@
 import type { Call } from '../../endpoint/engine.ts';
-import { refuseMulti } from '../../wire/refusal.ts';
 import { autoRotated } from './new-key.ts';
 import { putKey, storedKey, type TransitKey } from './transit-key.ts';
 
@@ -13,9 +12,4 @@ export function findKey(
   const key = autoRotated(stored, core.now(), core.random);
   if (key !== stored) putKey(storage, key);
   return key;
-}
-
-/** A name that no route of the server matches is not found. */
-export function checkName(name: string): void {
-  if (!/^\w(([\w-.]+)?\w)?$/.test(name)) throw refuseMulti('unsupported path', 404);
 }

@@ -1,9 +1,10 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import { newRsaKey } from '../../engine-parts/rsa-key.ts';
+import { checkName } from '../../wire/check-name.ts';
 import { refuse, refuseMulti } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
-import { checkName, findKey } from './find-key.ts';
+import { findKey } from './find-key.ts';
 import { importedVersion, unwrapImport } from './import-material.ts';
 import { attempt, KeyFailure, orRefuse } from './key-failure.ts';
 import { isKeyType, type KeyTypeName, keyType } from './key-types.ts';

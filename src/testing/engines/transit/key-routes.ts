@@ -2,13 +2,14 @@ import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import { ed25519Key } from '../../engine-parts/ed25519.ts';
+import { checkName } from '../../wire/check-name.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
 import { decodeBase64, toBase64 } from '../../wire/go-base64.ts';
 import { refuse, refuseMulti } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { bytesForContext } from './derived-key.ts';
-import { checkName, findKey } from './find-key.ts';
+import { findKey } from './find-key.ts';
 import { orRefuse } from './key-failure.ts';
 import { isKeyType, type KeyTypeName, keyType } from './key-types.ts';
 import { newKey, rotated } from './new-key.ts';
@@ -110,6 +111,8 @@ function unknownType({ core, input }: Call<CreateInput, Named>, type: string): u
   switch (type) {
     case 'managed_key':
       return refuseMulti('managed keys are supported within enterprise edition only');
+    case 'aes128-cbc':
+    case 'aes256-cbc':
     case 'aes128-cmac':
     case 'aes256-cmac':
       return refuse(`key type ${type} is only available in enterprise versions of Vault`);

@@ -1,6 +1,7 @@
 import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import { checkName } from '../../wire/check-name.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
 import { decodeBase64, toBase64 } from '../../wire/go-base64.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
@@ -8,7 +9,7 @@ import { refuse, refuseMulti } from '../../wire/refusal.ts';
 import { type CipherItem, checkContexts, emptyItem } from './cipher-batch.ts';
 import { cipherOptions } from './cipher-options.ts';
 import { decryptWithKey, encryptWithKey } from './encrypt-with-key.ts';
-import { checkName, findKey } from './find-key.ts';
+import { findKey } from './find-key.ts';
 import { batchAnswer, singleAnswer } from './item-results.ts';
 import { attempt, base64OrFail, KeyFailure, orRefuse } from './key-failure.ts';
 import { keyType } from './key-types.ts';

@@ -1,11 +1,12 @@
 import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import { checkName } from '../../wire/check-name.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
 import type { Json } from '../../wire/json.ts';
 import { refuse } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
-import { checkName, findKey } from './find-key.ts';
+import { findKey } from './find-key.ts';
 import { batchAnswer, singleAnswer } from './item-results.ts';
 import { attempt, base64OrFail, KeyFailure } from './key-failure.ts';
 import { inputFailure, isSent, replacedByPath } from './request-input.ts';

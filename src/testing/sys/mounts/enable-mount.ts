@@ -6,6 +6,7 @@ import { isAgentRegistry } from '../../server/built-ins.ts';
 import { deprecationStatus, shipsWith } from '../../server/shipped-plugins.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { refuse } from '../../wire/refusal.ts';
+import { checkPluginVersion, checkTokenKey } from './check-mount-settings.ts';
 import { mountConfig } from './mount-config.ts';
 import { pathsOf } from './mount-paths.ts';
 
@@ -30,7 +31,7 @@ export function enableMount(
   const { facts, mounts } = core;
   const { full } = pathsOf(kind, path);
   const asked = input.type === 'plugin' ? pluginName(input) : (input.type ?? '');
-  const config = mountConfig(kind, input.config ?? {}, facts.systemTtls.maxSeconds);
+  const config = mountConfig(kind, input.config ?? {}, facts);
   if (asked === '') throw refuse('backend type must be specified as a string');
   let type = asked;
   let options = input.options ?? {};
@@ -62,6 +63,11 @@ export function enableMount(
   if (!shipsWith(facts, kind, type)) {
     throw refuse(`plugin not found in the catalog: ${asked}`);
   }
+  const version = String(input.config?.['plugin_version'] ?? '');
+  if (version !== '') checkPluginVersion(facts, { class: kind, type }, version, true);
+  checkTokenKey(facts, input.config?.['identity_token_key']);
+  if (type === 'kv' && !['', '1', '2'].includes(options['version'] ?? ''))
+    throw refuse('nil backend of type "kv" returned from factory');
   core.loadEngine(kind, type);
   const mount = mounts.add({
     path: full,

@@ -1,11 +1,13 @@
 import type { Mount, MountConfig } from '../../records/mount.ts';
 import { defaultMountConfig } from '../../server/mount-table.ts';
+import type { Facts } from '../../wire/flavor.ts';
 import { DurationError, fieldSeconds } from '../../wire/go-duration.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
 import { refuse } from '../../wire/refusal.ts';
 
-export function mountConfig(kind: Mount['class'], sent: JsonObject, systemMaxSeconds: number): MountConfig {
-  if (!isMountConfig(sent)) {
+export function mountConfig(kind: Mount['class'], sent: JsonObject, facts: Facts): MountConfig {
+  const systemMaxSeconds = facts.systemTtls.maxSeconds;
+  if (!fits(sent, facts.openbao ? memberTypes : vaultMemberTypes)) {
     throw refuse(`unable to convert given ${kind === 'auth' ? 'auth' : 'mount'} config information`);
   }
   const seconds = (which: 'default' | 'max'): number => {
@@ -38,27 +40,55 @@ export function mountConfig(kind: Mount['class'], sent: JsonObject, systemMaxSec
 
 const tokenTypes = new Set(['default-service', 'default-batch', 'service', 'batch']);
 
-/** Checks the types of members: strings, or numbers instead. Other types are not converted. */
-function isMountConfig(sent: JsonObject): boolean {
-  const isText = (value: Json | undefined): boolean => ['string', 'number', 'bigint'].includes(typeof value);
-  return Object.entries(sent).every(([name, value]) => {
-    if (value === null || value === undefined) return true;
-    if (textNames.has(name)) return isText(value);
-    if (name === 'force_no_cache') return typeof value === 'boolean';
-    if (listNames.some(each => each === name)) {
-      return typeof value === 'string' || (Array.isArray(value) && value.every(isText));
-    }
-    return true;
-  });
+type Types = Readonly<Record<string, (value: Json) => boolean>>;
+
+/** A number counts as text. Other types are not converted. */
+export function isText(value: Json): boolean {
+  return ['string', 'number', 'bigint'].includes(typeof value);
 }
 
-const textNames = new Set([
-  'default_lease_ttl',
-  'max_lease_ttl',
-  'listing_visibility',
-  'token_type',
-  'plugin_name',
-]);
+const isBoolean = (value: Json): boolean => typeof value === 'boolean';
+const isList = (value: Json): boolean => Array.isArray(value) && value.every(isText);
+const isListOrText = (value: Json): boolean => typeof value === 'string' || isList(value);
+
+/** Unlike in a tune request, these have other names, and durations are nanoseconds. */
+const lockoutTypes: Types = {
+  lockout_threshold: value => Number.isInteger(value) && Number(value) >= 0,
+  lockout_duration: Number.isInteger,
+  lockout_counter_reset: Number.isInteger,
+  disable_lockout: isBoolean,
+};
+
+const memberTypes: Types = {
+  default_lease_ttl: isText,
+  max_lease_ttl: isText,
+  listing_visibility: isText,
+  token_type: isText,
+  plugin_name: isText,
+  plugin_version: isText,
+  force_no_cache: isBoolean,
+  audit_non_hmac_request_keys: isListOrText,
+  audit_non_hmac_response_keys: isListOrText,
+  passthrough_request_headers: isListOrText,
+  allowed_response_headers: isListOrText,
+  user_lockout_config: value =>
+    typeof value === 'object' && !Array.isArray(value) && fits(value as JsonObject, lockoutTypes),
+};
+
+const vaultMemberTypes: Types = {
+  ...memberTypes,
+  allowed_managed_keys: isListOrText,
+  delegated_auth_accessors: isList,
+  identity_token_key: isText,
+  trim_request_trailing_slashes: isBoolean,
+};
+
+function fits(sent: JsonObject, types: Types): boolean {
+  return Object.entries(types).every(([name, isOfType]) => {
+    const value = sent[name] ?? null;
+    return value === null || isOfType(value);
+  });
+}
 
 function textIn(sent: JsonObject, name: string): string | undefined {
   const value = sent[name];

@@ -6,6 +6,12 @@ import { isAgentRegistry } from '../../server/built-ins.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
 import { refuse } from '../../wire/refusal.ts';
 import {
+  checkLockoutConfig,
+  checkPluginVersion,
+  checkTokenKey,
+  checkTunedOption,
+} from './check-mount-settings.ts';
+import {
   checkTunedTokenType,
   checkVisibility,
   listNames,
@@ -64,8 +70,13 @@ export function tuneMount(
   }
   checkVisibility(input['listing_visibility'] as string | undefined);
   if (input['token_type'] !== undefined) checkTunedTokenType(mount, input['token_type']);
+  checkLockoutConfig(facts, mount, (input['user_lockout_config'] ?? {}) as JsonObject);
+  if (typeof input['plugin_version'] === 'string')
+    checkPluginVersion(facts, mount, input['plugin_version'], false);
+  checkTokenKey(facts, call.request.data['identity_token_key']);
   const options = input['options'] as Readonly<Record<string, string>> | undefined;
   const wanted = options?.['version'];
+  if (wanted !== undefined) checkTunedOption(wanted);
   const has = mount.options?.['version'] ?? '0';
   if (mount.type === 'kv' && wanted !== undefined && Number(wanted) < Number(has)) {
     throw refuse(`cannot downgrade mount from version ${has}`);

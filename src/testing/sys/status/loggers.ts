@@ -129,7 +129,8 @@ const levels: Readonly<Record<string, string>> = {
 };
 
 function levelNamed(asked: string | undefined): string {
-  if (asked === undefined || asked === '') throw refuse('level is required');
+  if (asked === undefined) throw refuse('level is required');
+  if (asked === '') throw refuse('level is empty');
   const level = levels[asked.trim().toLowerCase()];
   if (level === undefined) throw refuse(`invalid level provided: unknown log level: ${asked}`);
   return level;

@@ -1,0 +1,41 @@
+import type { Facts } from '../../wire/flavor.ts';
+import { refuse } from '../../wire/refusal.ts';
+import { UnsupportedByFake } from '../../wire/unsupported.ts';
+import { isCertificate } from './check-details.ts';
+import { decodeProblem } from './decode-settings.ts';
+import type { AnyRole } from './records.ts';
+
+type Config = Readonly<Record<string, string>>;
+
+const rsaBits = [0, 2048, 3072, 4096];
+
+/** Rejects an invalid `credential_type`, and a `credential_config` that does not fit it. */
+export function checkCredential(
+  { credential_type: type, credential_config: config = {} }: AnyRole,
+  facts: Facts,
+): void {
+  if (type === 'password') return;
+  if (type !== 'rsa_private_key' && type !== 'client_certificate')
+    throw refuse(`invalid credential_type ${JSON.stringify(type)}`);
+  const problem =
+    decodeProblem(config, { key_bits: 'int' }, facts) ??
+    (type === 'rsa_private_key' ? keyProblem(config) : certificateProblem(config));
+  if (problem !== undefined) throw refuse(`credential_config validation failed: ${problem}`);
+}
+
+function keyProblem({ format = '', key_bits = '' }: Config): string | undefined {
+  if (!['', 'pkcs8'].includes(format.toLowerCase())) return `invalid format: ${format}`;
+  return rsaBits.includes(Number(key_bits)) ? undefined : `invalid key_bits: ${key_bits}`;
+}
+
+function certificateProblem(config: Config): string | undefined {
+  const { key_type = '', key_bits = '', signature_bits = '', ca_cert = '' } = config;
+  if (!['rsa', 'ec', 'ed25519'].includes(key_type)) return 'invalid key_type';
+  const sizes = key_type === 'rsa' ? rsaBits : [0, 224, 256, 384, 521];
+  if (key_type !== 'ed25519' && !sizes.includes(Number(key_bits))) return 'invalid key_bits';
+  if (![0, 256, 384, 512].includes(Number(signature_bits))) return 'invalid signature_bits';
+  const missing = ['common_name_template', 'ca_cert', 'ca_private_key'].find(name => !config[name]);
+  if (missing !== undefined) return `missing required ${missing}`;
+  if (!isCertificate(ca_cert)) throw new UnsupportedByFake('a ca_cert that is not a certificate in PEM');
+  return undefined;
+}

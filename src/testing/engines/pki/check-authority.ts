@@ -1,0 +1,44 @@
+import type { Call } from '../../endpoint/engine.ts';
+import { goQuote } from '../../wire/go-quote.ts';
+import { refuse, refuseMulti } from '../../wire/refusal.ts';
+import { firstWrongCidr } from '../parse-addresses.ts';
+import { unusedInput } from '../unused-fields.ts';
+
+/** Rejects the name of a new key or issuer. An empty name is not the same as none. */
+export function checkNewName(
+  kind: 'key' | 'issuer',
+  given: string | undefined,
+  taken: readonly string[],
+): void {
+  const name = given?.trim();
+  if (name === undefined) return;
+  if (name === '' && kind === 'issuer') throw refuse('expected non-empty issuer name');
+  if (name.toLowerCase() === 'default')
+    throw refuse(`reserved keyword 'default' can not be used as ${kind} name`);
+  if (!/^\w([\w.-]*\w)?$/.test(name)) throw refuse(`${kind} name contained invalid characters`);
+  if (taken.includes(name)) throw refuse(`${kind} name already in use`);
+}
+
+/** Rejects invalid limits on what an authority may sign. */
+export function checkConstraints(call: Call<{ readonly max_path_length?: number }>, isRoot: boolean): void {
+  const { openbao, vault2 } = call.core.facts;
+  const { max_path_length: length = -1 } = call.input;
+  if (length < -1) {
+    throw vault2
+      ? refuse(
+          `requested max_path_length ${length} is invalid: must be a non-negative integer or -1 for no constraint`,
+        )
+      : refuseMulti('unable to create certificate: x509: invalid MaxPathLen, must be greater or equal to -1');
+  }
+  if (openbao) return;
+  const ranges = unusedInput(call, {
+    permitted_ip_ranges: 'comma-strings',
+    excluded_ip_ranges: 'comma-strings',
+  });
+  for (const kind of ['permitted', 'excluded'] as const) {
+    const wrong = firstWrongCidr(ranges[`${kind}_ip_ranges`] ?? []);
+    if (wrong === undefined) continue;
+    const start = isRoot ? `invalid ${kind}_ip_ranges value` : `error parsing ${kind} IP ranges`;
+    throw refuse(`${start}: error parsing IP range ${goQuote(wrong)}: invalid CIDR address: ${wrong}`);
+  }
+}

@@ -1,0 +1,13 @@
+import { convertFields } from '../endpoint/convert-fields.ts';
+import type { Call } from '../endpoint/engine.ts';
+import type { Fields, InputOf } from '../endpoint/fields.ts';
+import { Refusal, refuse } from '../wire/refusal.ts';
+
+/** Converts fields that a server has and the fake's endpoint does not use, so that they can still be checked. */
+export function unusedInput<F extends Fields>({ core, request }: Call<unknown>, fields: F): InputOf<F> {
+  try {
+    return convertFields(fields, request.data, false, core.facts) as InputOf<F>;
+  } catch (error) {
+    throw error instanceof Refusal ? refuse(`Field validation failed: ${error.text}`) : error;
+  }
+}
