@@ -1,0 +1,3 @@
+import { casesOf, engineSettings } from '../known-settings.ts';
+
+export const cases = casesOf(engineSettings);

@@ -1,0 +1,3 @@
+import { casesOf, sysSettings } from '../known-settings.ts';
+
+export const cases = casesOf(sysSettings);
