@@ -78,6 +78,7 @@ export const engineSettings: readonly KnownSettings[] = [
     fields: /ocsp_servers/,
     rows: [
       [{ ocsp_servers: 'ldap://ca.example/cn=x' }, ok],
+      [{ ocsp_servers: [''] }, ok],
       [{ ocsp_servers: 'ca.example/x' }, 'invalid URL'],
       [{ ocsp_servers: 'ldap:///cn=x' }, 'invalid URL'],
       [{ ocsp_servers: 'http://ca.example:port/' }, 'invalid URL'],
@@ -142,6 +143,8 @@ export const engineSettings: readonly KnownSettings[] = [
     fields: /algorithm_signer|key_lengths|cidr_list|^port|^key_type/,
     rows: [
       [{ key_type: 'CA', allowed_user_key_lengths: { rsa: '2048,4096', ec: [256] } }, ok],
+      [{ cidr_list: '10.0.0.0/8, 127.0.0.0/8' }, ok],
+      [{ key_type: undefined }, 'missing key type'],
       [{ key_type: 'dynamic' }, 'no longer supported'],
       [{ algorithm_signer: 'ssh-ed25519' }, 'unknown algorithm signer'],
       [{ allowed_user_key_lengths: { rsa: 'x' } }, 'invalid syntax'],

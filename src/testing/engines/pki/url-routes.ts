@@ -44,7 +44,8 @@ export const urlRoutes: RouteTable = endpoints({
       requireDefaults(call, call.input, { enable_templating: false, delta_crl_distribution_points: [] });
       for (const [name, urls] of Object.entries(call.input)) {
         const wrong = Array.isArray(urls) ? urls.find(url => !isUrl(url, call.core.facts)) : undefined;
-        if (wrong !== undefined)
+        // Servers overlook an empty item.
+        if (wrong)
           throw refuse(`invalid URL found in Authority Information Access (AIA) parameter ${name}: ${wrong}`);
       }
       const data = withZeroes(fields, { ...call.storage.get<Urls>('urls'), ...call.input });

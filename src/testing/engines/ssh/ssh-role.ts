@@ -19,7 +19,7 @@ import { firstWrongCidr } from '../parse-addresses.ts';
 import { unusedInput } from '../unused-fields.ts';
 
 const appliedFields = {
-  key_type: 'lower-string',
+  key_type: 'string',
   allowed_users: 'string',
   default_user: 'string',
   allowed_domains: 'string',
@@ -101,7 +101,7 @@ function checkOtpSettings(call: Call<unknown>): void {
     ['cidr_list', input.cidr_list],
     ['exclude_cidr_list entry', input.exclude_cidr_list],
   ]) {
-    const wrong = list ? firstWrongCidr(list.split(',')) : undefined;
+    const wrong = firstWrongCidr(splitList(list?.toLowerCase()));
     if (wrong !== undefined) throw refuseMulti(`failed to validate ${name}: invalid CIDR address: ${wrong}`);
   }
 }
@@ -138,6 +138,7 @@ export const roleRoutes: RouteTable = endpoints({
         ...storedDefaults,
         ...withZeroes(appliedFields, { not_before_duration: 30 }),
         ...input,
+        key_type: (input.key_type ?? '').toLowerCase(),
         algorithm_signer: input.algorithm_signer || 'default',
         issuer_ref: input.issuer_ref || 'default',
       };
