@@ -4,7 +4,7 @@ import { frameDecoder, Refused, toBool, toInt, toText } from '../../wire/weak-de
 
 const decoders = { string: toText, int: toInt, bool: toBool } as const;
 
-export type SettingTypes = Readonly<Record<string, keyof typeof decoders>>;
+export type SettingTypes = Readonly<Record<string, 'string' | 'int' | 'bool'>>;
 
 /** Returns the server's error for free-form settings that cannot be converted to their types. */
 export function decodeProblem(settings: JsonObject, types: SettingTypes, facts: Facts): string | undefined {

@@ -1,3 +1,4 @@
 import { casesOf, engineSettings } from '../known-settings.ts';
+import type { SettingsCase } from '../settings-case.ts';
 
-export const cases = casesOf(engineSettings);
+export const cases: readonly SettingsCase[] = casesOf(engineSettings);
