@@ -1,7 +1,7 @@
+import { certificatesIn } from '../../engine-parts/certificates-in.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import { refuse } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
-import { isCertificate } from './check-details.ts';
 import { decodeProblem } from './decode-settings.ts';
 import type { AnyRole } from './records.ts';
 
@@ -36,6 +36,7 @@ function certificateProblem(config: Config): string | undefined {
   if (![0, 256, 384, 512].includes(Number(signature_bits))) return 'invalid signature_bits';
   const missing = ['common_name_template', 'ca_cert', 'ca_private_key'].find(name => !config[name]);
   if (missing !== undefined) return `missing required ${missing}`;
-  if (!isCertificate(ca_cert)) throw new UnsupportedByFake('a ca_cert that is not a certificate in PEM');
+  if (certificatesIn(ca_cert).length === 0)
+    throw new UnsupportedByFake('a ca_cert that is not a certificate in PEM');
   return undefined;
 }

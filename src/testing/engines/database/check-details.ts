@@ -1,11 +1,11 @@
-import { X509Certificate } from 'node:crypto';
+import { certificatesIn } from '../../engine-parts/certificates-in.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import { DurationError, fieldSeconds } from '../../wire/go-duration.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { parseGoBool } from '../../wire/weak-decode.ts';
 import { decodeProblem, type SettingTypes } from './decode-settings.ts';
-import { templateProblem } from './template-problem.ts';
+import { usernameTemplateProblem } from './username-template.ts';
 
 type Rule = (details: JsonObject, facts: Facts) => string | false | undefined;
 
@@ -30,7 +30,7 @@ function oneOf(name: string, values: readonly Json[], message: (value: Json) => 
 }
 
 function certificate(name: string, message: string): Rule {
-  return ({ [name]: pem }) => !!pem && !isCertificate(String(pem)) && message;
+  return ({ [name]: pem }) => !!pem && certificatesIn(pem).length === 0 && message;
 }
 
 const url: Rule = ({ connection_url }) => !connection_url && 'connection_url cannot be empty';
@@ -49,7 +49,7 @@ const lifetime: Rule = ({ max_connection_lifetime: value = null }) => {
 
 function template(start: string): Rule {
   return ({ username_template: text = '' }, facts) => {
-    if (typeof text === 'string') return templateProblem(text, facts);
+    if (typeof text === 'string') return usernameTemplateProblem(text, facts);
     const type = text === null ? '<nil>' : typeof text === 'number' ? 'json.Number' : typeof text;
     return `${start}invalid value at username_template: is a ${type}`;
   };
@@ -67,7 +67,7 @@ const credentials: Rule = ({ self_managed, username, password, connection_url })
 
 /** Vault crashes on an invalid one, so there is no message to repeat. */
 const clientCertificate: Rule = ({ tls_certificate: pem }) => {
-  if (pem && !isCertificate(String(pem)))
+  if (pem && certificatesIn(pem).length === 0)
     throw new UnsupportedByFake('a tls_certificate that is not a certificate in PEM');
   return undefined;
 };
@@ -111,13 +111,4 @@ export function detailsProblem(plugin: string, details: JsonObject, facts: Facts
   const others = plugin.includes('sql') ? [url] : [];
   const rules = plugin.startsWith('postgresql') ? postgresql : plugin.startsWith('mysql') ? mysql : others;
   return rules.map(rule => rule(details, facts)).find(Boolean) || undefined;
-}
-
-export function isCertificate(pem: string): boolean {
-  try {
-    return new X509Certificate(pem).raw.length > 0;
-  } catch (error) {
-    if (String(Object(error).code).startsWith('ERR_OSSL')) return false;
-    throw error;
-  }
 }

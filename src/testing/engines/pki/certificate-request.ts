@@ -8,6 +8,7 @@ import { goQuote } from '../../wire/go-quote.ts';
 import { goDuration } from '../../wire/go-time.ts';
 import { refuse, refuseMulti } from '../../wire/refusal.ts';
 import { timeProblem } from '../../wire/time-problem.ts';
+import { urlProblem } from '../../wire/url-problem.ts';
 import { fromPem } from '../../x509/der.ts';
 import { readSigningRequest, type SigningRequest } from '../../x509/documents.ts';
 import type { AlternativeNames } from '../../x509/names.ts';
@@ -56,15 +57,6 @@ export function checkHashBits(keyType: string, bits: number, { openbao }: Facts)
     throw refuse(`unsupported hash signature algorithm${openbao ? '' : ' for keyType rsa'}: ${bits}`);
 }
 
-/** Go's parser is lenient. It rejects control characters, invalid escapes, and invalid schemes, hosts and ports. */
-export function isUri(text: string): boolean {
-  const host = /^(?:[^/?#]*:)?\/\/(?:[^/?#]*@)?([^/?#]*)/.exec(text)?.[1] ?? '';
-  const hasScheme = /^[a-z][a-z\d+.-]*:/i.test(text);
-  if (/\p{Cc}/u.test(text) || (!hasScheme && /^[^/?#]*:/.test(text))) return false;
-  if (hasScheme && !/^[^:]*:\//.test(text)) return true;
-  return !/^[^?]*%(?![\da-f]{2})/i.test(text) && /^(\[.*\]|[^ \\^`{|}:]*)(:\d*)?$/.test(host);
-}
-
 export function readCsr(pem = ''): SigningRequest {
   if (pem === '') throw refuse('"csr" is empty');
   const bytes = fromPem(pem);
@@ -108,7 +100,7 @@ export function namesOf(
   };
   const wrong = ips.find(ip => !isIP(ip));
   if (wrong !== undefined) throw refuse(`the value "${wrong}" is not a valid IP address`);
-  const uri = csr ? undefined : uris.find(each => !isUri(each));
+  const uri = csr ? undefined : uris.find(urlProblem);
   if (uri !== undefined)
     throw refuse(`the provided URI Subject Alternative Name ${goQuote(uri)} is not a valid URI`);
   const own = input.exclude_cn_from_sans ? [] : [commonName];

@@ -4,7 +4,7 @@ import { requireDefaults, withZeroes } from '../../engine-parts/settings.ts';
 import type { Storage } from '../../storage/storage.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import { refuse } from '../../wire/refusal.ts';
-import { isUri } from './certificate-request.ts';
+import { urlProblem } from '../../wire/url-problem.ts';
 import { type Urls, urlExtensions } from './issuers.ts';
 
 const fields = {
@@ -18,10 +18,10 @@ const fields = {
 /** OpenBao requires a scheme and a host. Vault also accepts `host:port`, and the absolute path of a file. */
 function isUrl(text: string, { openbao }: Facts): boolean {
   if (/\{\{(issuer_id|cluster_path|cluster_aia_path)\}\}/.test(text)) return false;
-  if (openbao) return isUri(text) && /^[^:/]+:\/\/[^/]/.test(text);
+  if (openbao) return !urlProblem(text) && /^[^:/]+:\/\/[^/]/.test(text);
   const url = text.includes(':') && !text.includes('://') ? `http://${text}` : text;
   const [, host, path = ''] = /^(?:[^:/]+:\/\/|(?=\/))([^/?#]*)([^?#]*)/.exec(url) ?? [];
-  if (host === undefined || host.startsWith('.') || text.length <= 3 || !isUri(url)) return false;
+  if (host === undefined || host.startsWith('.') || text.length <= 3 || urlProblem(url)) return false;
   return host !== '' || path === '' || path.includes('.');
 }
 

@@ -1,4 +1,5 @@
 import type { Facts } from '../../wire/flavor.ts';
+import { templateProblem } from '../../wire/template-problem.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 
 /** The functions that servers add to Go's templates, each with the number of its arguments. */
@@ -27,32 +28,14 @@ const shortestLengths: ReadonlyMap<string, number> = new Map([
   ['truncate_sha256', 9],
 ]);
 
-const opening = /^(if|range|with|block|define)$/;
-const ofGo =
-  /^(else|end|break|continue|template|nil|true|false|and|or|not|eq|ne|lt|le|gt|ge|call|html|index|js|len|slice|urlquery|print(f|ln)?)$/;
-
 const notParsed = 'unable to initialize username template: unable to parse template: template: template:1';
 
 /** Returns the server's error for the common mistakes in a `username_template`. This is no complete parser. */
-export function templateProblem(template: string, { openbao }: Facts): string | undefined {
+export function usernameTemplateProblem(template: string, { openbao }: Facts): string | undefined {
   const isFunction = (word: string): boolean =>
     argumentCounts.has(word) && (openbao || !/^decode_|hex$/.test(word));
-  if (template.replace(/\{\{.*?\}\}/gs, '').includes('{{')) return `${notParsed}: unclosed action`;
-  let depth = 0;
-  for (const [, action = ''] of template.matchAll(/\{\{(?:- )?(.*?)(?: -)?\}\}/gs)) {
-    if (action.startsWith('/*')) continue;
-    const words: readonly string[] = action.match(/"(?:[^"\\]|\\.)*"|`[^`]*`|[()|]|[^\s()|]+/g) ?? [];
-    const [first] = words;
-    if (first === undefined) return `${notParsed}: missing value for command`;
-    const unknown = words.find(
-      word => /^[a-z_]\w*$/i.test(word) && !isFunction(word) && !opening.test(word) && !ofGo.test(word),
-    );
-    if (unknown !== undefined) return `${notParsed}: function "${unknown}" not defined`;
-    depth += opening.test(first) ? 1 : first === 'end' ? -1 : 0;
-    if (depth < 0) return `${notParsed}: unexpected {{end}}`;
-    if (depth === 0) checkAction(words);
-  }
-  return depth > 0 ? `${notParsed}: unexpected EOF` : undefined;
+  const problem = templateProblem(template, { isFunction, onAction: checkAction });
+  return problem && `${notParsed}: ${problem}`;
 }
 
 /** Servers reject these mistakes when they first apply the template, in words that the fake cannot repeat. */
@@ -61,7 +44,7 @@ function checkAction(words: readonly string[]): void {
     new UnsupportedByFake(`${what} in a username_template, which servers reject`);
   const field = words.find(word => /^\.[a-z]/i.test(word) && word !== '.DisplayName' && word !== '.RoleName');
   if (field !== undefined) throw fail(`the field ${field}`);
-  let text = words.map(word => (/^["`]/.test(word) ? '""' : word)).join(' ');
+  let text = words.map(word => (/^["'`]/.test(word) ? '""' : word)).join(' ');
   const checkPipeline = (pipeline: string): string => {
     for (const [index, command] of pipeline.split('|').entries()) {
       const [name = '', ...args] = command.trim().split(/ +/);
