@@ -82,7 +82,8 @@ export async function playHistory(site: Site, { seed, length }: History): Promis
       // Vault's leader may seal itself before the standbys do, and a race decides whether they follow.
       const told = met.includes('restore seals the nodes')
         ? heard.filter(line => line.startsWith('restoreSnapshot:'))
-        : heard;
+        : // Another race decides whether an OpenBao node that joins after a restore replays the log from before it.
+          heard.filter(line => !/joins after a restore/.test(line));
       const upgradeKeys = met.some(name => /^restore (back|for)wards$/.test(name))
         ? await upgradeKeysOf(life)
         : [];
