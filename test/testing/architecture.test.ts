@@ -82,6 +82,7 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
     'engines',
     'engines/token',
     'engines/approle',
+    'audit',
     'engines/userpass',
     'engines/jwt',
     'engines/kv',
