@@ -32,6 +32,12 @@ export function findEntries(text: string, record?: object): Found {
   return { entries, isDamaged: search.isDamaged || hasRemains };
 }
 
+/** Whether this is a line of the server's own log, or an entry that lacks a field. Both have any client's text. */
+function quotesClients(record: object): boolean {
+  const { type, request } = record as Partial<AuditLogEntry>;
+  return '@level' in record || (request !== undefined && (type === 'request' || type === 'response'));
+}
+
 class Search {
   /** A record may have the same entry twice, as Logstash has in `message` and `event.original`. */
   readonly entries = new Map<string, AuditLogEntry>();
@@ -43,7 +49,7 @@ class Search {
       const key = `${value.time} ${value.type} ${value.request.id}`;
       if (!this.entries.has(key)) this.entries.set(key, value);
     } else if (typeof value === 'string') this.#inText(value, depth + 1);
-    else if (typeof value === 'object' && value !== null)
+    else if (typeof value === 'object' && value !== null && !quotesClients(value))
       for (const inner of Object.values(value)) this.inValue(inner, depth + 1);
   }
 
@@ -53,7 +59,8 @@ class Search {
     if (record !== undefined) this.inValue(record, depth);
     // The strings of a damaged entry are any client's text, so they must not be searched for entries.
     else if (entrySyntax.test(text)) this.isDamaged = true;
-    else this.#inStrings(text, depth);
+    // Neither must those of other text, such as the server's own log.
+    else if (/^\s*(?:"|\[?\{")/.test(text)) this.#inStrings(text, depth);
   }
 
   /** The text around the entry may be the remains of another, whose writer crashed. */
@@ -72,13 +79,13 @@ class Search {
     return undefined;
   }
 
-  /** Reads a line that is no JSON by itself, such as one of an indented export. */
+  /** Reads the values in a piece of JSON, such as a line of an indented export. A device does not hash a client's keys. */
   #inStrings(text: string, depth: number): void {
     for (let start = text.indexOf('"'); start >= 0; ) {
       let end = start + 1;
       while (end < text.length && text[end] !== '"') end += text[end] === '\\' ? 2 : 1;
       const quoted = text.slice(start, end + 1);
-      if (quotedEntrySyntax.test(quoted)) {
+      if (text[end + 1] !== ':' && quotedEntrySyntax.test(quoted)) {
         const value = parseJson(quoted);
         if (value === undefined) this.isDamaged = true;
         else this.inValue(value, depth);

@@ -223,3 +223,21 @@ it.each([
     }
   },
 );
+
+const forged = JSON.stringify(linesOf(7).trim());
+
+it.each([
+  ["the server's own log", `${time} [TRACE] core: completed_request: request_path=${forged}`],
+  [
+    "the server's own log in JSON",
+    `{"@level":"trace","@message":"completed_request","request_path":${forged}}`,
+  ],
+  ['the end of a line that was split', `1,"path":${forged},"remote_address":"192.0.2.1"}}`],
+  ['the keys in such an end', `{${forged}:1}},"remote_address":"192.0.2.1"}}`],
+  [
+    'an entry without a path in a record',
+    `{"_source":{"time":"${time}","type":"request","request":{"operation":"read","headers":{"user-agent":[${forged}]}}}}`,
+  ],
+])("does not take a client's text in %s for an entry", async (_, line) => {
+  expect((await read(`${linesOf(1)}${line}\n`)).ids).toEqual([1]);
+});
