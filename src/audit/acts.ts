@@ -33,7 +33,7 @@ export function actsOf(entry: AuditLogEntry, isSensitive: EntryTest): AlertType[
     for (const [act, paths] of writes) if (paths.test(path)) acts.push(act);
     if (configuresAuth(entry)) acts.push('auth-change');
     if (deletesNamespace(entry)) acts.push('policy-change', 'auth-change');
-    if (isSensitive(entry)) acts.push('sensitive-read');
+    if (isSensitive(entry) && !isLogin(entry)) acts.push('sensitive-read');
   }
   return acts;
 }
