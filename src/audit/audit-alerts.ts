@@ -41,29 +41,56 @@ export function auditAlerts(entries: Entries, options: AuditAlertOptions = {}): 
   checkEntries(entries);
   if ('signal' in options && options.signal !== undefined)
     throw new InvalidInputError('signal', 'has no effect here; pass it to readAuditLog or followAuditLog');
-  const judge = new Judge(options);
+  const { sensitivePaths = [], denials, clusterId = null } = options;
+  const isSensitive = anyOf(sensitivePaths);
+  const beginsBurst = burstFinder(denials);
+  const isNew = oncePerRequest();
+  const forwarded = new ForwardedRequests(entries, 'first');
   const counts = new Map(Object.keys(kinds).map(type => [type as AlertType, 0]));
   let seen = 0;
   let last: AuditLogEntry | undefined;
 
   async function* alerts(): AsyncGenerator<AuditAlert, void, undefined> {
-    for await (const entry of entries) {
-      checkEntry(entry);
-      seen += 1;
-      last = entry;
-      for (const alert of counted(judge.push(entry, 'resumed' in entries && entries.resumed === true)))
-        yield alert;
+    try {
+      for await (const entry of entries) {
+        checkEntry(entry);
+        seen += 1;
+        last = entry;
+        const lines = forwarded.overdueAt(entry);
+        if (isNotable(entry)) lines.push(...forwarded.push(entry));
+        if (lines.length > 0) yield* alertsOf(lines);
+        if ((isDenied(entry) || isFailedLogin(entry)) && isNew(entry) && beginsBurst(entry))
+          yield* counted(entry, ['denial-burst']);
+      }
+    } catch (error) {
+      // What was read before the failure is still evidence.
+      yield* alertsOf(forwarded.end());
+      throw error;
     }
-    yield* counted(judge.end());
+    yield* alertsOf(forwarded.end());
   }
 
-  function* counted(verdicts: readonly Verdict[]): Generator<AuditAlert> {
-    for (const [entry, types] of verdicts) {
-      const alert = alertOf(entry, types, options.clusterId ?? null);
-      if (alert === undefined) continue;
-      for (const type of alert.types) counts.set(type, (counts.get(type) ?? 0) + 1);
-      yield alert;
-    }
+  function isNotable(entry: AuditLogEntry): boolean {
+    // The request line may have been reported before the restart.
+    if (entry.type === 'response' && 'resumed' in entries && entries.resumed === true && !mayBeNews(entry))
+      return false;
+    // A backend can deny a request that a policy has allowed. Its response then releases a request line that waits.
+    const wasLetIn = entry.auth?.policy_results?.allowed === true || isAllowed(entry);
+    return wasLetIn && actsOf(entry, isSensitive).length > 0;
+  }
+
+  /** Judges a request by its first line. A seal has no second one, nor has the removal of the device itself. */
+  function* alertsOf(lines: readonly AuditLogEntry[]): Generator<AuditAlert> {
+    for (const line of lines)
+      if (isAllowed(line) && !isFailedLogin(line) && isNew(line))
+        yield* counted(line, actsOf(line, isSensitive));
+  }
+
+  function* counted(entry: AuditLogEntry, types: readonly AlertType[]): Generator<AuditAlert> {
+    const alert = alertOf(entry, types, clusterId);
+    if (alert === undefined) return;
+    for (const type of alert.types) counts.set(type, (counts.get(type) ?? 0) + 1);
+    yield alert;
   }
 
   const status = (): AuditAlertStatus => ({
@@ -74,43 +101,9 @@ export function auditAlerts(entries: Entries, options: AuditAlertOptions = {}): 
   return Object.assign(alerts(), { status });
 }
 
-/** Judges a request by its first line. A seal has no second one, nor has the removal of the device itself. */
-class Judge {
-  readonly #isSensitive: EntryTest;
-  readonly #beginsBurst: EntryTest;
-  readonly #isNew = oncePerRequest();
-  readonly #forwarded = new ForwardedRequests('first');
-
-  constructor({ sensitivePaths = [], denials }: AuditAlertOptions) {
-    if (!Array.isArray(sensitivePaths))
-      throw new InvalidInputError('sensitivePaths', 'must be an array of paths');
-    const filters = sensitivePaths.map((path, index) => pathFilter(`sensitivePaths[${index}]`, path));
-    this.#isSensitive = entry => filters.some(covers => covers(entry));
-    this.#beginsBurst = burstFinder(denials);
-  }
-
-  push(entry: AuditLogEntry, isResumed: boolean): Verdict[] {
-    const lines = this.#forwarded.overdueAt(entry);
-    // The request line may have been reported before the restart.
-    const isOld = (line: AuditLogEntry): boolean => isResumed && line.type === 'response' && !mayBeNews(line);
-    const isDenial = isDenied(entry) || isFailedLogin(entry);
-    // A backend can deny a request that a policy has allowed. Its response then releases a request line that waits.
-    if (entry.auth?.policy_results?.allowed === true || isAllowed(entry))
-      if (actsOf(entry, this.#isSensitive).length > 0) lines.push(...this.#forwarded.push(entry));
-    const verdicts = this.#judge(lines.filter(line => !isOld(line)));
-    if (isDenial && this.#isNew(entry) && this.#beginsBurst(entry)) verdicts.push([entry, ['denial-burst']]);
-    return verdicts;
-  }
-
-  end(): Verdict[] {
-    return this.#judge(this.#forwarded.end());
-  }
-
-  #judge(lines: readonly AuditLogEntry[]): Verdict[] {
-    return lines
-      .filter(line => isAllowed(line) && !isFailedLogin(line) && this.#isNew(line))
-      .map(line => [line, actsOf(line, this.#isSensitive)]);
-  }
+function anyOf(sensitivePaths: readonly string[]): EntryTest {
+  if (!Array.isArray(sensitivePaths))
+    throw new InvalidInputError('sensitivePaths', 'must be an array of paths');
+  const filters = sensitivePaths.map((path, index) => pathFilter(`sensitivePaths[${index}]`, path));
+  return entry => filters.some(covers => covers(entry));
 }
-
-type Verdict = readonly [entry: AuditLogEntry, types: readonly AlertType[]];

@@ -1,4 +1,4 @@
-import type { AuditLogEntry } from './entry.ts';
+import type { AuditLogEntry, Entries } from './entry.ts';
 import { RecentMap } from './recent.ts';
 import { fullPath, mayBeForwarded, timeMsOf } from './request-facts.ts';
 
@@ -27,7 +27,7 @@ const maxParked = 10_000;
  * and time. They may come in either order. A copy without its pair is always kept.
  */
 export class ForwardedRequests {
-  readonly #keeps: 'first' | 'served';
+  readonly #keeps: 'first' | 'served' | 'all';
   readonly #byId = new RecentMap<Copy>();
   readonly #unpaired = new RecentMap<Unpaired>();
   /** Request lines that wait for their response, which says whether they are a standby's attempt. */
@@ -36,14 +36,15 @@ export class ForwardedRequests {
   readonly #parked = new Set<Copy>();
 
   /** `first` delays only a request that repeats another. `served` delays each until its response. */
-  constructor(keeps: 'first' | 'served') {
-    this.#keeps = keeps;
+  constructor(entries: Entries, keeps: 'first' | 'served') {
+    // `followAuditLog` reads one node, so there are no pairs. It also saves its position behind a line that waits here.
+    this.#keeps = 'resumed' in entries ? 'all' : keeps;
   }
 
   /** Returns the lines that are known to be kept after this one. */
   push(entry: AuditLogEntry): AuditLogEntry[] {
     const { id, remote_port: port } = entry.request;
-    if (!id || !port) return [entry];
+    if (this.#keeps === 'all' || !id || !port) return [entry];
     const copy = this.#byId.get(id) ?? this.#add(id, entry);
     copy.held.push(entry);
     if (entry.type === 'response' && !copy.hasResponse) {

@@ -1,6 +1,6 @@
 import type { VaultClient } from '../client.ts';
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
-import { InvalidInputError, isVaultError } from '../core/errors.ts';
+import { InvalidInputError } from '../core/errors.ts';
 import { abortedError } from '../core/on-abort.ts';
 import { credentialText, type Secret } from '../core/secret.ts';
 import { checkOptions } from '../http/request/check-options.ts';
@@ -20,7 +20,7 @@ interface TokenSearch {
  * wrote the log must still exist: one that was disabled and enabled again has other hashes, and nothing is found.
  *
  * A request that an OpenBao standby has forwarded comes once, as the active node logged it. If the entries lack that
- * copy, the standby's comes at the end.
+ * copy, the standby's comes at the end. The entries of `followAuditLog` are of one node, and come at once.
  *
  * Wire: `POST /sys/audit-hash/{path}`, and without `device` also `GET /sys/audit`. Token: update for the first, read and
  * sudo for the second. Retried: yes.
@@ -45,7 +45,7 @@ export async function* tokenEntries(
   checkOptions(options, { rejects: ['wrapTtl', 'planOnly'] });
   const token = credentialText('token', options?.token);
   let known: Set<string> | undefined;
-  const forwarded = new ForwardedRequests('served');
+  const forwarded = new ForwardedRequests(entries, 'served');
   try {
     for await (const entry of entries) {
       checkEntry(entry);
@@ -60,8 +60,8 @@ export async function* tokenEntries(
       yield* forwarded.push(entry);
     }
   } catch (error) {
-    // What a damaged file had before the damage is still evidence.
-    if (isVaultError(error, 'INVALID_INPUT')) yield* forwarded.end();
+    // What was read before the failure is still evidence.
+    if (!options.signal?.aborted) yield* forwarded.end();
     throw error;
   }
   yield* forwarded.end();

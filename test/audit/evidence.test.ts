@@ -33,6 +33,13 @@ it('the message of an alert tells a sensitive write from a read', async () => {
   ]);
 });
 
+it('a failed login below a sensitive path is no write, and counts towards a burst', async () => {
+  const request = { namespace: { id: 'a', path: 'shop/' }, mount_point: 'shop/auth/userpass/' };
+  const call = 'update auth/userpass/login/bob';
+  const failed = entryOf(1, call, { request, type: 'response', error: 'invalid credentials' });
+  expect(await typesOf([entryOf(1, call, { request }), failed])).toEqual(['denial-burst']);
+});
+
 describe('a log without mounts and verdicts, as older versions of Vault write it,', () => {
   const caller = { policies: ['default', 'shop'], metadata: { role_name: 'shop' } };
   const old = (call: string, more: More = {}): AuditLogEntry[] =>
@@ -120,6 +127,22 @@ describe('a request that a standby forwards', () => {
     const found = tokenEntries(vault, [linesOf(1, 'read shop/a')[0], 'bytes' as never], { token });
     expect((await found.next()).value).toMatchObject({ request: { id: '1' } });
     await expect(found.next()).rejects.toThrow('pass readAuditLog');
+  });
+
+  it('is still found, and still gives its alert, when the source fails', async () => {
+    function* failing(): Generator<AuditLogEntry> {
+      yield* linesOf(1, 'delete sys/audit/a');
+      yield linesOf(2, 'delete sys/audit/a')[0];
+      throw new Error('EIO');
+    }
+    const [ids, keys]: [unknown[], unknown[]] = [[], []];
+    await expect(async () => {
+      for await (const { request } of tokenEntries(vault, failing(), { token })) ids.push(request.id);
+    }).rejects.toThrow('EIO');
+    await expect(async () => {
+      for await (const { key } of auditAlerts(failing())) keys.push(key);
+    }).rejects.toThrow('EIO');
+    expect([ids.join(''), keys.join('')]).toEqual(['112', '12']);
   });
 
   it('is not paired with a later request, or with another', async () => {

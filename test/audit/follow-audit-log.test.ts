@@ -10,7 +10,8 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
-import { auditAlerts } from '../../src/audit/index.ts';
+import { auditAlerts, tokenEntries } from '../../src/audit/index.ts';
+import { VaultClient } from '../../src/client.ts';
 import { systemClock } from '../../src/core/clock.ts';
 import { type FollowAuditLogOptions, followAuditLog } from '../../src/node/audit/follow-audit-log.ts';
 import { needsProgram } from '../needs-program.ts';
@@ -178,4 +179,31 @@ it('refuses what is no log, and overwrites nothing that is no position', async (
   writeFileSync(positionFile, '{"keys":[]}');
   await expect(follow()).rejects.toThrow('other than a position');
   expect(readFileSync(positionFile, 'utf8')).toBe('{"keys":[]}');
+});
+
+it('holds back no alert for a repeated request, so that a restart loses none', async () => {
+  const lineOf = (n: number, type: 'request' | 'response'): string =>
+    `${JSON.stringify(entryOf(n, 'read sys/storage/raft/snapshot', { type, request: { remote_port: 1 } }))}\n`;
+  appendFileSync(path, lineOf(1, 'request') + lineOf(1, 'response') + lineOf(2, 'request'));
+  const keys: unknown[] = [];
+  let whileQuiet: unknown[] = [];
+  for await (const { key } of auditAlerts(reader([() => (whileQuiet = [...keys])]))) keys.push(key);
+  expect(whileQuiet).toEqual(['1', '2']);
+});
+
+it("holds back no entry of a token, also in a standby's log", async () => {
+  const token = 'hmac-sha256:0';
+  const request = { remote_port: 1, client_token: token };
+  const lines = [
+    entryOf(1, 'update shop/a', { request }),
+    entryOf(1, 'update shop/a', { request, type: 'response', error: 'cannot write to readonly storage' }),
+    entryOf(2, 'delete sys/audit/file', { request }),
+  ];
+  appendFileSync(path, lines.map(line => `${JSON.stringify(line)}\n`).join(''));
+  const found: unknown[] = [];
+  let whileQuiet: unknown[] = [];
+  const log = reader([() => (whileQuiet = [...found])]);
+  const vault = new VaultClient({ address: 'http://127.0.0.1:1' });
+  for await (const entry of tokenEntries(vault, log, { token })) found.push(entry);
+  expect(whileQuiet).toEqual(lines);
 });
