@@ -6,7 +6,8 @@ import { fullPath, isWrite, pathInMount } from './request-facts.ts';
 export type EntryTest = (entry: AuditLogEntry) => boolean;
 
 /** What KV version 2 puts between the mount and the name of a secret. */
-const kvPrefix = /^(?:data|subkeys|(?:detailed-)?metadata|(?:un)?delete|destroy)\//;
+const readPrefix = /^(?:data|subkeys|(?:detailed-)?metadata)\//;
+const writePrefix = /^(?:data|metadata|(?:un)?delete|destroy)\//;
 
 /**
  * Matches as a policy does. KV version 2 also matches without `data/` or `metadata/`, as the CLI names it. Any write to
@@ -29,6 +30,7 @@ export function pathFilter(where: string, pattern: string): EntryTest {
     // An old mount keeps the type `generic` when it gets versions. Older versions of Vault log no type.
     const { mount_type: type = 'kv' } = entry.request;
     const inKv = type === 'kv' || type === 'generic' ? pathInMount(entry) : '';
+    const kvPrefix = isWrite(entry) ? writePrefix : readPrefix;
     if (!kvPrefix.test(inKv)) return false;
     const [mount, name] = [path.slice(0, -inKv.length), inKv.replace(kvPrefix, '')];
     return covers(mount + name) || (isWrite(entry) && covers(`${mount}data/${name}`));

@@ -33,6 +33,11 @@ it('the message of an alert tells a sensitive write from a read', async () => {
   ]);
 });
 
+it('a read in a KV 1 folder named destroy is no read of the secret beside it', async () => {
+  const request = { mount_type: 'kv', mount_point: 'shop/' };
+  expect(await readsOf([entryOf(1, 'read shop/destroy/db', { request })], 'shop/db')).toEqual([]);
+});
+
 it('a failed login below a sensitive path is no write, and counts towards a burst', async () => {
   const request = { namespace: { id: 'a', path: 'shop/' }, mount_point: 'shop/auth/userpass/' };
   const call = 'update auth/userpass/login/bob';
