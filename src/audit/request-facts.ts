@@ -79,7 +79,7 @@ export function isLogin(entry: AuditLogEntry): boolean {
 }
 
 export function isFailedLogin(entry: AuditLogEntry): boolean {
-  return entry.type === 'response' && hasFailed(entry) && isLogin(entry) && !isForwarded(entry);
+  return hasFailed(entry) && isLogin(entry) && !isForwarded(entry);
 }
 
 /** The role that the caller logged in with. Each auth method has its own word for it. */

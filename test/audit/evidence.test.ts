@@ -38,6 +38,14 @@ it('a read in a KV 1 folder named destroy is no read of the secret beside it', a
   expect(await readsOf([entryOf(1, 'read shop/destroy/db', { request })], 'shop/db')).toEqual([]);
 });
 
+it('a rate-limited login, which has only a request line, counts towards a burst', async () => {
+  const throttled = entryOf(1, 'update auth/userpass/login/bob', {
+    auth: {},
+    error: 'rate limit quota exceeded',
+  });
+  expect(await typesOf([throttled])).toEqual(['denial-burst']);
+});
+
 it('a failed login below a sensitive path is no write, and counts towards a burst', async () => {
   const request = { namespace: { id: 'a', path: 'shop/' }, mount_point: 'shop/auth/userpass/' };
   const call = 'update auth/userpass/login/bob';
