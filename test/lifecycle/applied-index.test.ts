@@ -15,7 +15,13 @@ async function afterSuchWrite() {
       : text,
   );
   const nodes = fake.nodes.map(({ url }) => url);
-  const vault = new VaultClient({ address: nodes[0], nodes, token, transport, clock: movingClock(fake) });
+  const vault = new VaultClient({
+    address: nodes[0] as string,
+    nodes,
+    token,
+    transport,
+    clock: movingClock(fake),
+  });
   return { ...old, vault };
 }
 
