@@ -349,6 +349,13 @@ describe('rotateSecretId', () => {
     expect(await approle.listSecretIdAccessors(role)).toEqual([rotated.accessor]);
   });
 
+  it('rejects a bare string as the old one, and does not quote it', async () => {
+    const error = await failure(
+      rotateSecretId(root, { role: 'any', mount, old: 'canary-old' as never, store() {} }),
+    );
+    expect(error.message).toBe('old: must be { secretId } or { accessor }');
+  });
+
   it('leaves no secret_id behind when it fails', async () => {
     const role = unique('undone');
     await approle.writeRole(role, { token_policies: ['app'] });

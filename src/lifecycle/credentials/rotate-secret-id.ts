@@ -59,6 +59,8 @@ export async function rotateSecretId(
   const { role, mount = 'approle', old, request, store, signal, timeoutMs } = withOptions(plan, more);
   if (typeof store !== 'function')
     throw new InvalidInputError('store', 'must be a function that stores the new secret_id');
+  if (old !== undefined && (typeof old !== 'object' || old === null))
+    throw new InvalidInputError('old', 'must be { secretId } or { accessor }');
   if (timeoutMs !== undefined) checkTimeLimit('timeoutMs', timeoutMs);
   const call: CallOptions = { signal, timeoutMs };
   // A standby of OpenBao refuses a secret_id that is younger than its copy, and five refusals lock the role there.
