@@ -14,10 +14,3 @@ export function markIncomplete(log: object): void {
 export function isIncomplete(log: object): boolean {
   return incomplete in log;
 }
-
-/** Emits a process warning, or writes to the console in a runtime that has none. */
-export function warn(message: string): void {
-  const { process } = globalThis as { process?: { emitWarning?(message: string): void } };
-  if (process?.emitWarning) process.emitWarning(message);
-  else console.warn(message);
-}

@@ -16,6 +16,13 @@ const maxDepth = 16;
 const entrySyntax = /"(?:auth|request)": ?\{|"type": ?"re(?:quest|sponse)"/;
 /** The same, also inside a JSON string. */
 const quotedEntrySyntax = /"(?:auth|request)\\*": ?\{|"type\\*": ?\\*"re(?:quest|sponse)\b/;
+/** The first bytes of an entry, too few for the above, at the end of a text. */
+const shortBeginning = /\{"(?:\w*"?\s*|(?:time|auth|error|forwarded\w*)":[^{}]*)$/;
+
+/** Tells entries apart. */
+export function keyOf({ time, type, request }: AuditLogEntry): string {
+  return `${time} ${type} ${request.id}`;
+}
 
 /**
  * Finds the entries in a line by one rule: an entry is the line behind any prefix, or a value at any depth of a JSON
@@ -46,7 +53,7 @@ class Search {
   inValue(value: unknown, depth: number): void {
     if (depth > maxDepth) return;
     if (isEntry(value)) {
-      const key = `${value.time} ${value.type} ${value.request.id}`;
+      const key = keyOf(value);
       if (!this.entries.has(key)) this.entries.set(key, value);
     } else if (typeof value === 'string') this.#inText(value, depth + 1);
     else if (typeof value === 'object' && value !== null && !quotesClients(value))
@@ -54,7 +61,12 @@ class Search {
   }
 
   #inText(text: string, depth: number): void {
-    if (!quotedEntrySyntax.test(text)) return;
+    // After a power failure, a file has NUL bytes in place of what was not yet on disk. A single one may end a message.
+    this.isDamaged ||= text.includes('\0\0');
+    if (!quotedEntrySyntax.test(text)) {
+      this.isDamaged ||= shortBeginning.test(text);
+      return;
+    }
     const record = parseObject(text) ?? this.#behindPrefix(text) ?? parseJson(text.trim().replace(/,$/, ''));
     if (record !== undefined) this.inValue(record, depth);
     // The strings of a damaged entry are any client's text, so they must not be searched for entries.
@@ -71,7 +83,8 @@ class Search {
       const entry = parseObject(text.slice(index, end));
       if (isEntry(entry)) {
         const around = text.slice(0, index) + text.slice(end);
-        this.isDamaged ||= quotedEntrySyntax.test(around) || around.includes('hmac-sha256:');
+        this.isDamaged ||=
+          quotedEntrySyntax.test(around) || around.includes('hmac-sha256:') || shortBeginning.test(around);
         return entry;
       }
       if (++tries === maxTries) break;

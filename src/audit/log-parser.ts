@@ -1,7 +1,8 @@
 import { checkInteger } from '../core/check-number.ts';
 import { InvalidInputError } from '../core/errors.ts';
 import { type AuditLogEntry, isEntry } from './entry.ts';
-import { type Found, findEntries } from './find-entries.ts';
+import { type Found, findEntries, keyOf } from './find-entries.ts';
+import { bracketBalance, isPartOfObject, opensDocument } from './json-pieces.ts';
 import { LineSplitter } from './line-splitter.ts';
 import { type LinePart, parseObject, partOfCriLine, partOfDockerRecord } from './unwrap-line.ts';
 
@@ -10,7 +11,7 @@ export interface SkippedLine {
   readonly type: 'skipped';
   /** Counted from 1. */
   readonly line: number;
-  /** All but `not-an-entry` mean that an entry may be missing. `cut` is a last line without its end. */
+  /** All but `not-an-entry` mean that an entry may be missing. `cut` is a last line or an export without its end. */
   readonly reason: 'not-an-entry' | 'damaged' | 'too-long' | 'cut';
 }
 
@@ -34,6 +35,9 @@ export class LogParser {
   readonly #onSkip: (skipped: SkippedLine) => void;
   /** For each stream of a container, the parts of a line so far. */
   readonly #begun = new Map<string, { readonly text: string; readonly bytes: number }>();
+  /** The brackets that are open in an export of several lines. */
+  #depth = 0;
+  #lastKeyInExport = '';
   #hasEnded = false;
 
   constructor(maxLineBytes: number, onSkip: (skipped: SkippedLine) => void) {
@@ -55,17 +59,22 @@ export class LogParser {
   *end(): Generator<AuditLogEntry> {
     this.#hasEnded = true;
     if (this.#lines.isInsideLine) yield* this.#read(this.#lines.takeRest());
-    if (this.#begun.size > 0) this.#skip('cut');
+    if (this.#begun.size > 0 || this.#depth > 0) this.#skip('cut');
   }
 
-  #read(text: string | undefined): readonly AuditLogEntry[] {
+  #read(line: string | undefined): readonly AuditLogEntry[] {
     this.line += 1;
-    if (text === undefined) return this.#skip('too-long');
+    if (line === undefined) return this.#skip('too-long');
+    // After `copytruncate`, a writer that does not append goes on at its old offset. The hole before it is no loss.
+    const text = this.line === 1 ? line.replace(/^\0+(?=[^\0])/, '') : line;
     const record = parseObject(text);
     if (isEntry(record)) return [record];
     if (record === undefined) {
       const part = partOfCriLine(text);
-      return part === undefined ? this.#find(text) : this.#join(part);
+      if (part !== undefined) return this.#join(part);
+      // An entry that is cut behind a brace opens no export.
+      const isInExport = this.#depth > 0 || (opensDocument(text) && !findEntries(text).isDamaged);
+      return isInExport ? this.#findInExport(text) : this.#find(text);
     }
     // Without --all, journalctl leaves out a line above 4096 bytes.
     if (record['MESSAGE'] === null) return this.#skip('too-long');
@@ -94,19 +103,36 @@ export class LogParser {
   }
 
   #find(text: string): readonly AuditLogEntry[] {
-    // The closing bracket of an indented export is a complete last line, also without a newline.
-    if (this.#hasEnded && /^[\]}]\s*$/.test(text)) return this.#skip('not-an-entry');
-    return text.trim() === '' ? [] : this.#take(findEntries(text));
+    if (text.trim() === '') return [];
+    const found = findEntries(text);
+    return this.#take(
+      found.entries.length === 0 && isPartOfObject(text) ? { ...found, isDamaged: true } : found,
+    );
   }
 
-  #take({ entries, isDamaged }: Found): readonly AuditLogEntry[] {
-    if (entries.length === 0 && this.#hasEnded) this.#skip('cut');
+  #findInExport(text: string): readonly AuditLogEntry[] {
+    if (text.trim() === '') return [];
+    this.#depth = Math.max(0, this.#depth + bracketBalance(text));
+    // The line that closes an export is complete, also without a newline.
+    const isCut = this.#hasEnded && this.#depth > 0;
+    const entries = this.#take(findEntries(text), isCut);
+    // A record may have the same entry in several fields, each on a line of its own.
+    const before = this.#lastKeyInExport;
+    const keys = entries.map(keyOf);
+    this.#lastKeyInExport = this.#depth === 0 ? '' : (keys.at(-1) ?? before);
+    return entries.filter((_, n) => keys[n] !== before);
+  }
+
+  #take({ entries, isDamaged }: Found, isCut: boolean = this.#hasEnded): readonly AuditLogEntry[] {
+    if (entries.length === 0 && isCut) this.#skip('cut');
     else if (isDamaged) this.#skip('damaged');
     else if (entries.length === 0) this.#skip('not-an-entry');
     return entries;
   }
 
   #skip(reason: SkippedLine['reason']): [] {
+    // One cut is reported once, not again for the export that it leaves open.
+    if (reason === 'cut') this.#depth = 0;
     this.#onSkip({ type: 'skipped', line: this.line, reason });
     return [];
   }

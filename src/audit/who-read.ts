@@ -11,7 +11,7 @@ export interface PathReader {
   readonly caller: Caller;
   /** Requests that the server allowed, also if they found nothing. */
   readonly reads: number;
-  /** Requests that it rejected: by a policy, for an invalid token, or by a rate limit. */
+  /** Requests that it rejected: by a policy, for an invalid token, or by a rate limit if the server logs those. */
   readonly denied: number;
   /** In ISO 8601. */
   readonly firstAt: string;

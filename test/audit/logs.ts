@@ -1,8 +1,8 @@
 import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { onTestFinished } from 'vitest';
-import type { AuditLogEntry } from '../../src/audit/index.ts';
+import { expect, onTestFinished } from 'vitest';
+import { type AuditLogEntry, type AuditLogOptions, readAuditLog } from '../../src/audit/index.ts';
 
 type More = Partial<Omit<AuditLogEntry, 'request'>> & {
   readonly request?: Partial<AuditLogEntry['request']>;
@@ -28,6 +28,17 @@ export async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
   const found: Item[] = [];
   for await (const item of items) found.push(item);
   return found;
+}
+
+export async function read(text: string, options?: AuditLogOptions) {
+  const skipped: string[] = [];
+  const log = readAuditLog(Buffer.from(text), {
+    ...options,
+    onEvent: ({ line, reason }) => skipped.push(`${line} ${reason}`),
+  });
+  const ids = (await all(log)).map(({ request }) => Number(request.id));
+  expect(log.counts).toEqual({ entries: ids.length, skipped: skipped.length });
+  return { ids, skipped };
 }
 
 export function testFolder(): string {

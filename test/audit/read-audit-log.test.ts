@@ -2,10 +2,10 @@ import { Readable } from 'node:stream';
 import { constants, gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { type AuditLogOptions, readAuditLog } from '../../src/audit/index.ts';
+import { readAuditLog } from '../../src/audit/index.ts';
 import { leastPolicy } from '../../src/policy/index.ts';
 import { failure } from '../failure.ts';
-import { all, entryOf, linesOf } from './logs.ts';
+import { all, entryOf, linesOf, read } from './logs.ts';
 
 const entries = [entryOf(1, 'read ü/😀'), entryOf(2, `read ${'a}'.repeat(9000)}`), entryOf(3)];
 const each = (wrap: (line: string) => string): Buffer =>
@@ -22,17 +22,6 @@ const cri = each(line => inParts(line, (part, isLast) => `${time} stdout ${isLas
 function* inPieces(bytes: Buffer, size: number): Generator<Uint8Array> {
   const buffer = Buffer.alloc(size);
   for (let at = 0; at < bytes.length; at += size) yield buffer.subarray(0, bytes.copy(buffer, 0, at));
-}
-
-async function read(text: string, options?: AuditLogOptions) {
-  const skipped: string[] = [];
-  const log = readAuditLog(Buffer.from(text), {
-    ...options,
-    onEvent: ({ line, reason }) => skipped.push(`${line} ${reason}`),
-  });
-  const ids = (await all(log)).map(({ request }) => Number(request.id));
-  expect(log.counts).toEqual({ entries: ids.length, skipped: skipped.length });
-  return { ids, skipped };
 }
 
 it.each(
@@ -212,7 +201,7 @@ it.each([
 ])(
   'a log with %s says once whether it is incomplete, and so does its policy',
   async (_, text, isIncomplete) => {
-    const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
     onTestFinished(() => warn.mockRestore());
     for (const onEvent of [undefined, () => {}]) {
       const policy = await leastPolicy(
