@@ -22,6 +22,6 @@ export function isPartOfObject(line: string): boolean {
   if (line.includes('"@level"')) return false;
   if (/^\{"[^}]*$/.test(line)) return true;
   // An end may begin inside a string, so its quotes do not tell which braces count.
-  const endsLikeObject = /(?:"|^\s*(?!\s))[\w:.\]}-]*\}\s*$/.test(line);
+  const endsLikeObject = /(?:"|^\s*(?!\s))[\w:.[\]{}-]*\}\s*$/.test(line);
   return endsLikeObject && line.split('}').length > line.split('{').length;
 }

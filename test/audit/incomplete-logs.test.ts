@@ -52,7 +52,9 @@ it.each([
 });
 
 it('reports the beginning and the end of an entry, of any length', async () => {
-  const line = JSON.stringify(entryOf(9, 'read a', { request: { remote_port: 4711 } }));
+  const line = JSON.stringify(
+    entryOf(9, 'read a', { request: { remote_port: 4711, data: { keys: [], options: {} } } }),
+  );
   for (let length = 1; length < line.length; length++) {
     expect((await losses(`${line.slice(0, length)}\n${linesOf(1)}`)).losses, `${length}`).not.toEqual([]);
     expect((await losses(`${line.slice(-length)}\n${linesOf(1)}`)).losses, `${length}`).toEqual([

@@ -30,7 +30,10 @@ export async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
   return found;
 }
 
-export async function read(text: string, options?: AuditLogOptions) {
+export async function read(
+  text: string,
+  options?: AuditLogOptions,
+): Promise<{ ids: number[]; skipped: string[] }> {
   const skipped: string[] = [];
   const log = readAuditLog(Buffer.from(text), {
     ...options,
