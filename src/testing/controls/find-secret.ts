@@ -29,7 +29,9 @@ function spellingsOf(secret: string): readonly Bytes[] {
     const isKey = key.length >= 16 && key.toString(encoding) === secret;
     return isKey ? [key.toString('latin1')] : [];
   });
-  return [secret, utf8(secret), ...keys];
+  // FormData sends every line break as CRLF.
+  const texts = [secret, secret.replace(/\r\n?|\n/g, '\r\n')];
+  return [...new Set([...texts, ...texts.map(utf8), ...keys])];
 }
 
 /**
@@ -38,17 +40,34 @@ function spellingsOf(secret: string): readonly Bytes[] {
  */
 function decodings(bytes: Bytes, shortest: number): readonly Bytes[] {
   const unwrapped = bytes.replace(/[\r\n]/g, '');
-  const decodeRuns = (digit: string, encoding: 'base64' | 'hex', offsets: readonly number[]): Bytes[] => {
-    const runs = unwrapped.match(new RegExp(`(?<!${digit})${digit}{${shortest}}${digit}+`, 'g')) ?? [];
-    return runs.flatMap(run => offsets.map(at => Buffer.from(run.slice(at), encoding).toString('latin1')));
-  };
+  const decodeRuns = (encoding: 'base64' | 'hex', offsets: readonly number[]): Bytes[] =>
+    runsOf(unwrapped, alphabets[encoding], shortest).flatMap(run =>
+      offsets.map(at => Buffer.from(run.slice(at), encoding).toString('latin1')),
+    );
   return [
     percentDecoded(bytes),
     percentDecoded(bytes.replaceAll('+', ' ')),
     bytes.replace(jsonEscape, escaped => utf8(JSON.parse(`"${escaped}"`) as string)),
-    ...decodeRuns('[\\w+/-]', 'base64', [0, 1, 2, 3]),
-    ...decodeRuns('[\\da-fA-F]', 'hex', [0, 1]),
+    ...decodeRuns('base64', [0, 1, 2, 3]),
+    ...decodeRuns('hex', [0, 1]),
   ];
+}
+
+const alphabets = { base64: alphabetOf(/[\w+/-]/), hex: alphabetOf(/[\da-f]/i) };
+
+/** Tells for each character code whether it is a digit. */
+function alphabetOf(digit: RegExp): readonly boolean[] {
+  return Array.from({ length: 256 }, (_, code) => digit.test(String.fromCharCode(code)));
+}
+
+/** The runs of more than `length` digits. A regular expression can overflow its stack on a run of megabytes. */
+function runsOf(bytes: Bytes, isDigit: readonly boolean[], length: number): Bytes[] {
+  const runs: Bytes[] = [];
+  for (let start = 0, end = 0; start < bytes.length; start = ++end) {
+    while (end < bytes.length && isDigit[bytes.charCodeAt(end)]) end++;
+    if (end - start > length) runs.push(bytes.slice(start, end));
+  }
+  return runs;
 }
 
 /** A surrogate pair is one escape, because its halves have no UTF-8 of their own. */

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { createFakeVault } from '../../../src/testing/index.ts';
 
@@ -79,11 +80,28 @@ describe('assertNeverSent', () => {
     expect(() => requests.assertNeverSent('hvs.Token')).toThrow(/leak on node1, in the name of a header$/);
   });
 
+  it.each(['\n', '\r', '\r\n'])('finds lines that end with %j in FormData, which sends CRLF', async end => {
+    const body = new FormData();
+    body.set('key', `first line${end}second line${end}`);
+    const requests = await logOf('', { method: 'POST', body });
+    expect(() => requests.assertNeverSent(`first line${end}second line${end}`)).toThrow('in the body');
+    requests.assertNeverSent(`first line${end}third line${end}`);
+  });
+
   it('searches a body of several megabytes', { timeout: 60_000 }, async () => {
     const body = encode(`${'\0ÿ'.repeat(2_000_000)}${secret}`, 'base64');
     const requests = await logOf('', { method: 'POST', body });
     expect(() => requests.assertNeverSent(secret)).toThrow('in the body');
     requests.assertNeverSent('another secret');
+  });
+
+  it('does not depend on the stack of the regular expression engine', { timeout: 60_000 }, () => {
+    // Without its optimizations, which a busy process may switch off, the engine needs stack for each repetition.
+    const script = `
+      import { secretFinder } from '${new URL('../../../src/testing/controls/find-secret.ts', import.meta.url)}';
+      console.log(secretFinder('a secret')(btoa('z'.repeat(9e6) + 'a secret')));`;
+    const flags = ['--no-regexp-optimization', '--import=tsx', '--input-type=module', '--eval', script];
+    expect(execFileSync(process.execPath, flags, { encoding: 'utf8' })).toContain('true');
   });
 
   it('rejects a check that could not fail', async () => {

@@ -77,8 +77,8 @@ export const lawMutants: readonly LawMutant[] = [
   {
     file: 'front/serve-on-standby.ts',
     what: 'a forwarded write is done twice',
-    from: 'const response = limit?.refusal ?? serve(active, active.core, wire, path);',
-    to: "if (wire.method === 'POST') serve(active, active.core, wire, path);\n  const response = limit?.refusal ?? serve(active, active.core, wire, path);",
+    from: 'const forward = (): WireResponse => serve(active, active.core, wire, path);',
+    to: "if (wire.method === 'POST') serve(active, active.core, wire, path);\n  const forward = (): WireResponse => serve(active, active.core, wire, path);",
   },
   {
     file: 'cluster/unseal.ts',
