@@ -1,6 +1,6 @@
 import { generateKeyPairSync, randomBytes } from 'node:crypto';
 import { isIP } from 'node:net';
-import { writeCertificate } from '../x509/documents.ts';
+import { signerOf, writeCertificate } from '../x509/documents.ts';
 import { alternativeNames, basicConstraints, extendedKeyUsage, keyUsage } from '../x509/extensions.ts';
 import { distinguishedName } from '../x509/names.ts';
 
@@ -29,7 +29,9 @@ export function makeCertificate(names: readonly string[]): MadeCertificate {
     publicKey: authority.publicKey,
     extensions: [...basicConstraints(true), ...keyUsage(['CertSign', 'CRLSign'])],
   });
-  const leaf = writeCertificate(signer, {
+  // The key identifier lets a client that trusts several of these authorities, which share a name, find the right one.
+  const issuer = signerOf(ca, authority.privateKey.export({ type: 'pkcs8', format: 'pem' }).toString());
+  const leaf = writeCertificate(issuer, {
     ...validity,
     serial: randomBytes(16),
     subject: distinguishedName(names[0] ?? 'localhost'),

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { request } from 'node:http';
 import { type RequestOptions, request as secureRequest } from 'node:https';
 import { join } from 'node:path';
@@ -23,25 +23,41 @@ export function tlsOptions(flags: ReadFlags['flags'], facts: Facts, io: Launcher
   const [caFile, caFolder] = [value('ca-cert', 'CACERT'), value('ca-path', 'CAPATH')];
   const [cert, key] = [value('client-cert', 'CLIENT_CERT'), value('client-key', 'CLIENT_KEY')];
   const servername = value('tls-server-name', 'TLS_SERVER_NAME');
-  const inFolder = (folder: string): Buffer[] =>
-    readdirSync(folder).map(name => readFileSync(join(folder, name)));
+  // OpenBao skips the files of the folder that are no certificates. Vault ignores the folder if it has a file.
+  const readFolder = (folder: string): Buffer[] =>
+    filesIn(folder).map(file => (facts.openbao ? readFileSync(file) : readCertificates(file)));
+  const ca = [
+    caFile ? load('CA File', caFile, readCertificates) : [],
+    caFolder && (facts.openbao || !caFile) ? load('CA Path', caFolder, readFolder) : [],
+  ].flat();
   return {
     rejectUnauthorized: skip !== 'true' && skip !== '1',
-    ...(caFile && { ca: load('CA File', caFile, readFileSync) }),
-    ...(!caFile && caFolder && { ca: load('CA Path', caFolder, inFolder) }),
+    ...((caFile || caFolder) && { ca }),
     ...(cert && { cert: load('client certificate', cert, readFileSync) }),
     ...(key && { key: load('client key', key, readFileSync) }),
     ...(servername && { servername }),
   };
 }
 
+function filesIn(folder: string): string[] {
+  return readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    .map(name => join(folder, name))
+    .filter(path => !statSync(path).isDirectory());
+}
+
+function readCertificates(file: string): Buffer {
+  const pem = readFileSync(file);
+  if (!pem.includes('-----BEGIN CERTIFICATE-----'))
+    throw new LauncherProblem(`Couldn't parse PEM in: ${file}`);
+  return pem;
+}
+
 function load(what: string, path: string, read: (path: string) => Pem): Pem {
   try {
     return read(path);
   } catch (error) {
-    throw new LauncherProblem(
-      `failed to setup TLS config: Error loading ${what}: ${systemError('open', path, error)}`,
-    );
+    const reason = error instanceof LauncherProblem ? error.message : systemError('open', path, error);
+    throw new LauncherProblem(`failed to setup TLS config: Error loading ${what}: ${reason}`);
   }
 }
 

@@ -16,7 +16,7 @@ export function asksToDecode([command, subcommand, ...flags]: readonly string[])
   );
 }
 
-/** Prints the root token. Returns 1 for wrong arguments, and 2 if the server does not report its root generation. */
+/** Prints the root token. Returns 1 for wrong arguments, and 2 if the status of the root generation cannot be read. */
 export async function runDecode(args: readonly string[], facts: Facts, io: LauncherIo): Promise<number> {
   try {
     const { flags, lists } = readFlags(args, {
@@ -29,7 +29,7 @@ export async function runDecode(args: readonly string[], facts: Facts, io: Launc
     if (!otp) throw new LauncherProblem('Missing otp: use -otp to supply it');
     const problem = await statusProblem({ flags, lists }, facts, io);
     if (problem !== undefined) {
-      io.err(`Error getting root generation status: ${problem}\n`);
+      io.err(`${problem}\n`);
       return 2;
     }
     const token = decode(encoded === '-' ? (await io.input()).trim() : encoded, Buffer.from(otp));
@@ -60,15 +60,16 @@ async function statusProblem(
     ...(token && { 'X-Vault-Token': token }),
     ...(namespace && { 'X-Vault-Namespace': namespace }),
   };
-  const options = { ...tlsOptions(flags, facts, io), headers };
+  const failed = 'Error getting root generation status';
   try {
+    const options = { ...tlsOptions(flags, facts, io), headers };
     const url = new URL(path, address ?? defaultAddress);
     const { status, body } = await getJson(url, options);
     if (status === 200) return undefined;
     const errors = [body['errors'] ?? []].flat().map(error => `* ${error}`);
-    return `Error making API request.\n\nURL: GET ${url.href}\nCode: ${status}. Errors:\n\n${errors.join('\n')}`;
+    return `${failed}: Error making API request.\n\nURL: GET ${url.href}\nCode: ${status}. Errors:\n\n${errors.join('\n')}`;
   } catch (error) {
-    return (error as Error).message;
+    return error instanceof LauncherProblem ? error.message : `${failed}: ${(error as Error).message}`;
   }
 }
 
