@@ -17,6 +17,7 @@ export const bao: readonly FakeFlavor[] = ['openbao-2.7', 'openbao-2.6'];
 export const vault: readonly FakeFlavor[] = ['vault-2.0', 'vault-1.21'];
 export const ok = 'accepted';
 const unsupported = 'UNSUPPORTED_BY_FAKE';
+const wrongType = 'Field validation failed';
 /** For `fields`: only the rows are sent. */
 const none = /^$/;
 
@@ -51,10 +52,12 @@ export const engineSettings: readonly KnownSettings[] = [
     setup: pki,
     path: 'pki/roles/r{n}',
     valid: { key_type: 'ec' },
-    fields: /_bound$|_cidr$|other_sans|cn_validations|_oids$|policy_identifiers|_source$|issuer_ref/,
     rows: [
       [{ allowed_other_sans: '*', cn_validations: 'EMAIL', policy_identifiers: '[{"oid":"1.2.3"}]' }, ok],
       [{ allowed_other_sans: '1.2.3' }, 'expected a semicolon'],
+      [{ backend: ['a'] }, wrongType],
+      [{ key_type: 'mldsa' }, unsupported, ['openbao-2.7']],
+      [{ key_type: 'mldsa' }, 'unknown key type', ['openbao-2.6', ...vault]],
       [{ allowed_other_sans: '1.2.3;utf8' }, 'expected a colon'],
       [{ allowed_other_sans: '1.2.3;x:a' }, 'only utf8 other SANs'],
       [{ allowed_ip_sans_cidr: '10.0.0.1' }, 'invalid CIDR address', bao],
@@ -75,7 +78,6 @@ export const engineSettings: readonly KnownSettings[] = [
     setup: secretsMount('pki'),
     path: 'pki/config/urls',
     valid: {},
-    fields: /ocsp_servers/,
     rows: [
       [{ ocsp_servers: 'ldap://ca.example/cn=x' }, ok],
       [{ ocsp_servers: [''] }, ok],
@@ -91,7 +93,6 @@ export const engineSettings: readonly KnownSettings[] = [
     setup: pki,
     path: 'pki/root/generate/internal',
     valid: root,
-    fields: none,
     rows: [
       [
         { other_sans: '', permitted_dns_domains: '', excluded_dns_domains: '', key_usage: '', use_pss: '' },
@@ -111,20 +112,29 @@ export const engineSettings: readonly KnownSettings[] = [
       [{ external_key_ref: 'a' }, 'cannot specify', ['openbao-2.7']],
       [{ uri_sans: 'http://a b' }, 'is not a valid URI'],
       [{ alt_names: 'é@example.com' }, 'IA5String'],
+      [{ key_type: 'mldsa' }, unsupported, ['openbao-2.7']],
+      [{ ext_key_usage_oids: [['a']] }, wrongType, bao],
+      [{ managed_key_id: ['a'] }, wrongType, vault],
+      [{ permitted_uri_domains: 'a.example', excluded_email_addresses: 'a@a.example' }, ok],
+      [{ permitted_email_addresses: [['a']] }, wrongType, vault],
+      [{ excluded_uri_domains: 'a.example b.example' }, 'failed to parse URI constraint', vault],
+      [{ excluded_email_addresses: 'a b' }, 'failed to parse rfc822Name constraint', vault],
     ],
   },
   {
     setup: pki,
     path: 'pki/intermediate/generate/internal',
     valid: root,
-    fields: none,
-    rows: [[{ not_after: '2030-01-01T00:00:00Z' }, 'Either ttl or not_after']],
+    rows: [
+      [{ not_after: '2030-01-01T00:00:00Z' }, 'Either ttl or not_after'],
+      [{ add_basic_constraints: true }, ok],
+      [{ add_basic_constraints: 'yes' }, wrongType],
+    ],
   },
   {
     setup: pki,
     path: 'pki/issue/web',
     valid: { common_name: 'a.example' },
-    fields: none,
     rows: [
       [{ other_sans: '', user_ids: '' }, ok],
       [{ other_sans: '1.2.3;utf8:a' }, unsupported],
@@ -134,13 +144,19 @@ export const engineSettings: readonly KnownSettings[] = [
       [{ not_after: '2030-02-30T00:00:00Z' }, 'day out of range'],
       [{ not_after: '2001-01-01T00:00:00Z' }, 'notAfter before notBefore', vault],
       [{ cert_metadata: '' }, 'Vault Enterprise', vault],
+      [{ issuer_ref: ['a'] }, wrongType],
+      [{ common_name: `${'a'.repeat(63)}.example` }, ok],
+      [{ common_name: `${'a'.repeat(64)}.example` }, 'idna: invalid label'],
+      [{ alt_names: `${'a'.repeat(62)} b` }, 'idna: invalid label'],
+      [{ alt_names: `${'a.'.repeat(126)}b` }, ok],
+      [{ alt_names: `${'a.'.repeat(126)}bc` }, 'idna: invalid label'],
+      [{ alt_names: '*' }, 'not a valid DNS name', ['vault-2.0']],
     ],
   },
   {
     setup: [...secretsMount('ssh'), ['POST ssh/config/ca', { key_type: 'ed25519' }]],
     path: 'ssh/roles/r{n}',
     valid: sshRole,
-    fields: /algorithm_signer|key_lengths|cidr_list|^port|^key_type/,
     rows: [
       [{ key_type: 'CA', allowed_user_key_lengths: { rsa: '2048,4096', ec: [256] } }, ok],
       [{ cidr_list: '10.0.0.0/8, 127.0.0.0/8' }, ok],
@@ -156,6 +172,7 @@ export const engineSettings: readonly KnownSettings[] = [
     setup: secretsMount('ssh'),
     path: 'ssh/config/ca',
     valid: { key_type: 'ec' },
+    // A large key_bits makes the server generate a huge key.
     fields: none,
     rows: [
       [{ key_type: 'ssh-ec' }, 'unknown ssh key pair algorithm'],
@@ -171,14 +188,12 @@ export const engineSettings: readonly KnownSettings[] = [
     ],
     path: 'ssh/sign/r',
     valid: { public_key: `ssh-ed25519 ${sshKey.toString('base64')}` },
-    fields: none,
     rows: [[{ valid_principals: '' }, ok]],
   },
   {
     setup: secretsMount('transit'),
     path: 'transit/keys/k{n}',
     valid: {},
-    fields: /^type|auto_rotate_period|key_size/,
     rows: [[{ type: 'aes128-cbc' }, 'enterprise', vault]],
   },
   {
@@ -214,6 +229,30 @@ export const engineSettings: readonly KnownSettings[] = [
       [{ username_template: '{{.Role}}' }, unsupported],
       [{ username_template: '{{.RoleName | truncate}}' }, unsupported],
       [{ username_template: '{{.RoleName | truncate 0}}' }, unsupported],
+      [{ username_template: "{{.RoleName | replace '-' '_'}}" }, unsupported],
+      [{ username_template: '{{random "8"}}' }, unsupported],
+      [{ username_template: '{{ truncate .RoleName 8 }}' }, unsupported],
+      [{ username_template: '{{.RoleName | random}}' }, unsupported],
+      [{ username_template: '{{random 1.5}}' }, unsupported],
+      [{ username_template: '{{uppercase true}}' }, unsupported],
+      [{ username_template: '{{len .RoleName | lowercase}}' }, unsupported],
+      [{ username_template: '{{truncate (random 2) .RoleName}}' }, unsupported],
+      [{ username_template: '{{$id := random unix_time}}' }, unsupported],
+      [
+        {
+          username_template:
+            '{{.RoleName | replace "-" "_" | truncate 0x10}}{{random (len "abc")}}{{8 | random}}',
+        },
+        ok,
+      ],
+      [
+        {
+          username_template:
+            '{{$n := 8}}{{random $n}}{{uppercase uuid}}{{random 8.0}}{{print 1 | lowercase}}',
+        },
+        ok,
+      ],
+      [{ username_template: "{{truncate 'a' (or .RoleName .DisplayName)}}" }, ok],
       [{ username_template: 5 }, 'invalid value at username_template'],
     ],
   },
@@ -226,6 +265,7 @@ export const engineSettings: readonly KnownSettings[] = [
       plugin_name: 'mysql-database-plugin',
       connection_url: '{{username}}:{{password}}@tcp({mock})/',
     },
+    // Other fields make the server connect.
     fields: none,
     rows: [
       [{ tls_ca: '', tls_certificate_key: '' }, ok],
@@ -238,7 +278,6 @@ export const engineSettings: readonly KnownSettings[] = [
     setup: secretsMount('database'),
     path: 'database/roles/r{n}',
     valid: { db_name: 'c' },
-    fields: /credential_/,
     rows: [
       [rsa({ key_bits: '4096', format: 'pkcs8' }), ok],
       [rsa({ key_bits: '1024' }), 'invalid key_bits'],
@@ -253,17 +292,17 @@ export const engineSettings: readonly KnownSettings[] = [
     setup: [],
     path: 'identity/entity',
     valid: { name: 'e{n}' },
-    fields: /metadata|policies/,
-    rows: metadata,
+    rows: [...metadata, [{ external_id: ['a'] }, wrongType, ['vault-2.0']]],
   },
   {
     setup: [],
     path: 'identity/group',
     valid: { name: 'g{n}' },
-    fields: /metadata|type/,
     rows: [
       ...metadata,
       [{ type: '' }, ok],
+      [{ name: 'existing' }, ok],
+      [{ name: 'existing', type: '' }, 'group type cannot be changed'],
       [{ id: '' }, 'empty group ID'],
       [{ name: '' }, 'empty group name'],
     ],
@@ -272,7 +311,6 @@ export const engineSettings: readonly KnownSettings[] = [
     setup: [],
     path: 'identity/mfa/method/totp',
     valid: { issuer: 'shop' },
-    fields: /attempts|enrollment/,
     rows: [
       [{ max_validation_attempts: '' }, ok],
       [{ enable_self_enrollment: true }, 'enterprise only', vault],
@@ -282,7 +320,6 @@ export const engineSettings: readonly KnownSettings[] = [
     setup: [],
     path: 'identity/mfa/login-enforcement/e{n}',
     valid: { mfa_method_ids: [], identity_group_ids: [] },
-    fields: none,
     rows: [[{ mfa_method_ids: '' }, ok]],
   },
 ];
@@ -297,7 +334,6 @@ export const sysSettings: readonly KnownSettings[] = [
     setup: [['DELETE sys/mounts/m']],
     path: 'sys/mounts/m',
     valid: { type: 'kv' },
-    fields: none,
     rows: [
       [
         { options: { version: '' }, config: { plugin_version: '', ...lockout({ lockout_threshold: 3 }) } },
@@ -317,10 +353,13 @@ export const sysSettings: readonly KnownSettings[] = [
     setup: secretsMount('kv'),
     path: 'sys/mounts/kv/tune',
     valid: {},
-    fields: /plugin_version/,
     rows: [
       [{ options: { version: '3' } }, 'invalid version provided: 3'],
       [{ options: { version: 'two' } }, 'unable to parse options'],
+      [{ allowed_managed_keys: [['a']] }, wrongType, vault],
+      [{ delegated_auth_accessors: [['a']] }, wrongType, vault],
+      [{ trim_request_trailing_slashes: 'yes' }, wrongType, vault],
+      [{ trim_request_trailing_slashes: true }, ok],
       [{ plugin_version: '' }, 'not a valid semantic version'],
       [{ plugin_version: '1.0.0' }, 'not found in the catalog'],
       [{ identity_token_key: 'a' }, 'does not exist', vault],
@@ -331,7 +370,6 @@ export const sysSettings: readonly KnownSettings[] = [
     setup: authMount('userpass'),
     path: 'sys/auth/userpass/tune',
     valid: {},
-    fields: none,
     rows: [
       [lockout({ lockout_threshold: '3', lockout_duration: '1m', lockout_disable: true }), ok],
       [lockout({ lockout_threshold: '-1' }), 'unable to parse user lockout threshold'],
@@ -345,6 +383,7 @@ export const sysSettings: readonly KnownSettings[] = [
     valid: { type: 'file', ...file({}) },
     // OpenBao creates audit devices through its API only if its configuration allows that.
     only: vault,
+    // A device that cannot write makes the server hang, and other types of device connect out.
     fields: none,
     rows: [
       [file({ format: 'JSON', mode: '' }), ok],
@@ -361,7 +400,6 @@ export const sysSettings: readonly KnownSettings[] = [
     setup: [],
     path: 'sys/policies/acl/p{n}',
     valid: { policy: 'path "a" { capabilities = ["read"] }' },
-    fields: /^cas_required|expiration/,
     rows: [
       [{ cas_required: true }, 'check-and-set parameter required', bao],
       [{ ttl: 0 }, 'already elapsed', bao],
@@ -379,7 +417,6 @@ export const sysSettings: readonly KnownSettings[] = [
     setup: [['DELETE sys/quotas/rate-limit/q']],
     path: 'sys/quotas/rate-limit/q',
     valid: { rate: 10_000 },
-    fields: /group_by/,
     rows: [
       [{ group_by: '' }, ok],
       [{ group_by: 'user' }, 'invalid grouping mode', vault],

@@ -71,6 +71,15 @@ describe.each(flavors)('the fake as %s', flavor => {
     expect(await read('ssh/roles/a@b')).toMatchObject({ algorithm_signer: 'default' });
   });
 
+  it('gives an empty token type of a mount its default', async () => {
+    const { setUp, read } = start(flavor);
+    await setUp([
+      ['POST sys/auth/userpass', { type: 'userpass', config: { token_type: 'batch' } }],
+      ['POST sys/auth/userpass/tune', { token_type: '' }],
+    ]);
+    expect(await read('sys/auth/userpass/tune')).toMatchObject({ token_type: 'default-service' });
+  });
+
   it('rejects invalid names, aliases and log levels', async () => {
     const { send, setUp, read } = start(flavor);
     await setUp([...secretsMount('pki'), ...secretsMount('ssh')]);

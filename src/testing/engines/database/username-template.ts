@@ -2,24 +2,26 @@ import type { Facts } from '../../wire/flavor.ts';
 import { templateProblem } from '../../wire/template-problem.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 
-/** The functions that servers add to Go's templates, each with the number of its arguments. */
-const argumentCounts: ReadonlyMap<string, number> = new Map(
-  Object.entries({
-    base64: 1,
-    decode_base64: 1,
-    decode_hex: 1,
-    hex: 1,
-    lowercase: 1,
-    random: 1,
-    replace: 3,
-    sha256: 1,
-    timestamp: 1,
-    truncate: 2,
-    truncate_sha256: 2,
-    unix_time: 0,
-    unix_time_millis: 0,
-    uppercase: 1,
-    uuid: 0,
+type GoType = 'string' | 'int' | 'other';
+
+/** The functions that servers add to Go's templates, with the types of their parameters. Each returns a string. */
+const signatures: ReadonlyMap<string, readonly GoType[]> = new Map(
+  Object.entries<readonly GoType[]>({
+    base64: ['string'],
+    decode_base64: ['string'],
+    decode_hex: ['string'],
+    hex: ['string'],
+    lowercase: ['string'],
+    random: ['int'],
+    replace: ['string', 'string', 'string'],
+    sha256: ['string'],
+    timestamp: ['string'],
+    truncate: ['int', 'string'],
+    truncate_sha256: ['int', 'string'],
+    unix_time: [],
+    unix_time_millis: [],
+    uppercase: ['string'],
+    uuid: [],
   }),
 );
 
@@ -33,7 +35,7 @@ const notParsed = 'unable to initialize username template: unable to parse templ
 /** Returns the server's error for the common mistakes in a `username_template`. This is no complete parser. */
 export function usernameTemplateProblem(template: string, { openbao }: Facts): string | undefined {
   const isFunction = (word: string): boolean =>
-    argumentCounts.has(word) && (openbao || !/^decode_|hex$/.test(word));
+    signatures.has(word) && (openbao || !/^decode_|hex$/.test(word));
   const problem = templateProblem(template, { isFunction, onAction: checkAction });
   return problem && `${notParsed}: ${problem}`;
 }
@@ -44,21 +46,34 @@ function checkAction(words: readonly string[]): void {
     new UnsupportedByFake(`${what} in a username_template, which servers reject`);
   const field = words.find(word => /^\.[a-z]/i.test(word) && word !== '.DisplayName' && word !== '.RoleName');
   if (field !== undefined) throw fail(`the field ${field}`);
-  let text = words.map(word => (/^["'`]/.test(word) ? '""' : word)).join(' ');
+  // Quoted text may contain blanks, pipes and parentheses. A character in single quotes is a number in Go.
+  let text = words.map(word => word.replace(/^["`].*/s, '""').replace(/^'.*/s, "''")).join(' ');
+  /** Returns the first word of the last command, which stands for the type of the result. */
   const checkPipeline = (pipeline: string): string => {
-    for (const [index, command] of pipeline.split('|').entries()) {
-      const [name = '', ...args] = command.trim().split(/ +/);
-      const count = args.length + Math.min(index, 1);
-      if (count !== (argumentCounts.get(name) ?? count)) throw fail(`${name} with ${count} arguments`);
-      const shortest = shortestLengths.get(name);
-      const [length = ''] = args;
-      if (shortest !== undefined && (length === '""' || Number(length) < shortest))
+    let piped: string[] = [];
+    for (const command of pipeline.replace(/^.*=/, '').split('|')) {
+      const [name = '', ...written] = command.trim().split(/ +/);
+      const args = [...written, ...piped];
+      const types = signatures.get(name);
+      if (types && types.length !== args.length) throw fail(`${name} with ${args.length} arguments`);
+      if (types?.some((type, index) => type !== (typeOf(args[index] ?? '') ?? type)))
+        throw fail(`${name} with arguments other than (${types.join(', ')})`);
+      if (Number(args[0]) < (shortestLengths.get(name) ?? Number.NEGATIVE_INFINITY))
         throw fail(`an invalid length for ${name}`);
+      piped = [name];
     }
-    return '$result';
+    return piped.join();
   };
   const innermost = /\(([^()]*)\)/;
   while (innermost.test(text)) text = text.replace(innermost, (_all, inner: string) => checkPipeline(inner));
   if (/[()]/.test(text)) throw fail('an unmatched parenthesis');
   checkPipeline(text);
+}
+
+/** The type of a literal, a field or the result of a function. That of a variable, for example, is unknown. */
+function typeOf(word: string): GoType | undefined {
+  if (signatures.has(word) || /^(""|\.(Display|Role)Name|print(f|ln)?|html|js|urlquery)$/.test(word))
+    return 'string';
+  if (/^(''|len)$/.test(word) || Number.isInteger(Number(word))) return 'int';
+  return /^(true|false|nil|not|eq|ne|[lg][te]|\.|-?\d*\.\d+)$/.test(word) ? 'other' : undefined;
 }

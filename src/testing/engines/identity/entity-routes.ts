@@ -3,6 +3,7 @@ import type { Core } from '../../endpoint/core.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
+import { unusedInput } from '../../endpoint/unused-fields.ts';
 import type { Entity } from '../../records/identity.ts';
 import {
   allEntities,
@@ -35,6 +36,7 @@ type EntityInput = InputOf<typeof entityFields>;
 function writeEntity(call: Call<EntityInput, unknown>, id = '', name = ''): Answer | undefined {
   const { core, input } = call;
   const { root, facts, random } = core;
+  if (facts.vault2) unusedInput(call, { external_id: 'string' });
   const byId = readEntity(root, id);
   if (id !== '' && byId === undefined)
     throw refuse(`entity not found from id${facts.vault2 ? `: ${id}` : ''}`);

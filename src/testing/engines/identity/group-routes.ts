@@ -61,7 +61,7 @@ function writeGroup(call: Call<GroupInput, unknown>, id = '', name = ''): Answer
   const before = known ? rereadGroup(known) : newGroup(core, core.now());
   const policies = input.policies && identityPolicies(input.policies, facts);
   const type = input.type || before.type;
-  if (known && type !== known.type) throw refuse('group type cannot be changed');
+  if (known && (input.type ?? type) !== known.type) throw refuse('group type cannot be changed');
   if (type !== 'internal' && type !== 'external') throw refuse(`invalid group type ${goQuote(type)}`);
   const sameName = groupByName(root, name);
   if (sameName && sameName.id !== before.id) throw refuse('group name is already in use');

@@ -4,6 +4,7 @@ import type { Core } from '../../endpoint/core.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
+import { unusedInput } from '../../endpoint/unused-fields.ts';
 import { readEntity } from '../../server/entity-records.ts';
 import {
   dropMfaMethod,
@@ -19,7 +20,6 @@ import { type TotpAlgorithm, toBase32 } from '../../server/totp.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { refuse, refuseMulti } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
-import { unusedInput } from '../unused-fields.ts';
 
 const totpFields = {
   method_name: 'string',

@@ -2,16 +2,17 @@ import { createPrivateKey, createPublicKey, type KeyObject } from 'node:crypto';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
+import { unusedInput } from '../../endpoint/unused-fields.ts';
 import { newPrivateKey } from '../../engine-parts/private-key.ts';
 import { refuse } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { type Signer, writeCertificate, writeSigningRequest } from '../../x509/documents.ts';
 import { alternativeNames, basicConstraints, keyUsage } from '../../x509/extensions.ts';
 import { distinguishedName } from '../../x509/names.ts';
-import { unusedInput } from '../unused-fields.ts';
 import { certificateData, encoded, expiryMsOf, keyData, serialOf } from './certificate-answer.ts';
 import {
   checkHashBits,
+  checkKeyType,
   checkRequest,
   endOf,
   namesOf,
@@ -62,6 +63,8 @@ function generateKey(call: Call<InputOf<typeof generateFields>, { readonly type:
     throw refuse('the "exported" path parameter must be "internal", "existing", exported" or "kms"');
   checkRequest(call);
   const { signature_bits = 0 } = unusedInput(call, { signature_bits: 'int' });
+  if (!core.facts.openbao) unusedInput(call, { managed_key_id: 'string', managed_key_name: 'string' });
+  checkKeyType(input.key_type, core.facts);
   checkHashBits(input.key_type ?? 'rsa', signature_bits, core.facts);
   if (core.facts.flavor === 'openbao-2.7' && call.request.data['external_key_ref'])
     throw refuse(`cannot specify "external_key_ref" on "${type}"-typed generation requests`);
@@ -139,6 +142,7 @@ export const authorityRoutes: RouteTable = endpoints({
     fields: generateFields,
     run(call) {
       const { input, storage } = call;
+      unusedInput(call, { add_basic_constraints: 'bool' });
       const { keyId, signer, exported } = generateKey(call);
       const csr = writeSigningRequest(signer, alternativeNames(namesOf(call, input.common_name ?? '')));
       return {

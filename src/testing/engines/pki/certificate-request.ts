@@ -2,17 +2,18 @@ import { isIP } from 'node:net';
 import { domainToASCII } from 'node:url';
 import type { Call } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
+import { unusedInput } from '../../endpoint/unused-fields.ts';
 import { requireDefaults, splitList, withZeroes } from '../../engine-parts/settings.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import { goDuration } from '../../wire/go-time.ts';
 import { refuse, refuseMulti } from '../../wire/refusal.ts';
 import { timeProblem } from '../../wire/time-problem.ts';
+import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { urlProblem } from '../../wire/url-problem.ts';
 import { fromPem } from '../../x509/der.ts';
 import { readSigningRequest, type SigningRequest } from '../../x509/documents.ts';
 import type { AlternativeNames } from '../../x509/names.ts';
-import { unusedInput } from '../unused-fields.ts';
 
 export const requestFields = {
   common_name: 'string',
@@ -51,6 +52,10 @@ export function checkRequest(call: Call<RequestInput>): void {
   }
 }
 
+export function checkKeyType(keyType: string | undefined, { flavor }: Facts): void {
+  if (keyType === 'mldsa' && flavor === 'openbao-2.7') throw new UnsupportedByFake('a PKI key of type mldsa');
+}
+
 /** Servers check the size of the hash only for RSA. */
 export function checkHashBits(keyType: string, bits: number, { openbao }: Facts): void {
   if (keyType === 'rsa' && ![0, 256, 384, 512].includes(bits))
@@ -85,6 +90,12 @@ export function hasEmptyLabel(host: string, { flavor }: Facts): boolean {
   return host.includes('..') || (flavor === 'openbao-2.7' && host.endsWith('.'));
 }
 
+/** DNS limits a name to 253 characters, and each of its labels to 63. */
+function isTooLong(host: string): boolean {
+  const ascii = toAscii(host).replace(/\.$/, '');
+  return ascii.length > 253 || ascii.split('.').some(label => label.length > 63);
+}
+
 /** The alternative names of a request, or of its CSR. Servers drop those that are neither host nor email address. */
 export function namesOf(
   { input, core }: Call<RequestInput>,
@@ -105,10 +116,13 @@ export function namesOf(
     throw refuse(`the provided URI Subject Alternative Name ${goQuote(uri)} is not a valid URI`);
   const own = input.exclude_cn_from_sans ? [] : [commonName];
   const all = csr ? [...names, ...own] : [...own, ...names];
-  const invalid = (csr ? own : all).find(name => !name.includes('@') && hasEmptyLabel(name, core.facts));
-  if (invalid !== undefined) throw refuse(`idna: invalid label "${invalid}"`);
+  const invalid = (csr ? own : all).find(
+    name => !name.includes('@') && (hasEmptyLabel(name, core.facts) || isTooLong(name)),
+  );
+  if (invalid !== undefined)
+    throw refuse(`idna: invalid label "${invalid.split('.').find(isTooLong) ?? invalid}"`);
   const isHost = (name: string): boolean => isHostname(vault2 ? name.replace(/^([^.*]*)\*/, '$1x') : name);
-  const dropped = names.find(name => !name.includes('@') && !isHost(name));
+  const dropped = names.find(name => name === '*' || (!name.includes('@') && !isHost(name)));
   if (vault2 && !csr && dropped !== undefined)
     throw refuse(`subject alternate name ${dropped} is not a valid DNS name and cannot be included as a SAN`);
   const kept = [...all.filter(isHost).map(toAscii), ...all.filter(name => name.includes('@'))];

@@ -1,8 +1,8 @@
 import type { Call } from '../../endpoint/engine.ts';
+import { unusedInput } from '../../endpoint/unused-fields.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import { refuse, refuseMulti } from '../../wire/refusal.ts';
 import { firstWrongCidr } from '../parse-addresses.ts';
-import { unusedInput } from '../unused-fields.ts';
 
 /** Rejects the name of a new key or issuer. An empty name is not the same as none. */
 export function checkNewName(
@@ -30,15 +30,29 @@ export function checkConstraints(call: Call<{ readonly max_path_length?: number 
         )
       : refuseMulti('unable to create certificate: x509: invalid MaxPathLen, must be greater or equal to -1');
   }
-  if (openbao) return;
-  const ranges = unusedInput(call, {
+  if (openbao) return void unusedInput(call, { ext_key_usage_oids: 'comma-strings' });
+  const limits = unusedInput(call, {
     permitted_ip_ranges: 'comma-strings',
     excluded_ip_ranges: 'comma-strings',
+    permitted_email_addresses: 'comma-strings',
+    excluded_email_addresses: 'comma-strings',
+    permitted_uri_domains: 'comma-strings',
+    excluded_uri_domains: 'comma-strings',
   });
   for (const kind of ['permitted', 'excluded'] as const) {
-    const wrong = firstWrongCidr(ranges[`${kind}_ip_ranges`] ?? []);
+    checkNoBlanks('rfc822Name', limits[`${kind}_email_addresses`]);
+    checkNoBlanks('URI', limits[`${kind}_uri_domains`]);
+    const wrong = firstWrongCidr(limits[`${kind}_ip_ranges`] ?? []);
     if (wrong === undefined) continue;
     const start = isRoot ? `invalid ${kind}_ip_ranges value` : `error parsing ${kind} IP ranges`;
     throw refuse(`${start}: error parsing IP range ${goQuote(wrong)}: invalid CIDR address: ${wrong}`);
   }
+}
+
+function checkNoBlanks(type: string, constraints: readonly string[] = []): void {
+  const wrong = constraints.find(constraint => /^[^"]*\s/.test(constraint));
+  if (wrong !== undefined)
+    throw refuseMulti(
+      `unable to parse created certificate: x509: failed to parse ${type} constraint ${goQuote(wrong)}`,
+    );
 }

@@ -2,6 +2,7 @@ import { createPublicKey } from 'node:crypto';
 import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import { unusedInput } from '../../endpoint/unused-fields.ts';
 import { newPrivateKey } from '../../engine-parts/private-key.ts';
 import { openbao } from '../../engine-parts/settings.ts';
 import { goTime } from '../../wire/go-time.ts';
@@ -11,6 +12,7 @@ import { alternativeNames, basicConstraints, extendedKeyUsage, keyUsage } from '
 import { distinguishedName } from '../../x509/names.ts';
 import { authorityOf, certificateData, expiryMsOf, serialOf } from './certificate-answer.ts';
 import {
+  checkKeyType,
   checkRequest,
   endOf,
   namesOf,
@@ -27,6 +29,8 @@ function issue(call: Call<RequestInput>, role: Role, csr?: SigningRequest): Answ
   const { input, storage, core } = call;
   const { openbao } = core.facts;
   checkRequest(call);
+  unusedInput(call, { issuer_ref: 'string' });
+  checkKeyType(role.key_type, core.facts);
   const issuer = signingIssuer(storage, role.issuer_ref);
   const asked = askedNames(call, role, csr);
   checkNames(role, asked, core.facts);

@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import { unusedInput } from '../../endpoint/unused-fields.ts';
 import { keyBits } from '../../engine-parts/private-key.ts';
 import {
   type FieldsOnly,
@@ -14,7 +15,7 @@ import { checkName } from '../../wire/check-name.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
 import { Refusal, refuse } from '../../wire/refusal.ts';
 import { listPage, pageFields } from '../list-page.ts';
-import { checkHashBits } from './certificate-request.ts';
+import { checkHashBits, checkKeyType } from './certificate-request.ts';
 import { checkStoredSettings } from './check-role.ts';
 import { findIssuer } from './issuers.ts';
 
@@ -179,6 +180,8 @@ export const roleRoutes: RouteTable = endpoints({
     fieldsOnly,
     run(call) {
       checkName(call.params.name);
+      unusedInput(call, { backend: 'string' });
+      checkKeyType(call.input.key_type, call.core.facts);
       const role = { ...defaults, ...storedDefaults, signature_bits: 0, ...call.input };
       role.issuer_ref ||= defaults.issuer_ref;
       if (role.cn_validations.length === 0) role.cn_validations = storedDefaults.cn_validations;

@@ -1,5 +1,6 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
+import { unusedInput } from '../../endpoint/unused-fields.ts';
 import {
   type FieldsOnly,
   openbao,
@@ -16,7 +17,6 @@ import { refuse, refuseMulti } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { listPage, pageFields } from '../list-page.ts';
 import { firstWrongCidr } from '../parse-addresses.ts';
-import { unusedInput } from '../unused-fields.ts';
 
 const appliedFields = {
   key_type: 'string',

@@ -1,6 +1,7 @@
 import { coreOf } from '../../cluster/node-of.ts';
 import type { Answer } from '../../endpoint/answer.ts';
 import type { Call } from '../../endpoint/engine.ts';
+import { unusedInput } from '../../endpoint/unused-fields.ts';
 import type { Mount } from '../../records/mount.ts';
 import { isAgentRegistry } from '../../server/built-ins.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
@@ -46,13 +47,18 @@ export function readTune(call: Pick<Call, 'core'>, kind: Mount['class'], path: s
 }
 
 export function tuneMount(
-  call: Pick<Call, 'core' | 'request'>,
+  call: Call<unknown>,
   kind: Mount['class'],
   path: string,
   input: JsonObject,
 ): Answer | undefined {
   const core = coreOf(call);
   const { facts, mounts } = core;
+  if (!facts.openbao) {
+    unusedInput(call, { identity_token_key: 'string', trim_request_trailing_slashes: 'bool' });
+    if (kind === 'secret')
+      unusedInput(call, { allowed_managed_keys: 'comma-strings', delegated_auth_accessors: 'comma-strings' });
+  }
   const { full } = pathsOf(kind, path);
   const mount = mounts.at(full);
   if (mount === undefined) throw refuse(`tune of path ${JSON.stringify(full)} failed: no mount entry found`);
@@ -93,7 +99,9 @@ export function tuneMount(
       ...(typeof input['listing_visibility'] === 'string' && {
         listing_visibility: input['listing_visibility'],
       }),
-      ...(typeof input['token_type'] === 'string' && { token_type: input['token_type'] }),
+      ...(typeof input['token_type'] === 'string' && {
+        token_type: input['token_type'] || 'default-service',
+      }),
       ...(input['user_lockout_config'] !== undefined && {
         user_lockout_config: input['user_lockout_config'] as JsonObject,
       }),

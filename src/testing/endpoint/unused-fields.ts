@@ -1,7 +1,7 @@
-import { convertFields } from '../endpoint/convert-fields.ts';
-import type { Call } from '../endpoint/engine.ts';
-import type { Fields, InputOf } from '../endpoint/fields.ts';
 import { Refusal, refuse } from '../wire/refusal.ts';
+import { convertFields } from './convert-fields.ts';
+import type { Call } from './engine.ts';
+import type { Fields, InputOf } from './fields.ts';
 
 /** Converts fields that a server has and the fake's endpoint does not use, so that they can still be checked. */
 export function unusedInput<F extends Fields>({ core, request }: Call<unknown>, fields: F): InputOf<F> {
