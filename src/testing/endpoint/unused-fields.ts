@@ -4,7 +4,10 @@ import type { Call } from './engine.ts';
 import type { Fields, InputOf } from './fields.ts';
 
 /** Converts fields that a server has and the fake's endpoint does not use, so that they can still be checked. */
-export function unusedInput<F extends Fields>({ core, request }: Call<unknown>, fields: F): InputOf<F> {
+export function unusedInput<F extends Fields>(
+  { core, request }: Call<unknown, unknown>,
+  fields: F,
+): InputOf<F> {
   try {
     return convertFields(fields, request.data, false, core.facts) as InputOf<F>;
   } catch (error) {
