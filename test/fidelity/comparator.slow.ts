@@ -43,7 +43,7 @@ describe('the comparator', () => {
       expect(made, `the mutator "${name}" found places`).toBeGreaterThan(0);
     }
     expect(rate).toBeGreaterThanOrEqual(0.99);
-  }, 60_000);
+  });
 
   it('renames no more than 15 of 100 leaves, of all and of those in bodies', () => {
     const counts = recordings.flatMap(({ scenarios: recorded }) => recorded.map(({ count }) => count));

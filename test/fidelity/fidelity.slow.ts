@@ -41,7 +41,7 @@ describe.each(allFlavors)('the fake as %s', flavor => {
     }
     verdicts.set(flavor, own);
     expect(own.flatMap(describeDifferences)).toEqual([]);
-  }, 60_000);
+  });
 
   it('answers the same over loopback, in the first scenario of each room', async () => {
     const unknown: string[] = [];
@@ -58,7 +58,7 @@ describe.each(allFlavors)('the fake as %s', flavor => {
     }
     expect(rooms.size).toBeGreaterThanOrEqual(15);
     expect(unknown).toEqual([]);
-  }, 60_000);
+  });
 });
 
 describe('the score', () => {

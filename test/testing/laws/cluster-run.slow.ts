@@ -22,7 +22,7 @@ describe('a cluster with random events', () => {
       expect(again.lines).toEqual(first.lines);
       expect(again.digest).toBe(first.digest);
     }
-  }, 60_000);
+  });
 
   it('gives other output for another seed', async () => {
     expect((await runCluster(1)).digest).not.toBe((await runCluster(2)).digest);

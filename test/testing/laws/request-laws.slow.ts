@@ -21,7 +21,7 @@ describe.each(flavors)('any requests to %s', flavor => {
       }),
       { numRuns: trials(15) },
     );
-  }, 60_000);
+  });
 
   it('get the same answers for the same seed, byte for byte', async () => {
     await fc.assert(
@@ -31,7 +31,7 @@ describe.each(flavors)('any requests to %s', flavor => {
       }),
       { numRuns: trials(15) },
     );
-  }, 60_000);
+  });
 
   it('list the same with LIST and with GET and list=true', async () => {
     await fc.assert(
@@ -47,7 +47,7 @@ describe.each(flavors)('any requests to %s', flavor => {
       }),
       { numRuns: trials(15) },
     );
-  }, 60_000);
+  });
 
   it('create a state that a snapshot restores, whatever happened later', async () => {
     await fc.assert(
@@ -65,7 +65,7 @@ describe.each(flavors)('any requests to %s', flavor => {
       }),
       { numRuns: trials(10) },
     );
-  }, 60_000);
+  });
 
   it('only learn from a sealed server that it is sealed, or that the request is invalid', async () => {
     const server = new LawServer(flavor);
@@ -90,7 +90,7 @@ describe.each(flavors)('any requests to %s', flavor => {
       ['sys/seal-status', 'sys/init', 'sys/health'].map(path => server.ask('GET', path, { token: '' })),
     );
     expect(answered.map(({ status }) => status)).toEqual([200, 200, 503]);
-  }, 60_000);
+  });
 });
 
 const listable = [

@@ -24,7 +24,7 @@ describe.each(flavors)('tokens of %s', flavor => {
       }),
       { numRuns: trials(25) },
     );
-  }, 60_000);
+  });
 
   it('are denied what one policy denies, whatever the others allow', async () => {
     await fc.assert(
@@ -41,7 +41,7 @@ describe.each(flavors)('tokens of %s', flavor => {
       }),
       { numRuns: trials(25) },
     );
-  }, 60_000);
+  });
 
   it('never outlive their maximum, however they are renewed', async () => {
     const seconds = fc.integer({ min: 1, max: 7200 });
@@ -76,7 +76,7 @@ describe.each(flavors)('tokens of %s', flavor => {
       }),
       { numRuns: trials(40) },
     );
-  }, 60_000);
+  });
 
   it('end with their parents, and so do their leases; orphans stay', async () => {
     const births = fc.array(fc.record({ parent: fc.nat(20), orphan: fc.boolean() }), {
@@ -119,7 +119,7 @@ describe.each(flavors)('tokens of %s', flavor => {
       }),
       { numRuns: trials(25) },
     );
-  }, 60_000);
+  });
 
   it('return what they wrap once', async () => {
     const data = fc.dictionary(fc.constantFrom('a', 'b'), fc.string(), { minKeys: 1 });
@@ -145,7 +145,7 @@ describe.each(flavors)('tokens of %s', flavor => {
       }),
       { numRuns: trials(40) },
     );
-  }, 60_000);
+  });
 });
 
 async function withPolicies(
