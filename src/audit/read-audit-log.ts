@@ -1,3 +1,4 @@
+import { warn } from '#platform';
 import { type Clock, systemClock } from '../core/clock.ts';
 import { notify } from '../core/notify.ts';
 import { abortedError } from '../core/on-abort.ts';
@@ -10,7 +11,7 @@ import { plainBytes } from './plain-bytes.ts';
 export interface AuditLogOptions {
   /** A longer line is skipped. Default 32 MiB, at most 256 MiB. */
   readonly maxLineBytes?: number | undefined;
-  /** Called for each line that is skipped. Without it, the first line that may have been an entry goes to `console.warn`. */
+  /** Called for each line that is skipped. Without it, the first line that may have been an entry is a process warning. */
   readonly onEvent?: ((event: SkippedLine & { readonly at: string }) => void) | undefined;
   /** `done` is the number of bytes taken from the source. */
   readonly onProgress?: ((progress: { readonly done: number }) => void) | undefined;
@@ -51,7 +52,7 @@ export function readAuditLog(source: ByteSource, options: AuditLogOptions = {}):
     markIncomplete(log);
     if (onEvent !== undefined) return;
     const what = `line ${skipped.line}: ${skipped.reason}`;
-    console.warn(
+    warn(
       `${where}: entries may be missing (${what}), so results are incomplete; pass onEvent to list all such lines`,
     );
   });

@@ -18,6 +18,11 @@ export function observed(_channel: string): boolean {
 /** Tells nobody; see `observed`. */
 export function publish(_channel: string, _message: () => object): void {}
 
+/** Other runtimes have no process warnings. */
+export function warn(message: string): void {
+  console.warn(message);
+}
+
 /** Where there is no Node there are no faster sums than ours. */
 export const nativeSums: { readonly hasher: undefined; readonly crc32: undefined } = {
   hasher: undefined,

@@ -33,6 +33,11 @@ export function publish(name: string, message: () => object): void {
   if (listeners.hasSubscribers) listeners.publish(message());
 }
 
+/** Emits a process warning, which goes to stderr and to `process.on('warning')`. */
+export function warn(message: string): void {
+  process.emitWarning(message);
+}
+
 /**
  * Node's own checksums, several times faster than those in plain TypeScript. Older versions of Deno and Bun load this
  * file too, have no `getBuiltinModule`, and can still read snapshots.

@@ -201,7 +201,7 @@ it.each([
 ])(
   'a log with %s says once whether it is incomplete, and so does its policy',
   async (_, text, isIncomplete) => {
-    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+    const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
     onTestFinished(() => warn.mockRestore());
     for (const onEvent of [undefined, () => {}]) {
       const policy = await leastPolicy(

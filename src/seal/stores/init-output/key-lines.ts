@@ -1,3 +1,4 @@
+import { warn } from '#platform';
 import { InvalidInputError } from '../../../core/errors.ts';
 import { withoutColours } from '../../shares/pasted-share.ts';
 import type { ClusterKeys } from '../key-store.ts';
@@ -77,8 +78,7 @@ export class KeyLines {
   warnOfMissingShares(keys: ClusterKeys): void {
     const { found, made, index } = this.#count(keys);
     if (found === 0 || found >= made) return;
-    const { process } = globalThis as { process?: { emitWarning?(message: string): void } };
-    process?.emitWarning?.(
+    warn(
       `${this.where}: has only ${found} of ${made} key shares (line ${index + 1}). Look for a complete copy. If the others were removed on purpose, correct the number in that line`,
     );
   }
