@@ -102,6 +102,25 @@ describe('after a setting was corrected', () => {
     expect((await audit(surveyor))('APR-2').result).toBe('pass');
   });
 
+  it('without lookUpTokens, APR-4 passes only while the auth method has no tokens', async () => {
+    const surveyBy = async (policy: string) => {
+      await root.sys.policies.write('brief', policy);
+      const { client_token } = await root.auth.token.create({ policies: ['brief'], ttl: '10m' });
+      const survey = await surveyCluster(root.withToken(client_token), { timeoutMs: 60_000 });
+      return [
+        finding(auditCluster(survey), 'APR-4').result,
+        JSON.stringify(survey.unseen).includes('leases/lookup'),
+      ];
+    };
+    const policy = surveyPolicy({ authMethods: await root.sys.auth.list() });
+    const role = { role_id: 'web', bind_secret_id: false, secret_id_bound_cidrs: '127.0.0.1/32' };
+    await root.write('auth/team/apps/role/web', { ...role, token_ttl: '1h', token_max_ttl: '4h' });
+    expect(await surveyBy(policy)).toEqual(['pass', false]);
+    expect(await surveyBy(policy.replace(/.*leases\/lookup.*/, ''))).toEqual(['unknown', false]);
+    await subject.vault.write('auth/team/apps/login', { role_id: 'web' });
+    expect(await surveyBy(policy)).toEqual(['unknown', false]);
+  });
+
   it('a secret ID that is destroyed during the survey is not a gap', async () => {
     const approle = root.auth.approle('team/apps');
     await approle.writeRole('web', { secret_id_ttl: '1h' });

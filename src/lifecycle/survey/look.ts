@@ -49,6 +49,11 @@ export class Look {
     return new Look(this.#call, this.#gaps, namespace, this.#queues);
   }
 
+  /** For a request that may fail without leaving a gap in the survey. */
+  optional(): Look {
+    return new Look(this.#call, [], this.namespace, this.#queues);
+  }
+
   async see<Value>(
     node: VaultClient,
     path: string,

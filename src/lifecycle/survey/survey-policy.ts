@@ -105,7 +105,11 @@ function namespaceRules(
       ['sys/namespaces/', 'sys/policies/acl/', ...listed.map(folder => `${folder}/`)],
       namespace,
     ),
-    ...rules(['list', 'sudo'], lookUpTokens ? ['auth/token/accessors/'] : [], namespace),
+    ...rules(
+      ['list', 'sudo'],
+      [...(lookUpTokens ? ['auth/token/accessors/'] : []), 'sys/leases/lookup/auth/'],
+      namespace,
+    ),
     ...rules(['update'], lookUpTokens ? ['auth/token/lookup-accessor'] : [], namespace),
     ...appRoles.flatMap(role => [
       ...rules(['list'], [`${role}/secret-id/`], namespace),

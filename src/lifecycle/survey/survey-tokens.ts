@@ -55,10 +55,12 @@ export async function surveyTokens(
 ): Promise<{ readonly tokens: SeenList<SurveyedToken>; readonly issuedTokens: SeenList<IssuedToken> }> {
   const path = 'auth/token/accessors';
   if (!isWanted) {
-    const none = [
-      { path, ...notAsked('looking up tokens takes POST requests; allow them with lookUpTokens') },
-    ];
-    return { tokens: none, issuedTokens: none };
+    const unseen = notAsked('looking up tokens takes POST requests; allow them with lookUpTokens');
+    const inUse = await foldersWithTokens(vault, look, authMethods.value ?? []);
+    return {
+      tokens: [{ path, ...unseen }],
+      issuedTokens: inUse.map(folder => ({ path: folder, ...unseen })),
+    };
   }
   const byPath = new Map(roles.map(({ path, value }) => [path, value]));
   const found = await look.each(vault, path, accessor =>
@@ -93,6 +95,17 @@ export async function surveyTokens(
       ...gaps,
     ],
   };
+}
+
+/** The folders in which auth methods may have tokens, such as `auth/approle/`. The token of every login has a lease. */
+async function foldersWithTokens(
+  vault: VaultClient,
+  look: Look,
+  authMethods: readonly SurveyedMount[],
+): Promise<readonly string[]> {
+  if (!authMethods.some(({ type }) => folders.auth.has(type))) return ['auth/'];
+  const { value: names } = await look.optional().list(vault, 'sys/leases/lookup/auth');
+  return names === undefined ? ['auth/'] : [...new Set(['token/', ...names])].map(name => `auth/${name}`);
 }
 
 function issuedToken(info: TokenInfo, authMethods: readonly SurveyedMount[]): IssuedToken | undefined {

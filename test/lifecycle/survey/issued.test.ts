@@ -8,6 +8,7 @@ import {
 } from '../../../src/lifecycle/survey/index.ts';
 import { finding } from './findings.ts';
 import { onFake } from './on-fake.ts';
+import { appRoleMethod, jwtMethod } from './random-roles.ts';
 
 const thorough = { lookUpTokens: true, timeoutMs: 60_000 };
 const role = 'auth/approle/role/web';
@@ -30,6 +31,11 @@ function results(survey: ClusterSurvey, ids: readonly string[], options?: AuditO
 
 it('without lookUpTokens, and in a survey of an older version, what was issued is unknown', async () => {
   const { cluster, vault } = await withRole();
+  await vault.write('auth/jwt/config', jwtMethod.config);
+  await vault.write('auth/jwt/role/ci', { ...jwtMethod.role('ci'), token_max_ttl: '1h' });
+  await vault.write('auth/jwt/login', jwtMethod.login('ci'));
+  await vault.write(`${role}-2`, { ...appRoleMethod.role('web-2'), token_max_ttl: '1h' });
+  await vault.write('auth/approle/login', appRoleMethod.login('web-2'));
   const whole = await surveyCluster(vault, thorough);
   const backup = {
     clusterId: whole.clusterId,

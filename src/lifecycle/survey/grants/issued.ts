@@ -1,5 +1,6 @@
 import type { NamespaceInspection } from '../inspection.ts';
 import { olderSurvey, type SeenList } from '../seen.ts';
+import type { SurveyedMount } from '../survey-mounts.ts';
 import type { SurveyedSecretId } from '../survey-secret-ids.ts';
 import type { IssuedToken } from '../survey-tokens.ts';
 import type { SurveyedAppRole, SurveyedLoginRole } from '../surveyed-roles.ts';
@@ -17,9 +18,15 @@ export function secretIds(it: NamespaceInspection): readonly [SurveyedSecretId, 
   });
 }
 
-export function issuedTokens(it: NamespaceInspection): readonly IssuedToken[] {
+/** @param mounts - If given, a folder of tokens that were not looked up is a gap only if one of these is in it. */
+export function issuedTokens(
+  it: NamespaceInspection,
+  mounts?: readonly SurveyedMount[],
+): readonly IssuedToken[] {
   const tokens = it.here.issuedTokens ?? [{ path: '', ...olderSurvey('the tokens that roles have issued') }];
-  return Array.from(it.each(tokens), ([, token]) => token);
+  const isElsewhere = ({ path, unseen }: SeenList<IssuedToken>[number]): boolean =>
+    unseen?.code === 'NOT_ASKED' && mounts?.every(mount => !mount.path.startsWith(path)) === true;
+  return Array.from(it.each(tokens.filter(entry => !isElsewhere(entry))), ([, token]) => token);
 }
 
 /** The tokens of logins at auth methods of these types, each with its role as it is now, unless that was deleted. */
@@ -33,7 +40,7 @@ export function loginTokens(
   if (mounts.length === 0) return [];
   // A token can spell the name of its role as the login did.
   const byPath = new Map(Array.from(it.each(roles), ([path, role]) => [path.toLowerCase(), role]));
-  return issuedTokens(it).flatMap(token => {
+  return issuedTokens(it, mounts).flatMap(token => {
     const { role = '' } = token;
     if (!mounts.some(({ path }) => role.startsWith(path))) return [];
     if (role.endsWith('/')) it.unknown(`which role in ${it.namespace}${role} has issued a token`);
