@@ -126,6 +126,9 @@ export async function seededTraffic(subject: ReadySubject, seed: string): Promis
     });
     const anonymous = { node, method: 'GET', path: 'till/pin', sender: 'nobody' } as const;
     await subject.eventually(`${node.id} enforces the quota`, async () => (await send(anonymous)) === 429);
+    // A standby of OpenBao rejects requests to a new KV 2 engine for another second.
+    const read = { node, method: 'GET', path: 'shop/data/open', sender: 'app' } as const;
+    await subject.eventually(`${node.id} serves KV`, async () => (await send(read)) === 200);
   }
   return { tokens, requests, send };
 }

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import {
   type AuditLogEntry,
   auditAlerts,
@@ -21,7 +21,8 @@ const played: { request: Sent; status: number; added: AuditLogEntry[][] }[] = []
 let activeIndex: number;
 let isOpenBao: boolean;
 
-beforeAll(async () => {
+async function play(): Promise<void> {
+  played.length = 0;
   subject = await startReady({ nodes: 3, audit: true });
   traffic = await seededTraffic(subject, seed);
   activeIndex = subject.nodes.indexOf(await subject.active());
@@ -37,8 +38,13 @@ beforeAll(async () => {
     );
     played.push({ request, status, added });
   }
-}, 120_000);
+}
+beforeAll(play, 120_000);
 afterAll(() => subject.stop());
+// An election on a busy machine changes the traffic, so a second try sends it again.
+beforeEach(async ({ task }) => {
+  if (task.result?.retryCount) await subject.stop().then(play);
+});
 
 const requests = (): Sent[] => played.map(({ request }) => request);
 const logOf = (node: number): AuditLogEntry[] => played.flatMap(({ added }) => added[node] ?? []);
