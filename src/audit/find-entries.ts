@@ -1,5 +1,5 @@
 import { type AuditLogEntry, isEntry } from './entry.ts';
-import { parseJson, parseObject } from './unwrap-line.ts';
+import { parseObject, tryParseJson } from './unwrap-line.ts';
 
 export interface Found {
   readonly entries: readonly AuditLogEntry[];
@@ -67,7 +67,8 @@ class Search {
       this.isDamaged ||= shortBeginning.test(text);
       return;
     }
-    const record = parseObject(text) ?? this.#behindPrefix(text) ?? parseJson(text.trim().replace(/,$/, ''));
+    const record =
+      parseObject(text) ?? this.#behindPrefix(text) ?? tryParseJson(text.trim().replace(/,$/, ''));
     if (record !== undefined) this.inValue(record, depth);
     // The strings of a damaged entry are any client's text, so they must not be searched for entries.
     else if (entrySyntax.test(text)) this.isDamaged = true;
@@ -99,7 +100,7 @@ class Search {
       while (end < text.length && text[end] !== '"') end += text[end] === '\\' ? 2 : 1;
       const quoted = text.slice(start, end + 1);
       if (text[end + 1] !== ':' && quotedEntrySyntax.test(quoted)) {
-        const value = parseJson(quoted);
+        const value = tryParseJson(quoted);
         if (value === undefined) this.isDamaged = true;
         else this.inValue(value, depth);
       }

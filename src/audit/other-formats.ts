@@ -1,3 +1,4 @@
+import { toHex } from '../core/bytes.ts';
 import { InvalidInputError } from '../core/errors.ts';
 
 /** How many bytes tell these formats apart. */
@@ -16,7 +17,7 @@ const formats: readonly (readonly [RegExp, string, string])[] = [
 
 /** Throws for a binary format. Some leave a few lines readable, which would look like a short log. */
 export function rejectOtherFormat(head: Uint8Array, where: string): void {
-  const hex = Array.from(head.subarray(0, magicBytes), byte => byte.toString(16).padStart(2, '0')).join('');
+  const hex = toHex(head.subarray(0, magicBytes));
   const [, name, command] = formats.find(([magic]) => magic.test(hex)) ?? [];
   if (name !== undefined) throw new InvalidInputError(where, `is ${name}; convert it with: ${command}`);
 }

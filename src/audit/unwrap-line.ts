@@ -6,7 +6,7 @@ export interface LinePart {
 }
 
 /** `undefined` for anything but JSON. The parser's error would quote the line. */
-export function parseJson(text: string): unknown {
+export function tryParseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
@@ -17,7 +17,7 @@ export function parseJson(text: string): unknown {
 /** `undefined` for anything but a JSON object. */
 export function parseObject(text: string): Readonly<Record<string, unknown>> | undefined {
   if (text[0] !== '{') return undefined;
-  const value = parseJson(text) as { request?: { operation?: unknown; path?: unknown } } | undefined;
+  const value = tryParseJson(text) as { request?: { operation?: unknown; path?: unknown } } | undefined;
   // Servers leave out the empty path of a request for `/v1/`.
   if (value?.request?.operation) value.request.path ??= '';
   return value;
