@@ -51,9 +51,8 @@ describeOnServers('a standby that differs from its leader', flavor => {
     for (let count = 0; count <= 1000; count++) await root.withNode(leader).write('cubbyhole/a', { count });
     const after = auditCluster(await look(root));
     expect(worsened(before, after)).toEqual(['RFT-6']);
-    expect(finding(after, 'RFT-6').evidence).toContainEqual(
-      expect.stringMatching(/ is 10\d\d entries behind/),
-    );
+    const seen = finding(after, 'RFT-6').evidence.filter(line => !line.startsWith('not seen'));
+    expect(seen).toEqual([expect.stringMatching(/ is 10\d\d entries behind/)]);
     network.heal();
     await until(root, { ...healthy, 'RFT-6': 'pass' });
   });

@@ -105,6 +105,7 @@ async function foldersWithTokens(
 ): Promise<readonly string[]> {
   if (!authMethods.some(({ type }) => folders.auth.has(type))) return ['auth/'];
   const { value: names } = await look.optional().list(vault, 'sys/leases/lookup/auth');
+  // A token of the token store may have no lease, as the first root token has none.
   return names === undefined ? ['auth/'] : [...new Set(['token/', ...names])].map(name => `auth/${name}`);
 }
 

@@ -58,6 +58,12 @@ it('without lookUpTokens, and in a survey of an older version, what was issued i
   expect(results(whole, ['BKP-1'], unmarked)).toEqual(['unknown']);
 });
 
+it('an empty list of leases proves nothing about the token store', async () => {
+  const { vault } = await withRole();
+  const survey = await surveyCluster(vault, { timeoutMs: 60_000 });
+  expect(results(survey, ['APR-4', 'AUT-2', 'TOK-4'])).toEqual(['pass', 'unknown', 'unknown']);
+});
+
 it('a survey looks up 1000 secret IDs of all roles together, and the rest is unknown', {
   timeout: 120_000,
 }, async () => {
