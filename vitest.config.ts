@@ -1,8 +1,8 @@
 import { availableParallelism } from 'node:os';
 import type { TestProjectInlineConfiguration, ViteUserConfigFnObject } from 'vitest/config';
 import { type Entry, fakeTargets, type TargetId, targets } from './test/contract/target-ids.ts';
-import LongFirstSequencer from './test/long-first-sequencer.ts';
 import { type FlavorId, selectedFlavors } from './test/servers/flavors.ts';
+import LongFirstSequencer from './test/support/long-first-sequencer.ts';
 
 /** One more than there are processors, since some tests wait for timers. Vitest would take one less. */
 const workers = availableParallelism() + 1;
@@ -42,7 +42,11 @@ const config: ViteUserConfigFnObject = ({ mode }) => {
       // Without the cache, each project compiles all sources again.
       projects: projects().map(({ test }) => ({ test: { ...test, experimental: { fsModuleCache: true } } })),
       sequence: { sequencer: LongFirstSequencer },
-      reporters: ['default', './test/servers/vitest/not-run-reporter.ts', './test/summary-reporter.ts'],
+      reporters: [
+        'default',
+        './test/servers/vitest/not-run-reporter.ts',
+        './test/support/summary-reporter.ts',
+      ],
     },
   };
 };
@@ -56,12 +60,12 @@ function unitProject(): TestProjectInlineConfiguration {
       include: ['test/**/*.test.ts'],
       exclude: [
         '**/node_modules/**',
-        'test/live/**',
-        'test/long/**',
-        'test/neighbours/**',
-        'test/promises/examples/**',
+        'test/e2e/live/**',
+        'test/e2e/long/**',
+        'test/interop/libraries/**',
+        'test/compat/examples/**',
       ],
-      setupFiles: ['test/property-seed.ts'],
+      setupFiles: ['test/support/property-seed.ts'],
       maxWorkers: workers,
       // Files of one worker share what they import, which takes a third of the time of this project otherwise.
       isolate: false,
@@ -121,7 +125,7 @@ function contractProject(id: TargetId, entry: Entry): TestProjectInlineConfigura
         entry === 'leader'
           ? ['test/contract/*.contract.ts']
           : throughAnyNode.map(name => `test/contract/${name}.contract.ts`),
-      setupFiles: ['test/property-seed.ts', 'test/contract/setup.ts'],
+      setupFiles: ['test/support/property-seed.ts', 'test/contract/setup.ts'],
       provide: { target: id, entry },
       // Files of one worker share the servers they start.
       isolate: false,
@@ -133,7 +137,7 @@ function contractProject(id: TargetId, entry: Entry): TestProjectInlineConfigura
 }
 
 /** Tests that choose their servers themselves: of what starts servers, and of other people's clients. */
-const harness = ['test/live/harness.test.ts', 'test/live/outside-clients.test.ts'];
+const harness = ['test/e2e/live/harness.test.ts', 'test/e2e/live/outside-clients.test.ts'];
 
 function harnessProject(): TestProjectInlineConfiguration {
   return { test: { name: 'live', include: harness, ...onServers } };
@@ -144,7 +148,7 @@ function liveProject(id: FlavorId): TestProjectInlineConfiguration {
   return {
     test: {
       name: `live:${id}`,
-      include: ['test/live/**/*.test.ts'],
+      include: ['test/e2e/live/**/*.test.ts'],
       exclude: harness,
       isolate: false,
       env: { VAULT_LIFECYCLE_SERVERS: id },
@@ -158,7 +162,7 @@ function longProject(id: FlavorId): TestProjectInlineConfiguration {
   return {
     test: {
       name: `long:${id}`,
-      include: ['test/long/**/*.test.ts'],
+      include: ['test/e2e/long/**/*.test.ts'],
       env: { VAULT_LIFECYCLE_SERVERS: id },
       ...onServers,
     },
@@ -168,7 +172,12 @@ function longProject(id: FlavorId): TestProjectInlineConfiguration {
 /** The package beside other people's libraries and proxies. Each file chooses its servers. */
 function neighboursProject(): TestProjectInlineConfiguration {
   return {
-    test: { name: 'neighbours', include: ['test/neighbours/**/*.test.ts'], ...onServers, maxWorkers: 3 },
+    test: {
+      name: 'neighbours',
+      include: ['test/interop/libraries/**/*.test.ts'],
+      ...onServers,
+      maxWorkers: 3,
+    },
   };
 }
 

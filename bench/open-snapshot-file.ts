@@ -13,8 +13,8 @@ import {
 } from '../src/testing/engines/kv/key-metadata.ts';
 import { kv2Records } from '../src/testing/storage/kv2-records.ts';
 import { Store } from '../src/testing/storage/store.ts';
-import { editSnapshot, type SnapshotEditor } from '../test/lifecycle/opening/edit-snapshot.ts';
 import { type FlavorId, initAndUnseal, startCluster } from '../test/servers/index.ts';
+import { editSnapshot, type SnapshotEditor } from '../test/unit/lifecycle/opening/edit-snapshot.ts';
 
 export interface Shape {
   readonly flavor: FlavorId;

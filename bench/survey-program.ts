@@ -2,7 +2,7 @@
 import { VaultClient } from '../src/client.ts';
 import type { Transport, TransportResponse } from '../src/http/transport.ts';
 import { surveyCluster } from '../src/lifecycle/survey/index.ts';
-import { onFake } from '../test/lifecycle/survey/on-fake.ts';
+import { onFake } from '../test/unit/lifecycle/survey/on-fake.ts';
 import { median } from './shamir/measure.ts';
 
 const { cluster, vault, token } = onFake(300);

@@ -6,11 +6,11 @@
  */
 import { realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { startClouds } from '../test/logins/cloud-stand-ins.ts';
-import { fullVault } from '../test/logins/plugin-server.ts';
 import { type FlavorId, flavorIdOf, flavors, recordedFlavorIds } from '../test/servers/flavors.ts';
 import { installServer } from '../test/servers/install-server.ts';
 import { createDoomedFolder } from '../test/servers/reaper.ts';
+import { startClouds } from '../test/support/logins/cloud-stand-ins.ts';
+import { fullVault } from '../test/support/logins/plugin-server.ts';
 import type { Sample } from './api/answers.ts';
 import { withSample } from './api/answers.ts';
 import { recordAnswers } from './api/answers-of-server.ts';

@@ -12,7 +12,7 @@ const problems = problemsOf({
   repository,
   manifest: JSON.parse(readFileSync('package.json', 'utf8')),
   changelog: readFileSync('CHANGELOG.md', 'utf8'),
-  promised: readdirSync('test/promises'),
+  promised: readdirSync('test/compat'),
 });
 console.log(problems.length === 0 ? `${tag} is ready` : problems.join('\n'));
 process.exitCode = problems.length === 0 ? 0 : 1;

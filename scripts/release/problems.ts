@@ -5,7 +5,7 @@ export interface Release {
   readonly repository: string;
   readonly manifest: { readonly version: string; readonly repository: { readonly url: string } };
   readonly changelog: string;
-  /** The names in `test/promises/`. */
+  /** The names in `test/compat/`. */
   readonly promised: readonly string[];
 }
 
@@ -30,7 +30,7 @@ export function problemsOf({ tag, repository, manifest, changelog, promised }: R
     problems.push(`CHANGELOG.md: the first section is not ${version}; give it that heading`);
   }
   if (!promised.includes(version)) {
-    problems.push(`test/promises/${version}: is missing; see "What releases promise" in CONTRIBUTING.md`);
+    problems.push(`test/compat/${version}: is missing; see "What releases promise" in CONTRIBUTING.md`);
   }
   return problems;
 }

@@ -7,8 +7,8 @@ import {
   whoRead,
 } from '../../src/audit/index.ts';
 import { productOf } from '../../src/core/product.ts';
-import { all } from '../audit/logs.ts';
-import { type Sent, seededTraffic, type Traffic } from '../audit/seeded-traffic.ts';
+import { all } from '../unit/audit/logs.ts';
+import { type Sent, seededTraffic, type Traffic } from '../unit/audit/seeded-traffic.ts';
 import { type ReadySubject, startReady } from './shared.ts';
 
 const seed = process.env['VAULT_LIFECYCLE_SEED'] ?? 'audit log';

@@ -7,9 +7,9 @@ import {
   whoRead,
 } from '../../src/audit/index.ts';
 import { leastPolicy } from '../../src/policy/index.ts';
-import { alertOptions, type BusyDay, busyDay, summaryOf } from '../audit/busy-day.ts';
-import { all, entryOf } from '../audit/logs.ts';
-import { clientWith, isAllowed } from '../policy/policy-helpers.ts';
+import { alertOptions, type BusyDay, busyDay, summaryOf } from '../unit/audit/busy-day.ts';
+import { all, entryOf } from '../unit/audit/logs.ts';
+import { clientWith, isAllowed } from '../unit/policy/policy-helpers.ts';
 import { refusal } from './refusal.ts';
 import { type ReadySubject, startReady } from './shared.ts';
 

@@ -10,7 +10,7 @@ import {
   restoreDrill,
   takeBackup,
 } from '../../src/lifecycle/index.ts';
-import { MemoryStore } from '../lifecycle/memory-store.ts';
+import { MemoryStore } from '../unit/lifecycle/memory-store.ts';
 import { startReady } from './shared.ts';
 import { type SubjectNode, start, target } from './target.ts';
 

@@ -16,7 +16,7 @@ import {
   unsealNode,
 } from '../../src/lifecycle/index.ts';
 import { combine } from '../../src/shamir/index.ts';
-import { MemoryStore } from '../lifecycle/memory-store.ts';
+import { MemoryStore } from '../unit/lifecycle/memory-store.ts';
 import { failure } from './refusal.ts';
 import { type ReadySubject, startReady, unique } from './shared.ts';
 import { type Subject, type SubjectNode, start, target } from './target.ts';

@@ -4,9 +4,9 @@ import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import { type BootstrapPlan, bootstrapCluster } from '../../src/lifecycle/index.ts';
 import { writeShareDate } from '../../src/seal/shares/share-date.ts';
-import { type State, stateOf } from '../lifecycle/bootstrap/cluster-state.ts';
-import { randomSettings } from '../lifecycle/bootstrap/random-plans.ts';
-import { policyOf } from '../policy/policy-helpers.ts';
+import { type State, stateOf } from '../unit/lifecycle/bootstrap/cluster-state.ts';
+import { randomSettings } from '../unit/lifecycle/bootstrap/random-plans.ts';
+import { policyOf } from '../unit/policy/policy-helpers.ts';
 import { type ReadySubject, startReady } from './shared.ts';
 import { target } from './target.ts';
 

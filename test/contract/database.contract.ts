@@ -2,7 +2,6 @@ import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type Database, database } from '../../src/engines/database/index.ts';
 import { LeaseSet } from '../../src/secrets/index.ts';
 import type { Fake, FakeFlavor } from '../../src/testing/index.ts';
-import { notRun } from '../needs-program.ts';
 import { postgresPlugin } from '../servers/postgres-plugin.ts';
 import {
   createUserSql,
@@ -11,6 +10,7 @@ import {
   postgresConnection,
   startPostgres,
 } from '../servers/start-postgres.ts';
+import { notRun } from '../support/needs-program.ts';
 import { failure, refusal } from './refusal.ts';
 import { type ReadySubject, sharedNode, startReady, unique } from './shared.ts';
 import { target } from './target.ts';

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { expect, it, onTestFinished } from 'vitest';
-import { workshop } from '../certificates/tools.ts';
 import { serverBinary } from '../servers/flavors.ts';
+import { workshop } from '../unit/node/certificates/tools.ts';
 import { sharedNode } from './shared.ts';
 import { target } from './target.ts';
 import { fakeFlavorOf } from './target-ids.ts';

@@ -1,6 +1,6 @@
 import type { Transport } from '../../src/http/transport.ts';
 import { createFakeCluster, createFakeVault, type Fake, type FakeFlavor } from '../../src/testing/index.ts';
-import { movingClock } from '../moving-clock.ts';
+import { movingClock } from '../support/moving-clock.ts';
 import { connector } from './connect.ts';
 import type { StartOptions, Subject, SubjectNode } from './target.ts';
 

@@ -18,7 +18,7 @@ import {
   withRootToken,
 } from '../../src/lifecycle/index.ts';
 import { keyFile } from '../../src/node/keys/key-file.ts';
-import { MemoryStore } from '../lifecycle/memory-store.ts';
+import { MemoryStore } from '../unit/lifecycle/memory-store.ts';
 import { failure } from './refusal.ts';
 import { type Subject, type SubjectNode, start } from './target.ts';
 

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { initCluster } from '../../src/lifecycle/bootstrap/init-cluster.ts';
 import { holderFiles } from '../../src/node/keys/holder-files.ts';
 import { unsealNode } from '../../src/seal/unseal-node.ts';
-import { Gpg, skipWithoutGpg } from '../testing/pgp/gpg.ts';
+import { Gpg, skipWithoutGpg } from '../unit/testing/pgp/gpg.ts';
 import { start } from './target.ts';
 
 skipWithoutGpg();

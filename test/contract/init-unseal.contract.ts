@@ -7,7 +7,7 @@ import { unsealNode } from '../../src/seal/unseal-node.ts';
 import { formatShare } from '../../src/shamir/share-text.ts';
 import { split } from '../../src/shamir/split.ts';
 import type { InitRequest, InitResult } from '../../src/sys/routes.ts';
-import { wrongShare } from '../wrong-share.ts';
+import { wrongShare } from '../support/wrong-share.ts';
 import { fact } from './facts.ts';
 import { failure, refusal } from './refusal.ts';
 import { type ReadySubject, startReady } from './shared.ts';

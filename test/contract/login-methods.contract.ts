@@ -3,11 +3,16 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { openSession, VaultClient } from '../../src/index.ts';
 import { appRoleFromEnv, clientCertificateFiles } from '../../src/node/logins/index.ts';
 import { cert } from '../../src/session/methods/index.ts';
-import { describeLogin, expectSecondFactor, type LoginServer, mountLogin } from '../logins/describe-login.ts';
-import type { LoginType } from '../logins/login-cases.ts';
-import { temporaryFile } from '../logins/temporary-file.ts';
 import { createCertificateAuthority } from '../servers/certificate-authority.ts';
 import { initAndUnseal, startCluster } from '../servers/index.ts';
+import {
+  describeLogin,
+  expectSecondFactor,
+  type LoginServer,
+  mountLogin,
+} from '../support/logins/describe-login.ts';
+import type { LoginType } from '../support/logins/login-cases.ts';
+import { temporaryFile } from '../support/logins/temporary-file.ts';
 import { failure } from './refusal.ts';
 import { target } from './target.ts';
 import type { Line } from './target-ids.ts';
@@ -37,7 +42,7 @@ beforeAll(async () => {
   return () => port.close();
 });
 
-/** `test/long/login-plugins.test.ts` runs the same tests with plugins, for what a real server lacks. */
+/** `test/e2e/long/login-plugins.test.ts` runs the same tests with plugins, for what a real server lacks. */
 const builtIn: Readonly<Record<Line, readonly LoginType[]>> = {
   'openbao-2.7': ['kubernetes'],
   'openbao-2.6': ['kubernetes', 'ldap', 'radius'],

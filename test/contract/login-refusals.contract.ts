@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { mountLogin } from '../logins/describe-login.ts';
-import { startKubernetes } from '../logins/kubernetes-stand-in.ts';
+import { mountLogin } from '../support/logins/describe-login.ts';
+import { startKubernetes } from '../support/logins/kubernetes-stand-in.ts';
 import { fact } from './facts.ts';
 import { sharedNode } from './shared.ts';
 import { target } from './target.ts';

@@ -2,7 +2,7 @@ import { inspect } from 'node:util';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { MfaRequiredError, type MfaRequirement } from '../../src/auth/mfa.ts';
 import { appRole, openSession } from '../../src/index.ts';
-import { totp } from '../logins/totp.ts';
+import { totp } from '../support/logins/totp.ts';
 import { failure, messageLike, refusal } from './refusal.ts';
 import { type ReadySubject, sharedNode, unique } from './shared.ts';
 import { target } from './target.ts';

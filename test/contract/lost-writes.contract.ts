@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Transport } from '../../src/http/transport.ts';
-import { networkError } from '../http/scripted-transport.ts';
+import { networkError } from '../unit/http/scripted-transport.ts';
 import { kvWith } from './kv-fixtures.ts';
 import { failure } from './refusal.ts';
 import { sharedNode } from './shared.ts';

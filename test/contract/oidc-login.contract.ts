@@ -1,10 +1,10 @@
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { openSession, VaultClient } from '../../src/index.ts';
 import { oidc } from '../../src/node/logins/index.ts';
-import { failure } from '../failure.ts';
-import { expectSecondFactor, mountLogin } from '../logins/describe-login.ts';
-import { startOidcProvider } from '../logins/oidc-stand-in.ts';
 import { initAndUnseal, startCluster } from '../servers/index.ts';
+import { failure } from '../support/failure.ts';
+import { expectSecondFactor, mountLogin } from '../support/logins/describe-login.ts';
+import { startOidcProvider } from '../support/logins/oidc-stand-in.ts';
 import { target } from './target.ts';
 
 describe('a login in a browser', () => {

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { initCluster } from '../../src/lifecycle/bootstrap/init-cluster.ts';
 import { checkPgpKey } from '../../src/seal/check-pgp-key.ts';
-import { Gpg, skipWithoutGpg } from '../testing/pgp/gpg.ts';
-import vectors from '../testing/pgp/vectors.json' with { type: 'json' };
+import { Gpg, skipWithoutGpg } from '../unit/testing/pgp/gpg.ts';
+import vectors from '../unit/testing/pgp/vectors.json' with { type: 'json' };
 import { fact } from './facts.ts';
 import { failure, refusal } from './refusal.ts';
 import { type Subject, type SubjectNode, start } from './target.ts';

@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import { lintPolicy } from '../../src/policy/index.ts';
-import { clientWith, isAllowed, policyOf } from '../policy/policy-helpers.ts';
+import { clientWith, isAllowed, policyOf } from '../unit/policy/policy-helpers.ts';
 import { sharedNode, unique } from './shared.ts';
 import { target } from './target.ts';
 

@@ -8,7 +8,7 @@ import {
   type Need,
 } from '../../src/policy/index.ts';
 import { readNeeds } from '../../src/policy/needs.ts';
-import { clientWith, isAllowed, policyOf } from '../policy/policy-helpers.ts';
+import { clientWith, isAllowed, policyOf } from '../unit/policy/policy-helpers.ts';
 import { failure, refusal } from './refusal.ts';
 import { sharedNode, unique } from './shared.ts';
 import { target } from './target.ts';

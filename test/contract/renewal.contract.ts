@@ -1,7 +1,7 @@
 import { beforeAll, expect, it } from 'vitest';
 import { openSession, type SessionEvent } from '../../src/index.ts';
 import { userpass } from '../../src/session/methods/index.ts';
-import { VirtualClock } from '../virtual-clock.ts';
+import { VirtualClock } from '../support/virtual-clock.ts';
 import { type ReadySubject, sharedNode, unique } from './shared.ts';
 
 let subject: ReadySubject;

@@ -6,8 +6,8 @@ import { generateRootToken } from '../../src/seal/root-token/generate-root-token
 import { revokeRootToken } from '../../src/seal/root-token/revoke-root-token.ts';
 import { withRootToken } from '../../src/seal/root-token/with-root-token.ts';
 import { sysKeys } from '../../src/sys/sys-keys.ts';
-import { answerOf } from '../answer-of.ts';
-import { wrongShare } from '../wrong-share.ts';
+import { answerOf } from '../support/answer-of.ts';
+import { wrongShare } from '../support/wrong-share.ts';
 import { failure } from './refusal.ts';
 import { type ReadySubject, sharedNode, startReady, unique } from './shared.ts';
 import { target } from './target.ts';

@@ -15,7 +15,7 @@ import {
   takeBackup,
   watchCluster,
 } from '../../src/lifecycle/index.ts';
-import { MemoryStore } from '../lifecycle/memory-store.ts';
+import { MemoryStore } from '../unit/lifecycle/memory-store.ts';
 import { failure } from './refusal.ts';
 import { type ReadySubject, startReady } from './shared.ts';
 import type { SubjectNode } from './target.ts';

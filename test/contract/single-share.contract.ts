@@ -3,7 +3,7 @@ import type { VaultClient } from '../../src/client.ts';
 import { rekeyCluster } from '../../src/seal/rekey/rekey-cluster.ts';
 import { generateRootToken } from '../../src/seal/root-token/generate-root-token.ts';
 import { rehearseShares } from '../../src/seal/shares/rehearse-shares.ts';
-import { memoryStore } from '../seal/memory-store.ts';
+import { memoryStore } from '../unit/seal/memory-store.ts';
 import { failure } from './refusal.ts';
 import { type ReadySubject, startReady } from './shared.ts';
 

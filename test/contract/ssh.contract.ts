@@ -1,7 +1,7 @@
 import { beforeEach, expect, it, vi } from 'vitest';
 import { type SshCaRequest, ssh } from '../../src/engines/ssh/index.ts';
-import { workshop } from '../certificates/tools.ts';
-import { needsProgram } from '../needs-program.ts';
+import { needsProgram } from '../support/needs-program.ts';
+import { workshop } from '../unit/node/certificates/tools.ts';
 import { failure, refusal } from './refusal.ts';
 import { sharedNode, unique } from './shared.ts';
 

@@ -11,9 +11,9 @@ import {
   surveyPolicy,
   takeBackup,
 } from '../../src/lifecycle/index.ts';
-import { MemoryStore } from '../lifecycle/memory-store.ts';
-import { finding } from '../lifecycle/survey/findings.ts';
-import { appRoleMethod, jwtMethod } from '../lifecycle/survey/random-roles.ts';
+import { MemoryStore } from '../unit/lifecycle/memory-store.ts';
+import { finding } from '../unit/lifecycle/survey/findings.ts';
+import { appRoleMethod, jwtMethod } from '../unit/lifecycle/survey/random-roles.ts';
 import { type ReadySubject, startReady } from './shared.ts';
 import { start, target } from './target.ts';
 

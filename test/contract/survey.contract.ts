@@ -6,7 +6,7 @@ import {
   surveyCluster,
   surveyPolicy,
 } from '../../src/lifecycle/survey/index.ts';
-import { finding } from '../lifecycle/survey/findings.ts';
+import { finding } from '../unit/lifecycle/survey/findings.ts';
 import { type ReadySubject, sharedCluster, unique } from './shared.ts';
 
 const patient = { timeoutMs: 60_000 };

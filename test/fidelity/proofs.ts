@@ -1,4 +1,4 @@
-import { cloudIssuer, googleKey, machineClaims } from '../logins/cloud-stand-ins.ts';
+import { cloudIssuer, googleKey, machineClaims } from '../support/logins/cloud-stand-ins.ts';
 
 const { gcp, azure } = machineClaims;
 

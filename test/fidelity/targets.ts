@@ -4,8 +4,6 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createFakeCluster, createFakeVault, type Fake } from '../../src/testing/index.ts';
 import type { FakeFlavor } from '../../src/testing/wire/flavor.ts';
-import { directories, startClouds } from '../logins/cloud-stand-ins.ts';
-import { fullVault } from '../logins/plugin-server.ts';
 import { freePort, returnPort } from '../servers/free-port.ts';
 import {
   type FlavorId,
@@ -21,6 +19,8 @@ import { installServer } from '../servers/install-server.ts';
 import { postgresPlugin } from '../servers/postgres-plugin.ts';
 import { createDoomedFolder, removeDoomedFolder } from '../servers/reaper.ts';
 import { startPostgres } from '../servers/start-postgres.ts';
+import { directories, startClouds } from '../support/logins/cloud-stand-ins.ts';
+import { fullVault } from '../support/logins/plugin-server.ts';
 import { proofsAt } from './proofs.ts';
 import { type RawAnswer, type RawRequest, rawFetch, rawRequest } from './raw-request.ts';
 import type { ServerKind } from './scenario.ts';

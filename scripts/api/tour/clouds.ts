@@ -1,5 +1,5 @@
-import { cloudSettings, googleKey } from '../../../test/logins/cloud-stand-ins.ts';
-import { startHttpStandIn } from '../../../test/logins/http-stand-in.ts';
+import { cloudSettings, googleKey } from '../../../test/support/logins/cloud-stand-ins.ts';
+import { startHttpStandIn } from '../../../test/support/logins/http-stand-in.ts';
 import type { Fields, Recorder } from '../recorder.ts';
 import { startLdap } from './stand-ins.ts';
 

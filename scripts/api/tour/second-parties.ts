@@ -1,6 +1,6 @@
-import { startRadius } from '../../../test/logins/directory-stand-ins.ts';
-import { startOidcProvider } from '../../../test/logins/oidc-stand-in.ts';
-import { totp } from '../../../test/logins/totp.ts';
+import { startRadius } from '../../../test/support/logins/directory-stand-ins.ts';
+import { startOidcProvider } from '../../../test/support/logins/oidc-stand-in.ts';
+import { totp } from '../../../test/support/logins/totp.ts';
 import type { Recorder } from '../recorder.ts';
 
 /** Logins that need a browser, a RADIUS server or a second factor. */

@@ -1,5 +1,5 @@
 import type { Reporter, TestCase, TestModule } from 'vitest/node';
-import { notRunNote } from '../../needs-program.ts';
+import { notRunNote } from '../../support/needs-program.ts';
 import type { FlavorId } from '../flavors.ts';
 import { knownFlavorIds, serverAvailable } from '../flavors.ts';
 import { suiteSuffix } from './suite-suffix.ts';

@@ -1,7 +1,7 @@
 import { generateKeyPairSync } from 'node:crypto';
-import { cloudIssuer, cloudSettings, googleKey } from '../../../logins/cloud-stand-ins.ts';
-import { jwtIssuer } from '../../../logins/jwt-issuer.ts';
 import { createCertificateAuthority } from '../../../servers/certificate-authority.ts';
+import { cloudIssuer, cloudSettings, googleKey } from '../../../support/logins/cloud-stand-ins.ts';
+import { jwtIssuer } from '../../../support/logins/jwt-issuer.ts';
 import {
   authMount,
   type Body,

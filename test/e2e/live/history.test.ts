@@ -1,0 +1,12 @@
+import { expect, it } from 'vitest';
+import { compareHistory, previousVersion } from '../../model/cluster/compare-history.ts';
+import { everyKind } from '../../model/cluster/history.ts';
+import { describeOnServer, describeOnServers } from '../../servers/vitest/index.ts';
+
+describeOnServers('a history', ({ id }) => {
+  describeOnServer(previousVersion[id] ?? id, 'that begins', first => {
+    it('keeps the laws, and goes as on the fake', { timeout: 900_000 }, async () => {
+      expect(await compareHistory(first, everyKind)).toHaveLength(everyKind.length);
+    });
+  });
+});

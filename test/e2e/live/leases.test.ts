@@ -1,0 +1,131 @@
+import { once } from 'node:events';
+import { createServer, type Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { expect, it } from 'vitest';
+import { openSession } from '../../../src/index.ts';
+import { type Lease, type LeaseEvent, LeaseSet } from '../../../src/secrets/index.ts';
+import { describeOnServers, showLogsIfThisTestFails } from '../../servers/vitest/index.ts';
+import { eventLog, pause, type SessionServer, startSessionServer } from './session-setup.ts';
+
+/** As much of an InfluxDB 1.8 as the database engine talks to: it knows who its users are. */
+interface Database extends AsyncDisposable {
+  readonly port: number;
+  readonly users: ReadonlySet<string>;
+}
+
+async function startDatabase(): Promise<Database> {
+  const users = new Set<string>();
+  const server: Server = createServer((request, response) => {
+    let body = '';
+    request.on('data', piece => {
+      body += piece;
+    });
+    request.on('end', () => {
+      if (request.url?.startsWith('/ping')) {
+        response.writeHead(204, { 'x-influxdb-version': '1.8.10' }).end();
+        return;
+      }
+      const query = new URL(request.url ?? '', 'http://x').searchParams.get('q');
+      const said = query ?? new URLSearchParams(body).get('q') ?? '';
+      const [, verb, name] = /^(CREATE|DROP) USER "([^"]+)"/.exec(said) ?? [];
+      if (verb === 'CREATE') users.add(name ?? '');
+      if (verb === 'DROP') users.delete(name ?? '');
+      const results = [{ series: [{ columns: ['user', 'admin'], values: [['root', true]] }] }];
+      response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify({ results }));
+    });
+  });
+  server.listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  return {
+    port: (server.address() as AddressInfo).port,
+    users,
+    async [Symbol.asyncDispose]() {
+      server.closeAllConnections();
+      server.close();
+    },
+  };
+}
+
+async function connect(server: SessionServer, port: number): Promise<void> {
+  const { root } = server;
+  const write = (path: string, body: object): Promise<unknown> =>
+    root.send({ route: 'POST /{+path}', params: { path }, body });
+  await root.sys.mounts.enable('database', { type: 'database' });
+  await root.sys.policies.write(
+    'creds',
+    'path "database/creds/*" { capabilities = ["read"] } path "sys/leases/revoke" { capabilities = ["update"] }',
+  );
+  const plugin_name = 'influxdb-database-plugin';
+  const reach = { host: '127.0.0.1', port, username: 'root', password: 'root', tls: false };
+  await write('database/config/influx', { plugin_name, allowed_roles: '*', ...reach });
+  await write('database/roles/app', {
+    db_name: 'influx',
+    creation_statements: `CREATE USER "{{username}}" WITH PASSWORD '{{password}}'`,
+    revocation_statements: 'DROP USER "{{username}}"',
+    default_ttl: '5s',
+    max_ttl: '12s',
+  });
+}
+
+describeOnServers('leases of a database', flavor => {
+  // The Vault that the tests build has no database plugins.
+  it.skipIf(flavor.source === 'go')(
+    'are renewed, replaced before their maximum and with their token, and credentials always work',
+    {
+      timeout: 90_000,
+    },
+    async () => {
+      await using database = await startDatabase();
+      await using server = await startSessionServer({ flavor: flavor.id });
+      showLogsIfThisTestFails(server.cluster);
+      await connect(server, database.port);
+      const { method } = await server.role('app', {
+        token_policies: ['creds'],
+        token_ttl: '6s',
+        token_max_ttl: '10s',
+      });
+      const sessionLog = eventLog();
+      const session = await openSession(server.client(), method, { onEvent: sessionLog.onEvent });
+      const events: LeaseEvent[] = [];
+      const leases = new LeaseSet(session, { onEvent: event => events.push(event) });
+      const held: Lease<{ username: string; password: string }>[] = [];
+      for (let made = 0; made < 5; made++) {
+        held.push(await leases.issue<{ username: string; password: string }>('database/creds/app'));
+      }
+      let looks = 0;
+      const dead: string[] = [];
+      const endsMs = performance.now() + 25_000;
+      while (performance.now() < endsMs) {
+        for (const lease of held) {
+          looks++;
+          if (!lease.usable || !database.users.has(lease.data.username)) dead.push(lease.leaseId);
+        }
+        await pause(20);
+      }
+      expect(looks).toBeGreaterThan(3000);
+      expect(dead).toEqual([]);
+      const count = (type: LeaseEvent['type']): number => events.filter(event => event.type === type).length;
+      expect(count('renewed')).toBeGreaterThan(10);
+      expect(count('issued')).toBeGreaterThan(14);
+      expect(count('issued')).toBeLessThan(50);
+      expect(events.filter(({ type }) => ['lost', 'expired', 'issue-failed'].includes(type))).toEqual([]);
+      expect(sessionLog.count('token-lost') + sessionLog.count('token-expired')).toBe(0);
+      expect(sessionLog.count('login')).toBeGreaterThanOrEqual(3);
+
+      // All at once are lost with their token; each is issued anew once.
+      const before = count('issued');
+      const old = held.map(lease => lease.data.username);
+      await server.root.sys.leases.revokePrefix('auth/approle/login');
+      await session.vault.auth.token.lookupSelf();
+      await expect
+        .poll(() => held.every(lease => database.users.has(lease.data.username)), { timeout: 5000 })
+        .toBe(true);
+      expect(count('issued') - before).toBe(5);
+      await expect.poll(() => old.some(name => database.users.has(name)), { timeout: 5000 }).toBe(false);
+
+      await leases.close();
+      expect(database.users.size).toBe(0);
+      await session.close();
+    },
+  );
+});

@@ -1,0 +1,125 @@
+import { createHash, randomBytes } from 'node:crypto';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { VaultClient } from '../../../src/client.ts';
+import { saveSnapshot } from '../../../src/lifecycle/snapshots/save-snapshot.ts';
+import type { SnapshotSink } from '../../../src/lifecycle/snapshots/snapshot-sink.ts';
+import { fileSink } from '../../../src/node/files/snapshot-file.ts';
+import { verifySnapshot } from '../../../src/raft/archive/index.ts';
+import { combine } from '../../../src/shamir/index.ts';
+import { initAndUnseal, type ServerCluster, startCluster, unsealWith } from '../../servers/index.ts';
+import { describeOnServers, showLogsIfThisTestFails } from '../../servers/vitest/index.ts';
+
+/** Ten on demand (`VAULT_LIFECYCLE_KILLS=10`): each takes ten seconds and an election. */
+const kills = Number(process.env['VAULT_LIFECYCLE_KILLS'] ?? 3);
+/** Far more than what sockets hold, so that the leader dies while it is still sending. */
+const mebibytes = Number(process.env['VAULT_LIFECYCLE_SNAPSHOT_MB'] ?? 64);
+
+async function fill(vault: VaultClient): Promise<void> {
+  await vault.sys.mounts.enable('bulk', { type: 'kv' });
+  const kv = vault.kv1('bulk');
+  // An entry of raft holds 1 MiB at most.
+  const value = randomBytes(720_000).toString('base64');
+  const count = Math.ceil(mebibytes * 1.07);
+  for (let at = 0; at < count; at += 2) {
+    await Promise.all([at, at + 1].map(name => kv.write(String(name), { value: `${name}${value}` })));
+  }
+}
+
+/** Takes pieces no faster than so many megabytes a second, and says how many came. */
+function slowly(sink: SnapshotSink, megabytesPerSecond: number, came: (bytes: number) => void): SnapshotSink {
+  return {
+    async open() {
+      const writing = await sink.open();
+      const startedMs = performance.now();
+      let bytes = 0;
+      return {
+        ...writing,
+        async write(piece) {
+          bytes += piece.length;
+          const aheadMs = bytes / (megabytesPerSecond * 1000) - (performance.now() - startedMs);
+          if (aheadMs > 5) await new Promise(resolve => setTimeout(resolve, aheadMs));
+          came(bytes);
+          await writing.write(piece);
+        },
+      };
+    },
+  };
+}
+
+describeOnServers('saving a snapshot', flavor => {
+  it(`is right every time when the leader is killed in the middle, ${kills} times`, {
+    timeout: 175_000,
+  }, async () => {
+    await using cluster = await startCluster({ flavor: flavor.id, nodes: 3 });
+    showLogsIfThisTestFails(cluster);
+    const { keysBase64, rootToken } = await initAndUnseal(cluster, { shares: 3, threshold: 2 });
+    const shares = keysBase64.slice(0, 2).map(share => new Uint8Array(Buffer.from(share, 'base64')));
+    const unsealKey = combine(shares);
+    const vault = clientOf(cluster, rootToken);
+    await fill(vault);
+    const folder = mkdtempSync(join(tmpdir(), 'snapshot-save-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+
+    let second = 0;
+    for (let round = 0; round < kills; round++) {
+      const path = join(folder, `${round}.snap`);
+      const killAt = ((round + 0.5) / kills) * mebibytes * (flavor.product === 'vault' ? 0.75 : 1) * 1e6;
+      let victim: string | undefined;
+      let killing: Promise<void> | undefined;
+      const sink = slowly(fileSink(path), 25, bytes => {
+        if (bytes < killAt || victim === undefined || killing !== undefined) return;
+        killing = cluster.nodes.find(node => node.address === victim)?.kill();
+      });
+      const saved = await saveSnapshot(vault, sink, {
+        onProgress({ node }) {
+          victim ??= node;
+        },
+      });
+      await killing;
+      // A partial file would be a hidden one, and is looked for as well.
+      expect(readdirSync(folder).filter(name => name.startsWith('.'))).toEqual([]);
+      const bytes = readFileSync(path);
+      expect(createHash('sha256').update(bytes).digest('hex')).toBe(saved.sha256);
+      const verdict = await verifySnapshot(bytes, { unsealKey, hasher: () => createHash('sha256') });
+      expect(verdict).toMatchObject({ ok: true, sealedSums: 'opened', archiveBytes: saved.bytes });
+      expect(killing).toBeDefined();
+      if (saved.attempts > 1) {
+        second++;
+        expect(saved.leader).not.toBe(victim);
+      }
+      rmSync(path);
+      for (const node of cluster.nodes) {
+        if (node.pid !== undefined) continue;
+        await node.start();
+        await unsealWith(node, keysBase64.slice(0, 2));
+      }
+      await healthy(vault);
+    }
+    // Killed at 5, 15, … 95 per cent of what is sent: each of them costs a second try.
+    expect(second).toBe(kills);
+  });
+});
+
+function clientOf(cluster: ServerCluster, token: string): VaultClient {
+  const nodes = cluster.nodes.map(node => node.address);
+  return new VaultClient({ address: nodes[0] as string, nodes, token });
+}
+
+/** Another leader may be killed only when the one before is back as a voter. */
+async function healthy(vault: VaultClient): Promise<void> {
+  for (let turn = 0; turn < 400; turn++) {
+    const state = await vault.raft.autopilot.state({ timeoutMs: 5000 }).catch(() => undefined);
+    const servers = Object.values(state?.servers ?? {});
+    // Autopilot waits for its own reasons before it says healthy; raft needs to hear from all three.
+    if (
+      servers.length === 3 &&
+      servers.every(server => server.last_term === servers[0]?.last_term && Number(server.last_index) > 0)
+    )
+      return;
+    await new Promise(resolve => setTimeout(resolve, 100));
+  }
+  throw new Error('the cluster did not come together again');
+}

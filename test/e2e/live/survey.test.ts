@@ -1,0 +1,96 @@
+import { spawn } from 'node:child_process';
+import { randomUUID, X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { createServer, request } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
+import { VaultClient } from '../../../src/client.ts';
+import { auditCluster, surveyCluster } from '../../../src/lifecycle/survey/index.ts';
+import { freePort } from '../../servers/free-port.ts';
+import { createDoomedFolder, removeDoomedFolder } from '../../servers/reaper.ts';
+import { describeOnServers } from '../../servers/vitest/index.ts';
+import { finding, serious } from '../../unit/lifecycle/survey/findings.ts';
+import { binaryOf, startSurveyed } from '../../unit/lifecycle/survey/surveyed-servers.ts';
+
+const patient = { timeoutMs: 60_000 };
+
+describeOnServers('a survey', flavor => {
+  const token = randomUUID();
+  let address: string;
+  let stop: (() => void) | undefined;
+  beforeAll(async () => {
+    const listen = `127.0.0.1:${await freePort()}`;
+    const folder = createDoomedFolder();
+    const args = [
+      'server',
+      '-dev',
+      '-dev-no-store-token',
+      `-dev-listen-address=${listen}`,
+      `-dev-root-token-id=${token}`,
+    ];
+    const server = spawn(binaryOf(flavor), args, { cwd: folder, env: { HOME: folder }, stdio: 'ignore' });
+    stop = () => {
+      server.kill('SIGKILL');
+      removeDoomedFolder(folder);
+    };
+    address = `http://${listen}`;
+    const vault = new VaultClient({ address, token });
+    await vi.waitFor(() => vault.read('secret/config'), { timeout: 60_000, interval: 100 });
+  });
+  afterAll(() => stop?.());
+
+  it('of a dev server gives at least 8 critical or high findings', async () => {
+    const found = serious(auditCluster(await surveyCluster(new VaultClient({ address, token }), patient)));
+    // TLS-1 and TOK-2 fail too. They are not counted: here they only repeat TLS-2 and TOK-1.
+    expect(found).toEqual(
+      expect.arrayContaining(['AUD-1', 'CFG-1', 'RFT-1', 'SEAL-1', 'SEAL-2', 'TLS-2', 'TLS-4', 'TOK-1']),
+    );
+  });
+
+  it('sends only GET through a recording proxy, and one kind of POST with lookUpTokens', async () => {
+    const sent: string[] = [];
+    const proxy = createServer((incoming, outgoing) => {
+      const { method, url, headers } = incoming;
+      sent.push(`${method} ${url}`);
+      const onward = request(address + url, { method, headers }, answer =>
+        answer.pipe(outgoing.writeHead(answer.statusCode ?? 502, answer.headers)),
+      );
+      incoming.pipe(onward.on('error', () => outgoing.destroy()));
+    });
+    onTestFinished(() => proxy.close().closeAllConnections());
+    await once(proxy.listen(0, '127.0.0.1'), 'listening');
+    const vault = new VaultClient({
+      address: `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`,
+      token,
+    });
+    const others = (): string[] => [...new Set(sent.filter(line => !line.startsWith('GET ')))];
+
+    expect((await surveyCluster(vault, patient)).unseen).toEqual([]);
+    expect(sent.length).toBeGreaterThan(25);
+    expect(others()).toEqual([]);
+    await surveyCluster(vault, { ...patient, lookUpTokens: true });
+    expect(others()).toEqual(['POST /v1/auth/token/lookup-accessor']);
+  });
+
+  it("shows the node's certificate each time, and no secret of its configuration", async () => {
+    const extraListener = 'custom_response_headers { "default" = { "X-Key" = ["not-for-reports"] } }';
+    await using servers = await startSurveyed(flavor, { extraListener });
+    const file = new X509Certificate(readFileSync(join(servers.cluster.first.folder, 'tls-cert.pem')));
+    for (const survey of [await servers.survey(), await servers.survey()]) {
+      expect(survey.nodes[0]?.certificate.value).toMatchObject({
+        fingerprint: file.fingerprint256,
+        names: ['localhost', '127.0.0.1'],
+        notAfter: new Date(file.validTo).toISOString(),
+      });
+      expect(JSON.stringify(survey)).not.toContain('not-for-reports');
+    }
+    const withoutCa = await surveyCluster(
+      new VaultClient({ address: servers.cluster.first.address }),
+      patient,
+    );
+    expect(withoutCa.nodes).toMatchObject([{ state: 'unclear', untrusted: true }]);
+    expect(finding(auditCluster(withoutCa), 'NODE-2').result).toBe('unknown');
+  });
+});

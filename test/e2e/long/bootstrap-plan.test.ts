@@ -1,0 +1,38 @@
+import { expect, it, onTestFinished } from 'vitest';
+import { VaultClient } from '../../../src/client.ts';
+import { bootstrapCluster } from '../../../src/lifecycle/index.ts';
+import { startServers } from '../../contract/server-target.ts';
+import { runProgram } from '../../interop/libraries/manual-reader.ts';
+import { checkDrift } from '../../package/examples/operator-diff.ts';
+import { initAndUnseal, startCluster } from '../../servers/index.ts';
+import { describeOnServers } from '../../servers/vitest/index.ts';
+import { planEachStep } from '../../unit/lifecycle/bootstrap/planned-life.ts';
+
+describeOnServers('a dry run', flavor => {
+  it('foretells each step of a cluster', { timeout: 400_000 }, async () => {
+    const subject = await startServers(flavor.id, { nodes: 3 });
+    onTestFinished(() => subject.stop());
+    await planEachStep(subject, flavor.id.startsWith('vault'));
+  });
+
+  it('finds drift, and knows when a 0 for autopilot takes effect', { timeout: 400_000 }, async () => {
+    await using cluster = await startCluster({ flavor: flavor.id });
+    const { rootToken: token, keys: shares } = await initAndUnseal(cluster);
+    const { id, address } = cluster.first;
+    await checkDrift(id, address, token);
+
+    const vault = new VaultClient({ address, token });
+    await vault.raft.autopilot.configure({ min_quorum: 3, max_trailing_logs: 5 });
+    const plan = {
+      init: { secret_shares: 1, secret_threshold: 1 },
+      onKeys() {},
+      autopilot: { min_quorum: 0, max_trailing_logs: 0 },
+    };
+    const run = () => bootstrapCluster([{ id, vault }], plan, { token, shares });
+    expect((await run()).nextSteps.join()).toContain('until the next election');
+    const given = { nodes: [{ id, vault }], plan: { ...plan, admin: () => vault } };
+    expect(await runProgram('bootstrap', 'planOnly', { given, keep: 'preview.changes' })).toHaveLength(1);
+    await vault.sys.seal();
+    expect((await run()).changes).toMatchObject([{ kind: 'member' }]);
+  });
+});

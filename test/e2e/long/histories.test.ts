@@ -1,0 +1,24 @@
+import { it } from 'vitest';
+import { compareHistory, previousVersion } from '../../model/cluster/compare-history.ts';
+import { describeOnServer, describeOnServers } from '../../servers/vitest/index.ts';
+
+/** A history that begins on the previous version of a product is upgraded, and rolled back. */
+describeOnServers('histories of 15 steps', ({ id }) => {
+  const beginnings = [
+    [previousVersion[id], [1, 4, 6, 19, 24, 69]],
+    [id, [9, 29, 35, 68]],
+  ] as const;
+  for (const [from, seeds] of beginnings) {
+    if (from === undefined) continue;
+    describeOnServer(from, 'that begin', first => {
+      it.concurrent.for(seeds)(
+        'seed %i keeps the laws, and goes as on the fake',
+        { timeout: 1_800_000, retry: 0 },
+        async seed => {
+          const outcomes = await compareHistory(first, { seed, length: 15 });
+          console.log(`seed ${seed}: ${outcomes.flatMap(({ met }) => met).join(', ')}`);
+        },
+      );
+    });
+  }
+});

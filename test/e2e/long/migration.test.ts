@@ -1,0 +1,123 @@
+import { generateKeyPairSync, sign } from 'node:crypto';
+import { existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, expect, it } from 'vitest';
+import { VaultClient } from '../../../src/index.ts';
+import {
+  blockOf,
+  migrationPages,
+  outputOf,
+  type Place,
+  prepare,
+  textOf,
+} from '../../package/examples/migration-pages.ts';
+import { editedPrograms } from '../../package/examples/node-vault-edits.ts';
+import { errorsOf, root } from '../../package/snippets.ts';
+import { serverBinary } from '../../servers/flavors.ts';
+import { initAndUnseal, startCluster } from '../../servers/index.ts';
+import { run } from '../../servers/run-command.ts';
+import { describeOnServers } from '../../servers/vitest/index.ts';
+
+/** The benchmark has the other clients. */
+const peers = join(root, 'bench/http/node_modules');
+beforeAll(async () => {
+  if (!existsSync(peers))
+    expect(await run('npm', ['ci'], { cwd: join(peers, '..') })).toMatchObject({ code: 0 });
+});
+
+const imports = `
+  import { appRole, isVaultError, openSession, tokenMethod, VaultClient } from '@org/vault-lifecycle';
+  import { fromEnv, tokenFile } from '@org/vault-lifecycle/node';
+  import { LeaseSet } from '@org/vault-lifecycle/secrets';`;
+
+it('the calls in the tables compile', () => {
+  const given = `${imports}
+    declare const vault: VaultClient, session: import('@org/vault-lifecycle').Session, kv: ReturnType<VaultClient['kv']>;
+    declare const [address, token, namespace, ca, path, roleId, secretId, key, type, name, rules, mount]: any;
+    declare const [timeoutMs, data, request, version, versions, error, method, listener]: any;`;
+  const calls = migrationPages.flatMap(page =>
+    [...textOf(page).matchAll(/^\|[^|]*\|([^|]*)\|$/gm)]
+      .flatMap(([, here = '']) => here.split('`').filter((code, at) => at % 2 === 1 && code.endsWith(')')))
+      .map(code => ({ place: `${page}: ${code}`, code, given })),
+  );
+  expect(calls.length).toBeGreaterThan(60);
+  expect(errorsOf(calls)).toEqual([]);
+});
+
+describeOnServers('moving from another client', ({ id: flavor }) => {
+  it('the old and the new program of each page print the same', async () => {
+    await using server = await startCluster({ flavor, storage: 'inmem' });
+    const place = await prepare(server.first.address, (await initAndUnseal(server)).rootToken, server.folder);
+    symlinkSync(peers, join(place.folder, 'node_modules'));
+    symlinkSync(serverBinary(flavor), join(place.folder, 'vault'));
+    for (const page of migrationPages) {
+      for (const heading of ['## After', '## Before']) {
+        expect
+          .soft(await outputOf(blockOf(page, heading), place), `${page} ${heading}`)
+          .toBe(blockOf(page, 'Both print').code);
+      }
+    }
+  });
+
+  it('the programs of node-vault’s README work with the changes that the page counts', async () => {
+    await using empty = await startCluster({ flavor, storage: 'inmem' });
+    await runEdited(0, { folder: empty.folder, env: { VAULT_ADDR: empty.first.address } });
+
+    await using server = await startCluster({ flavor, storage: 'inmem' });
+    const { address } = server.first;
+    const { rootToken: token } = await initAndUnseal(server);
+    const vault = new VaultClient({ address, token });
+    // The second program takes `secret/` for KV 1, the later ones for KV 2.
+    await vault.sys.mounts.enable('secret', { type: 'kv' });
+    await runEdited(1, { folder: server.folder, env: { VAULT_ADDR: address, VAULT_TOKEN: token } });
+
+    const place = await prepare(address, token, server.folder);
+    await vault.kv('secret').write('hello', { value: 'world' });
+    await vault.sys.mounts.enable('my-custom', { type: 'kv' });
+    await vault.write('my-custom/endpoint/abc123', { found: true });
+    writeFileSync(join(place.folder, 'jwt'), await trustedJwt(vault));
+    for (let index = 2; index < editedPrograms.length; index++) await runEdited(index, place);
+  });
+});
+
+async function runEdited(index: number, place: Place): Promise<void> {
+  const [usage = ''] =
+    /^## Usage.*?^## /ms.exec(readFileSync(join(peers, 'node-vault/README.md'), 'utf8')) ?? [];
+  const programs = [...usage.matchAll(/^```javascript\n(.*?)^```/gms)];
+  expect(programs).toHaveLength(editedPrograms.length);
+  const { name, edits, probe = `''`, prints } = editedPrograms[index]!;
+  const before = programs[index]![1]!.split('\n').filter(line => !/^\s*(?:\/\/|$)/.test(line));
+  const after = before.map(line => edits.reduce((text, [from, to]) => text.replace(from, to), line));
+  const changed = after.filter((line, at) => line !== before[at]).length;
+  expect
+    .soft(textOf('from-node-vault.md').match(/^\|.* \d+ of \d+/gm))
+    .toContain(`| ${name} | ${changed} of ${before.length}`);
+
+  const code = `${imports}
+    const require = process.getBuiltinModule;
+    const vault = new VaultClient(fromEnv());
+    console.error = console.log;
+    { ${after.join('\n').replace(/'\/var\/run\/.*?'/, `'jwt'`)}
+    }
+    process.once('beforeExit', async () => console.log(${probe}));`;
+  expect.soft(await outputOf({ language: 'ts', code }, place), name).toMatch(prints);
+}
+
+/** The JWT method takes the same login request as the Kubernetes method, and needs no cluster. */
+async function trustedJwt(vault: VaultClient): Promise<string> {
+  const { publicKey, privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
+  await vault.sys.auth.enable('example-cluster', { type: 'jwt' });
+  await vault.write('auth/example-cluster/config', {
+    jwt_validation_pubkeys: [publicKey.export({ type: 'spki', format: 'pem' })],
+  });
+  await vault.write('auth/example-cluster/role/example-role', {
+    role_type: 'jwt',
+    user_claim: 'sub',
+    bound_subject: 'pod',
+  });
+  const iat = Math.floor(Date.now() / 1000);
+  const signed = [{ alg: 'RS256' }, { sub: 'pod', iat, exp: iat + 600 }]
+    .map(part => Buffer.from(JSON.stringify(part)).toString('base64url'))
+    .join('.');
+  return `${signed}.${sign('sha256', Buffer.from(signed), privateKey).toString('base64url')}`;
+}

@@ -1,0 +1,29 @@
+import { afterAll, beforeAll, it } from 'vitest';
+import { playLives } from '../../model/cluster/play.ts';
+import { serverSite } from '../../model/cluster/server-site.ts';
+import { describeOnServers } from '../../servers/vitest/index.ts';
+import { startTransitSeal, type TransitSeal } from '../live/transit-seal.ts';
+
+describeOnServers('the lives of the fake, shorter', flavor => {
+  let kms: TransitSeal;
+  beforeAll(async () => {
+    kms = await startTransitSeal(flavor);
+  });
+  afterAll(() => kms?.stop());
+
+  it.concurrent.for([1, 2, 3, 4, 5, 6, 7, 8, 9, 10])(
+    'life %i keeps the five laws',
+    { timeout: 1_800_000, retry: 0 },
+    async (seed, { expect }) => {
+      const met = await playLives({
+        site: () => serverSite(flavor, kms),
+        seed,
+        length: 5,
+        numRuns: 1,
+        endOnFailure: true,
+      });
+      console.log(`life ${seed}: ${Object.keys(met).join(', ')}`);
+      expect(met['whole life']).toBe(1);
+    },
+  );
+});

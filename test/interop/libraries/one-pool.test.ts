@@ -1,0 +1,11 @@
+import { it } from 'vitest';
+import { checkOnePool } from '../../model/credentials/one-pool.ts';
+import { describeOnServer } from '../../servers/vitest/index.ts';
+
+describeOnServer('openbao-2.7.2', 'one pool under pg, Drizzle and Knex', ({ id }) => {
+  it('loses no query to new users, the maximum TTL, a caching proxy or a freeze', {
+    timeout: 400_000,
+  }, async () => {
+    await checkOnePool({ flavor: id, nodes: 1, throughProxy: true, changes: 3, ttlSeconds: 14 });
+  });
+});

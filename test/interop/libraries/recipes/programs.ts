@@ -1,0 +1,91 @@
+/** Builds programs from the blocks of docs/database-libraries.md, and starts them. */
+import { type ChildProcess, fork } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { build } from 'esbuild';
+import { createDoomedFolder, removeDoomedFolder } from '../../../servers/reaper.ts';
+import { run } from '../../../servers/run-command.ts';
+import { GiveUp } from '../../../servers/wait-until.ts';
+import type { Report } from './service.ts';
+
+const page = readFileSync('docs/database-libraries.md', 'utf8');
+const libraries = resolve('test/interop/libraries/node_modules');
+
+/** The first block of the page that contains `words`, with the reader's edits. Each edit must apply. */
+export function block(words: string, edits: Readonly<Record<string, string>> = {}): string {
+  let code = [...page.matchAll(/^```\w+\n(.*?)^```$/gms)].find(([all]) => all.includes(words))?.[1];
+  if (code === undefined) throw new Error(`the page has no block with ${words}`);
+  for (const [from, to] of Object.entries(edits)) {
+    if (!code.includes(from)) throw new Error(`the block with ${words} has no ${from}`);
+    code = code.replace(from, to);
+  }
+  return code;
+}
+
+export interface Program {
+  readonly name: string;
+  readonly child: ChildProcess;
+  ask(command: string): Promise<Report>;
+}
+
+export interface Project extends Disposable {
+  generatePrismaClient(): Promise<void>;
+  /** Resolves when the program has sent its first message. */
+  start(name: string, code: readonly string[], env: Record<string, string>): Promise<Program>;
+}
+
+/** A temporary folder in which the libraries are installed. */
+export function createProject(): Project {
+  const folder = createDoomedFolder();
+  const children: ChildProcess[] = [];
+  symlinkSync(libraries, join(folder, 'node_modules'));
+  writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
+  return {
+    async generatePrismaClient() {
+      cpSync(new URL('./schema.prisma', import.meta.url), join(folder, 'schema.prisma'));
+      // Without these, the CLI checks for updates and downloads its engine for migrations.
+      const env = { CHECKPOINT_DISABLE: '1', PRISMA_SCHEMA_ENGINE_BINARY: '/bin/false' };
+      const { code, output } = await run(join(libraries, '.bin/prisma'), ['generate'], { cwd: folder, env });
+      if (code !== 0) throw new Error(output);
+    },
+    async start(name, code, env) {
+      const outfile = join(folder, `${name}.js`);
+      const given = `import { serve, session } from '${resolve('test/interop/libraries/recipes/service.ts')}';`;
+      // A bundle starts much faster than the sources under a loader.
+      await build({
+        stdin: { contents: [given, ...code].join('\n'), loader: 'ts', resolveDir: folder },
+        outfile,
+        bundle: true,
+        format: 'esm',
+        platform: 'node',
+        packages: 'external',
+        alias: {
+          '@org/vault-lifecycle/engines': './src/engines/index.ts',
+          '@org/vault-lifecycle/secrets': './src/secrets/index.ts',
+        },
+        tsconfigRaw: { compilerOptions: { experimentalDecorators: true } },
+      });
+      const child = fork(outfile, { execArgv: [], env });
+      children.push(child);
+      const ended = new AbortController();
+      child.once('exit', () => ended.abort(new Error(`${name} has exited`)));
+      const response = async (): Promise<Report> =>
+        (await once(child, 'message', { signal: ended.signal }))[0];
+      await response();
+      return {
+        name,
+        child,
+        async ask(command) {
+          if (!child.connected) throw new GiveUp(`${name} has exited`);
+          child.send(command);
+          return await response();
+        },
+      };
+    },
+    [Symbol.dispose]() {
+      for (const child of children) child.kill('SIGKILL');
+      removeDoomedFolder(folder);
+    },
+  };
+}

@@ -1,0 +1,317 @@
+/** Runs the blocks of docs/database-libraries.md against OpenBao, PostgreSQL and MariaDB. */
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import { expect, it, onTestFinished } from 'vitest';
+import { database } from '../../../../src/engines/index.ts';
+import { type SessionServer, startSessionServer } from '../../../e2e/live/session-setup.ts';
+import type { FlavorId } from '../../../servers/flavors.ts';
+import { freePort } from '../../../servers/free-port.ts';
+import { type MariaDb, startMariaDb } from '../../../servers/start-mariadb.ts';
+import { type Postgres, startPostgres } from '../../../servers/start-postgres.ts';
+import { describeOnServer } from '../../../servers/vitest/index.ts';
+import { waitUntil } from '../../../servers/wait-until.ts';
+import { block, createProject, type Program } from './programs.ts';
+import type { Report } from './service.ts';
+
+const patience = { timeout: 60_000, interval: 250 };
+const postgresUsers = `SELECT rolname FROM pg_roles WHERE rolname LIKE 'v-%'`;
+const mariaDbUsers = `SELECT user FROM mysql.user WHERE user LIKE 'v-%'`;
+const setRole = 'ALTER ROLE "{{name}}" SET ROLE shop_users';
+const createMariaDbUser = `CREATE USER '{{name}}' IDENTIFIED BY '{{password}}'`;
+// Open connections lose a privilege on a table when their user is dropped, unlike one on a database.
+const grantOrders = `GRANT SELECT ON shop.orders TO '{{name}}'`;
+const sleeping = (marker: string): string =>
+  `SELECT usename FROM pg_stat_activity WHERE wait_event = 'PgSleep' AND query LIKE '%${marker}%'`;
+const lines = (text: string): string[] => text.split('\n').filter(Boolean);
+const at = (port: number) => ({ "'db.internal'": `'127.0.0.1', port: ${port}` });
+const portOf = ({ address }: Postgres): number => Number(address.split(':')[1]);
+
+/** For each library, its recipe and a transaction that uses what the recipe declares. */
+function programsFor(postgres: Postgres, mariaDb: MariaDb): Record<string, string[]> {
+  const onPostgres = { ...at(portOf(postgres)), "'shop'": "'postgres'" };
+  const lease = block('const user = await new LeaseSet');
+  const afterOutage = block('setInterval');
+  const select = 'SELECT session_user::text AS name, pg_sleep(0.3)::text FROM orders';
+  return {
+    prisma: [
+      lease,
+      block('PrismaPg', onPostgres),
+      `serve({ user, end: () => prisma.$disconnect(), transaction: () => prisma.$transaction(async tx => {
+        await tx.orders.findFirstOrThrow();
+        return (await tx.$queryRaw\`${select}\`)[0].name;
+      }, { maxWait: 60_000, timeout: 60_000 }) });`,
+    ],
+    typeorm: [
+      lease,
+      block('DataSource', onPostgres),
+      `serve({ user, end: () => dataSource.destroy(),
+        transaction: () => dataSource.transaction(async tx => (await tx.query('${select}'))[0].name) });`,
+    ],
+    kysely: [
+      lease,
+      block('PostgresDialect', { ...onPostgres, "'orders'": "'slow_orders'" }),
+      `import { sql } from 'kysely';
+      const slow = new AbortController();
+      serve({ user, end: () => db.destroy(),
+        transaction: () => db.transaction().execute(async tx => (await sql\`${select}\`.execute(tx)).rows[0].name),
+        commands: { startSlowQuery: () => void listOrders(slow.signal).catch(() => {}), cancel: () => slow.abort() } });`,
+    ],
+    postgres: [
+      lease,
+      block("from 'postgres'", onPostgres),
+      afterOutage,
+      `serve({ user, end: () => sql.end(),
+        transaction: () => sql.begin(async tx => (await tx\`${select}\`)[0].name) });`,
+    ],
+    mysql2: [
+      block('mysql2/promise', { ...at(mariaDb.port), '60_000': '3000' }),
+      afterOutage,
+      `serve({ user, end: () => pool.end(), async transaction() {
+        const connection = await pool.getConnection();
+        try {
+          await connection.beginTransaction();
+          const [[{ name }]] = await connection.query('SELECT current_user() AS name, sleep(0.3) FROM orders');
+          await connection.commit();
+          return name.split('@')[0];
+        } finally {
+          connection.release();
+        }
+      } });`,
+    ],
+  };
+}
+
+/** Returns the environment of a service. */
+async function setUp(
+  server: SessionServer,
+  postgres: Postgres,
+  ttl: number,
+): Promise<Record<string, string>> {
+  const { root } = server;
+  await postgres.sql(`
+    CREATE TABLE orders AS SELECT 1 AS id;
+    CREATE VIEW slow_orders AS SELECT pg_sleep(600)::text;
+    CREATE ROLE shop_users;
+    GRANT SELECT ON orders, slow_orders TO shop_users;
+    ${block('pg_signal_backend')}`);
+  await root.sys.mounts.enable('database', { type: 'database' });
+  await database(root).writeConnection('shop', { ...postgres.connection, allowed_roles: ['app'] });
+  await database(root).writeRole('app', {
+    db_name: 'shop',
+    // Without an expiry in the database, the user works throughout the outage.
+    creation_statements: [`CREATE ROLE "{{name}}" LOGIN PASSWORD '{{password}}' IN ROLE shop_users`, setRole],
+    renew_statements: ['SELECT 1'],
+    // A revocation that comes too early must not go unnoticed.
+    revocation_statements: [
+      `SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = '{{name}}'`,
+      'DROP ROLE IF EXISTS "{{name}}"',
+    ],
+    default_ttl: ttl,
+  });
+  await root.sys.policies.write(
+    'app',
+    'path "+/creds/app" { capabilities = ["read"] }\npath "sys/leases/revoke" { capabilities = ["update"] }',
+  );
+  const { roleId, secretId } = await server.role('app', { token_ttl: ttl });
+  return { VAULT_ADDR: server.cluster.first.address, ROLE_ID: roleId, SECRET_ID: secretId };
+}
+
+async function setUpMariaDb({ root }: SessionServer, mariaDb: MariaDb, ttl: number): Promise<void> {
+  await mariaDb.sql('CREATE DATABASE shop; CREATE TABLE shop.orders AS SELECT 1 AS id');
+  await root.sys.mounts.enable('mysql', { type: 'database' });
+  await database(root, 'mysql').writeConnection('shop', { ...mariaDb.connection, allowed_roles: ['app'] });
+  await database(root, 'mysql').writeRole('app', {
+    db_name: 'shop',
+    creation_statements: [createMariaDbUser, grantOrders],
+    default_ttl: ttl,
+  });
+}
+
+/** Waits until the program's report satisfies `done`, and returns that report. */
+async function until(program: Program, what: string, done: (report: Report) => boolean): Promise<Report> {
+  const probe = async (): Promise<Report | false> => {
+    const report = await program.ask('report');
+    return done(report) && report;
+  };
+  return await waitUntil(`${program.name}: ${what}`, probe, { everyMs: 250 });
+}
+
+async function rotate(program: Program): Promise<void> {
+  const before = await until(program, 'a query succeeds', ({ queries }) => queries > 0);
+  await program.ask('rotate');
+  await until(program, 'a new user is in use', ({ users }) => users.length > before.users.length);
+}
+
+async function moreQueries(program: Program): Promise<Report> {
+  const before = await program.ask('report');
+  return await until(program, 'more queries succeed', ({ queries }) => queries > before.queries + 50);
+}
+
+async function expectNoFailure(program: Program): Promise<void> {
+  expect((await moreQueries(program)).failures, program.name).toEqual([]);
+}
+
+/** Starts the servers, and a service under load for each library. They end with the test. */
+async function startServices(flavor: FlavorId, ttl: number) {
+  const postgres = endWithTest(await startPostgres());
+  const mariaDb = endWithTest(await startMariaDb());
+  const server = endWithTest(await startSessionServer({ flavor, nodes: 1 }));
+  const project = createProject();
+  onTestFinished(() => project[Symbol.dispose]());
+  const env = await setUp(server, postgres, ttl);
+  await setUpMariaDb(server, mariaDb, ttl);
+  await project.generatePrismaClient();
+  const programs = await Promise.all(
+    Object.entries(programsFor(postgres, mariaDb)).map(([name, code]) => project.start(name, code, env)),
+  );
+  return {
+    postgres,
+    mariaDb,
+    server,
+    programs,
+    each: <T>(step: (program: Program) => Promise<T>) => Promise.all(programs.map(step)),
+    existingUsers: async () =>
+      (await Promise.all([postgres.sql(postgresUsers), mariaDb.sql(mariaDbUsers)])).flatMap(lines),
+  };
+}
+
+function connectTo(port: number): Promise<string> {
+  const socket = connect(port, '127.0.0.1');
+  return once(socket, 'connect')
+    .then(
+      () => 'open',
+      error => error.code,
+    )
+    .finally(() => socket.destroy());
+}
+
+function endWithTest<T extends AsyncDisposable>(resource: T): T {
+  onTestFinished(async () => await resource[Symbol.asyncDispose]());
+  return resource;
+}
+
+describeOnServer('openbao-2.7.2', 'the recipes for database libraries', ({ id: flavor }) => {
+  it('fail no query through four rotations, one to a user that cannot log in at once', {
+    timeout: 400_000,
+  }, async () => {
+    const { postgres, mariaDb, server, programs, each, existingUsers } = await startServices(flavor, 3600);
+    const kysely = programs.find(({ name }) => name === 'kysely') as Program;
+    const slowQueries = () => postgres.sql(sleeping('slow_orders'));
+    await kysely.ask('startSlowQuery');
+    await expect.poll(slowQueries, patience).toMatch(/^v-/);
+
+    for (let rotation = 0; rotation < 3; rotation++) await each(rotate);
+
+    // A later user cancels the query of the first.
+    expect(await slowQueries()).toBe((await kysely.ask('report')).users[0]);
+    await kysely.ask('cancel');
+    await expect.poll(slowQueries, patience).toBe('');
+    await expect.poll(existingUsers, patience).toHaveLength(programs.length);
+
+    await database(server.root).writeRole('app', {
+      db_name: 'shop',
+      creation_statements: [
+        `CREATE ROLE "{{name}}" NOLOGIN PASSWORD '{{password}}' IN ROLE shop_users`,
+        setRole,
+      ],
+    });
+    await database(server.root, 'mysql').writeRole('app', {
+      db_name: 'shop',
+      creation_statements: [`${createMariaDbUser} ACCOUNT LOCK`, grantOrders],
+    });
+    await each(program => program.ask('rotate'));
+    await expect.poll(existingUsers, patience).toHaveLength(2 * programs.length);
+    await each(async program => expect((await moreQueries(program)).users, program.name).toHaveLength(4));
+    for (const name of lines(await postgres.sql(`${postgresUsers} AND NOT rolcanlogin`)))
+      await postgres.sql(`ALTER ROLE "${name}" LOGIN`);
+    for (const name of lines(await mariaDb.sql(mariaDbUsers)))
+      await mariaDb.sql(`ALTER USER IF EXISTS '${name}' ACCOUNT UNLOCK`);
+
+    const reports = await each(program =>
+      until(program, 'the fifth user is in use', ({ users }) => users.length === 5),
+    );
+    const newest = reports.map(({ users }) => users.at(-1)).sort();
+    await expect.poll(async () => (await existingUsers()).sort(), patience).toEqual(newest);
+    await each(expectNoFailure);
+    await each(program => program.ask('close'));
+    await expect.poll(existingUsers, patience).toEqual([]);
+  });
+
+  it('fail no query while Vault is sealed past the TTL, and get new users afterwards', {
+    timeout: 400_000,
+  }, async () => {
+    const { server, each, existingUsers } = await startServices(flavor, 15);
+    await each(moreQueries);
+    await server.root.sys.seal();
+    await each(async program => {
+      await until(program, 'the lease has expired', ({ usable }) => !usable);
+      await expectNoFailure(program);
+    });
+
+    // The server now drops the expired users, so queries may fail until the new ones arrive.
+    const expired = await existingUsers();
+    for (const key of server.keys) await server.root.sys.unseal({ key });
+    await each(program =>
+      until(program, 'a new user is in use', ({ users }) => users.some(name => !expired.includes(name))),
+    );
+    await expect
+      .poll(async () => (await existingUsers()).filter(name => expired.includes(name)), patience)
+      .toEqual([]);
+    await each(async program => {
+      await moreQueries(program);
+      await program.ask('forgetFailures');
+      await expectNoFailure(program);
+    });
+  });
+
+  it('NestJS finishes its request on SIGTERM, drops the user and exits', { timeout: 200_000 }, async () => {
+    await using postgres = await startPostgres();
+    await using server = await startSessionServer({ flavor, nodes: 1 });
+    using project = createProject();
+    const env = await setUp(server, postgres, 3600);
+    const port = await freePort();
+    const { child } = await project.start(
+      'nest',
+      [
+        block('const user = await new LeaseSet'),
+        `import pg from 'pg';
+        import { Controller, Get } from '@nestjs/common';
+        import { pgPool } from '@org/vault-lifecycle/engines';
+        const pool = pgPool(pg.Pool, user, { host: '127.0.0.1', port: ${portOf(postgres)}, database: 'postgres' });
+        @Controller() class OrdersController {
+          @Get('stuck') stuck() { return new Promise(() => process.send('stuck')); }
+          @Get('orders') async list() {
+            await new Promise(resolve => process.once('message', resolve).send('waiting'));
+            return (await pool.query('SELECT id FROM orders')).rows;
+          }
+        }`,
+        block('onApplicationShutdown', { '3000': `${port}, '127.0.0.1'`, '20_000': '8000' }),
+        `process.send('listening');`,
+      ],
+      env,
+    );
+    const accessors = () => server.root.list('auth/token/accessors');
+    const withSession = await accessors();
+    expect(await postgres.sql(postgresUsers)).toMatch(/^v-/);
+    const get = (path: string): Promise<unknown> =>
+      fetch(`http://127.0.0.1:${port}/${path}`).then(
+        response => response.json(),
+        () => 'cut off',
+      );
+    const stuck = get('stuck');
+    await once(child, 'message');
+    const orders = get('orders');
+    await once(child, 'message');
+
+    const exit = once(child, 'exit');
+    child.kill('SIGTERM');
+    // The request sends its query only after the server has stopped listening.
+    await expect.poll(() => connectTo(port), patience).toBe('ECONNREFUSED');
+    child.send('continue');
+    expect(await orders).toEqual([{ id: 1 }]);
+    expect(await stuck).toBe('cut off');
+    expect(await exit).toEqual([0, null]);
+    await expect.poll(() => postgres.sql(postgresUsers), patience).toBe('');
+    expect(await accessors()).not.toEqual(withSession);
+  });
+});

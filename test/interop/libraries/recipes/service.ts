@@ -1,0 +1,67 @@
+/** The part of a service that the recipes leave to the reader: a session, and steady load. It runs in a child process. */
+import { setTimeout } from 'node:timers/promises';
+import { appRole, openSession, type Session, VaultClient } from '../../../../src/index.ts';
+import type { RenewingLease } from '../../../../src/secrets/index.ts';
+
+export interface Report {
+  readonly failures: readonly string[];
+  /** The users that the database named in responses. */
+  readonly users: readonly string[];
+  readonly queries: number;
+  readonly usable: boolean;
+}
+
+interface Workload {
+  readonly user: RenewingLease<unknown>;
+  /** Runs a transaction, and returns the name of the database user. */
+  transaction(): Promise<string>;
+  end(): Promise<unknown>;
+  readonly commands?: Record<string, () => unknown>;
+}
+
+const { VAULT_ADDR: address = '', ROLE_ID: roleId = '', SECRET_ID: secretId = '' } = process.env;
+export const session: Session = await openSession(
+  new VaultClient({ address }),
+  appRole({ roleId, secretId }),
+);
+process.once('disconnect', () => process.exit(1));
+
+/** Each library has 10 connections by default, so transactions are always queued. */
+const concurrency = 14;
+
+/** Keeps the pool full, and responds to each command of the test with a report. */
+export function serve({ user, transaction, end, commands }: Workload): void {
+  const failures: string[] = [];
+  const users = new Set<string>();
+  let queries = 0;
+  let running = true;
+  const loops = Array.from({ length: concurrency }, async () => {
+    while (running) {
+      try {
+        users.add(await transaction());
+        queries++;
+      } catch (error) {
+        failures.push(String(error));
+        await setTimeout(500);
+      }
+    }
+  });
+  const all: Workload['commands'] = {
+    ...commands,
+    report() {},
+    forgetFailures: () => failures.splice(0),
+    rotate: () => session.login(),
+    async close() {
+      running = false;
+      await Promise.all(loops);
+      await end();
+      await session.close();
+    },
+  };
+  const report = (): Report => ({ failures, users: [...users], queries, usable: user.usable });
+  process.on('message', async (command: string) => {
+    await all[command]();
+    process.send?.(report());
+  });
+  process.send?.(report());
+}

@@ -1,0 +1,146 @@
+/**
+ * Runs the examples of each release, unchanged, against the built package. For the projects that need a large install:
+ * `npm run starters -- --release NAME`.
+ */
+import { execFile } from 'node:child_process';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname, join } from 'node:path';
+import { beforeEach, describe, expect, onTestFinished, test } from 'vitest';
+import { createFakeCluster } from '../../../src/testing/index.ts';
+import { initAndUnseal, startCluster } from '../../servers/index.ts';
+import { createDoomedFolder, removeDoomedFolder } from '../../servers/reaper.ts';
+import { putLoad, startServiceOnFake } from '../../unit/node/certificates/tls-service.ts';
+
+const root = join(import.meta.dirname, '../../..');
+const kept = join(root, 'test/compat/examples');
+
+/** A project outside the repository, so that the name of the package leads to `dist/` and not to the sources. */
+function createProject(release: string): string {
+  const folder = createDoomedFolder();
+  cpSync(join(kept, release), join(folder, 'examples'), { recursive: true });
+  writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
+  for (const name of ['package.json', 'dist']) {
+    cpSync(join(root, name), join(folder, 'node_modules/@org/vault-lifecycle', name), { recursive: true });
+  }
+  for (const path of ['test/servers', 'node_modules/tsx', 'node_modules/vitest', 'node_modules/msw']) {
+    mkdirSync(dirname(join(folder, path)), { recursive: true });
+    symlinkSync(join(root, path), join(folder, path));
+  }
+  symlinkSync(join(import.meta.dirname, 'node_modules/jose'), join(folder, 'node_modules/jose'));
+  return folder;
+}
+
+/** Three fake nodes on loopback, whose time runs fast. */
+async function listeningCluster() {
+  const cluster = createFakeCluster({ nodes: 3 });
+  const { close, urls } = await cluster.listen();
+  const hurry = setInterval(() => cluster.clock.advance(500), 20);
+  onTestFinished(async () => {
+    clearInterval(hurry);
+    await close();
+  });
+  return cluster.nodes.map(({ id }, index) => `${id}=${urls[index]}`);
+}
+
+describe.each(readdirSync(kept))('the examples of %s', release => {
+  let project: string;
+  beforeEach(() => {
+    project = createProject(release);
+    return () => removeDoomedFolder(project);
+  });
+  const has = (name: string): boolean => existsSync(join(kept, release, name));
+
+  /** Returns the output, after checking the exit code. */
+  async function node(
+    args: readonly string[],
+    { folder = '.', env = {}, input = '', code = 0 } = {},
+  ): Promise<string> {
+    const options = {
+      cwd: join(project, 'examples', folder),
+      env: { PATH: process.env['PATH'], HOME: project, NO_COLOR: '1', ...env },
+      timeout: 110_000,
+    };
+    const [exit, output] = await new Promise<[unknown, string]>(resolve => {
+      execFile(process.execPath, ['--import', 'tsx', ...args], options, (error, out, err) =>
+        resolve([error ? error.code : 0, out + err]),
+      ).stdin?.end(input);
+    });
+    expect(exit, output).toBe(code);
+    return output;
+  }
+  const sharesIn = (file: string): string[] =>
+    JSON.parse(readFileSync(join(project, 'examples', file), 'utf8')).keys;
+
+  test('01-bootstrap.ts makes a cluster and stores its keys', async () => {
+    const output = await node(['01-bootstrap.ts', 'keys.json', ...(await listeningCluster())]);
+    expect(output).toContain('3 of 3 vote');
+    // A change in CHANGELOG.md: without an `admin` in the plan, the root token is no longer revoked.
+    expect(output).toContain(`revoke-root ${release === 'ab35d8f' ? 'skipped' : 'done'}`);
+    expect(sharesIn('keys.json')).toHaveLength(5);
+  });
+
+  const programs: readonly (readonly [string, readonly string[], RegExp])[] = [
+    ['02-approle-service.ts', ['--demo'], /GET \/\S* 200 .*tokens left behind: 0/s],
+    ['04-backup.ts', [], /restored/i],
+    ['05-key-ceremony.ts', [], /valid: the new shares.*root tokens alive: 0/s],
+    ['demo.ts', [], /taken and verified/],
+  ];
+  test.each(programs.filter(([file]) => has(file)))('%s does its job', async (file, args, said) => {
+    expect(await node([file, ...args])).toMatch(said);
+  });
+
+  test.each(
+    [
+      '03-test-with-the-fake.node-test.ts',
+      'service/main.test.ts',
+      'kubernetes/main.test.ts',
+      'ci-job/with-secrets.test.ts',
+    ].filter(has),
+  )('%s passes', async file => {
+    const output = await node(['--test-reporter=tap', join(project, 'examples', file)], {
+      folder: dirname(file),
+    });
+    expect(output).toMatch(/^# pass [1-9]\d*\n# fail 0$/m);
+  });
+
+  test('the tests for vitest pass', async () => {
+    const files = ['03-test-with-the-fake.test.ts', 'vitest/api-keys.test.ts'].filter(has);
+    const output = await node(['../node_modules/vitest/vitest.mjs', 'run', ...files]);
+    expect(output).toContain(`Test Files  ${files.length} passed`);
+  });
+
+  if (has('06-tls-service.ts')) {
+    test('06-tls-service.ts serves, and leaves no token behind', async () => {
+      const { fake, service } = await startServiceOnFake(project);
+      const load = await putLoad(service, { perSecond: 10, perConnection: 2 }, ({ users }) => users.size > 0);
+      expect(load.failures).toEqual([]);
+      expect(await service.stop()).toBe(0);
+      expect(fake.inspect.tokens().filter(({ policies }) => policies.includes('app'))).toEqual([]);
+    });
+  }
+
+  if (has('07-operator.ts')) {
+    test('07-operator.ts runs each of its commands on a real server', async () => {
+      await using cluster = await startCluster();
+      const { keys, rootToken } = await initAndUnseal(cluster, { shares: 3, threshold: 2 });
+      const env = { VAULT_ADDR: cluster.first.address, VAULT_TOKEN: rootToken };
+      const operator = (words: string, more = {}) =>
+        node(['07-operator.ts', ...words.split(' ')], { env, ...more });
+      expect(await operator('status')).toContain('active');
+      expect(await operator('peers')).toContain('node1');
+      expect(await operator('doctor', { code: 2 })).toContain('critical AUD-1');
+      expect(await operator('backup backups')).toContain('Saved and verified');
+      await operator('rekey new-keys.json', { input: keys.join('\n') });
+      await cluster.first.restart();
+      expect(await operator('unseal', { input: sharesIn('new-keys.json').join('\n') })).toContain('unsealed');
+    });
+  }
+});

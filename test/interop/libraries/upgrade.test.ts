@@ -1,0 +1,30 @@
+import { expect, it } from 'vitest';
+import { upgradeCluster } from '../../../src/lifecycle/upgrade/upgrade-cluster.ts';
+import { clientOfAll, startOldCluster, underLoad, versionsOf } from './upgraded-cluster.ts';
+
+// test/e2e/long has Vault, auto-unseal, HAProxy, interruptions and the way back.
+it('OpenBao 2.6 is upgraded to 2.7 under load, but not while it has an LDAP mount', {
+  timeout: 300_000,
+}, async () => {
+  const { cluster, root, upgrader, login, plan, restarted } = await startOldCluster(
+    'openbao-2.6.2',
+    'openbao-2.7.2',
+  );
+  await root.write('sys/namespaces/team');
+  const namespaces = [root, root.withNamespace('team')];
+  for (const vault of namespaces) await vault.sys.auth.enable('staff', { type: 'ldap' });
+  await expect(upgradeCluster(upgrader, plan)).rejects.toThrow(
+    'no built-in plugin for auth/staff/ (ldap), team/auth/staff/ (ldap)',
+  );
+  expect(restarted).toEqual([]);
+  for (const vault of namespaces) await vault.sys.auth.disable('staff');
+
+  const { staleReads } = await underLoad(clientOfAll(cluster), login, async () => {
+    const report = await upgradeCluster(upgrader, plan, { pauseMs: 1000 });
+    expect(report).toMatchObject({ changed: true, unchecked: [], backup: { version: '2.6.2' } });
+    expect(report.nextSteps[0]).toBe('take a new backup of 2.7.2');
+  });
+  expect(staleReads).toBe(0);
+  expect(restarted).toHaveLength(3);
+  expect(await versionsOf(root)).toEqual(['2.7.2', '2.7.2', '2.7.2']);
+});

@@ -1,0 +1,124 @@
+/** Looks at the servers without the client under test. */
+import { type Beginning, running } from './model.ts';
+
+interface Answer {
+  /** 0 if there was none. */
+  readonly status: number;
+  readonly errors?: readonly string[];
+  readonly sealed?: boolean;
+  readonly t?: number;
+  readonly n?: number;
+  readonly version?: string;
+  readonly type?: string;
+  readonly is_self?: boolean;
+  readonly root_token?: string;
+  readonly keys?: readonly string[];
+  readonly raft_applied_index?: number;
+  readonly auth?: { readonly client_token: string };
+  readonly data?: {
+    readonly value?: string;
+    readonly term?: number;
+    readonly config?: { readonly servers: readonly { readonly node_id: string }[] };
+  };
+}
+
+export async function ask(
+  { site, token }: Pick<Beginning, 'site' | 'token'>,
+  id: string,
+  path: string,
+  body?: object,
+): Promise<Answer> {
+  try {
+    const response = await site.transport({
+      origin: site.address(id),
+      method: body ? 'PUT' : 'GET',
+      path: `/v1/${path}`,
+      headers: token === undefined || path.endsWith('/login') ? {} : { 'x-vault-token': token },
+      body: body && JSON.stringify(body),
+      signal: undefined,
+      timeoutMs: 30_000,
+    });
+    return Object.assign(JSON.parse((await response.text()) || '{}'), { status: response.status });
+  } catch {
+    return { status: 0 };
+  }
+}
+
+export async function until<Found>(
+  { site }: Beginning,
+  what: string | (() => string),
+  find: () => Promise<Found | false | undefined>,
+): Promise<Found> {
+  for (const endMs = site.clock.nowMs() + 120_000; site.clock.nowMs() < endMs; await site.pass(250)) {
+    const found = await find();
+    if (found) return found;
+  }
+  throw new Error(`waited in vain for ${typeof what === 'string' ? what : what()}`);
+}
+
+/** Asked first, since it usually still leads. */
+const lastLeader = new WeakMap<Beginning, string>();
+
+export async function leader(life: Beginning): Promise<string> {
+  const last = lastLeader.get(life);
+  const ids = [...running(life)].sort((a, b) => Number(b === last) - Number(a === last));
+  const found = await until(life, 'a leader', async () => {
+    for (const id of ids) if ((await ask(life, id, 'sys/leader')).is_self) return id;
+    return undefined;
+  });
+  lastLeader.set(life, found);
+  return found;
+}
+
+/** The leader's answer, whatever elections come between. */
+export function askLeader(life: Beginning, path: string, body?: object): Promise<Answer> {
+  return until(life, `an answer to ${path}`, async () => {
+    const answer = await ask(life, await leader(life), path, body);
+    return [200, 204, 400, 403, 404].includes(answer.status) && answer;
+  });
+}
+
+/** Waits until these nodes have what the leader has, or have sealed themselves over it, or cannot read it. */
+export async function caughtUp(life: Beginning, ids: readonly string[]): Promise<void> {
+  const { raft_applied_index: goal = 0 } = await askLeader(life, 'sys/leader');
+  for (const id of ids) {
+    await until(life, `${id} to catch up`, async () => {
+      const answer = await ask(life, id, 'sys/leader');
+      return (
+        (answer.raft_applied_index ?? 0) >= goal ||
+        lacksKey(answer) ||
+        (await ask(life, id, 'sys/seal-status')).sealed
+      );
+    });
+  }
+}
+
+export async function keyringTerm(life: Beginning): Promise<number> {
+  return (await askLeader(life, 'sys/key-status')).data?.term ?? 0;
+}
+
+export async function leaderVersion(life: Beginning): Promise<string | undefined> {
+  return (await askLeader(life, 'sys/seal-status')).version;
+}
+
+/** A node lacks the key of a term, or has another key for it because a restore has made the keyrings diverge. */
+export function lacksKey({ errors }: Answer): boolean {
+  return /no decryption key|message authentication failed/.test(String(errors));
+}
+
+/** Types shares into a sealed node, as holders do. Returns whether they unsealed it. */
+export async function typeShares(
+  life: Beginning,
+  id: string,
+  shares: readonly string[],
+  pause?: () => Promise<void>,
+): Promise<boolean> {
+  for (const key of shares) {
+    const { status, sealed, errors } = await ask(life, id, 'sys/unseal', { key });
+    if (status !== 200 && status !== 400) throw new Error(`${id} takes no shares: ${errors ?? 'no answer'}`);
+    if (sealed !== true) return sealed === false;
+    await pause?.();
+  }
+  await ask(life, id, 'sys/unseal', { reset: true });
+  return false;
+}

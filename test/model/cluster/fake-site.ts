@@ -1,0 +1,98 @@
+import type { Clock } from '../../../src/core/clock.ts';
+import { kmsKey } from '../../../src/testing/cluster/kms.ts';
+import { createFakeCluster } from '../../../src/testing/index.ts';
+import { type FakeFlavor, factsOf } from '../../../src/testing/wire/flavor.ts';
+import { machines, type Site } from './site.ts';
+
+const flavors = ['openbao-2.7', 'vault-1.21', 'openbao-2.6', 'vault-2.0', 'openbao-2.7'] as const;
+/** Short waits mean few polls. A node that is mute during a restore would cost real time. */
+const timing = {
+  heartbeatMs: 100,
+  electionMs: 100,
+  joinUnsealMs: 100,
+  firstReportMs: 100,
+  reportMs: 100,
+  reportSpreadMs: 100,
+  autopilotMs: 250,
+  sitOutMs: 1000,
+  restoreMs: 0,
+};
+
+/** Timers fire late, as on a busy machine. That saves most polls. */
+const shortestWaitMs = 2000;
+
+/** By default the seed also chooses the product. Time moves only while somebody waits. */
+export async function fakeSite(
+  seed: number,
+  flavor: FakeFlavor = flavors[seed % flavors.length] ?? flavors[0],
+): Promise<Site> {
+  const fake = createFakeCluster({
+    flavor,
+    seed,
+    timing,
+    nodes: machines.length,
+    now: () => Date.UTC(2026, 0),
+  });
+  fake.clock.freeze();
+  for (const id of machines) fake.kill(id);
+  const now = (): number => fake.clock.now();
+  const clock: Clock = {
+    nowMs: now,
+    monotonicMs: now,
+    schedule(delayMs, callback) {
+      const dueMs = now() + Math.max(delayMs, shortestWaitMs);
+      const turn = setImmediate(() => {
+        fake.clock.advance(Math.max(0, dueMs - now()));
+        callback();
+      });
+      return () => clearImmediate(turn);
+    },
+  };
+  const pass = (ms: number): Promise<void> => new Promise(resolve => clock.schedule(ms, resolve));
+  const isVault = flavor.startsWith('vault');
+  const releases = { first: flavor, newest: isVault ? 'vault-2.0' : 'openbao-2.7' } as const;
+  let installed = flavor;
+  let closedPort: string | undefined;
+  return {
+    versions: { first: factsOf(flavor).version, newest: factsOf(releases.newest).version },
+    install(release) {
+      installed = releases[release];
+    },
+    isOpenBao: !isVault,
+    clock,
+    async transport(request) {
+      // A request with `onCertificate` needs a new connection.
+      if (request.origin === closedPort && request.onCertificate)
+        throw Object.assign(new Error('connect ECONNREFUSED'), { code: 'ECONNREFUSED' });
+      return await fake.transport(request);
+    },
+    keyService: { type: 'static', key: kmsKey({ type: 'transit' }) as Uint8Array },
+    address: id => fake.node(id).url,
+    start: async (id, type, previous) =>
+      fake.restart(id, { flavor: installed, seal: { type }, previousSeal: previous && { type: previous } }),
+    stop: async id => fake.kill(id),
+    async terminate(id) {
+      // The leader of Vault closes its port, seals itself, and responds on open connections for most of a second.
+      if (isVault && fake.leader()?.id === id) {
+        closedPort = fake.node(id).url;
+        fake.seal(id);
+        await pass(800);
+        closedPort = undefined;
+      }
+      fake.kill(id);
+      // No real process is back at once, so whoever polls the node sees it down.
+      await pass(500);
+    },
+    async wipe(id) {
+      fake.wipe(id);
+      fake.kill(id);
+    },
+    pass,
+    async aside(check) {
+      const mark = fake.mark();
+      await check();
+      fake.reset(mark);
+    },
+    async close() {},
+  };
+}

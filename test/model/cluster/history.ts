@@ -1,0 +1,114 @@
+/**
+ * A history is one life whose steps follow from its seed alone, so that real servers and the fake can play the same one.
+ * It kills no script: the number of requests before a given point depends on how often a script has to poll.
+ */
+import fc from 'fast-check';
+import { messageOf } from '../../../src/core/is-error.ts';
+import { snapshotEntries } from '../../../src/raft/archive/index.ts';
+import { keyringTerm } from './ask.ts';
+import type { Birth, Life } from './model.ts';
+import { allSteps, live } from './play.ts';
+import { today } from './product.ts';
+import { machines, type Site } from './site.ts';
+
+/** Steps that need months to pass, or that send nothing to a server, are left out. */
+const weights: Readonly<Record<string, number>> = {
+  'SIGTERM under keepUnsealed': 5,
+  restore: 5,
+  'undo a restore': 6,
+  rotate: 4,
+  upgrade: 3,
+  'failed upgrade': 3,
+  'roll back an upgrade': 2,
+  'back up': 1,
+  rekey: 1,
+  'stop a node': 2,
+  'start a node': 2,
+  'replace a node': 1,
+  'migrate the seal': 1,
+};
+
+/** What a step came to, without what differs between any two runs. */
+export interface Outcome {
+  readonly step: string;
+  /** The name of the step, and the situations that it met. */
+  readonly met: readonly string[];
+  /** The next steps and error messages of its procedures. */
+  readonly told: readonly string[];
+  /** The `core/upgrade/` records of the snapshot that the step restored. Servers keep each for two minutes after a rotation. */
+  readonly upgradeKeys: readonly string[];
+  /** What the laws found to be true after it. */
+  readonly cluster: Pick<Life, 'release' | 'seal' | 'members' | 'stopped' | 'team'> & {
+    readonly term: number;
+  };
+}
+
+export interface History {
+  readonly seed: number;
+  readonly length: number;
+}
+
+/** The history that CI plays on real servers. lives.test.ts checks that it still has every kind of step. */
+export const everyKind: History = { seed: 24, length: 15 };
+
+export async function playHistory(site: Site, { seed, length }: History): Promise<readonly Outcome[]> {
+  const birth: Birth = {
+    seed,
+    seal: seed % 5 === 0 ? 'transit' : 'shamir',
+    custody: 'key file',
+    adminExpires: false,
+    shelf: 'memory',
+    killsScripts: false,
+  };
+  const steps = allSteps.map(({ name, arbitrary }) => ({ arbitrary, weight: weights[name] ?? 0 }));
+  const commands = fc.sample(fc.oneof(...steps), { seed, numRuns: 10 * length, unbiased: true });
+  const outcomes: Outcome[] = [];
+  let met: string[] = [];
+  await live({ site, product: today, birth, length, met: situation => met.push(situation) }, async life => {
+    for (const command of commands) {
+      if (!command.check(life)) continue;
+      const step = String(command)
+        .trim()
+        .replace(/,?"kill":\{.*?\}/, '');
+      met = [];
+      await command.run(life, undefined).catch((cause: unknown) => {
+        const story = [...outcomes.map(outcome => outcome.step), step].join('\n  ');
+        throw new Error(`step ${outcomes.length + 1} of seed ${seed}: ${messageOf(cause)}\n  ${story}`, {
+          cause,
+        });
+      });
+      const { release, seal, members, stopped, team, heard } = life;
+      const cluster = { release, seal, members, stopped, team, term: await keyringTerm(life) };
+      // Vault's leader may seal itself before the standbys do, and a race decides whether they follow.
+      const told = met.includes('restore seals the nodes')
+        ? heard.filter(line => line.startsWith('restoreSnapshot:'))
+        : // Another race decides whether an OpenBao node that joins after a restore replays the log from before it.
+          heard.filter(line => !/joins after a restore/.test(line));
+      const upgradeKeys = met.some(name => /^restore (back|for)wards$/.test(name))
+        ? await upgradeKeysOf(life)
+        : [];
+      outcomes.push({ step, met, told: told.map(line => generalize(life, line)), upgradeKeys, cluster });
+    }
+  });
+  return outcomes;
+}
+
+async function upgradeKeysOf({ store, lineage }: Life): Promise<string[]> {
+  const keys: string[] = [];
+  for await (const { key } of snapshotEntries(store.read(lineage.at(-1) as string)))
+    if (key.startsWith('core/upgrade/')) keys.push(key);
+  return keys;
+}
+
+/** Elections decide which node has which role, and whether a new version is already known to lead when an upgrade fails. */
+function generalize({ site }: Life, line: string): string {
+  return machines
+    .reduce((text, id) => text.replaceAll(site.address(id), id), line)
+    .replaceAll(/node\d/g, 'NODE')
+    .replace(/Rollback: .*(never start)/, 'Rollback: $1')
+    .replaceAll(/[\w.-]+\.snap/g, 'BACKUP')
+    .replaceAll(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, 'TIME')
+    .replaceAll(/\b[\da-f]{8,}\b/g, 'ID')
+    .replaceAll(site.versions.newest, 'NEWEST')
+    .replaceAll(site.versions.first, 'FIRST');
+}

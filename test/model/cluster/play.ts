@@ -1,0 +1,167 @@
+/**
+ * Plays whole lives of a cluster: procedures in any order, by an operator who knows only what reports, letters and errors
+ * have said. invariants.ts has what must hold. A new procedure joins as one `step` in steps/: it runs its script with `runToEnd`,
+ * and changes the beliefs in `Life` by what it `wasTold`.
+ */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { messageOf } from '../../../src/core/is-error.ts';
+import type { Beginning, Birth, Life } from './model.ts';
+import { changeTeam, createToken, logIn, writeSecret } from './operator.ts';
+import { type Product, today } from './product.ts';
+import { type Kill, kills } from './script.ts';
+import { createShelf } from './shelf.ts';
+import { machines, type Site } from './site.ts';
+import { type Command, type Step, seldom } from './step.ts';
+import { backUp, backupSteps } from './steps/backups.ts';
+import { bootstrapSteps, firstBootstrap } from './steps/bootstrap.ts';
+import { keySteps } from './steps/keys.ts';
+import { nodeSteps } from './steps/nodes.ts';
+import { recoverySteps } from './steps/recovery.ts';
+import { rollbackSteps } from './steps/rollback.ts';
+import { timeSteps } from './steps/time.ts';
+import { upgradeSteps } from './steps/upgrade.ts';
+
+export const allSteps: readonly Step[] = [
+  ...bootstrapSteps,
+  ...keySteps,
+  ...backupSteps,
+  ...recoverySteps,
+  ...nodeSteps,
+  ...timeSteps,
+  ...upgradeSteps,
+  ...rollbackSteps,
+];
+
+export interface Lives extends Pick<fc.Parameters, 'seed' | 'numRuns' | 'endOnFailure'> {
+  readonly site: (seed: number) => Promise<Site>;
+  /** Of each life. Default 30. */
+  readonly length?: number;
+  /** The names of the steps to draw from. Default: all. */
+  readonly only?: readonly string[];
+  readonly product?: Product;
+}
+
+const births: fc.Arbitrary<Birth> = fc.record({
+  seed: fc.noShrink(fc.nat()),
+  seal: fc.constantFrom('shamir', 'transit'),
+  // encrypting and opening envelopes costs as much as the rest of a life
+  custody: fc.nat(7).map(eighth => (eighth === 7 ? 'envelopes' : 'key file')),
+  adminExpires: seldom,
+  shelf: fc.nat(5).map(sixth => (sixth < 4 ? 'memory' : sixth < 5 ? 'bucket' : 'locked bucket')),
+  killsScripts: fc.constant(true),
+});
+
+/** Returns how often each step and situation was met. Throws with the shortest life that breaks a law. */
+export async function playLives(lives: Lives): Promise<Record<string, number>> {
+  const { site, length = 30, only, product = today, ...parameters } = lives;
+  const counts: Record<string, number> = {};
+  const commands = new EnoughCommands(
+    allSteps.filter(({ name }) => only?.includes(name) ?? true),
+    length,
+  );
+  const property = fc.asyncProperty(births, kills(100), commands, async (birth, kill, drawn) => {
+    const met = (situation: string): void => {
+      counts[situation] = (counts[situation] ?? 0) + 1;
+    };
+    await live({ site: await site(birth.seed), product, birth, met, kill, length }, async model => {
+      await fc.asyncModelRun(() => ({ model, real: undefined }), drawn);
+      if (model.stepsLeft === 0) met('whole life');
+    });
+  });
+  await fc.assert(property, { ...parameters, unbiased: true, includeErrorInReport: true });
+  return counts;
+}
+
+interface Setting extends Pick<Beginning, 'site' | 'product' | 'birth' | 'met'> {
+  /** Of the first bootstrap. */
+  readonly kill?: Kill | undefined;
+  readonly length: number;
+}
+
+/** Bootstraps a cluster, plays steps on it, and closes the site. An error gets the last advice and the servers' logs. */
+export async function live(
+  { kill, length, ...setting }: Setting,
+  play: (life: Life) => Promise<void>,
+): Promise<void> {
+  const { site, birth } = setting;
+  const life: Beginning = {
+    ...setting,
+    shelf: createShelf(birth.shelf, site),
+    folder: mkdtempSync(join(tmpdir(), 'life-')),
+    heard: [],
+    members: machines.slice(0, 3),
+    stopped: undefined,
+    seal: birth.seal,
+    logins: {},
+    token: undefined,
+  };
+  try {
+    await play(await begin(life, kill, length));
+  } catch (cause) {
+    const story = [messageOf(cause), ...life.heard].join('\n  told: ');
+    throw new Error(`${story}\n${site.logs?.() ?? ''}`, { cause });
+  } finally {
+    await site.close();
+    rmSync(life.folder, { recursive: true });
+  }
+}
+
+async function begin(beginning: Beginning, kill: Kill | undefined, stepsLeft: number): Promise<Life> {
+  // These envelopes keep no root token, so only a script with a key file can be resumed.
+  const valid = await firstBootstrap(beginning, beginning.birth.custody === 'key file' ? kill : undefined);
+  const store = beginning.shelf.open();
+  const life: Life = Object.assign(beginning, {
+    valid,
+    sets: [valid],
+    neededByStopped: [],
+    stoppedNeedsRestart: false,
+    store,
+    backups: [],
+    lineage: [],
+    wasRestored: false,
+    release: 'first' as const,
+    secret: '',
+    team: 0,
+    teams: 0,
+    lastingToken: undefined,
+    stepsLeft,
+  });
+  await logIn(life);
+  await writeSecret(life, 'first');
+  await changeTeam(life);
+  life.lastingToken = await createToken(life, 'admin', '720h');
+  if (life.birth.seed % 4 > 0) await backUp(life);
+  return life;
+}
+
+/** `fc.commands` has no least length. This draws three times what a life needs, since not every step fits every moment. */
+class EnoughCommands extends fc.Arbitrary<Iterable<Command>> {
+  readonly #commands: fc.Arbitrary<Iterable<Command>>;
+  readonly #least: number;
+
+  constructor(steps: readonly Step[], length: number) {
+    super();
+    this.#least = 3 * length;
+    this.#commands = fc.commands([fc.oneof(...steps)], {
+      maxCommands: 6 * length,
+      size: 'max',
+      disableReplayLog: true,
+    });
+  }
+
+  generate(random: fc.Random, bias: number | undefined): fc.Value<Iterable<Command>> {
+    const drawn = this.#commands.generate(random, bias);
+    return [...drawn.value_].length >= this.#least ? drawn : this.generate(random, bias);
+  }
+
+  canShrinkWithoutContext(_value: unknown): _value is Iterable<Command> {
+    return false;
+  }
+
+  shrink(value: Iterable<Command>, context: unknown): fc.Stream<fc.Value<Iterable<Command>>> {
+    return this.#commands.shrink(value, context);
+  }
+}

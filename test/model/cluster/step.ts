@@ -1,0 +1,51 @@
+import fc from 'fast-check';
+import { checkLaws } from './invariants.ts';
+import type { Life } from './model.ts';
+
+/** The second argument of a command is not used: a life has both the beliefs and the site. */
+export type Command = fc.AsyncCommand<Life, undefined>;
+
+export interface Step {
+  readonly name: string;
+  readonly weight: number;
+  readonly arbitrary: fc.Arbitrary<Command>;
+}
+
+interface Description<Choices> {
+  /** How often it is drawn, compared with others. Default 1. */
+  readonly weight?: number;
+  readonly choices: { readonly [Name in keyof Choices]: fc.Arbitrary<Choices[Name]> };
+  readonly when?: (life: Readonly<Life>) => boolean;
+  readonly run: (life: Life, choices: Choices) => Promise<void>;
+}
+
+/** One thing that can happen in a life. The laws are checked after it. */
+export function step<Choices>(
+  name: string,
+  { weight = 1, choices, when = () => true, run }: Description<Choices>,
+): Step {
+  const arbitrary = fc.record<Choices>(choices).map(
+    (chosen): Command => ({
+      check: life => life.stepsLeft > 0 && when(life),
+      async run(life) {
+        life.stepsLeft--;
+        life.heard = [];
+        life.met(name);
+        await run(life, chosen as Choices);
+        await checkLaws(life);
+      },
+      toString: () => `\n${name} ${JSON.stringify(chosen)}`,
+    }),
+  );
+  return { name, weight, arbitrary };
+}
+
+/** True one time in four. */
+export const seldom: fc.Arbitrary<boolean> = fc.constantFrom(false, false, false, true);
+
+/** For `pick`. */
+export const anyOne: fc.Arbitrary<number> = fc.nat(59);
+
+export function pick<Item>(items: readonly Item[], which: number): Item {
+  return items[which % items.length] as Item;
+}

@@ -1,0 +1,196 @@
+import { beforeAll, beforeEach, expect, it, vi } from 'vitest';
+import { certificate, database, pgPool } from '../../../src/engines/index.ts';
+import { openSession, type Session, tokenMethod } from '../../../src/index.ts';
+import { rotateSecretId } from '../../../src/lifecycle/credentials/rotate-secret-id.ts';
+import { LeaseSet } from '../../../src/secrets/index.ts';
+import { ServiceRun } from './service-run.ts';
+import { type Server, startServer, World } from './world.ts';
+
+let server: Server;
+let world: World;
+let session: Session;
+
+beforeAll(async () => {
+  server = await startServer();
+});
+beforeEach(async () => {
+  world = new World(server);
+  session = await world.openSession();
+});
+
+const issue = (set = new LeaseSet(session)) => set.issue<{ username: string }>('database/creds/app');
+const exists = ({ username }: { username: string }): boolean => world.alive().includes(username);
+
+async function replaceToken(): Promise<void> {
+  await session.login();
+  await world.clock.advance(0);
+}
+
+it('ten services under random mishaps never hold a dead credential', async () => {
+  // In the last, the process is frozen while it waits for a certificate.
+  for (const seed of [1, 2, 3, 4, 5, 6, 7, 8, 9, 2439]) {
+    const run = new ServiceRun(server, seed);
+    await run.play();
+    expect([...run.broken], `seed ${seed}`).toEqual([]);
+  }
+});
+
+it('a listener that fails keeps its user, and makes the lease unusable when that user expires', async () => {
+  const lease = await issue();
+  const first = lease.data;
+  let failure: Error | undefined = new Error('too many connections');
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  lease.onChange(() => failure && Promise.reject(failure));
+  await replaceToken();
+  await world.clock.advance(39_000);
+  expect([exists(first), lease.usable, lease.problem]).toEqual([true, true, failure]);
+  await world.clock.advance(2000);
+  expect([exists(first), lease.usable]).toEqual([false, false]);
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining('a listener failed'));
+  failure = undefined;
+  await world.clock.advance(30_000);
+  expect([lease.usable, lease.problem]).toEqual([true, undefined]);
+});
+
+it('a listener that hangs makes the lease unusable when its user expires', async () => {
+  const lease = await issue();
+  const first = lease.data;
+  lease.onChange(() => new Promise(() => {}));
+  await replaceToken();
+  await world.clock.advance(41_000);
+  expect([exists(first), exists(lease.data), lease.usable]).toEqual([false, true, false]);
+});
+
+it('a listener finds the lease usable when it is called after a freeze, and may be undefined', async () => {
+  const lease = await issue();
+  const seen: boolean[] = [];
+  lease.onChange(undefined as never);
+  lease.onChange(() => void seen.push(lease.usable));
+  world.clock.freeze(3_600_000);
+  await lease.ready();
+  expect([seen, lease.problem]).toEqual([[true], undefined]);
+});
+
+it('the warning about a failed listener does not quote its error', async () => {
+  const warn = vi
+    .spyOn(console, 'warn')
+    .mockImplementation(() => {})
+    .mockClear();
+  await using tls = await certificate(session, { role: 'plain', request: { common_name: 'localhost' } });
+  for (const each of [tls, await issue()]) each.onChange(() => Promise.reject(new Error('hunter2')));
+  await tls.renew();
+  await replaceToken();
+  expect(warn).toHaveBeenCalledTimes(2);
+  expect(String(warn.mock.calls)).not.toContain('hunter2');
+});
+
+it('a replaced user is revoked revokeAfterMs after its last hold', async () => {
+  const lease = await issue(new LeaseSet(session, { revokeAfterMs: 5000 }));
+  const first = lease.data;
+  const [one, other] = [lease.hold(), lease.hold()];
+  await replaceToken();
+  one();
+  one();
+  await world.clock.advance(10_000);
+  other();
+  await world.clock.advance(4999);
+  expect(exists(first)).toBe(true);
+  await world.clock.advance(1);
+  expect(exists(first)).toBe(false);
+});
+
+it('the signal of a set revokes its users, also replaced ones that are held', async () => {
+  const ending = new AbortController();
+  const lease = await issue(new LeaseSet(session, { signal: ending.signal }));
+  const first = lease.data;
+  lease.hold();
+  await replaceToken();
+  ending.abort();
+  await world.clock.advance(0);
+  expect([exists(first), exists(lease.data)]).toEqual([false, false]);
+  await expect(lease.ready()).rejects.toMatchObject({ code: 'SESSION_CLOSED' });
+});
+
+it.each(['freeze', 'suspend'] as const)(
+  'after a %s, ready() creates one user, with or without a session',
+  async pause => {
+    const leases = [await issue(), await issue(new LeaseSet(world.vault.withToken('root')))];
+    world.clock[pause](3_600_000);
+    for (const lease of leases) {
+      expect(lease.usable).toBe(false);
+      expect(exists(await lease.ready())).toBe(true);
+    }
+    await world.clock.advance(1000);
+    expect(world.issued.filter(name => name.startsWith('user-'))).toHaveLength(4);
+  },
+);
+
+it('ready() ends by its time limit or its signal while the server is unreachable', async () => {
+  const lease = await issue();
+  world.unreachable = true;
+  world.clock.freeze(50_000);
+  const waits = [{ timeoutMs: 2500 }, { signal: AbortSignal.abort() }, { timeoutMs: Number.NaN }];
+  const codes = Promise.all(waits.map(options => lease.ready(options).catch(error => error.code)));
+  await world.clock.advance(2500);
+  expect(await codes).toEqual(['TIMEOUT', 'ABORTED', 'INVALID_INPUT']);
+});
+
+it('a lease follows the session behind a derived client, or behind its engine', async () => {
+  const leases = [
+    await issue(new LeaseSet(session.vault.withReads('leader'))),
+    await new LeaseSet(world.vault.withToken('root')).issue(database(session).leased('app')),
+  ];
+  await replaceToken();
+  expect(leases.map(({ data }) => exists(data))).toEqual([true, true]);
+});
+
+it('an answer that repeats the lease in use does not revoke it', async () => {
+  const answer = await database(session).credentials('app');
+  const lease = await new LeaseSet(session).issue({ name: 'app', issue: async () => answer });
+  await replaceToken();
+  expect(exists(lease.data)).toBe(true);
+  expect(lease.problem).toMatchObject({ code: 'PROTOCOL' });
+});
+
+it('a mock may give one lease id to all its credentials', async () => {
+  const answer = await database(session).credentials('app');
+  let made = 0;
+  const lease = await new LeaseSet(session).issue({
+    name: 'app',
+    issue: async () => ({ ...answer, data: ++made }),
+  });
+  await replaceToken();
+  expect(lease.data).toBe(2);
+});
+
+it('two workers behind one cache have their own tokens and users', async () => {
+  world.caches = true;
+  const [one, other] = [await world.openSession(), await world.openSession()];
+  const lease = await issue(new LeaseSet(other));
+  await one.close();
+  expect(exists(lease.data)).toBe(true);
+});
+
+it('a given token is not ready after a jump past its end, until the server confirms it', async () => {
+  const { client_token } = await server.root.auth.token.create({ policies: ['app'], ttl: '1m' });
+  const given = await openSession(world.vault, tokenMethod(client_token));
+  world.clock.aheadMs = 120_000;
+  expect(given.health().ready).toBe(false);
+  await world.clock.advance(0);
+  expect(given.health().ready).toBe(true);
+});
+
+it('pgPool refuses another class, and a lease that was not awaited', async () => {
+  const lease = new LeaseSet(session).issue(database(session).leased('app'));
+  expect(() => pgPool(class {}, lease as never)).toThrow('await leases.issue');
+  const user = await lease;
+  expect(() => pgPool(class {}, user)).toThrow('must be the class Pool');
+});
+
+it('a protective option that cannot be obeyed is refused', async () => {
+  const wrapped = { wrapTtl: '1m' } as never;
+  expect(() => new LeaseSet(session, wrapped)).toThrow('wrapTtl');
+  await expect(openSession(world.vault, tokenMethod('root'), wrapped)).rejects.toThrow('wrapTtl');
+  const rotating = rotateSecretId(session, { role: 'app', store() {} }, { planOnly: true } as never);
+  await expect(rotating).rejects.toThrow('planOnly');
+});

@@ -1,0 +1,223 @@
+import { certificate } from '../../../src/engines/index.ts';
+import { isVaultError, type Session } from '../../../src/index.ts';
+import { LeaseSet } from '../../../src/secrets/index.ts';
+import { Chance } from '../fake/chance.ts';
+import { type Server, World } from './world.ts';
+
+/** A token, a lease or a certificate, as the rule sees it. Credentials go by their names in `World`. */
+interface Subject {
+  readonly kind: 'token' | 'lease' | 'certificate';
+  current(): string;
+  usable(): boolean;
+  ready(): Promise<string>;
+  onChange?(listener: (name: string) => Promise<void>): void;
+}
+
+export const mishaps = {
+  wait: 5,
+  login: 3,
+  freeze: 2,
+  suspend: 2,
+  setClock: 1,
+  outage: 1,
+  revoke: 1,
+  ready: 2,
+};
+
+/** The life of one service under random mishaps. */
+export class ServiceRun {
+  /** The parts of the rule that were broken. */
+  readonly broken: Set<string> = new Set();
+  /** What happened, to show that the runs reach it. */
+  readonly met: Set<string> = new Set();
+  readonly #chance: Chance;
+  readonly #world: World;
+  readonly #subjects: Subject[] = [];
+  readonly #listeners: { readonly subject: Subject; has: string; taking?: string | undefined }[] = [];
+  #unreported = 0;
+  #waiting = 0;
+  #calm = false;
+
+  constructor(server: Server, seed: number) {
+    this.#chance = new Chance(seed);
+    const jitter = new Chance(-seed);
+    this.#world = new World(server, () => jitter.next());
+  }
+
+  async play(): Promise<void> {
+    const world = this.#world;
+    world.caches = this.#chance.odds(0.3);
+    if (world.caches) this.met.add('cache');
+    const session = await world.openSession();
+    const leases = await this.#start(session);
+    world.latencyMs = this.#chance.pick([0, 0, 200]);
+    world.onRevoked = names => this.#checkUnused(names);
+    for (let count = 0; count < 8; count++) {
+      await this.#mishap(session);
+      // Not always: looking makes the product catch up, which it also has to do by itself.
+      if (this.#chance.odds(0.7)) this.#checkClaims();
+      await world.clock.advance(this.#chance.pick([0, 100, 300]));
+    }
+    await this.#recover();
+    world.onRevoked = () => {};
+    await leases.close();
+    await session.close();
+    await world.clock.advance(6000);
+    this.#expect(!world.alive().some(name => name.startsWith('user-')), 'no user is left at the end');
+    world.clock.freeze(200_000);
+  }
+
+  async #start(session: Session): Promise<LeaseSet> {
+    let accessor = this.#world.issued[0] as string;
+    session.onEvent(event => {
+      if (event.type === 'login') accessor = event.accessor;
+    });
+    this.#add({
+      kind: 'token',
+      current: () => accessor,
+      usable: () => session.health().ready,
+      ready: () => session.vault.write('sys/capabilities-self', { paths: ['pki'] }).then(() => accessor),
+    });
+    const onError = (): void => void this.#unreported--;
+    const leases = new LeaseSet(this.#chance.pick([session, session.vault]));
+    const lease = await leases.issue<{ username: string }>('database/creds/app');
+    this.#add({
+      kind: 'lease',
+      current: () => lease.data.username,
+      usable: () => lease.usable,
+      ready: async () => (await lease.ready()).username,
+      onChange: listener => lease.onChange(({ username }) => listener(username), { onError }),
+    });
+    if (this.#chance.odds(0.7)) return leases; // keys take most of the time
+    const role = this.#chance.pick(['plain', 'leased']);
+    this.met.add(`${role} certificate`);
+    const tls = await certificate(session, { role, request: { common_name: 'localhost' } });
+    this.#add({
+      kind: 'certificate',
+      current: () => tls.current.serialNumber,
+      usable: () => tls.health().ready,
+      ready: async () => (await tls.ready()).serialNumber,
+      onChange: listener => tls.onChange(({ serialNumber }) => listener(serialNumber), { onError }),
+    });
+    return leases;
+  }
+
+  #add(subject: Subject): void {
+    this.#subjects.push(subject);
+    const count = subject.onChange === undefined ? 0 : this.#chance.below(3);
+    for (let made = 0; made < count; made++) this.#listen(subject);
+  }
+
+  #listen(subject: Subject): void {
+    const { clock, issued } = this.#world;
+    const { kind } = subject;
+    const listener = { subject, has: subject.current(), taking: undefined as string | undefined };
+    this.#listeners.push(listener);
+    subject.onChange?.(async name => {
+      this.#expect(listener.taking === undefined, `${kind}: calls of a listener do not overlap`);
+      listener.taking = name;
+      if (!this.#calm) await clock.sleep(this.#chance.pick([0, 500, 8000]));
+      listener.taking = undefined;
+      if (!this.#calm && this.#chance.odds(0.3)) {
+        this.met.add(`${kind}: failed listener`);
+        this.#unreported++;
+        throw new Error('too many connections');
+      }
+      this.#expect(issued.indexOf(name) > issued.indexOf(listener.has), `${kind}: changes arrive in order`);
+      listener.has = name;
+    });
+  }
+
+  async #mishap(session: Session): Promise<void> {
+    const world = this.#world;
+    const { clock } = world;
+    const chance = this.#chance;
+    const mishap = chance.weighted(mishaps);
+    this.met.add(mishap);
+    switch (mishap) {
+      case 'wait':
+        return await clock.advance(chance.below(45_000));
+      case 'login':
+        return void session.login().catch(() => {});
+      case 'freeze':
+      case 'suspend':
+        clock[mishap](3000 + chance.below(chance.pick([40_000, 200_000])));
+        if (chance.odds(0.3)) void this.#awaitReady(chance.pick(this.#subjects));
+        return;
+      case 'setClock':
+        // A step back and a suspend cancel out, unless the clocks are read between them.
+        this.#checkClaims();
+        clock.aheadMs = clock.aheadMs === 0 ? 5000 + chance.below(70_000) : 0;
+        return this.#checkClaims();
+      case 'outage':
+        world.unreachable = !world.unreachable;
+        return;
+      case 'revoke':
+        return await world.revokeTokenOf((this.#subjects[0] as Subject).current());
+      case 'ready':
+        return void this.#awaitReady(chance.pick(this.#subjects));
+    }
+  }
+
+  async #awaitReady(subject: Subject): Promise<void> {
+    const { kind } = subject;
+    const rule = `${kind}: what is awaited works`;
+    this.#waiting++;
+    try {
+      const name = await subject.ready();
+      this.met.add(`${kind}: awaited`);
+      // For a token, the answer to its request is the proof.
+      if (kind !== 'token')
+        this.#expect(this.#world.alive().includes(name) || this.#world.unannounced(name), rule);
+    } catch (error) {
+      const hasReason = this.met.has('outage') || (kind === 'token' && !this.#calm);
+      this.#expect(isVaultError(error) && hasReason, rule);
+    }
+    this.#waiting--;
+  }
+
+  #checkClaims(): void {
+    const alive = this.#world.alive();
+    for (const subject of this.#chance.some(this.#subjects, 3)) {
+      const usable = subject.usable();
+      const name = subject.current();
+      const works = alive.includes(name) || this.#world.unannounced(name);
+      if (!works) this.met.add(`${subject.kind}: dead`);
+      this.#expect(works || !usable, `${subject.kind}: only what works is called usable`);
+    }
+  }
+
+  #checkUnused(revoked: readonly string[]): void {
+    if (revoked.length > 0) this.met.add('revocation');
+    for (const subject of this.#subjects) {
+      const listeners = this.#listeners.filter(listener => listener.subject === subject);
+      const used = [subject.current(), ...listeners.flatMap(({ has, taking }) => [has, taking])];
+      this.#expect(!revoked.some(name => used.includes(name)), `${subject.kind}: nothing in use is revoked`);
+    }
+  }
+
+  /** Longer than any delay between two attempts. */
+  async #recover(): Promise<void> {
+    const world = this.#world;
+    this.#calm = true;
+    world.unreachable = false;
+    world.latencyMs = 0;
+    await world.clock.advance(65_000);
+    const alive = world.alive();
+    for (const { subject, has } of this.#listeners) {
+      this.#expect(alive.includes(has), `${subject.kind}: a listener ends with what works`);
+    }
+    for (const subject of this.#subjects) {
+      this.#expect(
+        alive.includes(subject.current()) && subject.usable(),
+        `${subject.kind}: it recovers by itself`,
+      );
+    }
+    this.#expect(this.#unreported === 0, 'each failure of a listener is reported');
+    this.#expect(this.#waiting === 0, 'nobody waits for ever');
+  }
+
+  #expect(holds: boolean, rule: string): void {
+    if (!holds) this.broken.add(rule);
+  }
+}

@@ -1,0 +1,140 @@
+import { pki } from '../../../src/engines/index.ts';
+import type { TransportRequest, TransportResponse } from '../../../src/http/transport.ts';
+import { appRole, openSession, type Session, VaultClient } from '../../../src/index.ts';
+import { createFakeVault, type FakeVault } from '../../../src/testing/index.ts';
+import { PausingClock } from './pausing-clock.ts';
+
+export interface Server {
+  readonly fake: FakeVault;
+  readonly root: VaultClient;
+  readonly users: Set<string>;
+}
+
+/** Tokens live for 60 s and at most 150, users for 40 s and at most 100, certificates for 120 s. */
+export async function startServer(): Promise<Server> {
+  const fake = createFakeVault({ rootToken: 'root', seed: 1 });
+  fake.clock.freeze();
+  const root = new VaultClient({ address: fake.url, transport: fake.transport, token: 'root' });
+  const users = new Set<string>();
+  let made = 0;
+  fake.stubEngine('database', {
+    handle() {
+      const username = `user-${++made}`;
+      users.add(username);
+      return { data: { username }, lease: { ttl: '40s', maxTtl: '100s', internal: { username } } };
+    },
+    revoke: ({ internal }) => void users.delete(String(internal['username'])),
+  });
+  const paths = ['database/creds/app', 'sys/leases/revoke', 'pki/issue/*'];
+  fake.seed({
+    policies: { app: paths.map(path => `path "${path}" { capabilities = ["read", "update"] }`).join('\n') },
+    approle: {
+      app: { role_id: 'app', secret_id: 'app', token_policies: ['app'], token_ttl: 60, token_max_ttl: 150 },
+    },
+  });
+  await root.sys.mounts.enable('pki', { type: 'pki' });
+  await pki(root).generateRoot({ common_name: 'Test Root', key_type: 'ec' });
+  await pki(root).writeRole('plain', { key_type: 'ec', ttl: 120, no_store: true });
+  await pki(root).writeRole('leased', { key_type: 'ec', ttl: 120, generate_lease: true });
+  return { fake, root, users };
+}
+
+/** What lies between one process and the server, and the truth about each credential that passed. */
+export class World {
+  readonly clock: PausingClock;
+  readonly vault: VaultClient;
+  /** The names of users, serial numbers of certificates and accessors of tokens, in order of issue. */
+  readonly issued: string[] = [];
+  unreachable = false;
+  latencyMs = 0;
+  /** Repeats answers with a token or a lease, as an agent does. */
+  caches = false;
+  /** Called with the credentials that a revocation by the process has ended. */
+  onRevoked: (names: readonly string[]) => void = () => {};
+  readonly #server: Server;
+  readonly #cache = new Map<string, { readonly name: string; readonly answer: TransportResponse }>();
+  /** The token that each credential dies with. */
+  readonly #tokens = new Map<string, string>();
+  readonly #certificateEnds = new Map<string, number>();
+  /** Revoked tokens, until an answer has told the process. */
+  readonly #unannounced = new Set<string | undefined>();
+
+  constructor(server: Server, random: () => number = () => 0.5) {
+    const { fake } = server;
+    this.#server = server;
+    fake.clock.advance(1000 - (fake.clock.now() % 1000)); // the server rounds to seconds
+    this.clock = new PausingClock(fake);
+    const transport = (request: TransportRequest) => this.#carry(request);
+    this.vault = new VaultClient({ address: fake.url, transport, clock: this.clock, random });
+  }
+
+  openSession(): Promise<Session> {
+    return openSession(this.vault, appRole({ roleId: 'app', secretId: 'app' }));
+  }
+
+  /** Returns the credentials that work now. */
+  alive(): string[] {
+    const { fake, users } = this.#server;
+    const tokens = fake.inspect.tokens().map(({ id }) => id);
+    return this.issued.filter(name => {
+      if (name.startsWith('user-')) return users.has(name);
+      const token = this.#tokens.get(name);
+      const endsMs = this.#certificateEnds.get(name) ?? Number.POSITIVE_INFINITY;
+      return fake.clock.now() < endsMs && (token === undefined || tokens.includes(token));
+    });
+  }
+
+  /** Whether the process cannot know yet that this credential was revoked. */
+  unannounced(name: string): boolean {
+    return this.#unannounced.has(this.#tokens.get(name));
+  }
+
+  /** Revokes the token of a credential, as an operator would. */
+  async revokeTokenOf(name: string): Promise<void> {
+    const token = this.#tokens.get(name);
+    if (!this.alive().includes(name)) return;
+    this.#unannounced.add(token);
+    await this.#server.root.write('auth/token/revoke', { token });
+  }
+
+  async #carry(request: TransportRequest): Promise<TransportResponse> {
+    if (this.unreachable) throw Object.assign(new Error('refused'), { code: 'ECONNREFUSED' });
+    const headers = Object.entries(request.headers).filter(([name]) => !/index|inconsistent/i.test(name));
+    const token = headers.find(([name]) => /^x-vault-token$/i.test(name))?.[1] ?? '';
+    const key = JSON.stringify([request.path, headers, request.body]);
+    const hit = this.#cache.get(key);
+    if (hit !== undefined && this.alive().includes(hit.name)) return hit.answer;
+
+    const before = request.path.includes('/revoke') ? this.alive() : undefined;
+    const response = await this.#server.fake.transport(request);
+    const text = await response.text();
+    const answer: TransportResponse = {
+      status: response.status,
+      header: name => response.header(name),
+      text: async () => text,
+      stream: () => response.stream(),
+    };
+    if (before !== undefined) {
+      const after = this.alive();
+      this.onRevoked(before.filter(name => !after.includes(name)));
+    }
+    const name = this.#note(text, token);
+    if (this.caches && name !== undefined && this.#tokens.has(name)) this.#cache.set(key, { name, answer });
+    if (this.latencyMs > 0) await this.clock.sleep(this.latencyMs);
+    const tells =
+      answer.status === 403 && /(lookup|renew)-self/.test(request.path) && !request.signal?.aborted;
+    if (tells) this.#unannounced.delete(token);
+    return answer;
+  }
+
+  /** Returns the name of the credential in an answer. */
+  #note(text: string, token: string): string | undefined {
+    const { auth, data, lease_id } = JSON.parse(text || '{}');
+    const name: string | undefined = auth?.accessor ?? data?.username ?? data?.serial_number;
+    if (name === undefined || this.issued.includes(name)) return name;
+    this.issued.push(name);
+    if (auth || lease_id) this.#tokens.set(name, auth?.client_token ?? token);
+    if (data?.expiration) this.#certificateEnds.set(name, data.expiration * 1000);
+    return name;
+  }
+}

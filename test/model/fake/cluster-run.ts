@@ -1,0 +1,113 @@
+import { checkArithmetic, checkAudit, checkNow, couldLead } from './cluster-invariants.ts';
+import { heal, joinNode, ops, readSecret, restart, unseal, weights, wipe } from './cluster-ops.ts';
+import { ClusterRig } from './cluster-rig.ts';
+import { LawBroken, law } from './invariant-error.ts';
+
+export interface RunReport {
+  readonly seed: number;
+  readonly flavor: string;
+  readonly nodes: number;
+  readonly exchanges: number;
+  readonly elections: number;
+  readonly restores: number;
+  /** Of everything that was sent, answered, logged and happened. */
+  readonly digest: string;
+  /** The law that did not hold, and where. */
+  readonly broken: string | undefined;
+  /** What was said, when it was to be kept. */
+  readonly lines: readonly string[];
+}
+
+/** Makes a cluster from a seed, does all kinds of things to it, and sees whether the laws hold. */
+export async function runCluster(
+  seed: number,
+  options: { readonly keepLines?: boolean } = {},
+): Promise<RunReport> {
+  const rig = new ClusterRig(seed, options.keepLines ?? false);
+  const steps = 40 + rig.chance.below(60);
+  let at = 'the beginning';
+  let broken: string | undefined;
+  try {
+    await enableAudit(rig);
+    for (let step = 0; step < steps; step++) {
+      const name = rig.chance.weighted(weights);
+      at = `step ${step}, ${name}`;
+      await ops[name](rig, rig.chance.pick(rig.ids));
+      checkNow(rig);
+    }
+    at = 'the recovery';
+    await recover(rig);
+  } catch (error) {
+    if (!(error instanceof LawBroken)) throw new Error(`seed ${seed}, at ${at}`, { cause: error });
+    broken = `seed ${seed}, at ${at}: ${error.message}`;
+  }
+  for (const line of rig.cluster.audit.lines()) rig.say(line);
+  for (const event of rig.cluster.trace()) rig.say(JSON.stringify(event));
+  const happened = (kind: string): number => rig.cluster.trace().filter(event => event.kind === kind).length;
+  return {
+    seed,
+    flavor: rig.cluster.flavor,
+    nodes: rig.ids.length,
+    exchanges: rig.exchanges,
+    elections: happened('elected'),
+    restores: happened('restored'),
+    digest: rig.digest(),
+    broken,
+    lines: rig.lines,
+  };
+}
+
+/** Vault has no audit devices in its configuration. */
+async function enableAudit(rig: ClusterRig): Promise<void> {
+  if (rig.openbao) return;
+  const device = { type: 'file', options: { file_path: 'audit.log' } };
+  for (let turn = 0; turn < 100; turn++) {
+    const { body } = await rig.ask('node1', 'GET', 'sys/audit');
+    if (body.data?.['file/'] !== undefined) break;
+    await rig.ask('node1', 'POST', 'sys/audit/file', device);
+  }
+  rig.cluster.audit.clear();
+  rig.answered.length = 0;
+}
+
+/** All is well again: the lines, the processes, the seals. Then the cluster must be, and hold what was confirmed. */
+async function recover(rig: ClusterRig): Promise<void> {
+  const { cluster } = rig;
+  cluster.faults.clear();
+  heal(rig);
+  for (const { id, alive } of cluster.nodes) if (!alive) restart(rig, id);
+  rig.pass(3000);
+  for (const id of rig.serverIds()) if (cluster.node(id).sealed) await unseal(rig, id);
+  law(couldLead(rig), 'a quorum of voters is up again', cluster.inspect.raft());
+  cluster.clock.advanceUntil(() => cluster.leader() !== undefined, '1m');
+  for (const id of rig.ids) {
+    if (rig.serverIds().includes(id)) continue;
+    wipe(rig, id);
+    await joinNode(rig, id);
+  }
+  rig.pass(60_000);
+  checkNow(rig);
+  const leader = cluster.leader();
+  law(leader !== undefined, 'the cluster has a leader again');
+  law(
+    rig.ids.every(id => rig.serverIds().includes(id)),
+    'every node is a member again',
+    { members: rig.serverIds() },
+  );
+  await checkArithmetic(rig, leader.id);
+  const { body } = await rig.ask(leader.id, 'GET', 'sys/storage/raft/autopilot/state');
+  law(body.data?.['healthy'] === true, 'the cluster is healthy again', body.data);
+  for (const key of ['k0', 'k1', 'k2', 'k3']) {
+    const held = await readSecret(rig, leader.id, key);
+    law(held !== undefined, 'the leader answers a read again');
+    for (const id of rig.ids) {
+      const there = await readSecret(rig, id, key);
+      law(there?.version === held.version && there.word === held.word, `${id} holds what the leader holds`, {
+        key,
+        held,
+        there,
+      });
+    }
+  }
+  await checkAudit(rig, leader.id);
+}

@@ -1,0 +1,53 @@
+import { parseArgs } from 'node:util';
+import { noteFigure } from '../../fidelity/figures.ts';
+import { runCluster } from './cluster-run.ts';
+
+/**
+ * `npx tsx test/model/fake/cluster-runs.ts --runs 10000 --seed 1`: so many clusters from seeds that follow each
+ * other. `--show` prints what was said in the run of one seed, `--until-broken` ends with the first failure. Each twentieth is run again and must say the same.
+ */
+const { values } = parseArgs({
+  options: {
+    runs: { type: 'string', default: '1000' },
+    seed: { type: 'string', default: '1' },
+    show: { type: 'boolean', default: false },
+    'until-broken': { type: 'boolean', default: false },
+  },
+});
+const first = Number(values.seed);
+const runs = values.show ? 1 : Number(values.runs);
+const started = performance.now();
+const total = { exchanges: 0, elections: 0, restores: 0, replayed: 0 };
+const failures: string[] = [];
+
+for (let seed = first; seed < first + runs; seed++) {
+  const report = await runCluster(seed, { keepLines: values.show });
+  total.exchanges += report.exchanges;
+  total.elections += report.elections;
+  total.restores += report.restores;
+  if (values.show) process.stdout.write(`${report.lines.join('\n')}\n`);
+  if (report.broken !== undefined) {
+    failures.push(report.broken);
+    process.stdout.write(`${report.broken}\n`);
+  }
+  if (seed % 20 === 0 || report.broken !== undefined) {
+    total.replayed++;
+    const again = await runCluster(seed);
+    if (again.digest !== report.digest) failures.push(`seed ${seed} does not say the same twice`);
+  }
+  if (values['until-broken'] && failures.length > 0) process.exit(1);
+  if ((seed - first + 1) % 1000 === 0 && seed - first + 1 < runs)
+    process.stdout.write(`${seed - first + 1} runs\n`);
+}
+const seconds = (performance.now() - started) / 1000;
+process.stdout.write(
+  `${runs} runs from seed ${first} in ${seconds.toFixed(1)} s: ${total.exchanges} requests, ${total.elections} elections, ` +
+    `${total.restores} restores, ${total.replayed} replayed; ${failures.length} broken\n`,
+);
+noteFigure(
+  'seeded cluster runs',
+  `${runs} runs from seed ${first}, ${total.exchanges} requests, ${failures.length} with a broken law`,
+  failures.length === 0 && runs >= 10_000,
+);
+for (const failure of failures.slice(0, 20)) process.stdout.write(`${failure}\n`);
+process.exitCode = failures.length === 0 ? 0 : 1;

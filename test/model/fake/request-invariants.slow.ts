@@ -1,0 +1,200 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import type { Flavor } from '../../../src/testing/index.ts';
+import type { Step } from '../../fidelity/scenario.ts';
+import { anyStep } from '../fuzz/operations.ts';
+import { flavors, LawServer } from './server-under-test.ts';
+import { trials } from './trials.ts';
+
+// the root token is needed to the end
+const kept = anyStep.filter(step => step.as !== undefined || !step.do.endsWith('auth/token/revoke-self'));
+const steps = fc.array(kept, { minLength: 5, maxLength: 40, size: 'max' });
+
+describe.each(flavors)('any requests to %s', flavor => {
+  it('are in the audit log with their answers, and sys/audit-hash confirms the hashes', async () => {
+    await fc.assert(
+      fc.asyncProperty(steps, async drawn => {
+        const server = new LawServer(flavor);
+        await server.enableAudit();
+        await server.prepare();
+        for (const step of drawn) await checkAudited(server, step);
+      }),
+      { numRuns: trials(15) },
+    );
+  });
+
+  it('get the same answers for the same seed, byte for byte', async () => {
+    await fc.assert(
+      fc.asyncProperty(steps, fc.nat(), async (drawn, seed) => {
+        const [first, again] = [await transcript(flavor, seed, drawn), await transcript(flavor, seed, drawn)];
+        expect(again).toEqual(first);
+      }),
+      { numRuns: trials(15) },
+    );
+  });
+
+  it('list the same with LIST and with GET and list=true', async () => {
+    await fc.assert(
+      fc.asyncProperty(steps, async drawn => {
+        const server = new LawServer(flavor);
+        await server.prepare();
+        for (const step of drawn) await server.take(step);
+        for (const path of listable) {
+          const [list, get] = [await server.ask('LIST', path), await server.ask('GET', `${path}?list=true`)];
+          const plain = ({ text }: { text: string }): string => text.replace(/"request_id":"[^"]*"/, '');
+          expect([path, get.status, plain(get)]).toEqual([path, list.status, plain(list)]);
+        }
+      }),
+      { numRuns: trials(15) },
+    );
+  });
+
+  it('create a state that a snapshot restores, whatever happened later', async () => {
+    await fc.assert(
+      fc.asyncProperty(steps, steps, async (before, after) => {
+        const server = new LawServer(flavor, { raft: true });
+        await server.prepare();
+        for (const step of before) await server.take(step);
+        // what lives for a second or two is gone before, not while the restore is under way
+        server.fake.clock.advance('10s');
+        const archive = await snapshotOf(server);
+        const state = server.fake.inspect.storage();
+        for (const step of after) await server.take(step);
+        await restore(server, archive);
+        expect(server.fake.inspect.storage()).toEqual(state);
+      }),
+      { numRuns: trials(10) },
+    );
+  });
+
+  it('only learn from a sealed server that it is sealed, or that the request is invalid', async () => {
+    const server = new LawServer(flavor);
+    const open = new LawServer(flavor);
+    for (const each of [server, open]) await each.prepare();
+    await server.ask('PUT', 'sys/seal');
+    await fc.assert(
+      fc.asyncProperty(anyStep, async step => {
+        const answer = await server.take(step);
+        const sealed = step.do.startsWith('HEAD') ? '' : '{"errors":["Vault is sealed"]}\n';
+        const said = [answer?.status, answer?.text];
+        if (answer?.status === 503) expect(said).toEqual([503, sealed]);
+        else {
+          expect(answer?.status).toBe(400);
+          const refused = await open.take(step);
+          expect(said).toEqual([refused?.status, refused?.text]);
+        }
+      }),
+      { numRuns: trials(200) },
+    );
+    const answered = await Promise.all(
+      ['sys/seal-status', 'sys/init', 'sys/health'].map(path => server.ask('GET', path, { token: '' })),
+    );
+    expect(answered.map(({ status }) => status)).toEqual([200, 200, 503]);
+  });
+});
+
+const listable = [
+  'k1/',
+  'k1/d/',
+  'secret/metadata/',
+  'k2/metadata/d/',
+  'auth/approle/role',
+  'auth/approle/role/r1/secret-id',
+  'auth/userpass/users',
+  'auth/token/roles',
+  'auth/token/accessors',
+  'sys/policies/acl',
+  'sys/policy',
+  'cubbyhole/',
+  'sys/leases/lookup/auth',
+  'sys/mounts',
+];
+
+function textOf(state: unknown): string {
+  return JSON.stringify(state, (_key, value) => (typeof value === 'bigint' ? `${value}n` : value));
+}
+
+async function checkAudited(server: LawServer, step: Step): Promise<void> {
+  const { audit, inspect } = server.fake;
+  const token = server.tokenOf(step);
+  audit.clear();
+  const before = textOf(inspect.storage());
+  const answer = await server.take(step);
+  const entries = audit.entries() as unknown as readonly AuditEntry[];
+  const changed = textOf(inspect.storage()) !== before;
+  const about = JSON.stringify(step);
+  const types = entries.map(entry => entry.type).join();
+  if (answer === undefined) {
+    // the fake gave up on it in words, perhaps after it was logged
+    expect([changed, ['', 'request'].includes(types)], about).toEqual([false, true]);
+    return;
+  }
+  expect(['', 'request,response'], about).toContain(types);
+  if (entries[0] === undefined) {
+    // what is refused before anybody looks at it is not logged, and does nothing
+    expect([changed, answer.status >= 400], about).toEqual([false, true]);
+    return;
+  }
+  const [request, response] = entries as [AuditEntry, AuditEntry];
+  expect(response.request.id, about).toBe(request.request.id);
+  const body = answer.text.startsWith('{') ? (JSON.parse(answer.text) as Body) : {};
+  // an unwrapped answer names the request that was wrapped
+  if (body.request_id && !step.do.endsWith('sys/wrapping/unwrap'))
+    expect(request.request.id, about).toBe(body.request_id);
+  const hash = await server.ask('POST', 'sys/audit-hash/file', { body: { input: token } });
+  // Vault's long tokens are logged under the hash of what is inside
+  if (token !== '' && token.length < 40)
+    expect(request.request.client_token, about).toBe(hash.body.data?.['hash']);
+  if (!body.auth || body.auth.client_token.length > 40) return;
+  const made = await server.ask('POST', 'sys/audit-hash/file', { body: { input: body.auth.client_token } });
+  expect(response.response?.auth?.client_token ?? made.body.data?.['hash'], about).toBe(
+    made.body.data?.['hash'],
+  );
+}
+
+interface Body {
+  readonly request_id?: string;
+  readonly auth?: { readonly client_token: string } | null;
+}
+
+interface AuditEntry {
+  readonly type: 'request' | 'response';
+  readonly request: { readonly id: string; readonly client_token?: string };
+  readonly response?: { readonly auth?: { readonly client_token?: string } };
+}
+
+async function transcript(flavor: Flavor, seed: number, drawn: readonly Step[]): Promise<string[]> {
+  const server = new LawServer(flavor, { seed });
+  await server.enableAudit();
+  await server.prepare();
+  const said: string[] = [];
+  for (const step of drawn) {
+    const answer = await server.take(step);
+    said.push(`${step.do} ${answer?.status} ${answer?.text}`);
+  }
+  return [...said, ...server.fake.audit.lines()];
+}
+
+async function snapshotOf(server: LawServer): Promise<Uint8Array> {
+  const response = await server.fake.transport({
+    origin: 'http://127.0.0.1:8200',
+    method: 'GET',
+    path: '/v1/sys/storage/raft/snapshot',
+    headers: { 'X-Vault-Token': server.rootToken },
+  });
+  const parts: Uint8Array[] = [];
+  for await (const part of response.stream()) parts.push(part);
+  return Buffer.concat(parts);
+}
+
+async function restore(server: LawServer, archive: Uint8Array): Promise<void> {
+  const response = await server.fake.transport({
+    origin: 'http://127.0.0.1:8200',
+    method: 'POST',
+    path: '/v1/sys/storage/raft/snapshot',
+    headers: { 'X-Vault-Token': server.rootToken },
+    body: archive,
+  });
+  expect(response.status).toBe(204);
+  server.fake.clock.advance('6s');
+}

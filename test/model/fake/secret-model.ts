@@ -1,0 +1,95 @@
+import { law } from './invariant-error.ts';
+
+/** What a key can hold: its version and the word in it; version 0 is none. */
+export interface Held {
+  readonly version: number;
+  readonly word: string;
+}
+
+/** What became of a write, as its sender sees it. */
+export type Written =
+  | { readonly kind: 'confirmed'; readonly version: number }
+  | { readonly kind: 'refused-cas' }
+  | { readonly kind: 'not-done' }
+  | { readonly kind: 'unknown' };
+
+const nothing: Held = { version: 0, word: '' };
+
+/** Every state a set of KV 2 keys may be in, given the answers so far: one state each while every answer came. */
+export class SecretModel {
+  readonly #held = new Map<string, readonly Held[]>();
+  /** The newest version that was read on a node, by node and key. */
+  readonly #seen = new Map<string, number>();
+  /** Places that have gone back to what the last restore brought, each once. */
+  #restored: Set<string> | undefined;
+
+  heldBy(key: string): readonly Held[] {
+    return this.#held.get(key) ?? [nothing];
+  }
+
+  wrote(key: string, word: string, cas: number | undefined, written: Written): void {
+    const before = this.heldBy(key);
+    const takes = before.filter(one => cas === undefined || one.version === cas);
+    const after = takes.map(one => ({ version: one.version + 1, word }));
+    switch (written.kind) {
+      case 'not-done':
+        return;
+      case 'unknown':
+        this.#held.set(key, [...before, ...after]);
+        return;
+      case 'refused-cas': {
+        const others = before.filter(one => one.version !== cas);
+        law(others.length > 0, `a write with the right cas of ${key} is not refused`, { cas, before });
+        this.#held.set(key, others);
+        return;
+      }
+      case 'confirmed': {
+        const made = after.filter(one => one.version === written.version);
+        law(made.length > 0, `a confirmed write of ${key} follows what was there`, { written, cas, before });
+        this.#held.set(key, made.slice(0, 1));
+      }
+    }
+  }
+
+  /** A read that the active node answered. */
+  read(key: string, found: Held): void {
+    const same = this.heldBy(key).filter(one => one.version === found.version && one.word === found.word);
+    law(same.length > 0, `what ${key} holds was written and confirmed last`, {
+      found,
+      possible: this.heldBy(key),
+    });
+    this.#held.set(key, same.slice(0, 1));
+  }
+
+  /** A read that a node answered, whichever it is. */
+  readOn(node: string, key: string, { version }: Held): void {
+    const place = `${node} ${key}`;
+    const before = this.#seen.get(place) ?? 0;
+    const restores = version < before && this.#restored !== undefined && !this.#restored.has(place);
+    if (restores) this.#restored?.add(place);
+    law(version >= before || restores, `reads of ${key} on ${node} do not go back in time`, {
+      version,
+      before,
+    });
+    this.#seen.set(place, version);
+  }
+
+  /** This node begins with empty data. */
+  forget(node: string): void {
+    for (const place of this.#seen.keys()) if (place.startsWith(`${node} `)) this.#seen.delete(place);
+  }
+
+  copy(): ReadonlyMap<string, readonly Held[]> {
+    return new Map(this.#held);
+  }
+
+  /** A snapshot was restored, or `perhaps` was. */
+  restored(snapshot: ReadonlyMap<string, readonly Held[]>, perhaps: boolean): void {
+    // A node that was cut off meanwhile still shows what was before, until it is back.
+    this.#restored = new Set();
+    for (const key of new Set([...this.#held.keys(), ...snapshot.keys()])) {
+      const then = snapshot.get(key) ?? [nothing];
+      this.#held.set(key, perhaps ? [...this.heldBy(key), ...then] : then);
+    }
+  }
+}

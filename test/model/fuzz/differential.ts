@@ -1,0 +1,247 @@
+/**
+ * Asks the fake and a real server the same and compares their answers.
+ *
+ *   npx tsx test/model/fuzz/differential.ts --flavor openbao-2.7 --kind raft --runs 200 --seed 1
+ *
+ * Kinds: `dev` asks for everything a dev server has; `raft` for what makes, seals and re-keys one raft node that is
+ * unsealed; `fresh` the same of one that is not initialized. `--flavor all` is all four, one after the other.
+ *
+ * Each run has servers of its own and up to 30 drawn steps. What differs is shrunk and saved as a scenario below
+ * `failures/`, once for each kind of difference; play it with `npx tsx test/fidelity/run.ts` after moving it to
+ * `test/fidelity/scenarios/found/`. Ends with 1 when there was a difference.
+ */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
+import fc from 'fast-check';
+import type { FakeFlavor } from '../../../src/testing/wire/flavor.ts';
+import type { Difference } from '../../fidelity/compare.ts';
+import { type FigureName, noteFigure } from '../../fidelity/figures.ts';
+import { allFlavors, type ServerKind, type Step } from '../../fidelity/scenario.ts';
+import { fakeInProcess, type Running, realIdOf, realServer } from '../../fidelity/targets.ts';
+import { lifecycleStep, unsealedPreamble } from './lifecycle.ts';
+import { anyStep, preamble } from './operations.ts';
+import { NotServed, Pair } from './pair.ts';
+
+const { values } = parseArgs({
+  options: {
+    flavor: { type: 'string', default: 'openbao-2.7' },
+    runs: { type: 'string', default: '100' },
+    kind: { type: 'string', default: 'dev' },
+    seed: { type: 'string', default: '1' },
+    steps: { type: 'string', default: '30' },
+    'no-shrink': { type: 'boolean', default: false },
+  },
+});
+
+interface Kind {
+  readonly figure: FigureName;
+  readonly server: ServerKind;
+  readonly preamble: readonly Step[];
+  readonly anyStep: fc.Arbitrary<Step>;
+}
+
+const kinds: Readonly<Record<string, Kind>> = {
+  dev: { figure: 'differential fuzz, dev servers', server: 'dev', preamble, anyStep },
+  raft: {
+    figure: 'differential fuzz, one unsealed raft node',
+    server: 'raft',
+    preamble: unsealedPreamble,
+    anyStep: lifecycleStep(true),
+  },
+  fresh: {
+    figure: 'differential fuzz, one new raft node',
+    server: 'raft',
+    preamble: [],
+    anyStep: lifecycleStep(false),
+  },
+};
+
+const kind = kinds[values.kind] as Kind;
+if (kind === undefined) throw new Error(`--kind must be one of ${Object.keys(kinds).join(', ')}`);
+const chosen = allFlavors.filter(each => values.flavor === 'all' || each === values.flavor);
+if (chosen.length === 0) throw new Error(`--flavor must be all, or one of ${allFlavors.join(', ')}`);
+let flavor: FakeFlavor = chosen[0] as FakeFlavor;
+const runs = Number(values.runs);
+const firstSeed = Number(values.seed);
+const folder = fileURLToPath(new URL('./failures/', import.meta.url));
+
+/** Differences that were found and shrunk already. */
+const known = new Set<string>();
+const unsupported = new Map<string, number>();
+let taken = 0;
+let spare: Promise<Running> | undefined;
+
+class Differs extends Error {
+  override readonly name = 'Differs';
+  readonly signature: string;
+
+  constructor(step: Step, differences: readonly Difference[]) {
+    super(
+      differences
+        .map(({ path, fake, real }) => `${step.do}  ${path}\n  fake  ${fake}\n  real  ${real}`)
+        .join('\n'),
+    );
+    this.signature = signatureOf(step, differences);
+  }
+}
+
+function signatureOf(step: Step, [first]: readonly Difference[]): string {
+  return `${step.do.replace(/\?.*/, '')} ${first?.kind} ${first?.path} ${first?.fake} ${first?.real}`.replace(
+    /#\d+/g,
+    '',
+  );
+}
+
+/** What stands beside `data` a second time comes in the order of a Go map, which is another each time. */
+function isChance({ kind, path, fake, real }: Difference): boolean {
+  if (kind === 'order' && path === 'body (keys)') return true;
+  const field = /error converting input for field \\"(\w+)\\"/;
+  const [one, other] = [field.exec(fake)?.[1], field.exec(real)?.[1]];
+  // of two fields that are both wrong, either is named
+  return one !== undefined && other !== undefined && one !== other;
+}
+
+/** The length of a body that differs says nothing more. */
+function meant(all: readonly Difference[]): readonly Difference[] {
+  const isLength = ({ path }: Difference): boolean => path === 'header content-length';
+  const told = all.filter(one => !isLength(one));
+  return told.length === 0 ? all : told.filter(one => !isChance(one));
+}
+
+interface Symbols {
+  readonly names: Set<string>;
+}
+
+/** A drawn step, which can be taken once the names in it were saved. */
+class Take implements fc.AsyncCommand<Symbols, Pair> {
+  readonly step: Step;
+
+  constructor(step: Step) {
+    this.step = step;
+  }
+
+  check({ names }: Readonly<Symbols>): boolean {
+    return [...JSON.stringify(this.step).matchAll(/\$\{(\w+)\}/g)].every(([, name = '']) => names.has(name));
+  }
+
+  async run(symbols: Symbols, pair: Pair): Promise<void> {
+    const differences = meant(await pair.take(this.step));
+    for (const name of Object.keys(this.step.save ?? {})) symbols.names.add(name);
+    taken++;
+    this.#judge(this.step, differences);
+    if (kind.server === 'raft') await this.#settle(pair);
+  }
+
+  /** What changes a node's state has an end, which the next step waits for. */
+  async #settle(pair: Pair): Promise<void> {
+    const { do: what } = this.step;
+    if (!/^(POST|PUT) sys\/(init|unseal|seal|step-down)$/.test(what)) return;
+    const steppedDown = what.endsWith('step-down') && pair.status === 204;
+    const differences = steppedDown ? await pair.stepDown() : await pair.settle();
+    this.#judge({ do: 'GET sys/health' }, meant(differences));
+  }
+
+  #judge(step: Step, differences: readonly Difference[]): void {
+    if (differences.length === 0) return;
+    if (known.has(signatureOf(step, differences))) throw new NotServed('known');
+    throw new Differs(step, differences);
+  }
+
+  toString(): string {
+    return JSON.stringify(this.step);
+  }
+}
+
+/** Servers take a moment to start: the next one starts while this one is used. */
+async function realRunning(): Promise<Running> {
+  const ready = spare ?? realServer.start(flavor, kind.server);
+  spare = realServer.start(flavor, kind.server);
+  spare.catch(() => {});
+  return await ready;
+}
+
+let lastFailure: { readonly steps: readonly Step[]; readonly error: Differs } | undefined;
+
+async function tryCommands(commands: Iterable<fc.AsyncCommand<Symbols, Pair>>): Promise<void> {
+  const pair = new Pair(flavor, await fakeInProcess.start(flavor, kind.server), await realRunning());
+  const symbols: Symbols = { names: new Set(['root']) };
+  try {
+    await fc.asyncModelRun(
+      () => ({ model: symbols, real: pair }),
+      [...kind.preamble.map(step => new Take(step)), ...commands],
+    );
+  } catch (error) {
+    if (error instanceof NotServed) {
+      if (error.message !== 'known')
+        unsupported.set(error.message, (unsupported.get(error.message) ?? 0) + 1);
+      return;
+    }
+    if (error instanceof Differs) lastFailure = { steps: [...pair.steps], error };
+    throw error;
+  } finally {
+    await pair.stop();
+  }
+}
+
+/** Leaves out what the failure does not need of the preamble is left to whoever keeps it. */
+function save(
+  { steps, error }: { readonly steps: readonly Step[]; readonly error: Differs },
+  seed: number,
+): void {
+  mkdirSync(folder, { recursive: true });
+  const scenario = { title: `found with seed ${seed}`, server: kind.server, flavors: [flavor], steps };
+  const file = `${values.kind}-${flavor}-${seed}.json`;
+  writeFileSync(`${folder}${file}`, `${JSON.stringify(scenario, undefined, 2)}\n`);
+  console.log(`failures/${file}\n${error.message}\n`);
+}
+
+async function fuzz(): Promise<void> {
+  for (let seed = firstSeed; seed < firstSeed + runs; seed++) {
+    lastFailure = undefined;
+    const property = fc.asyncProperty(
+      fc.commands([kind.anyStep.map(step => new Take(step))], {
+        maxCommands: Number(values.steps),
+        size: 'max',
+      }),
+      tryCommands,
+    );
+    const outcome = await fc.check(property, { seed, numRuns: 1, endOnFailure: values['no-shrink'] });
+    if (!outcome.failed && !lastFailure) continue;
+    if (lastFailure === undefined) {
+      broken++;
+      console.log(`seed ${seed}: ${String(outcome.errorInstance)}`);
+      continue;
+    }
+    const failure: { readonly steps: readonly Step[]; readonly error: Differs } = lastFailure;
+    known.add(failure.error.signature);
+    save(failure, seed);
+  }
+  await (await spare)?.stop();
+  spare = undefined;
+}
+
+let [differences, allTaken, broken] = [0, 0, 0];
+for (flavor of chosen) {
+  const started = performance.now();
+  known.clear();
+  taken = 0;
+  await fuzz();
+  const seconds = (performance.now() - started) / 1000;
+  console.log(
+    `${flavor}: ${runs} runs from seed ${firstSeed}, ${taken} steps in ${seconds.toFixed(0)} s; ${known.size} kinds of differences`,
+  );
+  differences += known.size;
+  allTaken += taken;
+}
+for (const [what, times] of [...unsupported].sort((a, b) => b[1] - a[1]).slice(0, 20)) {
+  console.log(`not served by the fake: ${what} (${times})`);
+}
+if (chosen.length === allFlavors.length) {
+  noteFigure(
+    kind.figure,
+    `${runs} runs from seed ${firstSeed} on each of ${chosen.map(realIdOf).join(', ')}: ${allTaken} commands, ${differences} kinds of differences`,
+    differences + broken === 0,
+  );
+}
+process.exitCode = differences + broken === 0 ? 0 : 1;

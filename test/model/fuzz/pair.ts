@@ -1,0 +1,116 @@
+import type { FakeFlavor } from '../../../src/testing/wire/flavor.ts';
+import { Comparison, type Difference } from '../../fidelity/compare.ts';
+import { type Exchange, take } from '../../fidelity/play.ts';
+import type { RawAnswer } from '../../fidelity/raw-request.ts';
+import { type RenamedExchange, rename } from '../../fidelity/rename.ts';
+import type { Step } from '../../fidelity/scenario.ts';
+import type { Running } from '../../fidelity/targets.ts';
+
+const standby = 429;
+const longestWaitMs = 30_000;
+
+/** The fake does not do what was asked: no comparison. */
+export class NotServed extends Error {
+  override readonly name = 'NotServed';
+}
+
+/** The fake and a real server, side by side: asked the same, compared answer by answer. */
+export class Pair {
+  readonly flavor: FakeFlavor;
+  readonly steps: Step[] = [];
+  readonly #fake: Side;
+  readonly #real: Side;
+  readonly #comparison: Comparison;
+
+  constructor(flavor: FakeFlavor, fake: Running, real: Running) {
+    this.flavor = flavor;
+    this.#fake = new Side(fake);
+    this.#real = new Side(real);
+    this.#comparison = new Comparison(flavor);
+  }
+
+  /** Takes a step on both sides and gives what is not the same. */
+  async take(step: Step): Promise<readonly Difference[]> {
+    this.steps.push(step);
+    const number = this.steps.length;
+    const [fake, real] = await Promise.all([
+      this.#fake.take(step, number).catch((error: unknown) => {
+        if ((error as { readonly code?: unknown } | null)?.code === 'UNSUPPORTED_BY_FAKE') return undefined;
+        throw error;
+      }),
+      this.#real.take(step, number),
+    ]);
+    if (!fake || !real) throw new NotServed(step.do);
+    return this.#comparison.exchange(this.#fake.last(this.flavor), this.#real.last(this.flavor));
+  }
+
+  /** What the real server answered last. */
+  get status(): number {
+    return this.#real.status;
+  }
+
+  /** Waits until the real server is on its way no more, and then for the fake to be where it is. */
+  async settle(): Promise<readonly Difference[]> {
+    const health = { method: 'GET', path: 'sys/health', headers: {}, body: undefined };
+    const { running } = this.#real;
+    const end = running.nowMs() + longestWaitMs;
+    let { status } = await running.ask(1, health);
+    while (status === standby && running.nowMs() < end) {
+      await running.passTime(50);
+      ({ status } = await running.ask(1, health));
+    }
+    return await this.take({ do: 'GET sys/health', as: '', until: { status } });
+  }
+
+  /** After a step-down, one node alone is a standby for a while. */
+  async stepDown(): Promise<readonly Difference[]> {
+    const left = await this.take({ do: 'GET sys/health', as: '', until: { status: standby } });
+    return left.length > 0 ? left : await this.settle();
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all([this.#fake.running.stop(), this.#real.running.stop()]);
+  }
+}
+
+/** The connection was reset: the same on both sides is no difference. */
+function cutOff(error: unknown): RawAnswer {
+  for (let cause = error; cause instanceof Error; cause = cause.cause) {
+    if ((cause as NodeJS.ErrnoException).code === 'ECONNRESET') return { status: 0, headers: [], text: '' };
+  }
+  throw error;
+}
+
+/** One of the two, and all that it answered. */
+class Side {
+  readonly running: Running;
+  readonly #saved: Map<string, string>;
+  readonly #startedMs: number;
+  readonly #exchanges: Exchange[] = [];
+
+  constructor(running: Running) {
+    this.running = running;
+    this.#saved = new Map([['root', running.rootToken]]);
+    this.#startedMs = running.nowMs();
+  }
+
+  async take(step: Step, number: number): Promise<boolean> {
+    const answer = await take(step, this.running, this.#saved).catch(cutOff);
+    const elapsedMs = this.running.nowMs() - this.#startedMs;
+    this.#exchanges.push({ step: number, what: step.do, answer, elapsedMs });
+    return true;
+  }
+
+  get status(): number {
+    return this.#exchanges.at(-1)?.answer.status ?? 0;
+  }
+
+  /** Symbols depend on what came before: all of it is renamed again. */
+  last(flavor: FakeFlavor): RenamedExchange {
+    const { exchanges } = rename(
+      { exchanges: this.#exchanges, startedMs: this.#startedMs, saved: this.#saved },
+      flavor,
+    );
+    return exchanges[exchanges.length - 1] as RenamedExchange;
+  }
+}

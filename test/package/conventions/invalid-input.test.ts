@@ -1,0 +1,97 @@
+import { expect, it } from 'vitest';
+import { findLeader } from '../../../src/cluster/find-leader.ts';
+import { InvalidInputError } from '../../../src/core/errors.ts';
+import type { Transport } from '../../../src/http/transport.ts';
+import type { BootstrapRun } from '../../../src/lifecycle/bootstrap/bootstrap-run.ts';
+import { findLockout } from '../../../src/lifecycle/bootstrap/changes/lockout.ts';
+import { watchCluster } from '../../../src/lifecycle/watch/watch-cluster.ts';
+import { keepUnsealed } from '../../../src/seal/keep-unsealed.ts';
+import { readClusterMark } from '../../../src/seal/marks/read-cluster-mark.ts';
+import { rekeyCluster } from '../../../src/seal/rekey/rekey-cluster.ts';
+import { generateRootToken } from '../../../src/seal/root-token/generate-root-token.ts';
+import { untilReplicated } from '../../../src/seal/until-replicated.ts';
+import { failure } from '../../support/failure.ts';
+import { memoryStore } from '../../unit/seal/memory-store.ts';
+import { openCluster } from '../../unit/seal/open-cluster.ts';
+
+const mistake = new InvalidInputError('query', 'is a mistake of the caller');
+
+/** Rejects the requests to a path from the `first` one on, as the client does with a wrong call. */
+function rejecting(path: RegExp, first = 1): (send: Transport) => Transport {
+  let count = 0;
+  return send => async request => {
+    if (path.test(request.path) && ++count >= first) throw mistake;
+    return await send(request);
+  };
+}
+
+/** A token that was read from a file with its line break. */
+const untrimmed = { current: () => 'hvs.token\n' };
+const aboutToken = { code: 'INVALID_INPUT', where: 'token' };
+
+it('findLeader throws for an invalid token, and does not say that no node is active', async () => {
+  const vault = openCluster().vault.withAuthority(untrimmed);
+  expect(await failure(findLeader(vault))).toMatchObject(aboutToken);
+});
+
+it('watchCluster throws for an invalid token, and does not blame the nodes', async () => {
+  const events = watchCluster(openCluster().vault.withAuthority(untrimmed))[Symbol.asyncIterator]();
+  expect(await failure(events.next())).toMatchObject(aboutToken);
+});
+
+it('keepUnsealed reports an invalid token, and does not take the node for unreachable', async () => {
+  let polls = 0;
+  const stop = new AbortController();
+  const vault = openCluster().vault.withAuthority({
+    current() {
+      if (++polls > 30) stop.abort('no event');
+      return untrimmed.current();
+    },
+  });
+  const onEvent = (event: unknown): void => stop.abort(event);
+  await keepUnsealed(vault, { shares: [], hold: () => false, signal: stop.signal, onEvent });
+  expect(stop.signal.reason).toMatchObject({ type: 'failed', error: aboutToken });
+});
+
+it('a wrong call for a snapshot is not taken for a cluster without a key generation', async () => {
+  const { vault } = openCluster(rejecting(/raft\/snapshot$/));
+  expect(await failure(readClusterMark(await findLeader(vault)))).toBe(mistake);
+});
+
+it('generateRootToken does not warn of a lost token when its last share was never sent', async () => {
+  const { vault, keys } = openCluster(rejecting(/\/update$/, 3));
+  expect(await failure(generateRootToken(vault, keys))).toBe(mistake);
+});
+
+it.each([
+  ['an old share', /\/update$/],
+  ['a new share', /\/verify$/],
+])('rekeyCluster does not take a wrong call with %s for a change of leader', async (_, path) => {
+  const { vault, keys } = openCluster(rejecting(path));
+  const plan = { secret_shares: 5, secret_threshold: 3, shares: keys, keyStore: memoryStore() };
+  expect(await failure(rekeyCluster(vault, plan))).toBe(mistake);
+});
+
+it('rekeyCluster reports that a wrong call kept it from cancelling the rekey', async () => {
+  let isBroken = false;
+  const { vault, keys } = openCluster(send => async request => {
+    isBroken ||= request.path.endsWith('/update');
+    if (isBroken) throw mistake;
+    return await send(request);
+  });
+  const events: unknown[] = [];
+  const plan = { secret_shares: 5, secret_threshold: 3, shares: keys, keyStore: memoryStore() };
+  await failure(rekeyCluster(vault, plan, { onEvent: event => events.push(event) }));
+  expect(events).toContainEqual(expect.objectContaining({ step: 'not-cancelled', detail: mistake.message }));
+});
+
+it('a wrong call does not pass the lockout check of a dry run', async () => {
+  const changes = [{ action: 'update', kind: 'policy', name: 'admin', fields: { policy: { to: '' } } }];
+  const run = { ledger: { planOnly: true, changes }, call: { timeoutMs: -1 } } as unknown as BootstrapRun;
+  expect((await failure(findLockout(run, openCluster().vault))).code).toBe('INVALID_INPUT');
+});
+
+it('once the keys have changed, an invalid token leaves every node unconfirmed and hides no result', async () => {
+  const vault = openCluster().vault.withAuthority(untrimmed);
+  expect(await untilReplicated(vault)).toEqual({ missed: vault.nodes, isComplete: false });
+});

@@ -1,0 +1,42 @@
+import ts from 'typescript';
+import type { VaultClient } from '../../../src/index.ts';
+import { allExports, fieldsOf, has, isClient, signatureOf, takes } from './signatures.ts';
+import { type Callable, type Callee, load } from './try-call.ts';
+
+type Reach = (vault: VaultClient) => Promise<Record<string, unknown>>;
+
+/** A class that only groups requests, such as `Sys` or `Transit`. */
+function isGroup(type: ts.Type): boolean {
+  return (
+    ((type.symbol?.flags ?? 0) & ts.SymbolFlags.Class) !== 0 &&
+    !isClient(type) &&
+    !has(type, 'close') &&
+    !has(type, 'reveal')
+  );
+}
+
+function methodsOf(prefix: string, type: ts.Type, reach: Reach): readonly Callee[] {
+  return fieldsOf(type).flatMap((field): readonly Callee[] => {
+    const name = `${prefix}.${field.name}`;
+    const on = async <Member>(vault: VaultClient): Promise<Member> => {
+      const owner = await reach(vault);
+      const member = owner[field.name];
+      return (typeof member === 'function' ? member.bind(owner) : member) as Member;
+    };
+    const last = field.type.getCallSignatures().at(-1);
+    if (last === undefined) return isGroup(field.type) ? methodsOf(name, field.type, on) : [];
+    const signature = signatureOf(name, last);
+    if (takes(signature, 'timeoutMs')) return [{ ...signature, on }];
+    if (!isGroup(signature.result)) return [];
+    const mount = signature.parameters[0]?.optional ? undefined : 'secret';
+    return methodsOf(name, signature.result, async vault => Object((await on<Callable>(vault))(mount)));
+  });
+}
+
+/** Each method that sends a request: of the client, and of what functions such as `transit(vault)` return. */
+export const allMethods: readonly Callee[] = allExports.flatMap(one => {
+  const [first] = one.parameters;
+  if (one.name === 'VaultClient') return methodsOf('vault', one.result, async vault => Object(vault));
+  if (one.isClass || first === undefined || !isClient(first.type) || !isGroup(one.result)) return [];
+  return methodsOf(one.name, one.result, async vault => Object((await load(one))(vault)));
+});

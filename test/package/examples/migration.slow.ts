@@ -1,0 +1,46 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { VaultClient } from '../../../src/index.ts';
+import { createFakeVault } from '../../../src/testing/index.ts';
+import { blockOf, migrationPages, outputOf, type Place, prepare } from './migration-pages.ts';
+
+const fake = createFakeVault({ rootToken: 'root' });
+const folder = mkdtempSync(join(tmpdir(), 'migration-'));
+let place: Place;
+
+beforeAll(async () => {
+  place = await prepare((await fake.listen()).url, 'root', folder);
+});
+afterAll(async () => {
+  await fake[Symbol.asyncDispose]();
+  rmSync(folder, { recursive: true });
+});
+
+test.each(migrationPages)(
+  'the new program of %s prints what the page says, and leaves no token',
+  async page => {
+    const tokens = fake.inspect.tokens().length;
+    expect(await outputOf(blockOf(page, '## After'), place)).toBe(blockOf(page, 'Both print').code);
+    expect(fake.inspect.tokens().length).toBe(tokens);
+  },
+);
+
+test('the guide for dotenv stores what dotenv reads, and nothing of a file that it cannot decode', async () => {
+  await using own = createFakeVault({ rootToken: 'root' });
+  const address = (await own.listen()).url;
+  const kv = new VaultClient({ address, token: 'root' }).kv('secret');
+  const store = (file: Buffer) => {
+    writeFileSync(join(folder, '.env'), file);
+    return outputOf(blockOf('from-dotenv.md', 'Run this once'), {
+      folder,
+      env: { ...place.env, VAULT_ADDR: address },
+    });
+  };
+  const text = ['JSON="{\\"id\\":1}"', '  # a comment', 'EMPTY= ', 'WORD=Grüße'].join('\r\n');
+  await expect(store(Buffer.from(text, 'latin1'))).rejects.toThrow('not valid for encoding utf-8');
+  expect(await kv.list()).toEqual([]);
+  await store(Buffer.from(`\uFEFF${text}`, 'utf16le'));
+  expect((await kv.get('orders/env')).data).toEqual({ JSON: '{\\"id\\":1}', EMPTY: '', WORD: 'Grüße' });
+});

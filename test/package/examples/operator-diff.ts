@@ -1,0 +1,74 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished } from 'vitest';
+import { VaultClient } from '../../../src/client.ts';
+import { bootstrapCluster } from '../../../src/lifecycle/index.ts';
+import { createDoomedFolder, removeDoomedFolder } from '../../servers/reaper.ts';
+import { operatorIn } from './run-operator.ts';
+
+const manual = readFileSync(new URL('../../../docs/bootstrap.md', import.meta.url), 'utf8');
+const shown = (language: string): string =>
+  manual.split('## Check for drift')[1]?.split(`\`\`\`${language}\n`)[1]?.split('```')[0] ?? '';
+
+/** Runs `diff` with the plan and the policy of the manual, and compares the output with the manual's. */
+export async function checkDrift(id: string, address: string, token: string): Promise<void> {
+  const root = new VaultClient({ address, token });
+  const { n, t } = await root.sys.sealStatus();
+  const plan = {
+    ...JSON.parse(shown('json')),
+    nodes: { [id]: address },
+    init: { secret_shares: n, secret_threshold: t },
+  };
+  plan.policies.drift = shown('hcl');
+  const apply = () =>
+    bootstrapCluster([{ id, vault: root }], { ...plan, onKeys() {}, deliver() {} }, { token });
+  await apply();
+  const folder = createDoomedFolder();
+  onTestFinished(() => removeDoomedFolder(folder));
+  const { client_token } = await root.auth.token.create({ policies: ['drift'] });
+  const operator = operatorIn(folder, { token: client_token });
+  const diff = (words: string, more = {}) => {
+    writeFileSync(join(folder, 'plan.json'), `\uFEFF${JSON.stringify({ ...plan, ...more })}`, 'utf16le');
+    return operator.run(words);
+  };
+
+  await root.sys.policies.write('app', 'path "secret/*" { capabilities = ["read"] }');
+  await root.sys.policies.write('debug', '# by hand');
+  await root.auth.approle().writeRole('app', { token_ttl: '24h' });
+  expect(await diff('diff plan.json')).toEqual({ code: 1, out: shown('text'), err: '' });
+  await apply();
+  expect(await diff('diff plan.json')).toMatchObject({ code: 1 });
+  expect(await diff('diff plan.json --allow-unplanned')).toMatchObject({ code: 0 });
+  expect(await diff('diff plan.json', { mounts: { secret: { type: 'pki' } } })).toMatchObject({
+    code: 2,
+    out: expect.stringContaining('! mount secret/'),
+  });
+
+  const emergency = { emergencyLogin: true, revokeRootToken: false };
+  await bootstrapCluster(
+    [{ id, vault: root }],
+    { ...plan, ...emergency, onKeys() {}, deliver() {} },
+    { token },
+  );
+  const asRoot = () => {
+    writeFileSync(join(folder, 'plan.json'), JSON.stringify({ ...plan, ...emergency }));
+    return operator.run('diff plan.json --allow-unplanned', { env: { VAULT_TOKEN: token } });
+  };
+  const destroySecretIds = async (mount: string, role: string) => {
+    for (const secret_id_accessor of await root.auth.approle(mount).listSecretIdAccessors(role))
+      await root.write(`auth/${mount}/role/${role}/secret-id-accessor/destroy`, { secret_id_accessor });
+  };
+  await destroySecretIds('approle', 'app');
+  expect(await asRoot()).toMatchObject({ code: 0 });
+  await destroySecretIds('emergency', 'emergency');
+  expect(await asRoot()).toMatchObject({
+    code: 1,
+    out: expect.stringContaining('+ secret-id emergency/emergency'),
+  });
+
+  expect(await diff('diff plan.json', { polices: {} })).toMatchObject({
+    code: 3,
+    err: expect.stringContaining('"polices"'),
+  });
+  expect(operator.printed()).not.toContain(client_token);
+}

@@ -1,0 +1,50 @@
+import { type ChildProcess, execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { buildSync } from 'esbuild';
+
+interface Run {
+  readonly input?: string;
+  /** As a terminal does, so that a command that asks for more waits. */
+  readonly keepsInputOpen?: boolean;
+  readonly env?: Readonly<Record<string, string>>;
+  readonly onStart?: (child: ChildProcess) => void;
+}
+
+export interface Operator {
+  run(words: string, options?: Run): Promise<{ code: unknown; out: string; err: string }>;
+  /** All that the runs have written so far. */
+  printed(): string;
+}
+
+/** Builds the operator's example, to be run in `folder`. */
+export function operatorIn(
+  folder: string,
+  { addresses = [], token }: { readonly addresses?: readonly string[]; readonly token?: string } = {},
+): Operator {
+  const program = join(folder, 'operator.mjs');
+  buildSync({
+    entryPoints: [fileURLToPath(new URL('../../../examples/07-operator.ts', import.meta.url))],
+    bundle: true,
+    platform: 'node',
+    format: 'esm',
+    target: 'node20',
+    outfile: program,
+  });
+  let printed = '';
+  return {
+    printed: () => printed,
+    run: (words, { input = '', keepsInputOpen, env, onStart } = {}) =>
+      new Promise(resolve => {
+        const nodes = addresses.map(address => `--node=${address}`);
+        const args = [program, '--timeout=60', ...words.split(' '), ...nodes];
+        const options = { cwd: folder, env: { HOME: folder, VAULT_TOKEN: token, ...env } };
+        const child = execFile(process.execPath, args, options, (error, out, err) => {
+          printed += out + err;
+          resolve({ code: error?.code ?? 0, out, err });
+        });
+        child.stdin?.[keepsInputOpen ? 'write' : 'end'](input);
+        onStart?.(child);
+      }),
+  };
+}

@@ -1,0 +1,69 @@
+import { doesNotMatch, equal } from 'node:assert/strict';
+import { freePort } from '../../../servers/free-port.ts';
+import { background } from '../background.ts';
+import type { Cases, Project } from '../project.ts';
+
+/** Runs a bundle for Node and one for browsers, with nothing left that they could import. */
+async function runBundles(project: Project, forNode: string, forBrowsers: string): Promise<void> {
+  await project.expect(`rm -r node_modules/@org && node ${forNode}`);
+  doesNotMatch(await project.run(`cat ${forBrowsers}`), /["'`]node:\w/);
+  await project.expect(
+    `node --import ./${forBrowsers} -e 'useClient(JSON.parse(process.env.SERVER)).then(console.log)'`,
+  );
+}
+
+function route(runtime: string): string {
+  return `import { useClient } from '../../client.js';
+    export const runtime = '${runtime}';
+    export const GET = async () => new Response(await useClient(JSON.parse(process.env.SERVER)));`;
+}
+
+export const bundlers: Cases = {
+  async esbuild(project) {
+    await project.install('esbuild');
+    await project.run('esbuild main.js --bundle --minify --platform=node --outfile=out/main.cjs');
+    await project.run('esbuild page.js --bundle --minify --outdir=out');
+    await runBundles(project, 'out/main.cjs', 'out/page.js');
+  },
+
+  async vite(project) {
+    await project.install('vite');
+    project.write({
+      'index.html': '<script type="module" src="/page.js"></script>',
+      'vite.config.js': 'export default { ssr: { noExternal: true }, build: { modulePreload: false } };',
+    });
+    doesNotMatch(await project.run('vite build && vite build --ssr main.js --outDir out'), /externalized/);
+    await runBundles(project, 'out/main.js', 'dist/assets/index-*.js');
+  },
+
+  async webpack(project) {
+    await project.install('webpack');
+    const webpack = 'webpack --mode production --fail-on-warnings';
+    await project.run(
+      `${webpack} ./main.js --target node --no-optimization-minimize --output-filename '[name].cjs'`,
+    );
+    await project.run(`${webpack} ./page.js --target web -o out`);
+    await runBundles(project, 'dist/main.cjs', 'out/main.js');
+  },
+
+  async rollup(project) {
+    await project.install('rollup');
+    await project.run(
+      `rollup main.js -d out -p 'node-resolve={exportConditions:["node"]}' --failAfterWarnings`,
+    );
+    await project.run('rollup page.js -d web -p node-resolve --failAfterWarnings');
+    await runBundles(project, 'out/main.js', 'web/page.js');
+  },
+
+  async next(project) {
+    const runtimes = ['nodejs', 'edge'];
+    await project.install('next');
+    for (const runtime of runtimes) project.write({ [`app/${runtime}/route.js`]: route(runtime) });
+    await project.run('next build');
+    await using running = background(project, `next start -H 127.0.0.1 -p ${await freePort()}`);
+    const address = await running.says(/http:\/\/127\.0\.0\.1:\d+/);
+    await running.says(/Ready/);
+    for (const runtime of runtimes)
+      equal(await (await fetch(`${address}/${runtime}`)).text(), 'it works', runtime);
+  },
+};

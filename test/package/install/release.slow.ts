@@ -1,0 +1,119 @@
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { problemsOf, type Release } from '../../../scripts/release/problems.ts';
+import { flavorIds, knownFlavorIds } from '../../servers/flavors.ts';
+import { needsProgram } from '../../support/needs-program.ts';
+import { shell, userEnv } from './command.ts';
+import { matrix } from './matrix.ts';
+import { root } from './pack.ts';
+import { packages } from './tools.ts';
+
+const textOf = (file: string): string => readFileSync(join(root, file), 'utf8');
+
+/** The cells of the table under a heading of docs/releases.md. */
+function rowsOf(heading: string): string[][] {
+  const section = textOf('docs/releases.md')
+    .split('\n## ')
+    .find(text => text.startsWith(heading));
+  return (section?.match(/(?<=^\| ).*(?= \|$)/gm) ?? []).slice(2).map(row => row.split(' | '));
+}
+
+describe('the manual', () => {
+  it('lists the servers that are tested, and when', () => {
+    const listed = (when: string) =>
+      rowsOf('Tested servers')
+        .filter(row => row[2] === when)
+        .map(([name]) => name?.toLowerCase().replace(' ', '-'));
+    const further = knownFlavorIds.filter(id => !flavorIds.includes(id));
+    expect(listed('`.ci/run`')).toEqual(flavorIds);
+    expect(listed('by name')).toEqual(further);
+    expect(textOf('.github/workflows/servers.yml').match(/(?<=- )(?:openbao|vault)-.*/g)).toEqual(further);
+  });
+
+  it('lists the cases of the matrix and the versions of their tools', () => {
+    const rows = rowsOf('Tested runtimes');
+    const cases = rows.flatMap(row => row[2]?.match(/[\w-]+/g) ?? []);
+    expect(cases.sort()).toEqual(Object.keys(matrix).sort());
+    const listed = rows.flatMap(([name = '', versions]) =>
+      (versions?.match(/[\d.]+/g) ?? []).map(
+        version => `${name.toLowerCase().replace('.js', '')} ${version}`,
+      ),
+    );
+    const installed = Object.entries(packages)
+      .filter(([tool]) => tool !== 'playwright')
+      .map(([tool, [first]]) => `${tool.split('-')[0]} ${first?.split('@').at(-1)}`);
+    expect(listed.sort()).toEqual(installed.sort());
+  });
+
+  it('begins with the oldest Node that package.json allows', () => {
+    const oldest = rowsOf('Tested runtimes')[0]?.[1]?.split('.0,')[0];
+    expect(JSON.parse(textOf('package.json')).engines.node).toBe(`>=${oldest}`);
+  });
+});
+
+describe('the name of the command, which is not our package,', () => {
+  const fetches =
+    /\b(?:p?npx|bunx|dlx|(?:npm|bun) (?:x|exec|i|install)|add)\s+(?:-\S+\s+)*vault-fake\b|npm:vault-fake\b/;
+
+  it.each(['npx', 'npx -y', 'npm exec --', 'pnpm dlx', 'bun x', 'npm i -g'])(
+    'is noticed after %s',
+    runner => {
+      expect(`${runner} vault-fake server`).toMatch(fetches);
+    },
+  );
+
+  it('goes to no package manager in any page, example, workflow or message', async context => {
+    needsProgram(context, 'git');
+    const files = (await shell("git grep -l vault-fake -- ':!test'", root)).trim().split('\n');
+    expect(files).toEqual(expect.arrayContaining(['docs/install.md', 'src/testing/launcher/launch.ts']));
+    expect(files.filter(file => fetches.test(textOf(file)))).toEqual([]);
+  });
+});
+
+describe('a release', () => {
+  const ready: Release = {
+    tag: 'v1.2.3',
+    repository: 'acme/vault',
+    manifest: { version: '1.2.3', repository: { url: 'git+https://github.com/acme/vault.git' } },
+    changelog: '# Changelog\n\n## 1.2.3 (2030-01-01)\n\n## 1.2.2\n',
+    promised: ['1.2.2', '1.2.3'],
+  };
+
+  it('is accepted when everything agrees', () => {
+    expect(problemsOf(ready)).toEqual([]);
+  });
+
+  it.each<[string, Partial<Release>, string]>([
+    ['in another repository', { repository: 'fork/vault' }, 'but this is fork/vault'],
+    ['under another tag', { tag: 'v1.2.30' }, 'needs the tag v1.2.3, not v1.2.30'],
+    ['with unreleased changes', { changelog: '## Unreleased\n\n## 1.2.3\n' }, 'first section is not 1.2.3'],
+    ['without its promises', { promised: ['1.2.2'] }, 'test/compat/1.2.3: is missing'],
+    ['as a preview', { manifest: { ...ready.manifest, version: '1.2.3-rc.1' } }, 'is not three numbers'],
+  ])('is refused %s', (_, change, words) => {
+    expect(problemsOf({ ...ready, ...change })[0]).toContain(words);
+  });
+});
+
+it('the branch dist keeps its history, has no scripts, and grows only when the package changes', async context => {
+  needsProgram(context, 'git', 'bash', 'tar');
+  const folder = mkdtempSync(join(tmpdir(), 'dist-branch-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const run = (line: string) =>
+    shell(line, folder, { ...userEnv, SCRIPT: join(root, 'scripts/release/dist-branch.sh') });
+  const build = (repository: string, message: string) =>
+    run(`tar -czf p.tgz package && cd ${repository} && bash "$SCRIPT" ../p.tgz ${message}`);
+  mkdirSync(join(folder, 'package'));
+  const manifest = { name: 'a', scripts: { prepare: 'false' }, devDependencies: { b: '1' } };
+  writeFileSync(join(folder, 'package/package.json'), JSON.stringify(manifest));
+  await run('touch package/old.js && git init -q origin && git -C origin commit -q --allow-empty -m sources');
+  await build('origin', 'first');
+  await run('git clone -q origin clone && mv package/old.js package/new.js');
+  await build('clone', 'second');
+  await build('clone', 'unchanged');
+  expect(await run('git -C clone log --format=%s dist')).toBe('second\nfirst\n');
+  expect(await run('git -C clone ls-tree --name-only dist')).toBe('new.js\npackage.json\n');
+  expect(JSON.parse(await run('git -C clone show dist:package.json'))).toEqual({ name: 'a' });
+  expect(await run('git -C clone status --porcelain')).toBe('');
+});

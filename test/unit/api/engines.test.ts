@@ -1,0 +1,32 @@
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { readAnswers, readServers } from '../../../scripts/api/api-files.ts';
+import { writeTypes } from '../../../scripts/api/write-types.ts';
+import { readTable } from './read-table.ts';
+
+test('the table of types is what `npm run api-types` writes', () => {
+  const written = readFileSync(new URL('../../../src/api/engines.ts', import.meta.url), 'utf8');
+  expect(writeTypes(readServers(), readAnswers()) === written).toBe(true);
+});
+
+test('the table has every operation that was recorded, once', () => {
+  const names = readTable().map(({ name }) => name);
+  const recorded = new Set(readServers().flatMap(({ operations }) => Object.keys(operations)));
+  expect(names.length).toBeGreaterThan(1200);
+  expect([...names].sort()).toEqual([...recorded].sort());
+});
+
+test('no parameter of a path is named like its engine, which is the name of the mount', () => {
+  const wrong = readTable().filter(({ name }) => {
+    const [engine = '', , path = ''] = name.split(' ');
+    return path.includes(`{${engine.split('/').at(-1)}}`);
+  });
+  expect(wrong).toEqual([]);
+});
+
+test('recorded answers hold no values', () => {
+  const values = (sample: unknown): unknown[] =>
+    typeof sample === 'object' && sample !== null ? Object.values(sample).flatMap(values) : [sample];
+  const found = new Set(Object.values(readAnswers()).flatMap(values));
+  expect([...found].map(String).sort()).toEqual(['', '0', 'bytes', 'false', 'login', 'null', 'wrapped']);
+});

@@ -1,0 +1,63 @@
+import { expectTypeOf, test } from 'vitest';
+import { api, type Engines } from '../../../src/api/index.ts';
+import type { AuthEnvelope } from '../../../src/core/envelope.ts';
+import type { VaultClient } from '../../../src/index.ts';
+
+/* Checked by tsc, never run; see types.test-d.ts. */
+declare const vault: VaultClient;
+
+test('an operation takes its own fields and answers its own data', async () => {
+  const transit = api(vault, 'transit', { mount: 'payments' });
+  const { data } = await transit.write('encrypt/{name}', { name: 'orders', plaintext: 'eA==' });
+  expectTypeOf(data.ciphertext).toEqualTypeOf<string | undefined>();
+  // @ts-expect-error: plain_text
+  void transit.write('encrypt/{name}', { name: 'orders', plain_text: 'eA==' });
+  // @ts-expect-error: the name is missing
+  void transit.write('encrypt/{name}', { plaintext: 'eA==' });
+  // @ts-expect-error: no such path
+  void transit.write('encrypted/{name}', { name: 'orders' });
+  // @ts-expect-error: no such engine
+  void api(vault, 'transits');
+});
+
+test('only an optional field may be undefined, and a plugin may take fields of its own', async () => {
+  const aws = api(vault, 'aws');
+  const { data } = await aws.write('sts/{name}', { name: 'app', role_arn: undefined });
+  expectTypeOf(data.access_key).toEqualTypeOf<string>();
+  // @ts-expect-error: the name is needed
+  void aws.write('sts/{name}', { name: undefined });
+  void api(vault, 'database').write('config/{name}', { name: 'db', connection_url: 'x' });
+  // @ts-expect-error: the name is still needed
+  void api(vault, 'database').write('config/{name}', { connection_url: 'x' });
+});
+
+test('logins, lists and streams have types of their own', async () => {
+  const login = api(vault, 'auth/userpass').write('login/{username}', { username: 'ada', password: 'x' });
+  expectTypeOf(login).resolves.toEqualTypeOf<AuthEnvelope>();
+  expectTypeOf((await api(vault, 'transit').list('keys')).data.keys).toEqualTypeOf<readonly string[]>();
+  const snapshot = api(vault, 'sys').read('storage/raft/snapshot', {}, { expect: 'stream' });
+  expectTypeOf(snapshot).resolves.toEqualTypeOf<ReadableStream<Uint8Array>>();
+  // @ts-expect-error: it is not JSON
+  void api(vault, 'sys').read('storage/raft/snapshot');
+});
+
+test('the type says which servers have an operation', () => {
+  type Servers = Engines['sys']['write']['workflows/manage/{+path}']['on'];
+  expectTypeOf<Servers>().toEqualTypeOf<'openbao-2.7.2' | 'openbao-2.6.2'>();
+});
+
+test('only engines that can stand anywhere take a mount', () => {
+  // @ts-expect-error: sys is always sys
+  void api(vault, 'sys', { mount: 'x' });
+  // @ts-expect-error: where KV is, only its users know
+  void api(vault, 'kv2');
+  // @ts-expect-error: a secret may have a field named "path"
+  void api(vault, 'kv1', { mount: 'secret' }).write('{+path}', { path: 'a', password: 'x' });
+});
+
+test('any path has the type that is asked for', () => {
+  expectTypeOf(vault.read<{ a: string }>('x').then(({ data }) => data)).resolves.toEqualTypeOf<{
+    a: string;
+  }>();
+  expectTypeOf(vault.read('x').then(({ data }) => data)).resolves.toEqualTypeOf<unknown>();
+});

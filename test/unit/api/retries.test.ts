@@ -1,0 +1,40 @@
+import { expect, it } from 'vitest';
+import { api } from '../../../src/api/index.ts';
+import { VaultClient } from '../../../src/index.ts';
+import { createFakeVault } from '../../../src/testing/index.ts';
+import { failureOf } from '../../support/failure.ts';
+
+/** How often a path is requested if its first answer is lost. */
+async function timesSent(path: string, read: (vault: VaultClient) => Promise<unknown>): Promise<number> {
+  const fake = createFakeVault({ rootToken: 'root' });
+  fake.faults.on({ path }).reset('after-commit').times(1);
+  await failureOf(
+    read(new VaultClient({ address: fake.url, transport: fake.transport, token: 'root', random: () => 0 })),
+  );
+  return fake.requests.match({ path }).length;
+}
+
+it.each([
+  ['database/creds/app', 1],
+  ['team/aws/sts/deploy', 1],
+  ['gcp/roleset/app/key', 1],
+  ['ad/rotate-root', 1],
+  ['auth/sso/oidc/callback', 1],
+  ['database/static-creds/app', 2],
+  ['secret/data/creds/app', 2],
+  ['sys/policies/acl/creds/app', 2],
+])('a read of %s whose answer is lost is sent %i times', async (path, times) => {
+  expect(await timesSent(path, vault => vault.read(path))).toBe(times);
+  expect(await timesSent(path, vault => vault.send({ route: `GET /${path}` }))).toBe(times);
+});
+
+it('api goes by the engine, whatever the mount and the secret are called', async () => {
+  for (const mount of ['database', 'team/data']) {
+    const read = (vault: VaultClient) =>
+      api(vault, 'database', { mount }).read('creds/{name}', { name: 'app' });
+    expect(await timesSent(`${mount}/creds/app`, read)).toBe(1);
+  }
+  const read = (vault: VaultClient) =>
+    api(vault, 'kv1', { mount: 'old' }).read('{+path}', { path: 'creds/app' });
+  expect(await timesSent('old/creds/app', read)).toBe(2);
+});

@@ -1,0 +1,16 @@
+import { VaultClient } from '../../../src/client.ts';
+import type { Call, Reply } from '../../../src/http/request/call.ts';
+
+/** A client that keeps what it is told to send, and answers with `body`, or fails with it. */
+export function recordingClient(body?: unknown): { readonly vault: VaultClient; readonly sent: Call[] } {
+  const sent: Call[] = [];
+  class Recording extends VaultClient {
+    override async send(call: Call): Promise<Reply> {
+      sent.push(call);
+      if (body instanceof Error) throw body;
+      const stream = body instanceof ReadableStream ? (body as ReadableStream<Uint8Array>) : undefined;
+      return { status: 200, body, stream, node: 'http://127.0.0.1:1', header: () => undefined };
+    }
+  }
+  return { vault: new Recording({ address: 'http://127.0.0.1:1' }), sent };
+}

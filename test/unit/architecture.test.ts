@@ -1,0 +1,244 @@
+import { readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { build } from 'esbuild';
+import ts from 'typescript';
+import { describe, expect, test } from 'vitest';
+import { circlesIn, files, imports, sources, tell } from '../support/source-imports.ts';
+
+const root = fileURLToPath(new URL('../..', import.meta.url));
+
+/**
+ * What each room may import at run time, beside itself. A type costs nothing at run time and ties no knot, so
+ * types may also come from what stands in the second table.
+ */
+const arrows: Readonly<Record<string, readonly string[]>> = {
+  core: [],
+  shamir: ['core'],
+  'raft/archive': ['core'],
+  hcl: [],
+  http: ['core'],
+  'routes.ts': [],
+  sys: ['core', 'http'],
+  raft: ['core', 'http'],
+  auth: ['core', 'http'],
+  api: ['core', 'http'],
+  renewal: ['core', 'http'],
+  session: ['core', 'http', 'renewal', 'auth', '#platform'],
+  secrets: ['core', 'http', 'renewal', '#platform'],
+  engines: ['core', 'http', 'renewal', 'sys', 'session', 'secrets'],
+  audit: ['core', 'raft/archive', 'hcl', 'http', '#platform'],
+  policy: ['core', 'audit', 'hcl', 'http'],
+  cluster: ['core', 'http', 'sys'],
+  seal: [
+    'core',
+    'shamir',
+    'raft/archive',
+    'cluster',
+    'http',
+    'sys',
+    'raft',
+    'auth',
+    'session',
+    'secrets',
+    '#platform',
+  ],
+  lifecycle: [
+    'core',
+    'shamir',
+    'raft/archive',
+    'http',
+    'sys',
+    'raft',
+    'auth',
+    'session',
+    'secrets',
+    'hcl',
+    'policy',
+    'seal',
+    'cluster',
+    '#platform',
+  ],
+  'client-options.ts': ['core', 'http', '#platform'],
+  'client.ts': ['client-options.ts', 'api', 'core', 'http', 'sys', 'raft', 'auth', 'secrets'],
+  'is-vault-error.ts': ['core'],
+  'index.ts': ['client.ts', 'is-vault-error.ts', 'core', 'http', 'sys', 'raft', 'auth', 'session', 'secrets'],
+  node: ['core', 'raft/archive', 'audit', 'http', 'auth', 'session', 'seal', 'lifecycle', 'node:'],
+  testing: ['core', 'hcl', 'shamir', 'raft/archive', 'node:'],
+};
+
+const typeArrows: Readonly<Record<string, readonly string[]>> = {
+  'routes.ts': ['core', 'http', 'sys', 'raft', 'auth', 'secrets'],
+  sys: ['routes.ts'],
+  raft: ['routes.ts'],
+  auth: ['routes.ts', 'client.ts'],
+  api: ['http', 'routes.ts', 'sys'],
+  session: ['routes.ts', 'client.ts'],
+  secrets: ['routes.ts'],
+  engines: ['routes.ts', 'client.ts'],
+  policy: ['routes.ts', 'sys'],
+  cluster: ['routes.ts', 'client.ts'],
+  seal: ['routes.ts', 'client.ts'],
+  audit: ['client.ts'],
+  lifecycle: ['audit', 'routes.ts', 'client.ts'],
+  'is-vault-error.ts': ['http', 'shamir', 'raft/archive', 'cluster', 'seal', 'lifecycle'],
+  'index.ts': ['routes.ts', 'api'],
+  node: ['client.ts', 'engines'],
+  testing: ['routes.ts', 'http'],
+  'client.ts': ['routes.ts'],
+};
+
+/** What must not be in the program that a subpath becomes, bundled for no platform in particular. */
+const forbiddenWords: Readonly<Record<string, readonly RegExp[]>> = {
+  'src/index.ts': [/["'`]node:/, /\brequire\(/, /\bprocess\./, /\bBuffer\b/],
+  'src/audit/index.ts': [/node:/, /\bprocess\b/, /\bBuffer\b/],
+  'src/shamir/index.ts': [/node:/, /\bfetch\b/, /\bhttps?:/, /\bMath\.random\b/, /\bprocess\b/, /\bBuffer\b/],
+  'src/raft/archive/index.ts': [/node:/, /\bfetch\b/, /\bhttps?:/, /\bprocess\b/, /\bBuffer\b/],
+};
+
+function roomOf(place: string): string {
+  if (place.startsWith('node:')) return 'node:';
+  if (place.startsWith('#')) return place;
+  if (place.startsWith('raft/archive/')) return 'raft/archive';
+  return place.split('/')[0] ?? place;
+}
+
+describe('arrows', () => {
+  test('every room stands in the table', () => {
+    expect([...new Set(files.map(roomOf))].sort()).toEqual(Object.keys(arrows).sort());
+  });
+
+  test('point down, at run time', () => {
+    const wrong = imports.filter(({ from, to, typeOnly }) => {
+      const [room, target] = [roomOf(from), roomOf(to)];
+      return !typeOnly && room !== target && !arrows[room]?.includes(target);
+    });
+    expect(wrong.map(tell)).toEqual([]);
+  });
+
+  test('of types point down too, or to the contract and the client', () => {
+    const wrong = imports.filter(({ from, to, typeOnly }) => {
+      const [room, target] = [roomOf(from), roomOf(to)];
+      const allowed = [...(arrows[room] ?? []), ...(typeArrows[room] ?? [])];
+      return typeOnly && room !== target && !allowed.includes(target);
+    });
+    expect(wrong.map(tell)).toEqual([]);
+  });
+
+  test('form no circle that crosses a folder of the client, types included', () => {
+    const inside = imports.filter(({ from, to }) => sources.has(to) && !from.startsWith('testing/'));
+    const next = new Map<string, string[]>(files.map(file => [file, []]));
+    for (const { from, to } of inside) next.get(from)?.push(to);
+    const reach = (start: string): ReadonlySet<string> => {
+      const reached = new Set([start]);
+      for (const file of reached) for (const to of next.get(file) ?? []) reached.add(to);
+      return reached;
+    };
+    const wrong = inside.filter(({ from, to }) => dirname(from) !== dirname(to) && reach(to).has(from));
+    expect(wrong.map(tell)).toEqual([]);
+  });
+
+  test('lead to files of this package, with their ending, and to no dependency', () => {
+    const wrong = imports.filter(({ specifier, to }) =>
+      specifier.startsWith('.') ? !sources.has(to) : !/^node:|^#platform$/.test(specifier),
+    );
+    expect(wrong.map(tell)).toEqual([]);
+  });
+
+  test('never run in a circle at run time', () => {
+    const next = new Map<string, string[]>(files.map(file => [file, []]));
+    for (const { from, to, typeOnly } of imports) if (!typeOnly && sources.has(to)) next.get(from)?.push(to);
+    // #platform stands for both.
+    for (const { from, specifier } of imports) {
+      if (specifier === '#platform') next.get(from)?.push('node/platform.ts', 'http/platform.ts');
+    }
+    expect(circlesIn(next)).toEqual([]);
+  });
+});
+
+describe('the program of a subpath', () => {
+  test.each(Object.entries(forbiddenWords))(
+    '%s holds none of the words it must not hold',
+    async (entry, words) => {
+      const { outputFiles } = await build({
+        absWorkingDir: root,
+        entryPoints: [entry],
+        bundle: true,
+        write: false,
+        format: 'esm',
+        platform: 'neutral',
+        target: 'es2022',
+        legalComments: 'none',
+        minifyWhitespace: true,
+        logLevel: 'silent',
+      });
+      const program = outputFiles[0]?.text ?? '';
+      expect(program.length).toBeGreaterThan(1000);
+      const found = words.flatMap(word => {
+        const at = program.search(word);
+        return at < 0 ? [] : [`${word}: ${program.slice(Math.max(0, at - 60), at + 60)}`];
+      });
+      expect(found).toEqual([]);
+    },
+  );
+});
+
+describe('files', () => {
+  test('are named in kebab-case, and none is a drawer for everything', () => {
+    const odd = files.filter(
+      file => !/^(?:[a-z0-9]+(?:-[a-z0-9]+)*\/)*[a-z0-9]+(?:-[a-z0-9]+)*\.ts$/.test(file),
+    );
+    const drawers = files.filter(file =>
+      /(?:^|[/-])(?:util|helper|common|misc|shared|stuff)s?(?:[./-])/.test(file),
+    );
+    expect({ odd, drawers }).toEqual({ odd: [], drawers: [] });
+  });
+
+  test('named index.ts open with a sentence and hold re-exports only', () => {
+    const wrong = [...sources].flatMap(([file, source]) => {
+      if (!/(?:^|\/)index\.ts$/.test(file)) return [];
+      const opening = /^(?:\/\/|\/\*\*) [A-Z].*\.(?: \*\/)?$/.test(source.text.split('\n', 1)[0] ?? '');
+      const logic = source.statements.filter(
+        statement => !ts.isExportDeclaration(statement) || statement.moduleSpecifier === undefined,
+      );
+      return [
+        ...(opening ? [] : [`${file}: no opening sentence`]),
+        ...logic.map(statement => `${file}: ${statement.getText().slice(0, 80)}`),
+      ];
+    });
+    expect(wrong).toEqual([]);
+  });
+
+  test('export nothing by default', () => {
+    const wrong = [...sources].filter(([, source]) =>
+      source.statements.some(
+        statement =>
+          ts.isExportAssignment(statement) ||
+          (ts.canHaveModifiers(statement) &&
+            ts.getModifiers(statement)?.some(modifier => modifier.kind === ts.SyntaxKind.DefaultKeyword)),
+      ),
+    );
+    expect(wrong.map(([file]) => file)).toEqual([]);
+  });
+
+  test('name no registry and no folder of a machine', () => {
+    const registry = /registry\.|npmjs|pypi\.org|proxy\.golang/i;
+    // Kubernetes has its token at the same place in every pod.
+    const folder =
+      /["'`\s(](?!\/var\/run\/secrets\/kubernetes\.io\/)(?:\/(?:home|root|Users|work|tmp|var|opt)\/|[A-Z]:\\)/;
+    const wrong = [...sources].flatMap(([file, { text }]) =>
+      [registry, folder].flatMap(word => {
+        const match = word.exec(text);
+        return match === null ? [] : [`${file}: ${text.slice(match.index, match.index + 60)}`];
+      }),
+    );
+    expect(wrong).toEqual([]);
+  });
+});
+
+test('the lock file and its settings name no registry', () => {
+  for (const file of ['package-lock.json', 'package.json', '.npmrc']) {
+    expect(readFileSync(join(root, file), 'utf8')).not.toMatch(/https?:\/\/[^"\s]*(?:registry|\.tgz)/);
+  }
+  expect(readFileSync(join(root, '.npmrc'), 'utf8')).toContain('omit-lockfile-registry-resolved=true');
+});

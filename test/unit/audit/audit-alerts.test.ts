@@ -1,0 +1,179 @@
+import { expect, it } from 'vitest';
+import {
+  type AuditAlertOptions,
+  type AuditLogEntry,
+  auditAlerts,
+  whoRead,
+} from '../../../src/audit/index.ts';
+import { formatNdjson, formatPrometheus } from '../../../src/lifecycle/watch/index.ts';
+import { leastPolicy } from '../../../src/policy/index.ts';
+import { all, entryOf } from './logs.ts';
+
+const keysOf = async (entries: AuditLogEntry[], options?: AuditAlertOptions): Promise<number[]> =>
+  (await all(auditAlerts(entries, options))).map(({ key }) => Number(key));
+const denied = (n: number, remote_address = 'a'): AuditLogEntry =>
+  entryOf(n, 'update sys/policy/a', { error: 'permission denied', request: { remote_address } });
+
+it.each([
+  ['update sys/generate-root-token/update', 'root-token'],
+  ['read sys/generate-root/attempt', ''],
+  ['update sys/rekey-recovery-key/init', 'rekey'],
+  ['update sys/storage/raft/snapshot-force', 'restore'],
+  ['read sys/raw/core/mounts', 'sensitive-read'],
+  ['update sys/remount', 'auth-change'],
+  ['update auth/login/config', 'auth-change'],
+  ['update auth/approle/role/secret-id', 'auth-change'],
+  ['update auth/approle/role/a/secret-id-ttl', 'auth-change'],
+  ['update auth/approle/role/a/secret-id-accessor/destroy', ''],
+  ['update auth/oidc/oidc/auth_url', ''],
+  ['update auth/jwt/cel/login', ''],
+  ['update auth/jwt/cel/role/login', 'auth-change'],
+  ['update sys/plugins/catalog/auth/ldap', 'auth-change'],
+  ['delete sys/namespaces/team', 'policy-change,auth-change'],
+  ['update sys/namespaces/team', ''],
+  ['update identity/lookup/entity', ''],
+  ['update secret/sys/policy/a', ''],
+  ['help auth/approle/survey', ''],
+])('%s is "%s"', async (call, type) => {
+  expect((await all(auditAlerts([entryOf(1, call)]))).flatMap(({ types }) => types).join()).toBe(type);
+});
+
+it.each(['kv', 'generic'])(
+  'a path as the CLI names it covers values, lists and metadata of %s',
+  async type => {
+    const entries = [
+      'read shop/data/pay/a',
+      'list shop/metadata/pay/',
+      'scan shop/detailed-metadata/pay/',
+      'read shop/subkeys/pay/a',
+      'list shop/metadata/',
+    ].map((call, n) => entryOf(n, call, { request: { mount_point: 'shop/', mount_type: type } }));
+    expect(await keysOf(entries, { sensitivePaths: ['shop/pay/*'] })).toEqual([0, 1, 2, 3]);
+    expect(await keysOf(entries, { sensitivePaths: ['shop/data/pay/*'] })).toEqual([0]);
+  },
+);
+
+it('reports a tune of hashing beside an empty list, as log_raw shows it', async () => {
+  const entries = [
+    { audit_non_hmac_request_keys: '', audit_non_hmac_response_keys: 'data' },
+    { audit_non_hmac_request_keys: '' },
+    { audit_non_hmac_request_keys: null, audit_non_hmac_response_keys: null },
+  ].map((data, n) => entryOf(n, 'update sys/mounts/shop/tune', { request: { data } }));
+  expect(await keysOf(entries)).toEqual([0, 1]);
+});
+
+it('counts a failed login with a CEL role towards a burst', async () => {
+  const entry = entryOf(1, 'update auth/jwt/cel/login', { type: 'response', error: 'invalid audience' });
+  expect(await all(auditAlerts([entry], { denials: { count: 1 } }))).toMatchObject([
+    { type: 'denial-burst' },
+  ]);
+});
+
+it('gives one alert for a request, whichever of its lines the log has', async () => {
+  const line = (n: number, type: AuditLogEntry['type']) => entryOf(n, 'update sys/policy/a', { type });
+  expect(
+    await keysOf([line(1, 'request'), line(2, 'response'), line(3, 'request'), line(1, 'response')]),
+  ).toEqual([1, 2, 3]);
+});
+
+it('reports a root token that is unwrapped', async () => {
+  const response = { auth: { policies: ['root'] } };
+  expect(await keysOf([entryOf(1, 'update sys/wrapping/unwrap', { type: 'response', response })])).toEqual([
+    1,
+  ]);
+});
+
+it('reports each burst once, and neither slow denials nor those of different addresses', async () => {
+  const options = { denials: { count: 3, withinMs: 10_000 } };
+  expect(
+    await keysOf(
+      [1, 2, 3, 4, 5, 6, 50, 51, 52].map(n => denied(n)),
+      options,
+    ),
+  ).toEqual([3, 52]);
+  expect(
+    await keysOf(
+      [100, 105, 110, 115, 1].map(n => denied(n)),
+      options,
+    ),
+  ).toEqual([]);
+  expect(
+    await keysOf(
+      [1, 2, 3].map(n => denied(n, `${n}`)),
+      options,
+    ),
+  ).toEqual([]);
+});
+
+it('keeps text from the log as text, and a token in a path out', async () => {
+  const text = 'a\x1b[2J\n\x9b\u202e';
+  const auth = { policies: ['root'], display_name: text, entity_id: text, metadata: { role: text } };
+  const entries = [
+    entryOf(1, `read ${text}`, { auth }),
+    entryOf(2, 'read auth/token/lookup/canary', { auth }),
+  ];
+  const alerts = await all(auditAlerts(entries));
+  expect(alerts.map(({ path }) => path)).toEqual([
+    'a\\u{1b}[2J\\u{a}\\u{9b}\\u{202e}',
+    'auth/token/lookup/[secret]',
+  ]);
+  const texts = [...alerts, ...(await whoRead(entries, '*'))]
+    .flatMap(one => [one, one.caller])
+    .flatMap(Object.values);
+  expect(texts.join()).not.toMatch(/[^ -~]|canary/);
+});
+
+it('is written by the writers of a watch', async () => {
+  const alerts = auditAlerts([entryOf(1, 'delete sys/audit/file'), entryOf(2)], { clusterId: 'c' });
+  expect(formatPrometheus(alerts.status())).not.toContain('timestamp');
+  expect((await all(alerts)).map(alert => JSON.parse(formatNdjson(alert)))).toMatchObject([
+    {
+      format: 1,
+      at: '2026-01-01T00:00:01.000Z',
+      clusterId: 'c',
+      severity: 'critical',
+      phase: 'notice',
+      key: '1',
+    },
+  ]);
+  expect(formatPrometheus(alerts.status()).split('\n')).toEqual(
+    expect.arrayContaining([
+      'vault_watch_audit_entries_total 2',
+      'vault_watch_audit_last_entry_timestamp_seconds 1767225602',
+      'vault_watch_audit_alerts_total{type="audit-change",severity="critical"} 1',
+      'vault_watch_audit_alerts_total{type="rekey",severity="critical"} 0',
+    ]),
+  );
+});
+
+it.each([
+  { sensitivePaths: 'a/*' },
+  { sensitivePaths: ['a/*/b'] },
+  { sensitivePaths: ['/v1/a'] },
+  { sensitivePaths: ['v1/a'] },
+  { sensitivePaths: ['https://vault.example/v1/a'] },
+  { denials: 5 },
+  { denials: { count: 0 } },
+  { signal: AbortSignal.abort() },
+])('refuses the options %j, which would have no effect', options => {
+  expect(() => auditAlerts([], options as never)).toThrow(expect.objectContaining({ code: 'INVALID_INPUT' }));
+});
+
+it.each([['audit.log'], [[Buffer.from('{}')]]])('does not take %j for a quiet log', async entries => {
+  await expect(keysOf(entries as never)).rejects.toThrow('pass readAuditLog');
+  await expect(whoRead(entries as never, 'a')).rejects.toThrow('pass readAuditLog');
+});
+
+it('a policy from entries has nothing that the log does not show as granted', () => {
+  const unclear = [
+    denied(2),
+    entryOf(3, 'update sys/seal', { auth: {} }),
+    entryOf(4, 'update auth/token/revoke-orphan'),
+    entryOf(5, 'read auth/token/lookup/canary'),
+  ];
+  expect(leastPolicy([entryOf(1), ...unclear])).toBe(leastPolicy({ 'secret/a': ['read'] }));
+  expect(() => leastPolicy([entryOf(1)], { role: 'misspelt' })).toThrow('no allowed request');
+  for (const options of [{ role_name: 'shop' }, 'shop', () => true])
+    expect(() => leastPolicy([entryOf(1)], options as never)).toThrow('takes only');
+  expect(() => leastPolicy([entryOf(1, 'read secret/*')])).toThrow('as a pattern');
+});

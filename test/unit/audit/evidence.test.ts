@@ -1,0 +1,189 @@
+import { describe, expect, it } from 'vitest';
+import { type AuditLogEntry, auditAlerts, tokenEntries, whoRead } from '../../../src/audit/index.ts';
+import { VaultClient } from '../../../src/client.ts';
+import { leastPolicy } from '../../../src/policy/index.ts';
+import { all, entryOf } from './logs.ts';
+
+type More = NonNullable<Parameters<typeof entryOf>[2]>;
+
+const typesOf = async (entries: AuditLogEntry[]): Promise<string[]> =>
+  (await all(auditAlerts(entries, { sensitivePaths: ['shop/*'], denials: { count: 1 } }))).map(
+    ({ type }) => type,
+  );
+const readsOf = async (entries: AuditLogEntry[], path = 'shop/*'): Promise<number[]> =>
+  (await whoRead(entries, path)).map(({ reads }) => reads);
+
+it.each<[string, More]>([
+  ['an error that is new to us', { auth: {}, error: 'lease count quota exceeded' }],
+  ['an error beside a verdict', { error: 'the request needs approval' }],
+  ['a caller and an error', { auth: { policies: ['root'] }, error: 'wrapping token is not valid' }],
+  ['neither a caller nor a verdict', { auth: {} }],
+])('a request line with %s is no read and gives no alert', async (_, more) => {
+  expect((await readsOf([entryOf(1, 'read shop/a', more)])).filter(Boolean)).toEqual([]);
+  expect(await typesOf([entryOf(1, 'read shop/a', more), entryOf(2, 'delete sys/audit/a', more)])).toEqual(
+    [],
+  );
+});
+
+it('the message of an alert tells a sensitive write from a read', async () => {
+  const alerts = auditAlerts([entryOf(1, 'read a'), entryOf(2, 'delete a')], { sensitivePaths: ['a'] });
+  expect((await all(alerts)).map(({ message }) => message.split(':')[0])).toEqual([
+    'sensitive read',
+    'sensitive write',
+  ]);
+});
+
+it('a read in a KV 1 folder named destroy is no read of the secret beside it', async () => {
+  const request = { mount_type: 'kv', mount_point: 'shop/' };
+  expect(await readsOf([entryOf(1, 'read shop/destroy/db', { request })], 'shop/db')).toEqual([]);
+});
+
+it('a rate-limited login, which has only a request line, counts towards a burst', async () => {
+  const throttled = entryOf(1, 'update auth/userpass/login/bob', {
+    auth: {},
+    error: 'rate limit quota exceeded',
+  });
+  expect(await typesOf([throttled])).toEqual(['denial-burst']);
+});
+
+it('a failed login below a sensitive path is no write, and counts towards a burst', async () => {
+  const request = { namespace: { id: 'a', path: 'shop/' }, mount_point: 'shop/auth/userpass/' };
+  const call = 'update auth/userpass/login/bob';
+  const failed = entryOf(1, call, { request, type: 'response', error: 'invalid credentials' });
+  expect(await typesOf([entryOf(1, call, { request }), failed])).toEqual(['denial-burst']);
+});
+
+describe('a log without mounts and verdicts, as older versions of Vault write it,', () => {
+  const caller = { policies: ['default', 'shop'], metadata: { role_name: 'shop' } };
+  const old = (call: string, more: More = {}): AuditLogEntry[] =>
+    (['request', 'response'] as const).map(type =>
+      entryOf(1, call, { type, auth: caller, error: '', ...more }),
+    );
+
+  it.each(['shop', 'team/shop'])('has the readers of %s by the name that the CLI uses', async mount => {
+    expect(await readsOf(old(`read ${mount}/data/pay/data/card`), `${mount}/pay/data/card`)).toEqual([1]);
+    expect(await readsOf(old(`read ${mount}/data/pay/data/card`), `${mount}/data/pay/card`)).toEqual([]);
+  });
+
+  it.each([
+    ['update auth/k8s/prod/login', []],
+    ['update auth/team/approle/role/a/secret-id', []],
+    ['update auth/team/oidc/oidc/auth_url', []],
+    ['update auth/k8s/prod/config', ['auth-change']],
+    ['update auth/team/people/users/login', ['auth-change']],
+  ])('takes %s for %j', async (call, types) => {
+    expect(await typesOf(old(call))).toEqual(types);
+  });
+
+  it('has failed logins at a nested mount', async () => {
+    const failed = entryOf(1, 'update auth/k8s/prod/login', {
+      type: 'response',
+      auth: {},
+      error: 'invalid request',
+    });
+    expect(await typesOf([failed])).toEqual(['denial-burst']);
+  });
+
+  it('gives a policy without what was denied or needs no policy', () => {
+    const entries = [
+      ...old('read shop/data/a'),
+      ...old('delete team/pki/root'),
+      ...old('read shop/data/b', { error: 'permission denied' }),
+      ...['update auth/k8s/prod/login', 'update sys/seal', 'read sys/internal/ui/mounts/shop'].flatMap(call =>
+        old(call),
+      ),
+    ];
+    expect(leastPolicy(entries, { role: 'shop' })).toBe(
+      leastPolicy({ 'shop/data/a': ['read'], 'team/pki/root': ['delete', 'sudo'] }),
+    );
+  });
+});
+
+describe('a request that a standby forwards', () => {
+  const token = 'hmac-sha256:0';
+  const linesOf = (n: number, call: string, error?: string): [AuditLogEntry, AuditLogEntry] => {
+    const request = { remote_port: 1, client_token: token };
+    return [
+      entryOf(n, call, { request }),
+      entryOf(n, call, { request, type: 'response', ...(error && { error }) }),
+    ];
+  };
+  const readOnly = '1 error occurred:\n\t* cannot write to readonly storage\n\n';
+  const vault = new VaultClient({ address: 'http://127.0.0.1:1' });
+  const idsOf = async (entries: AuditLogEntry[]): Promise<string> =>
+    (await all(tokenEntries(vault, entries, { token }))).map(({ request }) => request.id).join('');
+
+  it.each([readOnly, 'failed to persist keyring: node is not the leader'])(
+    'counts once after %j, also if the clocks of the nodes differ',
+    async error => {
+      const [[a, b], [c, d]] = [linesOf(1, 'read shop/a', error), linesOf(2, 'read shop/a')];
+      for (const entries of [
+        [a, b, c, d],
+        [a, c, b, d],
+        [c, a, b, d],
+        [c, a, d, b],
+        [c, d, a, b],
+      ]) {
+        expect(await readsOf(entries)).toEqual([1]);
+        expect(await idsOf(entries)).toBe('22');
+        expect(await typesOf(entries)).toEqual(['sensitive-read']);
+      }
+    },
+  );
+
+  it("is still found in the standby's log alone", async () => {
+    expect(await idsOf(linesOf(1, 'update shop/a', readOnly))).toBe('11');
+    expect(await typesOf(linesOf(1, 'update shop/a', readOnly))).toHaveLength(1);
+  });
+
+  it('is still found before the damage in a log', async () => {
+    const found = tokenEntries(vault, [linesOf(1, 'read shop/a')[0], 'bytes' as never], { token });
+    expect((await found.next()).value).toMatchObject({ request: { id: '1' } });
+    await expect(found.next()).rejects.toThrow('pass readAuditLog');
+  });
+
+  it('is still found, and still gives its alert, when the source fails', async () => {
+    function* failing(): Generator<AuditLogEntry> {
+      yield* linesOf(1, 'delete sys/audit/a');
+      yield linesOf(2, 'delete sys/audit/a')[0];
+      throw new Error('EIO');
+    }
+    const [ids, keys]: [unknown[], unknown[]] = [[], []];
+    await expect(async () => {
+      for await (const { request } of tokenEntries(vault, failing(), { token })) ids.push(request.id);
+    }).rejects.toThrow('EIO');
+    await expect(async () => {
+      for await (const { key } of auditAlerts(failing())) keys.push(key);
+    }).rejects.toThrow('EIO');
+    expect([ids.join(''), keys.join('')]).toEqual(['112', '12']);
+  });
+
+  it('is not paired with a later request, or with another', async () => {
+    const attempt = linesOf(1, 'update shop/a', readOnly);
+    for (const other of [
+      linesOf(60, 'update shop/a'),
+      linesOf(2, 'update shop/b'),
+      linesOf(2, 'delete shop/a'),
+    ])
+      expect(await typesOf([...attempt, ...other])).toHaveLength(2);
+  });
+
+  it('does not hide a repeated request that has no response', async () => {
+    const [first, [again]] = [linesOf(1, 'delete sys/audit/a'), linesOf(2, 'delete sys/audit/a')];
+    expect(await typesOf([...first, again])).toHaveLength(2);
+    expect(await typesOf([...first, again, entryOf(30, 'read shop/a')])).toEqual([
+      'audit-change',
+      'audit-change',
+      'sensitive-read',
+    ]);
+    expect(await idsOf([...first, again])).toBe('112');
+  });
+
+  it('delays no alert for a request that is not repeated', async () => {
+    async function* live(): AsyncGenerator<AuditLogEntry> {
+      yield linesOf(1, 'delete sys/audit/a')[0];
+      throw new Error('the alert waits for another line');
+    }
+    expect((await auditAlerts(live()).next()).value).toMatchObject({ key: '1' });
+  });
+});

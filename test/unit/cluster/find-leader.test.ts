@@ -1,0 +1,237 @@
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import type { VaultClient } from '../../../src/client.ts';
+import { findLeader, leaderFor } from '../../../src/cluster/find-leader.ts';
+import { systemClock } from '../../../src/core/clock.ts';
+import { isVaultError } from '../../../src/core/errors.ts';
+import { TransportTimeout } from '../../../src/http/transport.ts';
+import { VirtualClock } from '../../support/virtual-clock.ts';
+import { ScriptedCluster } from '../lifecycle/scripted-cluster.ts';
+
+it('the one node counts that says of itself that it leads', async () => {
+  const cluster = new ScriptedCluster('standby', 'dead', 'leader');
+  expect((await findLeader(cluster.client())).nodes).toEqual(['http://10.0.0.3:8200']);
+});
+
+it('what a standby says of a dead leader is told, and not believed', async () => {
+  const cluster = new ScriptedCluster('standby', 'leader', 'sealed');
+  const inner = cluster.transport;
+  const vault = cluster.client({
+    transport: request => {
+      if (request.origin === 'http://10.0.0.2:8200')
+        return Promise.reject(Object.assign(new Error('no'), { code: 'ECONNREFUSED' }));
+      return inner(request);
+    },
+  });
+  const error = await findLeader(vault).catch((thrown: unknown) => thrown);
+  expect(isVaultError(error, 'NO_ACTIVE_NODE') && error.retryable).toBe(true);
+  expect((error as Error).message).toBe(
+    'findLeader: no node is active: http://10.0.0.1:8200 is a standby and names http://10.0.0.2:8200; http://10.0.0.2:8200 did not answer (NETWORK); ' +
+      'http://10.0.0.3:8200 is sealed; more than half of the members must be up and unsealed: start those that do not answer ' +
+      'and unseal the sealed ones; if they are lost for good, "planRecovery" says how to go on',
+  );
+});
+
+it('a leader that joined later, and is not among the nodes of the client, is told', async () => {
+  const cluster = new ScriptedCluster('standby', 'standby', 'leader');
+  const [first = '', second = ''] = cluster.nodes.map(node => node.address);
+  const error = await findLeader(cluster.client().withNodes([first, second])).catch(
+    (thrown: unknown) => thrown,
+  );
+  expect((error as Error).message).toMatch(
+    /names http:\/\/10\.0\.0\.3:8200; give the client all nodes of the cluster$/,
+  );
+});
+
+it('an election is waited for, for as long as it was told', async () => {
+  const clock = new VirtualClock(0);
+  const cluster = new ScriptedCluster('standby', 'standby');
+  let found: readonly string[] | undefined;
+  void findLeader(cluster.client({ clock }), { timeoutMs: 10_000 }).then(leader => {
+    found = leader.nodes;
+  });
+  await clock.advance(4000);
+  expect(found).toBeUndefined();
+  cluster.node(1).state = 'leader';
+  await clock.advance(400);
+  expect(found).toEqual(['http://10.0.0.2:8200']);
+});
+
+describe('nodes that are all sealed', () => {
+  it('are waited for when a KMS unseals them, as after a restart', async () => {
+    const clock = new VirtualClock(0);
+    const cluster = new ScriptedCluster('sealed', 'sealed');
+    for (const node of cluster.nodes) node.sealType = 'awskms';
+    let found: readonly string[] | undefined;
+    void findLeader(cluster.client({ clock }), { timeoutMs: 120_000 }).then(leader => {
+      found = leader.nodes;
+    });
+    await clock.advance(6000);
+    expect(found).toBeUndefined();
+    cluster.node(0).state = 'leader';
+    await clock.advance(400);
+    expect(found).toEqual(['http://10.0.0.1:8200']);
+  });
+
+  it('are called sealed when a KMS does not unseal them within 15 s', async () => {
+    const clock = new VirtualClock(0);
+    const cluster = new ScriptedCluster('sealed', 'sealed');
+    for (const node of cluster.nodes) node.sealType = 'awskms';
+    let error: Error | undefined;
+    findLeader(cluster.client({ clock }), { timeoutMs: 120_000 }).catch((thrown: Error) => {
+      error = thrown;
+    });
+    await clock.advance(14_000);
+    expect(error).toBeUndefined();
+    await clock.advance(2000);
+    expect(error).toMatchObject({ code: 'SEALED', retryable: true });
+    expect(error?.message).toContain('check the KMS and the logs');
+  });
+
+  it('are called empty when none was ever initialized', async () => {
+    const cluster = new ScriptedCluster('sealed', 'sealed');
+    for (const node of cluster.nodes) node.initialized = false;
+    const error = await findLeader(cluster.client(), { timeoutMs: 120_000 }).catch(
+      (thrown: unknown) => thrown,
+    );
+    expect(error).toMatchObject({ code: 'NOT_INITIALIZED' });
+  });
+
+  it('are not all when one is away: it may come back and lead', async () => {
+    const clock = new VirtualClock(0);
+    const cluster = new ScriptedCluster('sealed', 'sealed', 'dead');
+    let found: readonly string[] | undefined;
+    void findLeader(cluster.client({ clock }), { timeoutMs: 120_000 }).then(leader => {
+      found = leader.nodes;
+    });
+    await clock.advance(60_000);
+    cluster.node(2).state = 'leader';
+    await clock.advance(400);
+    expect(found).toEqual(['http://10.0.0.3:8200']);
+  });
+});
+
+it('of two that say they lead, one was deposed: neither counts until one of them knows', async () => {
+  const clock = new VirtualClock(0);
+  const cluster = new ScriptedCluster('leader', 'leader');
+  let found: readonly string[] | undefined;
+  void findLeader(cluster.client({ clock }), { timeoutMs: 10_000 }).then(leader => {
+    found = leader.nodes;
+  });
+  await clock.advance(1000);
+  expect(found).toBeUndefined();
+  cluster.node(0).state = 'standby';
+  await clock.advance(400);
+  expect(found).toEqual(['http://10.0.0.2:8200']);
+});
+
+it('nodes that come and go are asked for anew at each look', async () => {
+  const clock = new VirtualClock(0);
+  const cluster = new ScriptedCluster('standby', 'standby', 'leader');
+  const [first, second, third] = cluster.nodes.map(node => node.address) as [string, string, string];
+  const known = [[first], [first, second], [second, third]];
+  const looks: (readonly string[])[] = [];
+  let found: readonly string[] | undefined;
+  const discover = async (): Promise<readonly string[]> => {
+    const now = known[Math.min(looks.length, 2)] as string[];
+    looks.push(now);
+    return now;
+  };
+  const vault = cluster.client({ clock }).withNode(first);
+  void findLeader(vault, { timeoutMs: 10_000, discover }).then(leader => {
+    found = leader.nodes;
+  });
+  await clock.advance(1000);
+  expect(looks).toEqual(known);
+  expect(found).toEqual([third]);
+});
+
+it('nobody is told to give all nodes who has given more than one by a discovery', async () => {
+  const cluster = new ScriptedCluster('standby', 'standby');
+  const [first, second] = cluster.nodes.map(node => node.address) as [string, string];
+  const vault = cluster.client().withNode(first);
+  const alone = await findLeader(vault).catch((thrown: unknown) => thrown);
+  expect((alone as Error).message).toContain('; give the client all nodes of the cluster');
+  const known = await findLeader(vault, { discover: () => [first, second] }).catch(
+    (thrown: unknown) => thrown,
+  );
+  expect((known as Error).message).toContain(`; ${second} is a standby`);
+  expect((known as Error).message).not.toContain('give the client all nodes');
+});
+
+it('a discovery that finds nobody or fails is told as it is', async () => {
+  const vault = new ScriptedCluster('leader').client();
+  await expect(findLeader(vault, { discover: () => [] })).rejects.toMatchObject({ code: 'INVALID_INPUT' });
+  const broken = new Error('the inventory is away');
+  await expect(findLeader(vault, { discover: () => Promise.reject(broken) })).rejects.toBe(broken);
+});
+
+/** The first node stands still: it takes the question, and never answers. */
+function withPausedNode(...states: ConstructorParameters<typeof ScriptedCluster>): VaultClient {
+  const cluster = new ScriptedCluster('standby', ...states);
+  return cluster.client({
+    clock: systemClock,
+    transport: request => {
+      if (request.origin !== 'http://10.0.0.1:8200') return cluster.transport(request);
+      return new Promise((_, reject) => {
+        const timer = setTimeout(
+          () => reject(new TransportTimeout(request.timeoutMs ?? 0)),
+          request.timeoutMs,
+        );
+        request.signal?.addEventListener('abort', () => {
+          clearTimeout(timer);
+          reject(request.signal?.reason);
+        });
+      });
+    },
+  });
+}
+
+afterEach(() => {
+  vi.useRealTimers();
+});
+
+it.each([
+  [1, 2000],
+  [1000, 2000],
+  [5000, 5000],
+])(
+  'a node that stands still does not keep what the others said from being heard within %i ms',
+  async (timeoutMs, atMostMs) => {
+    vi.useFakeTimers();
+    let found: readonly string[] | undefined;
+    const finding = findLeader(withPausedNode('leader', 'standby'), { timeoutMs, nodeTimeoutMs: 20_000 });
+    void finding.then(leader => {
+      found = leader.nodes;
+    });
+    await vi.advanceTimersByTimeAsync(atMostMs);
+    expect(found).toEqual(['http://10.0.0.2:8200']);
+    expect(vi.getTimerCount()).toBe(0);
+  },
+);
+
+it('a node that stands still is named when there is no leader', async () => {
+  vi.useFakeTimers();
+  const options = { timeoutMs: 1000, nodeTimeoutMs: 20_000 };
+  const failures = [
+    findLeader(withPausedNode('standby'), options),
+    leaderFor(withPausedNode(), 'here', options),
+  ];
+  const told = Promise.all(failures.map(failing => failing.catch((error: Error) => error.message)));
+  await vi.advanceTimersByTimeAsync(5000);
+  expect(await told).toEqual([
+    expect.stringContaining(
+      'no node is active: http://10.0.0.1:8200 did not answer (TIMEOUT); http://10.0.0.2:8200 is a standby',
+    ),
+    expect.stringContaining('here: no node is active: http://10.0.0.1:8200 did not answer (TIMEOUT)'),
+  ]);
+});
+
+it('a discovery that takes long leaves the nodes the rest of the look', async () => {
+  vi.useFakeTimers();
+  const vault = withPausedNode('leader');
+  const { nodes } = vault;
+  const discover = () => new Promise<readonly string[]>(resolve => setTimeout(resolve, 1000, nodes));
+  const finding = findLeader(vault, { timeoutMs: 2000, nodeTimeoutMs: 20_000, discover });
+  await vi.advanceTimersByTimeAsync(2000);
+  expect((await finding).nodes).toEqual(['http://10.0.0.2:8200']);
+});

@@ -1,0 +1,55 @@
+import { describe, expect, test } from 'vitest';
+import {
+  checkInteger,
+  checkNumber,
+  checkTimeLimit,
+  type NumberRange,
+} from '../../../src/core/check-number.ts';
+
+const { POSITIVE_INFINITY: infinity, NaN: notANumber } = Number;
+
+function refusal(message: string): unknown {
+  return expect.objectContaining({ code: 'INVALID_INPUT', message });
+}
+
+describe('checkNumber', () => {
+  test.each<[value: number, range: NumberRange]>([
+    [0.5, {}],
+    [0, { min: 0 }],
+    [infinity, { min: 0, max: infinity }],
+  ])('returns %d for %o', (value, range) => {
+    expect(checkNumber('limit', value, range)).toBe(value);
+  });
+
+  test.each<[value: unknown, range: NumberRange, message: string]>([
+    [0, {}, 'limit: must be a number above 0'],
+    [notANumber, { min: 0 }, 'limit: must be a number, 0 or more'],
+    ['5', {}, 'limit: must be a number above 0'],
+    [infinity, {}, 'limit: must be a number above 0'],
+    [999, { min: 1000, unit: 'milliseconds' }, 'limit: must be a number of milliseconds, 1000 or more'],
+  ])('refuses %o for %o', (value, range, message) => {
+    expect(() => checkNumber('limit', value, range)).toThrow(refusal(message));
+  });
+});
+
+test('checkTimeLimit takes Infinity for no limit, and refuses 0', () => {
+  expect(checkTimeLimit('timeoutMs', infinity)).toBe(infinity);
+  expect(() => checkTimeLimit('timeoutMs', 0)).toThrow('timeoutMs: must be a number of milliseconds above 0');
+});
+
+describe('checkInteger', () => {
+  test('returns a whole number in the range, its ends included', () => {
+    const taken = [1, 255].map(value => checkInteger('shares', value, { min: 1, max: 255 }));
+    expect(taken).toEqual([1, 255]);
+  });
+
+  test.each<[value: unknown, range: { min: number; max?: number }, message: string]>([
+    [1.5, { min: 1 }, 'shares: must be a whole number, 1 or more'],
+    [0, { min: 1 }, 'shares: must be a whole number, 1 or more'],
+    [2 ** 53, { min: 1 }, 'shares: must be a whole number, 1 or more'],
+    ['3', { min: 1 }, 'shares: must be a whole number, 1 or more'],
+    [256, { min: 1, max: 255 }, 'shares: must be a whole number from 1 to 255'],
+  ])('refuses %o for %o', (value, range, message) => {
+    expect(() => checkInteger('shares', value, range)).toThrow(refusal(message));
+  });
+});

@@ -1,0 +1,154 @@
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { checkStorable } from '../../../src/core/check-storable.ts';
+import { parseJson, stringifyJson } from '../../../src/core/json.ts';
+import { Secret } from '../../../src/core/secret.ts';
+
+const refusal = (value: unknown, doubles = false): string => {
+  try {
+    checkStorable('data', value, doubles);
+  } catch (error) {
+    expect(error).toMatchObject({ name: 'InvalidInputError', code: 'INVALID_INPUT' });
+    return (error as Error).message;
+  }
+  return 'taken';
+};
+
+class Point {
+  x = 1;
+  #y = 2;
+  get y(): number {
+    return this.#y;
+  }
+}
+
+describe('data that JSON would change is refused', () => {
+  const cycle: { list: unknown[] } = { list: [] };
+  cycle.list.push(cycle);
+  test.each<[string, unknown, string]>([
+    [
+      'a Buffer',
+      Buffer.from([1]),
+      'is binary data, which JSON cannot hold; encode it, for example as base64',
+    ],
+    ['bytes', new Uint8Array(), 'is binary data'],
+    ['a buffer of bytes', new ArrayBuffer(2), 'is binary data'],
+    ['a Map', new Map([['a', 1]]), 'is a Map, which JSON writes as {}; write a plain object or an array'],
+    ['a Set', new Set(), 'is a Set, which'],
+    ['an error', Object.assign(new Error('x'), { code: 1 }), 'is a Error, which'],
+    ['a promise', Promise.resolve(1), 'is a Promise, which'],
+    ['a pattern', /a/, 'is a RegExp, which'],
+    ['a query', new URLSearchParams('a=1'), 'is a URLSearchParams, which'],
+    ['NaN', Number.NaN, 'is NaN, which JSON cannot hold; write null or a string'],
+    ['infinity', Number.NEGATIVE_INFINITY, 'is -Infinity, which'],
+    ['a date that is none', new Date('x'), 'is an invalid date'],
+    ['a function', () => 1, 'is a function, which JSON cannot hold'],
+    ['a symbol', Symbol('a'), 'is a symbol, which JSON cannot hold'],
+    ['half a character', 'a\ud800', 'is not well-formed Unicode; encode it, for example as base64'],
+    [
+      'an inexact number',
+      2 ** 53,
+      'is 2^53 or more, where numbers are not exact; write a bigint or a string',
+    ],
+    ['a cycle', cycle, 'is an object that contains itself'],
+  ])('%s', (_what, value, problem) => {
+    const path = value === cycle ? '.list[0]' : '';
+    expect(refusal({ value })).toContain(`data.value${path}: ${problem}`);
+    expect(refusal({ a: [{ 'b.c': value }] })).toContain(`data.a[0]["b.c"]${path}: ${problem}`);
+  });
+
+  test('undefined, in a list', () => {
+    expect(refusal({ list: [1, undefined] })).toBe('data.list[1]: is undefined, which JSON cannot hold');
+  });
+
+  test('a Map in place of the object, and a name that is no Unicode', () => {
+    expect(refusal(new Map())).toContain('data: is a Map');
+    expect(refusal({ '\ud800': 1 })).toBe('data: has a field whose name is not well-formed Unicode');
+  });
+
+  test('nesting without an end', () => {
+    let deep: unknown = 1;
+    for (let depth = 0; depth < 100_000; depth++) deep = [deep];
+    expect(refusal(deep)).toContain(': is nested more than 500 deep');
+  });
+
+  test('what cannot write itself', () => {
+    const broken = {
+      toJSON() {
+        throw new Error('canary');
+      },
+    };
+    expect(refusal({ broken })).toBe('data.broken: cannot be written as JSON');
+  });
+
+  test('integers from 2^53 on, where the server keeps doubles', () => {
+    for (const id of [2n ** 53n, -(2n ** 60n)]) {
+      expect(refusal({ id })).toBe('taken');
+      expect(refusal({ id }, true)).toBe(
+        'data.id: is 2^53 or more, which this engine rounds; write a string',
+      );
+    }
+    expect(refusal({ id: 2 ** 60 }, true)).toContain('where numbers are not exact; write a string');
+    expect(refusal({ id: 2n ** 53n - 1n, small: -5n, huge: 1e21, part: 0.1 }, true)).toBe('taken');
+  });
+});
+
+test('data that has a text of its own is taken', () => {
+  const shared = { a: 1 };
+  const data = {
+    date: new Date(0),
+    url: new URL('https://a.example'),
+    secret: new Secret('s'),
+    point: new Point(),
+    bare: Object.create(null),
+    none: null,
+    missing: undefined,
+    twice: [shared, shared],
+    empty: [{}, []],
+  };
+  expect(refusal(data)).toBe('taken');
+  expect(parseJson(stringifyJson(data))).toEqual({
+    date: '1970-01-01T00:00:00.000Z',
+    url: 'https://a.example/',
+    secret: 's',
+    point: { x: 1 },
+    bare: {},
+    none: null,
+    twice: [shared, shared],
+    empty: [{}, []],
+  });
+});
+
+test('whatever is taken comes back as it was given', () => {
+  const values = fc.anything({
+    withBigInt: true,
+    withDate: false,
+    withMap: true,
+    withSet: true,
+    withTypedArray: true,
+    withSparseArray: true,
+    withNullPrototype: true,
+    withUnicodeString: true,
+    withBoxedValues: false,
+  });
+  let taken = 0;
+  fc.assert(
+    fc.property(values, value => {
+      if (refusal(value) !== 'taken') return;
+      taken++;
+      expect(plain(parseJson(stringifyJson(value)))).toEqual(plain(value));
+    }),
+    { numRuns: 3000 },
+  );
+  expect(taken).toBeGreaterThan(500);
+});
+
+/** Leaves out what JSON does not tell apart: -0, small bigints, prototypes, fields that are undefined. */
+function plain(value: unknown): unknown {
+  if (typeof value === 'bigint') return Number.isSafeInteger(Number(value)) ? Number(value) : value;
+  if (Object.is(value, -0)) return 0;
+  if (Array.isArray(value)) return value.map(plain);
+  if (typeof value !== 'object' || value === null) return value;
+  const fields = Object.entries(value).filter(([, item]) => item !== undefined);
+  return Object.fromEntries(fields.map(([name, item]) => [name, plain(item)]));
+}

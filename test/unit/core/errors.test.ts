@@ -1,0 +1,70 @@
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { inspect } from 'node:util';
+import { transform } from 'esbuild';
+import { expect, test } from 'vitest';
+import { InvalidInputError, isVaultError, VaultError } from '../../../src/core/errors.ts';
+
+test('an error carries its code, whether a repeat may help, and its cause', () => {
+  const cause = new Error('why');
+  const error = new VaultError('SEALED', 'GET /sys/leader: sealed', { retryable: true, cause });
+  expect(error).toBeInstanceOf(Error);
+  expect({ ...error }).toEqual({
+    docs: '@org/vault-lifecycle/docs/errors.md#sealed',
+    name: 'VaultError',
+    code: 'SEALED',
+    retryable: true,
+  });
+  expect(error.cause).toBe(cause);
+  expect(Object.hasOwn(new VaultError('SEALED', 'x'), 'cause')).toBe(false);
+});
+
+test('JSON holds what is safe to log and no cause', () => {
+  const error = new InvalidInputError('secret_threshold', 'must be a whole number', {
+    cause: new Error('x'),
+  });
+  expect(JSON.parse(JSON.stringify(error))).toEqual({
+    name: 'InvalidInputError',
+    code: 'INVALID_INPUT',
+    message: 'secret_threshold: must be a whole number',
+    retryable: false,
+    where: 'secret_threshold',
+  });
+});
+
+test('the class name opens the stack and what inspect prints', () => {
+  const error = new InvalidInputError('key', 'must be a text');
+  expect(inspect(error)).toContain('key: must be a text');
+  expect(inspect(error)).toContain('INVALID_INPUT');
+});
+
+test('isVaultError tells our errors from all others, and codes apart', () => {
+  const error = new InvalidInputError('key', 'must be a text');
+  expect(isVaultError(error)).toBe(true);
+  expect(isVaultError(error, 'INVALID_INPUT')).toBe(true);
+  expect(isVaultError(error, 'SEALED')).toBe(false);
+  for (const other of [null, undefined, 'INVALID_INPUT', 5, {}, new Error('x'), { code: 'SEALED' }]) {
+    expect(isVaultError(other)).toBe(false);
+    expect(isVaultError(other, 'SEALED')).toBe(false);
+  }
+});
+
+test('isVaultError knows the errors of another copy of the package', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'errors-'));
+  try {
+    const source = await readFile(new URL('../../../src/core/errors.ts', import.meta.url), 'utf8');
+    const file = join(folder, 'errors.mjs');
+    await writeFile(file, (await transform(source, { loader: 'ts' })).code);
+    const other: typeof import('../../../src/core/errors.ts') = await import(
+      /* @vite-ignore */ pathToFileURL(file).href
+    );
+    const theirs = new other.VaultError('SEALED', 'x');
+    expect(theirs).not.toBeInstanceOf(VaultError);
+    expect(isVaultError(theirs, 'SEALED')).toBe(true);
+    expect(other.isVaultError(new VaultError('NETWORK', 'x'), 'NETWORK')).toBe(true);
+  } finally {
+    await rm(folder, { recursive: true });
+  }
+});

@@ -1,0 +1,53 @@
+import { EventEmitter } from 'node:events';
+import { expect, it, vi } from 'vitest';
+import { addCleanup } from '../../../src/core/session-cleanup.ts';
+import { pgPool } from '../../../src/engines/database/index.ts';
+
+const data = { username: 'app', password: 'secret' };
+const lease = { data, usable: true, ready: async () => data, hold: () => () => {} } as never;
+
+class Bare {
+  readonly Client = class {};
+  readonly client = { release() {} };
+  async connect() {
+    return this.client;
+  }
+  async query(): Promise<string> {
+    return 'rows';
+  }
+}
+class WithOptions extends Bare {
+  readonly options = { maxLifetimeSeconds: 300 };
+}
+class Complete extends WithOptions {
+  readonly on = vi.fn();
+}
+
+it.each([Bare, WithOptions, Complete])('a mock of Pool hands out its own client: %o', async Pool => {
+  const pool = pgPool(Pool, lease, {});
+  expect(await pool.query()).toBe('rows');
+  for (let round = 0; round < 2; round++) {
+    const client = await pool.connect();
+    expect(client).toBe(pool.client);
+    client.release();
+  }
+});
+
+it('a mock of Pool keeps its spy for `query`', async () => {
+  class Pool extends EventEmitter {
+    readonly Client = class {};
+    readonly options = {};
+    readonly connect = vi.fn();
+    readonly query = vi.fn();
+  }
+  const pool = pgPool(Pool, lease, {});
+  await pool.query('SELECT 1');
+  expect(pool.query).toHaveBeenCalledWith('SELECT 1');
+});
+
+it('a mock of a session may return a function for every key', () => {
+  const member = vi.fn();
+  const remove = addCleanup(new Proxy({}, { get: () => member }), async () => {});
+  remove();
+  expect(member).not.toHaveBeenCalled();
+});

@@ -1,0 +1,190 @@
+import { describe, expect, test } from 'vitest';
+import { TransportTimeout } from '../../../src/http/transport.ts';
+import { VaultClient } from '../../../src/index.ts';
+import { createFakeVault } from '../../../src/testing/index.ts';
+import { manualClock } from './manual-clock.ts';
+import { networkError, type ScriptedAnswer, scriptedTransport } from './scripted-transport.ts';
+
+const [address, other] = ['http://node1:8200', 'http://node2:8200'];
+const missing = { status: 404, body: { errors: [] } };
+const handlers: Readonly<Record<string, ScriptedAnswer>> = {
+  'GET /v1/secret/data/none': missing,
+  'GET /v1/secret/data/app': { body: { data: { data: { colour: 'blue' }, metadata: { version: 1 } } } },
+  'POST /v1/secret/data/app': { body: { data: { version: 1 } } },
+  'DELETE /v1/secret/data/app': { status: 204 },
+};
+
+/** A client of mocks that know only the program's own paths. */
+function mocked(otherwise: () => ScriptedAnswer | Error | Promise<never>, namespace = '') {
+  const transport = scriptedTransport(({ method, path }) => handlers[`${method} ${path}`] ?? otherwise());
+  const clock = manualClock();
+  const vault = new VaultClient({ address, nodes: [other], namespace, transport, clock });
+  return { vault, clock, sent: transport.sent };
+}
+
+test.each([
+  ['a refused connection', networkError('ECONNREFUSED', 'connect')],
+  ['the error of a strict mock', new Error('no handler')],
+  ['a timeout', new TransportTimeout(1000)],
+  ['an empty object', { body: { data: {} } }],
+  ['a redirect to a login page', { status: 302, headers: { location: 'http://login.example' } }],
+  ...[401, 404, 418, 429, 500, 503].map(status => [`status ${status}`, { status }] as const),
+] as const)("calls work without a pause when the client's own questions get %s", async (_, answer) => {
+  const { vault, clock } = mocked(() => answer);
+  const kv = vault.kv('secret');
+  await expect(kv.get('none')).rejects.toMatchObject({ code: 'NOT_FOUND' });
+  await kv.delete('app');
+  expect(await kv.write('app', {})).toEqual({ version: 1 });
+  const { data } = await vault.withNamespace('other').withReads('leader').secrets('secret').get('app');
+  expect([data, clock.delays]).toEqual([{ colour: 'blue' }, []]);
+});
+
+test('vault.secrets reports a missing secret under a strict mock', async () => {
+  const { vault, clock } = mocked(() => new Error('no handler'));
+  await expect(vault.secrets('secret').get('none')).rejects.toMatchObject({ code: 'NOT_FOUND' });
+  expect(clock.delays).toEqual([]);
+});
+
+test('questions that have timed out are not waited for again', async () => {
+  let hangs = false;
+  const { vault, sent } = mocked(() => (hangs ? new Promise<never>(() => {}) : new TransportTimeout(1000)));
+  const kv = vault.withReads('leader').kv('secret');
+  await kv.delete('app');
+  hangs = true;
+  await kv.delete('app');
+  const limits = sent.filter(({ path }) => path.startsWith('/v1/sys/')).map(({ timeoutMs }) => timeoutMs);
+  expect(new Set(limits)).toEqual(new Set([1000, 2000]));
+});
+
+test('derived clients share the version of a mount within one namespace', async () => {
+  const { vault, sent } = mocked(
+    () => ({ body: { data: { type: 'kv', options: { version: '2' } } } }),
+    'team',
+  );
+  for (const client of [
+    vault,
+    vault.withToken('a'),
+    vault.withReads('any'),
+    vault.withNamespace('b'),
+    vault.withNamespace('b'),
+  ])
+    await client.kv('secret').delete('app');
+  const asked = sent.filter(({ path }) => path.includes('/ui/mounts/'));
+  expect(asked.map(({ headers }) => headers['X-Vault-Namespace'])).toEqual(['team', 'b']);
+});
+
+describe('when an outage takes the question for the version of an engine of version 1', () => {
+  const open = (...later: ScriptedAnswer[]) => {
+    const transport = scriptedTransport(networkError('ECONNREFUSED', 'connect'), ...later);
+    return { vault: new VaultClient({ address, transport, clock: manualClock() }), sent: transport.sent };
+  };
+  const first = { body: { data: { type: 'kv', options: null } } };
+
+  test('vault.secrets still finds the secret', async () => {
+    const { vault } = open(missing, first, { body: { data: { colour: 'blue' } } });
+    expect(await vault.secrets('old').get('app')).toEqual({ data: { colour: 'blue' } });
+  });
+
+  test('vault.secrets does not call it missing while a rate limit hides the version', async () => {
+    const limited = { status: 429, body: { errors: ['rate limit quota exceeded'] } };
+    const { vault } = open(missing, limited, limited, limited, limited, first, {
+      body: { data: { colour: 'blue' } },
+    });
+    expect(await vault.secrets('old').get('app')).toEqual({ data: { colour: 'blue' } });
+  });
+
+  test('vault.secrets does not guess where to write', async () => {
+    const { vault, sent } = open(first, { status: 204 });
+    await vault.secrets('old').write('app', {});
+    expect(sent.at(-1)).toMatchObject({ method: 'POST', path: '/v1/old/app' });
+  });
+
+  test('a delete of vault.kv does not pass as done', async () => {
+    await expect(open({ status: 204 }, first).vault.kv('old').delete('app')).rejects.toThrow('use vault.kv1');
+  });
+
+  test('a list of vault.kv does not pass as empty', async () => {
+    await expect(open(missing, first).vault.kv('old').list()).rejects.toThrow('use vault.kv1');
+  });
+});
+
+test('a KV write leaves the seeded ids of the fake as they were released', async () => {
+  const { url, transport, keys } = createFakeVault({ seed: 7 });
+  const vault = new VaultClient({ address: url, transport, token: keys.root });
+  await vault.auth.token.create({});
+  await vault.kv('secret').write('a', {});
+  expect((await vault.auth.token.create({})).accessor).toMatch(/7mc36J$/);
+});
+
+describe.each([
+  ['nock 13 and 14', networkError('ERR_NOCK_NO_MATCH')],
+  ['nock 15', { status: 501 }],
+  ['MSW', new Error('[MSW] Cannot bypass a request')],
+])('without a handler in %s', (_, unhandled) => {
+  test('vault.secrets writes to version 2, also in a namespace', async () => {
+    const { vault, sent } = mocked(() => unhandled, 'team');
+    await vault.secrets('secret').write('app', {});
+    expect(sent.at(-1)).toMatchObject({ method: 'POST', path: '/v1/secret/data/app' });
+  });
+
+  test('one mocked "sealed" is enough for SEALED', async () => {
+    const transport = scriptedTransport(
+      { status: 204 },
+      { status: 503, body: { errors: ['Vault is sealed'] } },
+      unhandled,
+    );
+    const vault = new VaultClient({ address, transport, clock: manualClock() });
+    await vault.write('kv/a');
+    await expect(vault.read('kv/a')).rejects.toMatchObject({ code: 'SEALED' });
+  });
+});
+
+describe.each<[string, ScriptedAnswer | Error]>([
+  ['nock 14', networkError('ERR_NOCK_NO_MATCH')],
+  ['nock 15', { status: 501 }],
+  ["undici's MockAgent", networkError('UND_MOCK_ERR_MOCK_NOT_MATCHED')],
+  ['a mock that throws', new Error('no handler')],
+  ['a mock that responds as to a missing path', missing],
+  ['a policy', { status: 403, body: { errors: ['permission denied'] } }],
+  ['a gateway', { status: 403 }],
+  ['a gateway that validates queries', { status: 400, body: { message: 'unknown parameter' } }],
+])('when %s rejects what the client adds', (_, rejection) => {
+  const only = (path: string, response: ScriptedAnswer) => {
+    const transport = scriptedTransport(request => (request.path === path ? response : rejection));
+    return new VaultClient({ address, transport, clock: manualClock() });
+  };
+
+  test('a list comes without the limit', async () => {
+    const vault = only('/v1/secret/metadata/app?list=true', {
+      body: { request_id: 'id', data: { keys: ['db', 'mail'] } },
+    });
+    expect((await vault.list('secret/metadata/app')).data.keys).toEqual(['db', 'mail']);
+  });
+});
+
+test('a mock that expects the limit keeps its empty list and its denial', async () => {
+  const list = (response: ScriptedAnswer) => {
+    const transport = scriptedTransport(response, networkError('ERR_NOCK_NO_MATCH'));
+    return new VaultClient({ address, transport }).list('kv');
+  };
+  expect((await list(missing)).data.keys).toEqual([]);
+  await expect(list({ status: 403, body: { errors: ['permission denied'] } })).rejects.toThrow('403');
+});
+
+test('a request without a mock fails over, and is not retried beyond that', async () => {
+  const { vault, sent } = mocked(() => networkError('ERR_NOCK_NO_MATCH'));
+  await expect(vault.read('kv/a')).rejects.toThrow('no mock matches this request');
+  expect(sent.map(({ origin }) => origin)).toEqual([address, other]);
+});
+
+test('a list under a page limit is complete after a transport has thrown plain errors', async () => {
+  const page = (...keys: string[]) => ({ body: { request_id: 'id', data: { keys } } });
+  const transport = scriptedTransport(
+    new Error('socket closed'),
+    page('a', 'b'),
+    page('a', 'b', 'c'),
+    page('c'),
+  );
+  const vault = new VaultClient({ address, transport, retry: { attempts: 1 } });
+  expect((await vault.list('kv')).data.keys).toEqual(['a', 'b', 'c']);
+});

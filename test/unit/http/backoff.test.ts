@@ -1,0 +1,37 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { parseRetryAfter, retryDelayMs } from '../../../src/http/retry/backoff.ts';
+
+const defaultRetry = { attempts: 4, baseDelayMs: 250, maxDelayMs: 5000 };
+
+test('a wait is below its bound, the bound doubles up to the largest', () => {
+  fc.assert(
+    fc.property(
+      fc.integer({ min: 1, max: 60 }),
+      fc.double({ min: 0, max: 1, noNaN: true, maxExcluded: true }),
+      (attempt, chance) => {
+        const delayMs = retryDelayMs(attempt, defaultRetry, () => chance, undefined);
+        expect(delayMs).toBeGreaterThanOrEqual(0);
+        expect(delayMs).toBeLessThanOrEqual(Math.min(5000, 250 * 2 ** (attempt - 1)));
+      },
+    ),
+  );
+});
+
+test('what the server asks for is a lower bound, up to the largest wait', () => {
+  expect(retryDelayMs(1, defaultRetry, () => 0, 1000)).toBe(1000);
+  expect(retryDelayMs(1, defaultRetry, () => 0, 1e9)).toBe(5000);
+  expect(retryDelayMs(3, defaultRetry, () => 0.999, 1)).toBe(999);
+});
+
+test.each([
+  [undefined, undefined],
+  ['0', 0],
+  ['120', 120_000],
+  ['Thu, 01 Jan 1970 00:00:10 GMT', 9000],
+  ['Thu, 01 Jan 1970 00:00:00 GMT', 0],
+  ['soon', undefined],
+  ['', undefined],
+])('Retry-After %j is %s ms one second after the epoch', (value, ms) => {
+  expect(parseRetryAfter(value, 1000)).toBe(ms);
+});

@@ -1,0 +1,175 @@
+import { inspect } from 'node:util';
+import { describe, expect, it } from 'vitest';
+import { api } from '../../../src/api/index.ts';
+import { type HttpEvent, VaultClient } from '../../../src/index.ts';
+import { manualClock } from './manual-clock.ts';
+import { networkError, type Step, scriptedTransport } from './scripted-transport.ts';
+
+const [address, other] = ['http://node1:8200', 'http://node2:8200'];
+const denied = { status: 403, body: { errors: ['permission denied'] } };
+const refused = networkError('ECONNREFUSED', 'connect');
+
+/** Returns the error of a call, and everything of it that can reach a log. */
+async function fail(call: (vault: VaultClient) => Promise<unknown>, ...steps: Step[]) {
+  const events: HttpEvent[] = [];
+  const transport = scriptedTransport(...steps);
+  const onEvent = (event: HttpEvent) => events.push(event);
+  const vault = new VaultClient({ address, nodes: [other], transport, clock: manualClock(), onEvent });
+  const error = await call(vault).then(
+    () => expect.unreachable(),
+    thrown => thrown,
+  );
+  return { error, events, logged: inspect([error, events], { depth: 9, showHidden: true }) };
+}
+
+it.each<[string, Step]>([
+  ['a missing secret', { status: 404, body: { errors: [] } }],
+  ['a denial', denied],
+  ['a refused connection', refused],
+  ['a page of a gateway', { status: 404, body: '<html>' }],
+  ['a redirect to elsewhere', { status: 302, headers: { location: 'http://login.example' } }],
+])('%s names the real path, and keeps the template in route and events', async (_, step) => {
+  const { error, events } = await fail(vault => vault.kv('secret/').get('shop/mail'), step);
+  expect(error.message).toMatch(/^GET \/secret\/data\/shop\/mail: /);
+  expect(error.stack).toContain(error.message);
+  for (const { route } of [events[0]!, ...('route' in error ? [error] : [])])
+    expect(route).toBe('GET /{+kv2}/data/{+path}');
+  expect(JSON.stringify(events)).not.toContain('mail');
+});
+
+it('requests that wait for the same election each name their own path', async () => {
+  const transport = scriptedTransport({ status: 204 }, { body: { ha_enabled: true, is_self: false } });
+  const vault = new VaultClient({ address, nodes: [other], transport, retry: { attempts: 1 } });
+  await vault.write('kv/first');
+  const messages = ['kv/a', 'kv/b'].map(path =>
+    vault.read(path).catch(({ message }) => message.split(':')[0]),
+  );
+  expect(await Promise.all(messages)).toEqual(['GET /kv/a', 'GET /kv/b']);
+});
+
+it.each<[string, (vault: VaultClient) => Promise<unknown>]>([
+  ['"read"', vault => vault.read('kv/a')],
+  ['"list"', vault => vault.list('kv')],
+  ['"list"', vault => vault.read('kv', { list: true })],
+  ['"update"', vault => vault.write('kv/a')],
+  ['"patch"', vault => vault.patch('kv/a', {})],
+  ['"delete"', vault => vault.delete('kv/a')],
+  ['"sudo" and "read"', vault => vault.sys.audit.list()],
+  ['"sudo" and "delete"', vault => vault.sys.auth.disable('team/approle')],
+  ['"sudo" and "list"', vault => vault.list('sys/leases/lookup')],
+])('a 403 says that the token needs %s', async (capability, call) => {
+  expect((await fail(call, denied)).error.message).toContain(`the token needs ${capability} on this path`);
+});
+
+it('a denied login names no capability', async () => {
+  const { error } = await fail(vault => vault.write('auth/kubernetes/login'), denied);
+  expect(error.message).toBe('POST /auth/kubernetes/login: 403 permission denied');
+});
+
+it('a path that reads like the message of a server does not change the code', async () => {
+  const limited = {
+    status: 429,
+    body: { errors: ['request path "kv/Vault is sealed": rate limit quota exceeded'] },
+  };
+  expect((await fail(vault => vault.read('kv/Vault is sealed'), limited)).error.code).toBe('RATE_LIMITED');
+});
+
+describe('a credential in a path never shows', () => {
+  const echo: Step = ({ path }) => ({
+    status: 404,
+    body: {
+      errors: [
+        `no handler for route "${decodeURIComponent(path.slice('/v1/'.length).split('?')[0]!)}". route entry not found.`,
+      ],
+    },
+  });
+  const paths = [
+    'auth/token/lookup/CANARY',
+    'auth/token/revoke-orphan/CANARY',
+    'auth/token/lookup-accessor/CANARY',
+    'team/auth/token/renew/CANARY',
+    'sys/leases/renew/database/creds/app/CANARY',
+    'sys/leases/revoke-prefix/database/creds/app/CANARYCANARYCANARYCANARY',
+    'sys/revoke/database/creds/app/CANARY',
+    'sys/wrapping/unwrap/CANARY',
+    'auth/approle/role/app/secret-id/CANARY',
+    'auth/okta/verify/CANARY',
+    'secret/data/hvs.CANARY',
+    'secret/data/by-token/s.CANARYCANARYCANARYCANARY/owner',
+    'secret/data/eyJhbGciOiJub25lIn0.CANARY.CANARY',
+  ];
+
+  it.each([
+    ...paths.flatMap((path): [string, (vault: VaultClient) => Promise<unknown>][] => [
+      [`in ${path}`, vault => vault.write(path)],
+      [`in the route ${path}`, vault => vault.send({ route: `POST /${path}` })],
+    ]),
+    [
+      'in a parameter of that name',
+      vault => vault.send({ route: 'GET /own/{api_token}', params: { api_token: 'CANARY' } }),
+    ],
+    ['in a query inside the path', vault => vault.read('auth/oidc/oidc/callback?code=CANARY')],
+    ['at the end of a long path', vault => vault.read(`${'auth/verify/'.repeat(5000)}CANARY`)],
+    ['in a query', vault => vault.read('auth/oidc/oidc/callback', { code: 'CANARY' })],
+    [
+      'in an operation',
+      vault => api(vault, 'sys').write('leases/renew/{+url_lease_id}', { url_lease_id: 'a/CANARY' }),
+    ],
+  ] as [string, (vault: VaultClient) => Promise<unknown>][])('%#', async (name, call) => {
+    for (const step of [echo, refused]) expect((await fail(call, step)).logged, name).not.toContain('CANARY');
+  });
+
+  it.each([
+    'auth/token/lookup-self',
+    'auth/approle/role/app/secret-id/lookup',
+    'auth/approle/role/app/secret-id-accessor/destroy',
+    'secret/data/services.example.com-production-key',
+    'transit/verify/orders',
+    'sys/leases/revoke-prefix/database/creds/app',
+  ])('but %s does', async path => {
+    expect((await fail(vault => vault.write(path), denied)).error.message).toContain(`POST /${path}: `);
+  });
+});
+
+describe('unsent', () => {
+  const redirect: Step = ({ origin, path }) =>
+    origin === address ? { status: 307, headers: { location: other + path } } : refused;
+  const once = (vault: VaultClient) => vault.write('kv/a', {}, { repeat: 'never' });
+
+  it.each<[string, Step[]]>([
+    ['a redirect to a dead leader', [redirect]],
+    [
+      'a redirect to a leader with a rate limit',
+      [redirect, { status: 429, body: { errors: ['rate limit'] } }],
+    ],
+    [
+      'a standby that has lost its leader',
+      [{ status: 503, body: { errors: ['no active Vault instance found'] } }],
+    ],
+  ])('is false after %s, which may have been forwarding the write', async (_, steps) => {
+    const { error } = await fail(once, ...steps);
+    expect(error).toMatchObject({ unsent: false, retryable: true, route: 'POST /{+path}' });
+    expect(error).toBeInstanceOf(Error);
+    expect(error.stack).toContain('the request may have been applied');
+  });
+
+  it('is true after a redirect of a write that no standby was allowed to forward', async () => {
+    const active: Step = ({ origin }) => ({ body: { ha_enabled: true, is_self: origin === address } });
+    const step: Step = request => (request.method === 'GET' ? active(request) : redirect(request));
+    const { error } = await fail(
+      vault => vault.write('kv/first').then(() => once(vault)),
+      { status: 204 },
+      step,
+    );
+    expect(error).toMatchObject({ code: 'NO_ACTIVE_NODE', unsent: true });
+  });
+
+  it('is false if the login for a retry fails, after an attempt that may have been applied', async () => {
+    const { error: ofLogin } = await fail(once, refused);
+    let logins = 0;
+    const authority = { current: () => (logins++ === 0 ? 'token' : Promise.reject(ofLogin)) };
+    const write = (vault: VaultClient) => vault.send({ route: 'POST /kv/a', repeat: 'safe', authority });
+    expect((await fail(write, networkError('ECONNRESET'))).error.unsent).toBe(false);
+    expect(ofLogin.unsent).toBe(true);
+  });
+});

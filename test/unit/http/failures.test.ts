@@ -1,0 +1,142 @@
+import { inspect } from 'node:util';
+import { expect, test } from 'vitest';
+import { VaultError } from '../../../src/core/errors.ts';
+import { failureFromTransport } from '../../../src/http/errors/failures.ts';
+import { provablyUnsent, TransportTimeout } from '../../../src/http/transport.ts';
+import { networkError } from './scripted-transport.ts';
+
+const where = { route: 'GET /sys/leader', node: 'https://node1:8200', attempts: 1 };
+const at = 'GET /sys/leader: https://node1:8200: ';
+
+test.each([
+  [
+    networkError('ECONNREFUSED', 'connect'),
+    'NETWORK',
+    true,
+    true,
+    'ECONNREFUSED (nothing was sent; check that the server is running and the address is right)',
+  ],
+  [
+    networkError('ECONNRESET'),
+    'NETWORK',
+    true,
+    false,
+    'ECONNRESET (the connection broke; the server may have carried it out)',
+  ],
+  [networkError('ETIMEDOUT', 'connect'), 'NETWORK', true, true, 'ETIMEDOUT (nothing was sent;'],
+  [networkError('ETIMEDOUT', 'read'), 'NETWORK', true, false, 'ETIMEDOUT (the connection broke;'],
+  [
+    new TypeError('fetch failed', { cause: networkError('ECONNREFUSED', 'connect') }),
+    'NETWORK',
+    true,
+    true,
+    'ECONNREFUSED',
+  ],
+  [new Error('odd'), 'NETWORK', true, false, 'odd (the connection broke;'],
+  ['a text', 'NETWORK', true, false, 'unknown failure (the connection broke;'],
+  [undefined, 'NETWORK', true, false, 'unknown failure'],
+  [
+    networkError('SELF_SIGNED_CERT_IN_CHAIN'),
+    'NETWORK',
+    false,
+    true,
+    'the server\'s certificate is not trusted; pass its CA as "tls.ca"',
+  ],
+  [
+    networkError('UNABLE_TO_VERIFY_LEAF_SIGNATURE'),
+    'NETWORK',
+    false,
+    true,
+    "the server's certificate is not trusted",
+  ],
+  [
+    networkError('ERR_TLS_CERT_ALTNAME_INVALID'),
+    'NETWORK',
+    false,
+    true,
+    "the server's certificate is for another name; use that name in the address",
+  ],
+  [
+    networkError('CERT_HAS_EXPIRED'),
+    'NETWORK',
+    false,
+    true,
+    "the server's certificate or its CA's has expired; renew it",
+  ],
+  [
+    networkError('CERT_NOT_YET_VALID'),
+    'NETWORK',
+    false,
+    true,
+    "the server's certificate or its CA's is not valid yet; renew it",
+  ],
+  [
+    networkError('ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED'),
+    'NETWORK',
+    false,
+    true,
+    'the server asks for a client certificate; set "tls.cert" and "tls.key"',
+  ],
+  [
+    networkError('ERR_SSL_WRONG_VERSION_NUMBER'),
+    'NETWORK',
+    false,
+    true,
+    'the server does not speak TLS; is the address http?',
+  ],
+  [
+    new TransportTimeout(50),
+    'TIMEOUT',
+    true,
+    false,
+    'no answer within 50 ms; the server may have carried it out',
+  ],
+  [new TransportTimeout(50, true), 'TIMEOUT', true, true, 'no connection within 50 ms; nothing was sent'],
+] as const)('%s is %s, worth a repeat: %s, unsent: %s', (thrown, code, retryable, unsent, words) => {
+  const error = failureFromTransport(thrown, where);
+  expect(error).toMatchObject({ name: 'RequestFailedError', code, retryable, unsent });
+  expect(error.message).toContain(at + (words.startsWith('the ') || words.startsWith('or') ? '' : words));
+  expect(error.message).toContain(words);
+});
+
+test('several addresses that all refuse a connection mean that nothing was sent', () => {
+  const each = networkError('ETIMEDOUT', 'connect');
+  const all = Object.assign(new AggregateError([each, each]), { code: 'ETIMEDOUT' });
+  expect(provablyUnsent(all)).toBe(true);
+});
+
+test('a call that was called off may have been sent, whatever the reason for it says of another', () => {
+  for (const reason of [networkError('ECONNREFUSED', 'connect'), new TransportTimeout(50, true)]) {
+    const signal = AbortSignal.abort(reason);
+    expect(failureFromTransport(reason, where, signal)).toMatchObject({
+      code: 'ABORTED',
+      unsent: false,
+    });
+  }
+});
+
+test('an error of this package stays what it is', () => {
+  const error = new VaultError('UNSUPPORTED_BY_FAKE', 'x');
+  expect(failureFromTransport(error, where)).toBe(error);
+});
+
+test('the cause keeps words and code, and drops what transports hang on it', () => {
+  const thrown = Object.assign(networkError('HPE_INVALID_CONSTANT'), {
+    rawPacket: Buffer.from('CANARY'),
+    socket: { CANARY: 1 },
+    cause: Object.assign(new Error('inner /v1/secret/data/CANARY, twice /v1/CANARY'), { data: 'CANARY' }),
+  });
+  const { cause } = failureFromTransport(thrown, where);
+  expect(cause).toMatchObject({
+    message: 'read HPE_INVALID_CONSTANT',
+    code: 'HPE_INVALID_CONSTANT',
+    cause: { message: 'inner /v1/... twice /v1/...' },
+  });
+  expect(inspect(cause, { depth: 9, showHidden: true })).not.toContain('CANARY');
+});
+
+test('a cause that is its own cause comes to an end', () => {
+  const thrown = networkError('ECONNRESET');
+  thrown.cause = thrown;
+  expect(failureFromTransport(thrown, where).code).toBe('NETWORK');
+});

@@ -1,0 +1,162 @@
+import { inspect } from 'node:util';
+import { describe, expect, test } from 'vitest';
+import { Secret, VaultClient, type VaultClientOptions } from '../../../src/index.ts';
+import { manualClock } from './manual-clock.ts';
+import { networkError, type Step, scriptedTransport } from './scripted-transport.ts';
+
+const [one, two] = ['http://node1:8200', 'http://node2:8200'];
+const secret = { body: { data: { data: { colour: 'blue' }, metadata: { version: 1 } } } };
+
+function open(steps: readonly Step[], options: Partial<VaultClientOptions> = {}) {
+  const [transport, clock] = [scriptedTransport(...steps), manualClock()];
+  const vault = new VaultClient({
+    address: one,
+    token: 'example',
+    transport,
+    clock,
+    random: () => 0.5,
+    ...options,
+  });
+  return { vault, clock, sent: transport.sent, get: () => vault.kv('secret').get('app') };
+}
+
+describe.each([401, 403, 404, 405])("a gateway's %i", status => {
+  test.each([
+    '',
+    '<html>',
+    { message: 'no route' },
+    { errors: [{ code: 1 }] },
+    { request_id: '1', data: null },
+  ])('with the body %j says nothing about secrets or tokens', async body => {
+    const { vault, get } = open([{ status, body }]);
+    for (const call of [
+      get,
+      () => vault.kv('secret').list(),
+      () => vault.secrets('old').get('app'),
+      () => vault.auth.token.lookupSelf(),
+    ])
+      await expect(call()).rejects.toMatchObject({ code: 'PROTOCOL' });
+  });
+});
+
+describe.each([
+  ...[408, 502, 503, 504].map(status => ({ status, body: '<html>' })),
+  { status: 500, body: { errors: ['failed to get the response: connection refused'] } },
+])("after a proxy's $status", page => {
+  test('a read goes to the next node at once, and the next read starts there', async () => {
+    const { get, sent, clock } = open([page, secret], { nodes: [two] });
+    await get();
+    await get();
+    expect([sent.map(({ origin }) => origin), clock.delays]).toEqual([[one, two, two], []]);
+  });
+
+  test('a health check goes to the next node too', async () => {
+    const { vault } = open([page, { body: { initialized: true } }], { nodes: [two] });
+    expect((await vault.sys.health()).state).toBe('active');
+  });
+
+  test('a read is repeated for retry.forMs', async () => {
+    const { get, clock } = open([page], { retry: { forMs: 20_000 } });
+    await expect(get()).rejects.toMatchObject({ status: page.status, retryable: true });
+    expect(clock.monotonicMs()).toBe(20_000);
+  });
+
+  test('a write is not repeated, and the next one goes to the next node', async () => {
+    const { vault, sent } = open([page, secret], { nodes: [two], reads: 'any' });
+    await expect(vault.write('auth/token/create')).rejects.toMatchObject({ unsent: false });
+    await vault.write('auth/token/create');
+    expect(sent.map(({ origin }) => origin)).toEqual([one, two]);
+  });
+});
+
+describe('one address that has been working', () => {
+  const sealed = { status: 503, body: { errors: ['Vault is sealed'] } };
+
+  test('is asked again after a sealed node, or a redirect to a hidden one', async () => {
+    const redirect = { status: 307, headers: { location: `${two}/v1/secret/data/app` } };
+    const { get, sent } = open([secret, sealed, sealed, redirect, secret]);
+    await get();
+    await get();
+    expect(sent.map(({ origin }) => origin)).toEqual([one, one, one, one, one]);
+  });
+
+  test('takes a KV write after two sealed nodes, and finds one that a sealing node carried out', async () => {
+    const mount = { body: { data: { options: { version: '2' } } } };
+    const twice = open([mount, sealed, sealed, { body: { data: { version: 1 } } }]);
+    expect(await twice.vault.kv('secret').write('app', {})).toEqual({ version: 1 });
+    const midway = open([mount, { ...sealed, status: 500 }, secret]);
+    expect(await midway.vault.kv('secret').write('app', { colour: 'blue' })).toEqual({ version: 1 });
+    expect(midway.sent.map(({ method }) => method)).toEqual(['GET', 'POST', 'GET']);
+  });
+
+  test('and stays sealed is not waited for, and costs more requests only once', async () => {
+    const { get, clock } = open([secret, sealed]);
+    await get();
+    await expect(get()).rejects.toMatchObject({ code: 'SEALED', attempts: 12 });
+    await expect(get()).rejects.toMatchObject({ code: 'SEALED', attempts: 1 });
+    expect(clock.delays).toEqual([]);
+  });
+});
+
+test.each([
+  ['<html>', "nothing was restored; raise the proxy's limit"],
+  [{ errors: ['http: request body too large'] }, 'nothing was restored; raise max_request_size'],
+])('a 413 with %j for a restore names the limit', async (body, advice) => {
+  const { vault } = open([{ status: 413, body }]);
+  await expect(
+    vault.send({ route: 'POST /sys/storage/raft/snapshot', rawBody: new Uint8Array(1) }),
+  ).rejects.toThrow(advice);
+});
+
+describe('the headers of a client', () => {
+  test('go with its own questions and with derived clients, and give way to those of a call', async () => {
+    const { vault, sent } = open([secret], {
+      headers: { Authorization: new Secret('Bearer CANARY'), 'x-team': 'a' },
+    });
+    await vault
+      .withNodes([two])
+      .withNamespace('team')
+      .send({ route: 'GET /kv/a', headers: { 'X-Team': 'b' } });
+    expect(sent).toMatchObject([
+      { path: '/v1/sys/health', headers: { Authorization: 'Bearer CANARY', 'x-team': 'a' } },
+      { headers: { Authorization: 'Bearer CANARY', 'X-Team': 'b', 'X-Vault-Token': 'example' } },
+    ]);
+    expect(sent[1]?.headers).not.toHaveProperty('x-team');
+    expect(inspect(vault, { showHidden: true, depth: 9 })).not.toContain('CANARY');
+  });
+
+  test('are not shown when a gateway repeats its credentials', async () => {
+    const { get } = open([{ status: 401, body: { errors: ['bad: CANARY-1, CANARY-2 of billing'] } }], {
+      headers: { Authorization: 'Bearer CANARY-1', 'X-Api-Key': 'CANARY-2', 'X-Team': 'billing' },
+    });
+    await expect(get()).rejects.toThrow('bad: [not shown], [not shown] of billing');
+  });
+
+  test.each([
+    { 'x-vault-token': 'a' },
+    { 'X-Vault-Wrap-TTL': '5m' },
+    { a: 'b\r\n' },
+    { a: undefined },
+    new Map(),
+    'a: b',
+  ])('cannot be %o', headers => {
+    expect(() => open([], { headers: headers as never })).toThrow(/^headers/);
+  });
+});
+
+test.each([302, 307])(
+  "a gateway's %i to its login page gets neither the token nor the data",
+  async status => {
+    const { vault, sent } = open([
+      { status, headers: { location: '/login?next=/v1/kv/a' } },
+      { status: 200 },
+    ]);
+    await expect(vault.kv1('kv').write('a', {})).rejects.toMatchObject({ code: 'REDIRECT_REFUSED' });
+    expect(sent).toHaveLength(1);
+  },
+);
+
+test('a write that may have arrived is not called unsent because its last attempt was', async () => {
+  const { vault } = open([{ status: 502 }, networkError('ECONNREFUSED', 'connect')]);
+  await expect(vault.kv1('kv').write('a', {})).rejects.toMatchObject({ status: 502, unsent: false });
+});

@@ -1,0 +1,223 @@
+import type { ServerResponse } from 'node:http';
+import { inspect } from 'node:util';
+import { describe, expect, test } from 'vitest';
+import { VaultClient } from '../../../src/client.ts';
+import { isVaultError, type VaultError } from '../../../src/core/errors.ts';
+import { fetchTransport } from '../../../src/http/fetch-transport.ts';
+import type { Transport } from '../../../src/http/transport.ts';
+import { nodeTransport } from '../../../src/node/transport/node-transport.ts';
+import { bodyOf, loopback, rawLoopback } from '../node/loopback.ts';
+
+/* The whole client against servers that are not Vault, or are Vault no more: over a real socket, by both transports. */
+const canary = 'canary-token-of-this-file';
+const share = 'c0ffee'.repeat(11);
+
+async function failure(call: Promise<unknown>): Promise<VaultError> {
+  const error = await call.then(
+    () => undefined,
+    thrown => thrown as unknown,
+  );
+  if (!isVaultError(error)) throw new Error('the call should have failed with a VaultError');
+  const forms = [
+    String(error),
+    JSON.stringify(error),
+    error.stack,
+    inspect(error, { depth: 9, showHidden: true }),
+  ];
+  for (const form of forms) {
+    expect(form).not.toContain(canary);
+    expect(form).not.toContain(share);
+  }
+  return error;
+}
+
+function answer(response: ServerResponse, status: number, type: string, body: string): void {
+  response.writeHead(status, { 'Content-Type': type }).end(body);
+}
+
+const html = '<html><body><h1>It works!</h1></body></html>';
+
+describe.each<[string, () => Transport]>([
+  ['node:http', () => nodeTransport()],
+  ['its own HTTP/1.1', () => nodeTransport({ useNodeHttp: false })],
+  ['fetch', () => fetchTransport()],
+])('over %s', (_name, makeTransport) => {
+  function client(origin: string, nodes: readonly string[] = []): VaultClient {
+    const retry = { attempts: 2, baseDelayMs: 1 };
+    return new VaultClient({ address: origin, nodes, token: canary, transport: makeTransport(), retry });
+  }
+
+  test.each([200, 404, 403])('a page of a web server with %i is not taken for an answer', async status => {
+    const { origin } = await loopback((_, response) => answer(response, status, 'text/html', html));
+    const error = await failure(client(origin).sys.sealStatus());
+    expect(error).toMatchObject({ name: 'RequestFailedError', code: 'PROTOCOL', retryable: false });
+    expect(error.message).toBe(
+      `GET /sys/seal-status: ${origin} answered ${status} with text/html, which is not Vault's JSON; ` +
+        'is there a proxy or another service at this address?',
+    );
+  });
+
+  test('a 502 page of a proxy is the failure of a server, and a read is tried again', async () => {
+    let asked = 0;
+    const { origin } = await loopback((_, response) => {
+      asked += 1;
+      answer(response, 502, 'text/html', html);
+    });
+    const error = await failure(client(origin).sys.sealStatus());
+    expect(error).toMatchObject({ name: 'ServerError', code: 'SERVER_ERROR', status: 502, attempts: 2 });
+    expect(error.message).toBe(
+      'GET /sys/seal-status: 502 a proxy got no answer from the server, which may have carried the request out',
+    );
+    expect(asked).toBe(2);
+  });
+
+  test.each([
+    ['JSON that ends early', '{"type":"shamir","initia'],
+    ['no JSON', 'OK'],
+    ['a text', '"OK"'],
+    ['a number', '7'],
+    ['null', 'null'],
+  ])('%s is not taken for an answer', async (_what, body) => {
+    const { origin } = await loopback((_, response) => answer(response, 200, 'application/json', body));
+    const error = await failure(client(origin).sys.sealStatus());
+    expect(error).toMatchObject({ name: 'RequestFailedError', code: 'PROTOCOL', retryable: false });
+    expect(error.message).toContain(`GET /sys/seal-status: ${origin} answered 200 with`);
+  });
+
+  test('JSON of another service is told by what is missing', async () => {
+    const { origin } = await loopback((_, response) =>
+      answer(response, 200, 'application/json', '{"status":"UP"}'),
+    );
+    const vault = client(origin);
+    for (const call of [
+      () => vault.sys.sealStatus(),
+      () => vault.sys.init({ secret_shares: 1, secret_threshold: 1 }),
+      () => vault.auth.token.lookupSelf(),
+      () => vault.auth.token.create(),
+      () => vault.auth.approle().login({ role_id: 'r', secret_id: canary }),
+      () => vault.sys.mounts.list(),
+      () => vault.sys.policies.list(),
+      () => vault.raft.configuration(),
+    ]) {
+      const error = await failure(call());
+      expect(error.retryable).toBe(false);
+      expect(error.message).toMatch(/: (http\S+ )?answered without /);
+      expect(error.code).toBe('PROTOCOL');
+    }
+  });
+
+  test('an answer that breaks off is a broken connection, whose work may have been done', async () => {
+    const { origin } = await rawLoopback(socket => {
+      socket.end('HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: 500\r\n\r\n{"type":');
+    });
+    const error = await failure(client(origin).sys.unseal({ key: share }));
+    expect(error).toMatchObject({
+      name: 'RequestFailedError',
+      code: 'NETWORK',
+      retryable: true,
+      unsent: false,
+    });
+    expect(error.message).toContain('(the connection broke; the server may have carried it out)');
+  });
+
+  test('an answer to init that breaks off is asked for once, and says that it may have been done', async () => {
+    let asked = 0;
+    const { origin } = await rawLoopback(socket => {
+      asked += 1;
+      socket.end(`HTTP/1.1 200 OK\r\nContent-Length: 500\r\n\r\n{"keys":["${share}`);
+    });
+    const init = client(origin).sys.init({ secret_shares: 1, secret_threshold: 1 });
+    const error = await failure(init);
+    expect(error).toMatchObject({ code: 'NETWORK', unsent: false });
+    expect(error.message).toContain('the server may have carried it out');
+    expect(asked).toBe(1);
+  });
+
+  test('what is not HTTP is a broken connection', async () => {
+    const { origin } = await rawLoopback(socket => socket.end('SSH-2.0-OpenSSH_9.6\r\n'));
+    const error = await failure(client(origin).sys.unseal({ key: share }));
+    expect(error).toMatchObject({ name: 'RequestFailedError', code: 'NETWORK', unsent: false });
+  });
+
+  test.each([301, 302, 307, 308])(
+    'a %i to a foreign host is refused, and nothing is sent there',
+    async status => {
+      let reached = 0;
+      const foreign = await loopback((_, response) => {
+        reached += 1;
+        answer(response, 200, 'application/json', '{}');
+      });
+      const { origin } = await loopback((request, response) => {
+        response.writeHead(status, { Location: `${foreign.origin}${request.url}` }).end();
+      });
+      const error = await failure(client(origin).sys.unseal({ key: share }));
+      expect(error).toMatchObject({
+        name: 'RedirectRefusedError',
+        code: 'REDIRECT_REFUSED',
+        retryable: false,
+      });
+      expect(error.message).toBe(
+        `PUT /sys/unseal: ${origin} redirects to ${foreign.origin}, which is not among the nodes of this client; ` +
+          'add it to "nodes" if it belongs to the cluster. Nothing was sent there',
+      );
+      expect(reached).toBe(0);
+      expect(foreign.sockets).toHaveLength(0);
+    },
+  );
+
+  test.each([301, 302, 307, 308])(
+    'a %i to a node of the client takes method, body and token along',
+    async status => {
+      const seen: string[] = [];
+      const leader = await loopback((request, response) => {
+        void bodyOf(request).then(body => {
+          seen.push(`${request.method} ${request.url} ${request.headers['x-vault-token']} ${body}`);
+          response.writeHead(204).end();
+        });
+      });
+      const { origin } = await loopback((request, response) => {
+        response.writeHead(status, { Location: `${leader.origin}${request.url}` }).end();
+      });
+      const vault = client(origin, [leader.origin]);
+      await vault.sys.policies.write('app', 'path "a" {}');
+      expect(seen).toEqual([`POST /v1/sys/policies/acl/app ${canary} {"policy":"path \\"a\\" {}"}`]);
+    },
+  );
+
+  test('a circle of redirects comes to an end', async () => {
+    let asked = 0;
+    const { origin } = await loopback((request, response) => {
+      asked += 1;
+      response.writeHead(307, { Location: request.url }).end();
+    });
+    const error = await failure(client(origin).sys.sealStatus());
+    expect(error.message).toBe('GET /sys/seal-status: more than 3 redirects in a row');
+    expect(asked).toBe(4);
+  });
+
+  test('a redirect that leads nowhere readable is refused', async () => {
+    const { origin } = await loopback((_, response) => {
+      response.writeHead(307, { Location: 'http://[' }).end();
+    });
+    expect((await failure(client(origin).sys.sealStatus())).code).toBe('REDIRECT_REFUSED');
+  });
+
+  test('a snapshot that is a page is not handed out', async () => {
+    const { origin } = await loopback((_, response) => answer(response, 200, 'text/html', html));
+    const error = await failure(client(origin).raft.snapshot());
+    expect(error.code).toBe('PROTOCOL');
+    expect(error.message).toContain('answered with text/html instead of a snapshot');
+  });
+
+  test('words that repeat what was sent in confidence are shown without it', async () => {
+    const { origin } = await loopback((request, response) => {
+      void bodyOf(request).then(body => {
+        const { key } = JSON.parse(body) as { key: string };
+        const errors = [`refused: ${key} of ${request.headers['x-vault-token']}`];
+        answer(response, 400, 'application/json', JSON.stringify({ errors }));
+      });
+    });
+    const error = await failure(client(origin).sys.unseal({ key: share }));
+    expect(error.message).toBe('PUT /sys/unseal: 400 refused: [not shown] of [not shown]');
+  });
+});

@@ -1,0 +1,107 @@
+import { expect, test } from 'vitest';
+import { VaultClient } from '../../../src/client.ts';
+import { TransportTimeout } from '../../../src/http/transport.ts';
+import { manualClock } from './manual-clock.ts';
+import { networkError, type ScriptedAnswer, scriptedTransport } from './scripted-transport.ts';
+
+const community = { version: '1.21.0', performance_standby: false, enterprise: false };
+
+function open(health: ScriptedAnswer | Error) {
+  const transport = scriptedTransport(({ path }) =>
+    path === '/v1/sys/health' ? health : { body: { data: {} } },
+  );
+  const vault = new VaultClient({ address: 'http://node1:8200', transport, clock: manualClock() });
+  return {
+    vault,
+    team: vault.withNamespace('team'),
+    paths: () => transport.sent.map(({ path }) => path.slice(3)),
+  };
+}
+
+test.each([
+  ["Vault's community edition", { status: 200, body: community }],
+  ['a standby of it', { status: 429, body: community }],
+  ['an older one, which does not say so itself', { body: { version: '1.15.6', performance_standby: false } }],
+])('nothing is sent into a namespace of %s', async (_, health) => {
+  const { vault, team, paths } = open(health);
+  for (const call of [team.kv1('kv').write('a', {}), team.kv1('kv').read('a'), team.sys.mounts.list()]) {
+    await expect(call).rejects.toMatchObject({
+      code: 'UNSUPPORTED_BY_SERVER',
+      retryable: false,
+      message: expect.stringMatching(/has no namespaces and would use the root instead; nothing was sent/),
+    });
+  }
+  expect(paths()).toEqual(['/sys/health']);
+  await vault.kv1('kv').read('a');
+  await team.withNamespace('').kv1('kv').read('a');
+  expect(paths()).toEqual(['/sys/health', '/kv/a', '/kv/a']);
+});
+
+test.each([
+  ['OpenBao', { body: { version: '2.7.2' } }],
+  ['Vault Enterprise', { body: { ...community, enterprise: true } }],
+  ['an older Vault Enterprise', { body: { version: '1.15.6+ent', performance_standby: false } }],
+  ['a proxy that keeps the state of servers to itself', { status: 403, body: '<html>no</html>' }],
+])('%s is asked once whether it has namespaces', async (_, health) => {
+  const { team, paths } = open(health);
+  await team.kv1('kv').write('a', {});
+  await team.withNamespace('other').kv1('kv').read('a');
+  expect(paths()).toEqual(['/sys/health', '/kv/a', '/kv/a']);
+});
+
+function inNamespace(...steps: readonly (ScriptedAnswer | Error)[]) {
+  const transport = scriptedTransport(...steps);
+  const vault = new VaultClient({
+    address: 'http://node1:8200',
+    transport,
+    namespace: 'team',
+    clock: manualClock(),
+  });
+  return { kv: vault.kv1('kv'), methods: () => transport.sent.map(({ method }) => method) };
+}
+
+test.each([
+  ['a broken connection', networkError('ECONNRESET')],
+  ['a timeout', new TransportTimeout(2000)],
+  ["a proxy's page", { status: 502, body: '<html>' }],
+  ["a gateway's JSON", { status: 503, body: { message: 'no upstream' } }],
+  ["a proxy's rate limit", { status: 429, body: '<html>' }],
+  ["a gateway's rate limit", { status: 429, body: { message: 'slow down' } }],
+  ["Vault's rate limit", { status: 429, body: { errors: ['rate limit quota exceeded'] } }],
+])('after %s in place of the answer, a write waits for it, and a read does not', async (_, outage) => {
+  const without = inNamespace(outage, outage, { body: community });
+  await expect(without.kv.write('a', {})).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_SERVER' });
+  expect(without.methods()).not.toContain('POST');
+
+  const openBao = inNamespace(outage, outage, { body: { version: '2.7.2' } }, { status: 204 });
+  await openBao.kv.write('a', {});
+  expect(openBao.methods()).toEqual(['GET', 'GET', 'GET', 'POST']);
+
+  const lasting = open(outage).team.kv1('kv');
+  expect(await lasting.read('a')).toEqual({});
+  await expect(lasting.delete('a')).rejects.toMatchObject({ unsent: true, retryable: true });
+});
+
+test('a gateway that had no route at all is asked again', async () => {
+  const { kv } = inNamespace({ status: 404 }, { status: 404 }, { body: community });
+  await expect(kv.read('a')).rejects.toMatchObject({ code: 'PROTOCOL' });
+  await expect(kv.write('a', {})).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_SERVER' });
+});
+
+test('a write to a sealed node fails as it does without a namespace', async () => {
+  const { kv } = inNamespace(
+    { status: 503, body: { version: '2.7.2', sealed: true } },
+    { status: 503, body: { errors: ['Vault is sealed'] } },
+  );
+  await expect(kv.write('a', {})).rejects.toMatchObject({ code: 'SEALED', attempts: 1 });
+});
+
+test('the other nodes are asked when the first does not answer', async () => {
+  const [address, other] = ['http://node1:8200', 'http://node2:8200'];
+  const transport = scriptedTransport(({ origin }) =>
+    origin === other ? { body: community } : networkError('ECONNRESET'),
+  );
+  const kv = new VaultClient({ address, nodes: [other], transport, namespace: 'team' }).kv1('kv');
+  await expect(kv.write('a', {})).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_SERVER' });
+  expect(transport.sent.map(({ method }) => method)).not.toContain('POST');
+});

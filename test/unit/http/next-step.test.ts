@@ -1,0 +1,248 @@
+import { describe, expect, it } from 'vitest';
+import { VaultError, type VaultErrorCode } from '../../../src/core/errors.ts';
+import type { Call } from '../../../src/http/request/call.ts';
+import { type Attempt, type AttemptError, classifyAttempt } from '../../../src/http/retry/attempt.ts';
+import { nextStep, type PastAttempt, type RetryPolicy } from '../../../src/http/retry/next-step.ts';
+import { findLostResponse, reportedError } from '../../../src/http/retry/outcome.ts';
+
+function errorOf(code: VaultErrorCode, fields: Partial<AttemptError>): AttemptError {
+  return Object.assign(new VaultError(code, 'nothing was sent'), fields);
+}
+
+const [sent, unsent] = [{ retryable: true }, { retryable: true, unsent: true }];
+const direct = { mayBeForwarded: true, wasRedirected: false };
+const redirected = { mayBeForwarded: true, wasRedirected: true };
+const sealed = { status: 503, errors: ['Vault is sealed'], retryable: false };
+
+const attempts = {
+  refused: classifyAttempt(errorOf('NETWORK', unsent), direct),
+  connectTimeout: classifyAttempt(errorOf('TIMEOUT', unsent), direct),
+  sealed: classifyAttempt(errorOf('SEALED', sealed), direct),
+  sealedMidway: classifyAttempt(errorOf('SEALED', { ...sealed, status: 500 }), direct),
+  sealedLeader: classifyAttempt(errorOf('SEALED', sealed), redirected),
+  election: classifyAttempt(errorOf('NO_ACTIVE_NODE', unsent), direct),
+  deadLeader: classifyAttempt(errorOf('NO_ACTIVE_NODE', unsent), redirected),
+  lostLeader: classifyAttempt(
+    errorOf('NO_ACTIVE_NODE', { ...unsent, errors: ['other', 'no active Vault instance found'] }),
+    direct,
+  ),
+  busy: classifyAttempt(errorOf('RATE_LIMITED', unsent), direct),
+  busyLeader: classifyAttempt(errorOf('RATE_LIMITED', unsent), redirected),
+  stale: classifyAttempt(errorOf('STALE_INDEX', unsent), direct),
+  gateway: classifyAttempt(errorOf('SERVER_ERROR', { ...sent, status: 502 }), direct),
+  reset: classifyAttempt(errorOf('NETWORK', sent), direct),
+  internal: classifyAttempt(errorOf('SERVER_ERROR', { ...sent, status: 503, errors: ['internal'] }), direct),
+  aborted: classifyAttempt(errorOf('ABORTED', { retryable: false }), direct),
+  denied: classifyAttempt(errorOf('PERMISSION_DENIED', { retryable: false }), direct),
+  conflict: classifyAttempt(errorOf('CHECK_AND_SET_FAILED', { retryable: false }), direct),
+  noForwarding: classifyAttempt(
+    errorOf('INVALID_REQUEST', { retryable: false, errors: ['header X-Vault-Forward disabled'] }),
+    direct,
+  ),
+  unmocked: classifyAttempt(errorOf('SERVER_ERROR', { ...sent, status: 501, errors: [] }), direct),
+} satisfies Record<string, Attempt>;
+
+type Name = keyof typeof attempts;
+
+const named = (names: string): Attempt[] => names.split(' ').map(name => attempts[name as Name]);
+const nameOf = (error: unknown) => Object.entries(attempts).find(([, one]) => one.error === error)?.[0];
+
+it.each<[Name, Attempt['applied'], Attempt['cause']]>([
+  ['refused', 'no', 'unreachable'],
+  ['connectTimeout', 'no', 'unreachable'],
+  ['sealed', 'no', 'sealed'],
+  ['sealedMidway', 'maybe', 'sealed'],
+  ['election', 'no', 'election'],
+  ['deadLeader', 'unlikely', 'election'],
+  ['lostLeader', 'unlikely', 'election'],
+  ['busy', 'no', 'busy'],
+  ['stale', 'no', 'stale'],
+  ['gateway', 'maybe', 'gateway'],
+  ['reset', 'maybe', 'interrupted'],
+  ['internal', 'maybe', 'interrupted'],
+  ['conflict', 'no', 'final'],
+])('the attempt %s is classified as applied: %s, cause: %s', (name, applied, cause) => {
+  expect(attempts[name]).toMatchObject({ applied, cause });
+});
+
+it('a request that was never sent, or that no standby may forward, was not applied', () => {
+  expect(classifyAttempt(attempts.reset.error).applied).toBe('no');
+  expect(classifyAttempt(attempts.deadLeader.error, { ...redirected, mayBeForwarded: false }).applied).toBe(
+    'no',
+  );
+});
+
+const retry = { attempts: Number.POSITIVE_INFINITY, forMs: 30_000, baseDelayMs: 250, maxDelayMs: 5000 };
+const write: RetryPolicy = {
+  retry,
+  repeat: 'unsent',
+  canVerify: false,
+  nodes: 1,
+  mayBeBalancer: false,
+  outlastsOutages: true,
+  backsOff: true,
+  random: () => 1,
+};
+
+/** Returns the steps after these attempts: a number is a wait, `!name` throws that error, and `?` adds a lookup. */
+function stepsAfter(names: string, policy: Partial<RetryPolicy>): string {
+  const history: PastAttempt[] = [];
+  let atMs = 0;
+  const steps = named(names).map(attempt => {
+    const step = nextStep(history, attempt, { ...write, ...policy }, atMs);
+    history.push({ ...attempt, step: step.do, atMs });
+    if (!('verify' in step)) return step.do;
+    const lookup = step.verify ? '?' : '';
+    if (step.do === 'throw') return `!${nameOf(step.error)}${lookup}`;
+    atMs += step.delayMs;
+    return `${step.do === 'back-off' ? step.delayMs : step.do}${lookup}`;
+  });
+  return steps.join(' ');
+}
+
+describe.each<[string, Partial<RetryPolicy>, [string, string][]]>([
+  [
+    'a once-only request',
+    { repeat: 'never', nodes: 3 },
+    [
+      ['refused', '!refused'],
+      ['sealed', '!sealed'],
+      ['election', '!election'],
+      ['gateway', '!gateway'],
+      ['reset', '!reset'],
+      ['stale', '250'],
+    ],
+  ],
+  [
+    'a write',
+    { nodes: 3 },
+    [
+      ['reset', '!reset'],
+      ['gateway', '!gateway'],
+      ['sealedMidway', '!sealedMidway'],
+      ['deadLeader reset', '250 !reset'],
+      ['refused refused refused refused', 'fail-over fail-over 250 fail-over'],
+      ['refused sealed refused', 'fail-over fail-over !sealed'],
+      ['sealed election refused refused refused', 'fail-over 250 fail-over fail-over 500'],
+      ['denied denied', 'reauthenticate !denied'],
+      ['election denied refused denied', '250 reauthenticate fail-over !denied'],
+      ['noForwarding noForwarding', 'resend !noForwarding'],
+      ['busy busy busy busy busy busy', '250 500 1000 2000 4000 5000'],
+      ['election election election election election', '250 500 1000 1000 1000'],
+    ],
+  ],
+  [
+    'a write with a lookup',
+    { canVerify: true, nodes: 3 },
+    [
+      ['refused election conflict', 'fail-over 250 !conflict'],
+      ['aborted', '!aborted'],
+      ['reset conflict', '250? !conflict?'],
+      ['reset refused', '250? fail-over?'],
+      ['refused reset', 'fail-over 250?'],
+      ['gateway', '250?'],
+      ['gateway gateway gateway gateway', '250? 500? 1000? !gateway'],
+      ['deadLeader conflict', '250? !conflict?'],
+      ['sealedLeader', 'fail-over?'],
+      ['busyLeader conflict', '250 !conflict'],
+    ],
+  ],
+  [
+    'a read',
+    { repeat: 'safe', nodes: 2 },
+    [
+      ['reset reset reset reset', '250 500 1000 !reset'],
+      ['gateway gateway gateway', 'fail-over 250 fail-over'],
+      ['sealed unmocked', 'fail-over !sealed'],
+      ['unmocked unmocked', '250 !unmocked'],
+      ['conflict', '!conflict'],
+    ],
+  ],
+  [
+    'a read at one address',
+    { repeat: 'safe' },
+    [
+      ['sealed', '!sealed'],
+      ['gateway gateway gateway gateway gateway', '250 500 1000 1000 1000'],
+      ['refused refused refused refused refused', '250 500 1000 1000 1000'],
+    ],
+  ],
+  [
+    'a write at a load balancer',
+    { mayBeBalancer: true },
+    [
+      ['refused', '250'],
+      ['sealed refused', 'fail-over 250'],
+      [`${'sealed '.repeat(11)}sealed`, `${'fail-over '.repeat(11)}!sealed`],
+    ],
+  ],
+  ['a once-only request with a lookup', { repeat: 'never', canVerify: true }, [['refused', '!refused']]],
+  ['a write without waits', { backsOff: false, nodes: 2 }, [['refused refused', 'fail-over !refused']]],
+  [
+    'a write with two attempts',
+    { retry: { ...retry, attempts: 2, forMs: undefined }, nodes: 3 },
+    [
+      ['refused refused', 'fail-over !refused'],
+      ['denied noForwarding busy busy', 'reauthenticate resend 250 !busy'],
+    ],
+  ],
+  ['a write with 600 ms', { retry: { ...retry, forMs: 600 } }, [['busy busy busy', '250 350 !busy']]],
+])('%s', (_, policy, table) => {
+  it.each(table)('%s: %s', (names, steps) => {
+    expect(stepsAfter(names, policy)).toBe(steps);
+  });
+});
+
+describe('a lookup that fails', () => {
+  const aborted = attempts.aborted.error;
+
+  it.each<[string, PastAttempt['step'], AttemptError, Name | 'retry']>([
+    ['deadLeader', 'back-off', attempts.denied.error, 'retry'],
+    ['deadLeader', 'back-off', aborted, 'retry'],
+    ['deadLeader', 'back-off', attempts.internal.error, 'deadLeader'],
+    ['reset', 'back-off', attempts.denied.error, 'reset'],
+    ['reset refused', 'fail-over', attempts.denied.error, 'refused'],
+    ['deadLeader conflict', 'throw', attempts.denied.error, 'deadLeader'],
+    ['gateway reset refused conflict', 'throw', attempts.internal.error, 'reset'],
+    ['reset denied', 'throw', attempts.internal.error, 'denied'],
+  ])('%#: after %s and before the step %s', async (names, step, error, expected) => {
+    const call: Pick<Call, 'findLost'> = { findLost: () => Promise.reject(error) };
+    const history = named(names).map(attempt => ({ ...attempt, step, atMs: 0 }));
+    expect(await findLostResponse(call as Call, history).then(found => found ?? 'retry', nameOf)).toBe(
+      expected,
+    );
+  });
+
+  it('does not report a conflict that a redirected retry found', async () => {
+    const call: Pick<Call, 'findLost'> = { findLost: () => Promise.reject(aborted) };
+    const history = [attempts.reset, classifyAttempt(attempts.conflict.error, redirected)];
+    const lookup = findLostResponse(
+      call as Call,
+      history.map(one => ({ ...one, step: 'throw', atMs: 0 })),
+    );
+    await expect(lookup).rejects.toBe(attempts.reset.error);
+  });
+});
+
+describe('the error of a request', () => {
+  const { error } = attempts.refused;
+
+  it('says "unsent" if no attempt can have been applied', () => {
+    expect(reportedError(error, named('election refused'), true)).toBe(error);
+  });
+
+  it('is that of the last interrupted attempt of a write', () => {
+    expect(nameOf(reportedError(error, named('gateway reset refused'), true))).toBe('reset');
+  });
+
+  it('is a later rejection, which does not say "unsent"', () => {
+    expect(nameOf(reportedError(attempts.denied.error, named('reset denied'), true))).toBe('denied');
+  });
+
+  it.each([
+    ['deadLeader refused', true, 'this attempt was not sent; the request may have been applied before that'],
+    ['reset refused', false, 'this attempt was not sent'],
+  ])('does not say "unsent" after %s', (names, writes, message) => {
+    expect(reportedError(error, named(names), writes)).toMatchObject({ unsent: false, message });
+  });
+});

@@ -1,0 +1,21 @@
+import { getEventListeners } from 'node:events';
+import { expect, test } from 'vitest';
+import { fetchTransport, VaultClient } from '../../../src/index.ts';
+import { nodeTransport } from '../../../src/node/transport/node-transport.ts';
+import { heldBack } from '../node/loopback.ts';
+import { ways } from '../node/transports.ts';
+
+test.each([
+  ...ways.map(([name, options]) => [name, nodeTransport(options)] as const),
+  ['fetch', fetchTransport()] as const,
+])('fifteen requests add one listener to their signal, over %s', async (_name, transport) => {
+  const { origin: address, asked } = await heldBack();
+  const vault = new VaultClient({ address, transport });
+  const controller = new AbortController();
+  const { signal } = controller;
+  const ends = Array.from({ length: 15 }, () => vault.sys.sealStatus({ signal }).catch(error => error.code));
+  for (const _ of ends) await asked();
+  expect(getEventListeners(signal, 'abort')).toHaveLength(1);
+  controller.abort();
+  expect(await Promise.all(ends)).toEqual(Array(15).fill('ABORTED'));
+});

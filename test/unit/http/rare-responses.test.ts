@@ -1,0 +1,188 @@
+import { describe, expect, it, vi } from 'vitest';
+import { VaultClient } from '../../../src/client.ts';
+import { VaultError } from '../../../src/core/errors.ts';
+import { fetchTransport } from '../../../src/http/fetch-transport.ts';
+import { RequestTimer } from '../../../src/http/request-timer.ts';
+import { type ListResponse, paginate } from '../../../src/http/response/paginate.ts';
+import { Consistency } from '../../../src/http/routing/consistency.ts';
+import { EnterpriseIndex } from '../../../src/http/routing/enterprise-index.ts';
+import { type AskNode, NodeQuestions } from '../../../src/http/routing/node-questions.ts';
+import type { Transport } from '../../../src/http/transport.ts';
+import { failure } from '../../support/failure.ts';
+import { VirtualClock } from '../../support/virtual-clock.ts';
+import { manualClock } from './manual-clock.ts';
+import { networkError, scriptedTransport } from './scripted-transport.ts';
+
+const address = 'http://127.0.0.1:8200';
+
+it.each([
+  [400, 'operation only available in root namespace', 'INVALID_REQUEST', "withNamespace('')"],
+  [503, 'namespace is sealed', 'NAMESPACE_SEALED', 'unseal this namespace'],
+  [400, 'Upgrading from non-versioned to versioned data', 'INVALID_REQUEST', 'needs a moment'],
+  [472, 'secondary', 'NO_ACTIVE_NODE', 'does not serve requests'],
+])('explains %i "%s"', async (status, words, code, advice) => {
+  const transport = scriptedTransport({ status, body: { errors: [words] } });
+  const error = await failure(
+    new VaultClient({ address, transport, clock: manualClock() }).send({ route: 'GET /sys/mounts' }),
+  );
+  expect(error.code).toBe(code);
+  expect(error.message).toContain(advice);
+});
+
+it.each([
+  ['announces', () => new Response('{}', { headers: { 'content-length': '2000' } })],
+  ['has', () => new Response(' '.repeat(2000))],
+])('refuses an answer from fetch that %s too many bytes, and does not ask again', async (_, answer) => {
+  const fetch = vi.fn(async () => answer());
+  const vault = new VaultClient({ address, transport: fetchTransport(fetch) });
+  await expect(vault.request('GET /sys/seal-status', { maxAnswerBytes: 1000 })).rejects.toThrow(
+    'request less at once',
+  );
+  expect(fetch).toHaveBeenCalledOnce();
+});
+
+describe('a list under a pagination limit', () => {
+  it.each([
+    ['the next page', (query: object) => 'after' in query],
+    ['the question about the limit', (query: object) => 'limit' in query],
+  ])('is not returned in part when %s fails', async (_, fails) => {
+    const list = paginate(async query => {
+      if (query.limit === -1 || query.limit === 3) throw new VaultError('PERMISSION_DENIED', 'denied');
+      if (fails(query)) throw new VaultError('SEALED', 'sealed');
+      return { data: { keys: ['a', 'b'] } } as unknown as ListResponse;
+    });
+    expect((await failure(list)).code).toBe('SEALED');
+  });
+});
+
+it('does not wait for a question that a gateway drops, until it is answered again', async () => {
+  const view = { is_self: true };
+  const ask = vi
+    .fn<AskNode>()
+    .mockRejectedValueOnce(new VaultError('TIMEOUT', 'no answer'))
+    .mockResolvedValue(view);
+  const questions = new NodeQuestions(ask);
+  await questions.leader(address);
+  questions.served();
+  expect(await Promise.all([questions.leader(address), questions.leader(address)])).toEqual([
+    'unanswered',
+    'unanswered',
+  ]);
+  expect(ask).toHaveBeenCalledTimes(2);
+  await new Promise(setImmediate);
+  expect(await questions.leader(address)).toBe(view);
+});
+
+it('remembers the highest readable index of Vault Enterprise for a minute', async () => {
+  const clock = new VirtualClock();
+  const index = new EnterpriseIndex(clock);
+  const highest = btoa('v1:cluster:10:0:');
+  for (const header of [highest, btoa('v1:cluster:9:0:'), '***']) index.wrote(address, header);
+  expect(index.headers([address])).toEqual({ 'X-Vault-Index': highest });
+  await clock.advance(60_001);
+  expect(index.headers([address])).toBeUndefined();
+});
+
+it('does not return a list whose pages do not join', async () => {
+  const list = paginate(async query => {
+    if (query.limit === -1 || query.limit === 3) throw new VaultError('PERMISSION_DENIED', 'denied');
+    return { data: { keys: 'after' in query ? ['c', 'd'] : ['a', 'b'] } } as unknown as ListResponse;
+  });
+  await expect(list).rejects.toThrow('a pagination_limit may hide names');
+});
+
+it('does not return a wrapped list that a pagination limit may have cut', async () => {
+  const list = paginate(async query => {
+    if (query.limit === -1) throw new VaultError('PERMISSION_DENIED', 'denied');
+    return { data: null, wrap_info: { token: 'wrapping' } } as unknown as ListResponse;
+  });
+  await expect(list).rejects.toThrow('a pagination_limit may hide names');
+});
+
+it('returns an answer that has data beside a wrap, and waits for no approval', async () => {
+  const wrap_info = { token: 'wrapping', accessor: 'accessor', ttl: 600, creation_path: 'sys/mounts' };
+  const transport = scriptedTransport({ body: { data: { a: 1 }, wrap_info } });
+  const { body } = await new VaultClient({ address, transport }).send({ route: 'GET /sys/mounts' });
+  expect(body).toMatchObject({ data: { a: 1 } });
+});
+
+it('does not send back an index that names no cluster', async () => {
+  const headers = { 'x-vault-index': btoa('{"value":"7"}') };
+  const transport = scriptedTransport({ body: { data: {}, version: '2.7.2' }, headers });
+  const kv = new VaultClient({ address, transport, clock: manualClock() }).kv1('kv');
+  await kv.write('a', {});
+  await kv.read('a');
+  expect(transport.sent.at(-1)?.path).toBe('/v1/kv/a');
+  expect(transport.sent.at(-1)?.headers).not.toHaveProperty('X-Vault-Index');
+});
+
+it.each([
+  ['ERR_SSL_TLSV1_ALERT_UNKNOWN_CA', { message: expect.stringContaining('rejected the client certificate') }],
+  ['ERR_SSL_WRONG_VERSION_NUMBER', { unsent: false }],
+])('explains %s after the handshake', async (code, expected) => {
+  const transport = scriptedTransport(Object.assign(networkError(code), { unsent: false }));
+  const vault = new VaultClient({ address, transport, clock: manualClock() });
+  expect(await failure(vault.send({ route: 'POST /sys/seal' }))).toMatchObject(expected);
+});
+
+it('refuses two different lifetimes for one wrap, and sends nothing', async () => {
+  const transport = scriptedTransport();
+  const { wrapping } = new VaultClient({ address, transport }).sys;
+  const options = { ttl: '5m', wrapTtl: '1h' };
+  await expect(wrapping.wrap({ a: 1 }, options as never)).rejects.toThrow('wrapTtl: differs from "ttl"');
+  expect(transport.sent).toEqual([]);
+});
+
+it('goes on without an answer when a question to a node throws', async () => {
+  const questions = new NodeQuestions(vi.fn<AskNode>().mockRejectedValue(new RangeError('a bug')));
+  expect(await questions.leader(address)).toBe('unanswered');
+});
+
+it('passes on a bug in the answer of a custom transport, and does not repeat the request', async () => {
+  const transport = scriptedTransport({ status: 307 });
+  const bug = new RangeError('a bug');
+  const odd: Transport = async request => ({
+    ...(await transport(request)),
+    header() {
+      throw bug;
+    },
+  });
+  const vault = new VaultClient({ address, transport: odd, clock: manualClock() });
+  await expect(vault.send({ route: 'POST /sys/seal' })).rejects.toBe(bug);
+  expect(transport.sent).toHaveLength(1);
+});
+
+it('keeps the first reason for which a request was broken off', () => {
+  const breakOff = vi.fn();
+  const timer = new RequestTimer({ breakOff, timeoutMs: undefined, signal: undefined });
+  timer.end('first');
+  timer.end('second');
+  expect([timer.reason, breakOff.mock.calls]).toEqual(['first', [['first']]]);
+});
+
+it('does not return a list whose names were deleted between two pages', async () => {
+  const list = paginate(async query => {
+    if (query.limit === -1 || query.limit === 3) throw new VaultError('PERMISSION_DENIED', 'denied');
+    if (!('after' in query)) return { data: { keys: ['a', 'b'] } } as unknown as ListResponse;
+    const transport = scriptedTransport({ status: 404, body: { errors: [] } });
+    throw await failure(new VaultClient({ address, transport }).send({ route: 'GET /sys/mounts' }));
+  });
+  await expect(list).rejects.toThrow('a pagination_limit may hide names');
+});
+
+it('does not remember the indexes of clusters without end', async () => {
+  const consistency = new Consistency(manualClock());
+  const questions = new NodeQuestions(async () => ({}));
+  const originOf = (n: number): string => `http://node${n}:8200`;
+  const indexOf = async (n: number) => {
+    const request = {
+      origins: [originOf(n)],
+      exchange: { route: 'GET /a', node: originOf(n), attempts: 1 },
+      questions,
+    };
+    return (await consistency.target({ ...request, reads: 'own-writes' })).index?.value;
+  };
+  for (let n = 0; n <= 1000; n++)
+    consistency.wrote(originOf(n), btoa(JSON.stringify({ cluster: `c${n}`, value: '7' })), undefined);
+  expect([await indexOf(0), await indexOf(1000)]).toEqual([undefined, 7n]);
+});

@@ -1,0 +1,127 @@
+import { once } from 'node:events';
+import { describe, expect, test, vi } from 'vitest';
+import { fetchTransport } from '../../../src/http/fetch-transport.ts';
+import type { Transport, TransportRequest } from '../../../src/http/transport.ts';
+import { VaultClient } from '../../../src/index.ts';
+import { nodeTransport } from '../../../src/node/transport/node-transport.ts';
+import { failureOf } from '../../support/failure.ts';
+import { heldBack, loopback, patiently, stopTime } from '../node/loopback.ts';
+
+const get = { method: 'GET', path: '/v1/x', headers: {} } as const;
+
+describe.each<[string, Transport]>([
+  ['node:http', nodeTransport()],
+  ['its own HTTP/1.1', nodeTransport({ useNodeHttp: false })],
+  ['fetch', fetchTransport()],
+])('over %s', (_name, transport) => {
+  async function read(request: Partial<TransportRequest> & { readonly origin: string }): Promise<string> {
+    return await (await transport({ ...get, ...request })).text();
+  }
+
+  describe.each([[false], [undefined]])('with streams: %s', streams => {
+    test('a text that grows past its limit ends the exchange and closes its connection', async () => {
+      const closed: Promise<unknown>[] = [];
+      const { origin } = await loopback((request, response) => {
+        closed.push(once(request.socket, 'close'));
+        const write = (): void => {
+          if (response.destroyed) return;
+          response.write('x'.repeat(5000));
+          setImmediate(write);
+        };
+        write();
+      });
+      expect(await failureOf(read({ origin, streams, maxTextBytes: 20_000 }))).toMatchObject({
+        code: 'TRANSPORT_TOO_LARGE',
+        message: 'the answer is larger than 20000 bytes',
+      });
+      await Promise.all(closed);
+      expect(closed).toHaveLength(1);
+    });
+
+    test('a length that is announced past the limit is refused before a byte of it has come', async () => {
+      const { origin, sockets } = await loopback((_request, response) =>
+        response.writeHead(200, { 'Content-Length': 2 ** 40 }).flushHeaders(),
+      );
+      const failure = await failureOf(read({ origin, streams, maxTextBytes: 32 << 20 }));
+      expect(failure).toMatchObject({ message: 'the answer is larger than 32 MB' });
+      await vi.waitFor(() => expect(sockets.every(socket => socket.destroyed)).toBe(true), patiently);
+    });
+
+    test('a text of just the limit is read, and the length that HEAD names is no text', async () => {
+      const { origin } = await loopback((_request, response) => response.end('x'.repeat(1000)));
+      expect(await read({ origin, streams, maxTextBytes: 1000 })).toHaveLength(1000);
+      expect(await read({ origin, streams, maxTextBytes: 10, method: 'HEAD' })).toBe('');
+    });
+  });
+
+  test('a stream has no limit', async () => {
+    const { origin } = await loopback((_request, response) => response.end('x'.repeat(1000)));
+    const response = await transport({ ...get, origin, streams: true, maxTextBytes: 10 });
+    expect(await new Response(response.stream()).text()).toHaveLength(1000);
+  });
+
+  test('the client says what to do about an answer that is too large, and does not ask again', async () => {
+    let asked = 0;
+    const { origin } = await loopback((_request, response) => {
+      asked++;
+      response.end(`{"sealed":false,"x":"${'x'.repeat(1000)}"}`);
+    });
+    const limited: Transport = request => transport({ ...request, maxTextBytes: 100 });
+    await expect(
+      new VaultClient({ address: origin, transport: limited }).sys.sealStatus(),
+    ).rejects.toMatchObject({
+      code: 'PROTOCOL',
+      retryable: false,
+      message:
+        `GET /sys/seal-status: ${origin}: the answer is larger than 100 bytes; ` +
+        'request less at once, or check that Vault is at this address',
+    });
+    expect(asked).toBe(1);
+  });
+
+  test('an answer that drips is ended by the time in all', async () => {
+    const { origin } = await loopback((_request, response) => {
+      const dripping = setInterval(() => response.write(' '), 5);
+      response.once('close', () => clearInterval(dripping));
+    });
+    expect(await failureOf(read({ origin, timeoutMs: 60_000, totalTimeoutMs: 300 }))).toMatchObject({
+      code: 'TRANSPORT_TIMEOUT',
+      message: 'no complete answer within 300 ms',
+    });
+  });
+
+  describe('the time in all', () => {
+    stopTime();
+
+    test('does not end a stream', async () => {
+      const { origin, asked } = await heldBack();
+      const answering = transport({ ...get, origin, totalTimeoutMs: 100 });
+      const response = await asked();
+      response.write('x');
+      const reader = (await answering).stream().getReader();
+      await reader.read();
+      const next = reader.read();
+      vi.advanceTimersByTime(1000);
+      response.write('y');
+      expect(Buffer.from((await next).value ?? []).toString()).toBe('y');
+      response.end();
+    });
+  });
+});
+
+test('one signal for many requests is not reported as a leak', async () => {
+  const warnings: Error[] = [];
+  const note = (warning: Error): void => void warnings.push(warning);
+  process.on('warning', note);
+  const { origin } = await loopback((_request, response) =>
+    setTimeout(() => response.end('{"sealed":false}'), 20),
+  );
+  for (const transport of [nodeTransport(), nodeTransport({ useNodeHttp: false }), fetchTransport()]) {
+    const vault = new VaultClient({ address: origin, transport });
+    const { signal } = new AbortController();
+    await Promise.all(Array.from({ length: 15 }, () => vault.sys.sealStatus({ signal })));
+  }
+  await new Promise(resolve => setTimeout(resolve, 10));
+  process.off('warning', note);
+  expect(warnings).toEqual([]);
+});

@@ -1,0 +1,49 @@
+import type { Transport, TransportRequest, TransportResponse } from '../../../src/http/transport.ts';
+
+export interface ScriptedAnswer {
+  readonly status?: number;
+  /** An object is sent as JSON, a text as it is. */
+  readonly body?: object | string;
+  readonly headers?: Readonly<Record<string, string>>;
+}
+
+export type Step =
+  | ScriptedAnswer
+  | Error
+  | ((request: TransportRequest) => ScriptedAnswer | Error | Promise<ScriptedAnswer | Error>);
+
+export interface ScriptedTransport extends Transport {
+  /** What was sent, in order. */
+  readonly sent: TransportRequest[];
+}
+
+/** A transport that answers by a script, one step a request, the last step again and again. */
+export function scriptedTransport(...steps: readonly Step[]): ScriptedTransport {
+  const sent: TransportRequest[] = [];
+  const transport = async (request: TransportRequest): Promise<TransportResponse> => {
+    const step = steps[Math.min(sent.length, steps.length - 1)];
+    sent.push(request);
+    const answer = typeof step === 'function' ? await step(request) : step;
+    if (answer === undefined) throw new Error('the script has no steps');
+    if (answer instanceof Error) throw answer;
+    return respond(answer);
+  };
+  return Object.assign(transport, { sent });
+}
+
+function respond({ status = 200, body, headers = {} }: ScriptedAnswer): TransportResponse {
+  const isJson = typeof body === 'object';
+  const text = isJson ? JSON.stringify(body) : (body ?? '');
+  const all: Record<string, string> = { ...(isJson && { 'content-type': 'application/json' }), ...headers };
+  return {
+    status,
+    header: name => all[name],
+    text: async () => text,
+    stream: () => new Response(text).body as ReadableStream<Uint8Array>,
+  };
+}
+
+/** An error as Node's sockets give it. */
+export function networkError(code: string, syscall?: string): Error {
+  return Object.assign(new Error(`${syscall ?? 'read'} ${code}`), { code, ...(syscall && { syscall }) });
+}

@@ -1,0 +1,26 @@
+import { expect, it } from 'vitest';
+import { VaultClient } from '../../../src/index.ts';
+import { createFakeVault } from '../../../src/testing/index.ts';
+
+const fake = createFakeVault();
+const vault = new VaultClient({ address: fake.url, transport: fake.transport, token: fake.keys.root });
+
+it.each<[string, object, unknown[]]>([
+  ['kv', vault, ['secret']],
+  ['kv1', vault, ['cubbyhole']],
+  ['secrets', vault, ['secret']],
+  ['send', vault, [{ route: 'GET /sys/mounts' }]],
+  ['get', vault.kv('secret'), ['app', {}]],
+  ['read', vault.kv('secret'), ['app', {}]],
+  ['read', vault.kv1('cubbyhole'), ['app', {}]],
+  ['get', vault.secrets('secret'), ['app', {}]],
+])(
+  '%s refuses wrapTtl after its last argument, and ignores what does no harm (%#)',
+  async (name, owner, given) => {
+    await vault.kv('secret').write('app', { a: 1 });
+    await vault.kv1('cubbyhole').write('app', { a: 1 });
+    const call = async (surplus: object) => Reflect.get(owner, name).call(owner, ...given, surplus);
+    await expect(call({ wrapTtl: '1m' })).rejects.toMatchObject({ where: 'last argument.wrapTtl' });
+    await expect(call({ colour: 'blue' })).resolves.toBeDefined();
+  },
+);

@@ -1,0 +1,736 @@
+import { afterEach, describe, expect, it } from 'vitest';
+import { VaultError } from '../../../../src/core/errors.ts';
+import { formatManifest, parseManifest } from '../../../../src/lifecycle/backups/backup-manifest.ts';
+import type {
+  BackupEvent,
+  BackupPlan,
+  BackupSchedule,
+} from '../../../../src/lifecycle/backups/backup-plan.ts';
+import { backupSchedule } from '../../../../src/lifecycle/backups/backup-schedule.ts';
+import { findGoodBackup } from '../../../../src/lifecycle/backups/find-good-backup.ts';
+import { listBackups } from '../../../../src/lifecycle/backups/list-backups.ts';
+import { pruneBackups } from '../../../../src/lifecycle/backups/prune-backups.ts';
+import { takeBackup } from '../../../../src/lifecycle/backups/take-backup.ts';
+import { verifyBackup } from '../../../../src/lifecycle/backups/verify-backup.ts';
+import { watchCluster } from '../../../../src/lifecycle/watch/watch-cluster.ts';
+import { failure } from '../../../support/failure.ts';
+import { VirtualClock } from '../../../support/virtual-clock.ts';
+import { MemoryStore } from '../memory-store.ts';
+import { archive, pieces, ScriptedCluster } from '../scripted-cluster.ts';
+
+const hourMs = 3_600_000;
+const running: BackupSchedule[] = [];
+afterEach(async () => {
+  for (const schedule of running.splice(0)) await schedule.stop();
+});
+
+interface Run {
+  readonly schedule: BackupSchedule;
+  readonly events: BackupEvent[];
+  readonly types: () => string[];
+}
+
+function run(cluster: ScriptedCluster, clock: VirtualClock, plan: BackupPlan, random = () => 0.5): Run {
+  const events: BackupEvent[] = [];
+  const schedule = backupSchedule(cluster.client({ clock, random }), plan, {
+    onEvent: event => events.push(event),
+  });
+  running.push(schedule);
+  return { schedule, events, types: () => events.map(({ type }) => type) };
+}
+
+/** Lets what needs no time, but many turns, come to its end. */
+async function settled(clock: VirtualClock, done: () => boolean): Promise<void> {
+  for (let turn = 0; !done(); turn++) {
+    if (turn > 500) throw new Error('it never came');
+    await clock.settle();
+  }
+}
+
+const saves = (run: Run) => run.events.filter(event => event.type === 'saved').length;
+const snapshots = (store: MemoryStore) =>
+  [...store.files.keys()].filter(name => name.endsWith('.snap')).sort();
+
+describe('a schedule', () => {
+  it('takes one at once when there is none, then one every so often', async () => {
+    const clock = new VirtualClock(Date.UTC(2026, 2, 1, 12));
+    const store = new MemoryStore();
+    const one = run(new ScriptedCluster('leader'), clock, { store, everyMs: 6 * hourMs });
+    await settled(clock, () => one.types().includes('planned'));
+    expect(one.types()).toEqual(['started', 'saved', 'planned']);
+    expect(one.schedule.ageMs()).toBe(0);
+    await clock.advanceUntil(() => saves(one) === 5, 25 * hourMs, 60_000);
+    expect(snapshots(store)).toEqual([
+      'vault-20260301T120000Z.snap',
+      'vault-20260301T180000Z.snap',
+      'vault-20260302T000000Z.snap',
+      'vault-20260302T060000Z.snap',
+      'vault-20260302T120000Z.snap',
+    ]);
+  });
+
+  it('keeps to times of the day, put off by chance', async () => {
+    const clock = new VirtualClock(Date.UTC(2026, 2, 1, 12));
+    const store = new MemoryStore();
+    const plan = { store, at: ['02:00', '14:00'], jitterMs: 600_000, prefix: 'prod' };
+    const one = run(new ScriptedCluster('leader'), clock, plan);
+    await clock.advanceUntil(() => saves(one) === 3, 48 * hourMs, 60_000);
+    expect(snapshots(store)).toEqual([
+      'prod-20260301T120000Z.snap',
+      'prod-20260301T140500Z.snap',
+      'prod-20260302T020500Z.snap',
+    ]);
+  });
+
+  it('catches up once after a downtime of the process, by what the store says', async () => {
+    const clock = new VirtualClock(Date.UTC(2026, 2, 1, 12));
+    const store = new MemoryStore();
+    const cluster = new ScriptedCluster('leader');
+    const first = run(cluster, clock, { store, everyMs: hourMs });
+    await settled(clock, () => saves(first) === 1);
+    await first.schedule.stop();
+    await clock.advance(30 * hourMs);
+    const second = run(cluster, clock, { store, everyMs: hourMs });
+    await settled(clock, () => second.types().includes('planned'));
+    expect(second.events[0]).toEqual({
+      type: 'started',
+      at: new Date('2026-03-02T18:00Z'),
+      overdueMs: 29 * hourMs,
+    });
+    expect(saves(second)).toBe(1);
+  });
+
+  it('catches up after the machine slept, when steady time stood still', async () => {
+    const clock = new VirtualClock(Date.UTC(2026, 2, 1, 12));
+    const one = run(new ScriptedCluster('leader'), clock, { store: new MemoryStore(), everyMs: 8 * hourMs });
+    await settled(clock, () => one.types().includes('planned'));
+    clock.sleepMachine(20 * hourMs);
+    await clock.advanceUntil(() => saves(one) === 2, 120_000, 1000);
+    expect(one.events.filter(event => event.type === 'started').at(-1)).toMatchObject({
+      overdueMs: 12 * hourMs + 60_000,
+    });
+  });
+
+  it('tries a failed one again soon, ever less often, tells the age, and recovers', async () => {
+    const clock = new VirtualClock(Date.UTC(2026, 2, 1, 12));
+    const cluster = new ScriptedCluster('leader');
+    const store = new MemoryStore();
+    const one = run(cluster, clock, { store, everyMs: 6 * hourMs });
+    await settled(clock, () => saves(one) === 1);
+    store.onCommit = () => {
+      throw new Error('the bucket is read-only');
+    };
+    const failed = () => one.events.filter(event => event.type === 'failed');
+    await clock.advanceUntil(() => failed().length === 4, 7 * hourMs, 1000);
+    expect(failed().map(event => event.retryInMs)).toEqual([5000, 10_000, 20_000, 40_000]);
+    expect(failed()[0]).toMatchObject({
+      code: 'SNAPSHOT_NOT_TAKEN',
+      message: 'saveSnapshot: the sink failed and nothing was stored: the bucket is read-only',
+      ageMs: 6 * hourMs,
+    });
+    expect(snapshots(store)).toHaveLength(1);
+    expect(store.open).toBe(0);
+    store.onCommit = () => {};
+    await clock.advanceUntil(() => saves(one) === 2, 60_000, 1000);
+    expect(one.schedule.ageMs()).toBeLessThan(60_000);
+  });
+
+  it('that is put off by chance is not put off once more when it failed', async () => {
+    const clock = new VirtualClock(Date.UTC(2026, 2, 1, 12));
+    const store = new MemoryStore();
+    const chances = [0.5, 0.5, 0.1];
+    const random = () => chances.shift() ?? 0.9;
+    const plan = { store, everyMs: 6 * hourMs, jitterMs: hourMs };
+    const one = run(new ScriptedCluster('leader'), clock, plan, random);
+    await settled(clock, () => one.types().includes('planned'));
+    store.onCommit = () => {
+      throw new Error('the bucket is read-only');
+    };
+    const failed = () => one.events.filter(event => event.type === 'failed');
+    await clock.advanceUntil(() => failed().length === 1, 8 * hourMs, 1000);
+    store.onCommit = () => {};
+    await clock.advanceUntil(() => saves(one) === 2, 10_000, 1000);
+  });
+
+  it('that began while its cluster was sealed does not go by the backups of another one', async () => {
+    const clock = new VirtualClock(Date.UTC(2026, 2, 1, 12));
+    const store = new MemoryStore();
+    const other = new ScriptedCluster('leader');
+    other.node(0).clusterId = '22222222-2222-2222-2222-222222222222';
+    await takeBackup(other.client({ clock }), store, { prefix: 'other' });
+    const cluster = new ScriptedCluster('sealed');
+    const one = run(cluster, clock, { store, everyMs: 24 * hourMs });
+    await clock.advance(10 * 60_000);
+    cluster.node(0).state = 'leader';
+    await clock.advanceUntil(() => saves(one) === 1, 120_000, 1000);
+    expect(one.schedule.newest?.clusterId).toBe('11111111-1111-1111-1111-111111111111');
+  });
+
+  it('does not go by one that a wrong clock has dated years ahead, and does not keep it in place of others', async () => {
+    const store = new MemoryStore();
+    const cluster = new ScriptedCluster('leader');
+    const wrong = new VirtualClock(Date.UTC(2136, 0, 1));
+    const ahead = await takeBackup(cluster.client({ clock: wrong }), store);
+    const clock = new VirtualClock(Date.UTC(2026, 2, 1));
+    const one = run(cluster, clock, { store, everyMs: hourMs, keep: { last: 1 } });
+    await clock.advance(90 * 60_000);
+    expect(saves(one)).toBe(2);
+    expect(one.schedule.ageMs()).toBe(30 * 60_000);
+    expect(snapshots(store)).toEqual(['vault-20260301T010000Z.snap', ahead.snapshot]);
+    expect((await findGoodBackup(store)).manifest.snapshot).toBe('vault-20260301T010000Z.snap');
+  });
+
+  it('prunes after each success by its rules, and never after a failure', async () => {
+    const clock = new VirtualClock(Date.UTC(2026, 2, 1));
+    const store = new MemoryStore();
+    const cluster = new ScriptedCluster('leader');
+    const one = run(cluster, clock, { store, everyMs: hourMs, keep: { last: 2, daily: 3 } });
+    await clock.advanceUntil(() => saves(one) === 60, 61 * hourMs, hourMs);
+    await settled(clock, () => one.types().at(-1) === 'planned');
+    expect(snapshots(store)).toEqual([
+      'vault-20260301T230000Z.snap',
+      'vault-20260302T230000Z.snap',
+      'vault-20260303T100000Z.snap',
+      'vault-20260303T110000Z.snap',
+    ]);
+    cluster.node(0).state = 'dead';
+    await clock.advance(12 * hourMs);
+    expect(one.types().filter(type => type === 'failed').length).toBeGreaterThan(10);
+    expect(snapshots(store)).toHaveLength(4);
+    expect(one.schedule.ageMs()).toBeGreaterThanOrEqual(12 * hourMs);
+  });
+
+  it('leaves the snapshots of another tool alone, and reports each once', async () => {
+    const clock = new VirtualClock(Date.UTC(2026, 2, 1));
+    const store = new MemoryStore();
+    const theirs = ['raft-20250101T000000Z.snap', 'vault-20250101T000000Z.snap'];
+    for (const name of theirs) store.files.set(name, archive);
+    const one = run(new ScriptedCluster('leader'), clock, { store, everyMs: hourMs, keep: { last: 1 } });
+    await clock.advanceUntil(() => saves(one) === 2, 2 * hourMs, hourMs);
+    store.files.set('notes.txt', archive);
+    await clock.advanceUntil(() => saves(one) === 4, 3 * hourMs, hourMs);
+    const reports = one.events.flatMap(event =>
+      event.type === 'removed' && event.leftAlone ? [event.leftAlone] : [],
+    );
+    expect(reports).toEqual([theirs, ['notes.txt']]);
+    expect(snapshots(store)).toEqual(expect.arrayContaining(theirs));
+  });
+
+  it('neither counts nor prunes the backups with another prefix', async () => {
+    const clock = new VirtualClock(Date.UTC(2026, 2, 1));
+    const store = new MemoryStore();
+    const cluster = new ScriptedCluster('leader');
+    for (const _ of [1, 2]) await takeBackup(cluster.client({ clock }), store, { prefix: 'staging' });
+    const one = run(cluster, clock, { store, everyMs: hourMs, keep: { last: 1 } });
+    await settled(clock, () => one.types().includes('planned'));
+    expect(one.types()).toEqual(['started', 'saved', 'planned']);
+  });
+
+  it('does not postpone its next backup for that of a restored copy', async () => {
+    const clock = new VirtualClock(Date.UTC(2026, 2, 1));
+    const store = new MemoryStore();
+    const cluster = new ScriptedCluster('leader');
+    const one = run(cluster, clock, { store, everyMs: hourMs });
+    await settled(clock, () => one.types().includes('planned'));
+    await clock.advance(hourMs / 2);
+    const ofCopy = {
+      ...(await takeBackup(cluster.client({ clock }), store)),
+      members: ['copy@sandbox:8201'],
+    };
+    store.files.set(`${ofCopy.snapshot}.json`, formatManifest(ofCopy));
+    await clock.advanceUntil(() => saves(one) === 2, hourMs / 2 + 60_000, 60_000);
+  });
+
+  it('tells a monitor how old the newest backup is', async () => {
+    const clock = new VirtualClock(Date.UTC(2026, 2, 1));
+    const cluster = new ScriptedCluster('leader');
+    const { schedule, types } = run(cluster, clock, { store: new MemoryStore(), everyMs: hourMs });
+    await settled(clock, () => types().includes('planned'));
+    await schedule.stop();
+    await clock.advance(3 * hourMs);
+    const control = new AbortController();
+    const watch = watchCluster(cluster.client({ clock }), {
+      signal: control.signal,
+      snapshotAgeMs: () => schedule.ageMs(),
+      limits: { snapshotAgeMs: 2 * hourMs },
+    });
+    const told: unknown[] = [];
+    for (let event = await watch.next(); event.done !== true; event = await watch.next()) {
+      told.push(event.value);
+      if (event.value.type === 'snapshot-too-old') break;
+    }
+    control.abort();
+    expect(told).toContainEqual({ type: 'snapshot-too-old', ageMs: 3 * hourMs });
+  });
+
+  it('takes one now when asked, also when none is due', async () => {
+    const clock = new VirtualClock(Date.UTC(2026, 2, 1));
+    const store = new MemoryStore();
+    const one = run(new ScriptedCluster('leader'), clock, { store, everyMs: 24 * hourMs });
+    await settled(clock, () => one.types().includes('planned'));
+    await clock.advance(90_000);
+    const manifest = await one.schedule.runNow();
+    expect(manifest.snapshot).toBe('vault-20260301T000130Z.snap');
+    expect(one.schedule.newest).toEqual(manifest);
+    const error = await failure(
+      (async () => {
+        store.onCommit = () => {
+          throw new Error('full');
+        };
+        await clock.advance(1000);
+        await one.schedule.runNow();
+      })(),
+    );
+    expect(error.code).toBe('SNAPSHOT_NOT_TAKEN');
+  });
+
+  it('gives its events to a loop, which ends with it', async () => {
+    const clock = new VirtualClock(Date.UTC(2026, 2, 1));
+    const { schedule } = run(new ScriptedCluster('leader'), clock, {
+      store: new MemoryStore(),
+      everyMs: hourMs,
+    });
+    const types: string[] = [];
+    const reading = (async () => {
+      for await (const event of schedule.events) types.push(event.type);
+    })();
+    await settled(clock, () => types.includes('planned'));
+    await schedule.stop();
+    await reading;
+    expect(types).toEqual(['started', 'saved', 'planned']);
+    expect(clock.timers).toBe(0);
+  });
+
+  it('that is stopped in the middle leaves nothing half-done, and gives the lease back', async () => {
+    const clock = new VirtualClock(Date.UTC(2026, 2, 1));
+    const cluster = new ScriptedCluster('leader');
+    const store = new MemoryStore();
+    const lease = { mount: 'kv', path: 'lease' };
+    let stopping: Promise<void> | undefined;
+    cluster.node(0).snapshot = function* stopped() {
+      for (const piece of pieces(archive)) {
+        stopping ??= one.schedule.stop();
+        yield piece;
+      }
+    };
+    const one = run(cluster, clock, { store, everyMs: hourMs, lease });
+    await settled(clock, () => stopping !== undefined);
+    await stopping;
+    expect(store.files.size + store.open).toBe(0);
+    expect(cluster.secrets.get('kv/data/lease')?.data).toMatchObject({ state: 'free', fence: 1 });
+    expect(clock.timers).toBe(0);
+  });
+
+  it.each([
+    [{ store: new MemoryStore() }, 'plan: needs one of "everyMs" and "at"'],
+    [{ store: new MemoryStore(), everyMs: hourMs, keep: {} }, 'keep: must keep something'],
+    [
+      { store: new MemoryStore(), everyMs: hourMs, lease: { mount: 'kv', path: 'l', ttlMs: 5 } },
+      'lease.ttlMs: must be a number of milliseconds, 1000 or more',
+    ],
+  ])('is refused at once for a plan that cannot be', (plan, message) => {
+    const vault = new ScriptedCluster('leader').client();
+    expect(() => backupSchedule(vault, plan as BackupPlan)).toThrow(message);
+  });
+
+  it('says that the nodes are of two clusters, and takes nothing', async () => {
+    const clock = new VirtualClock(0);
+    const cluster = new ScriptedCluster('leader', 'leader');
+    cluster.node(1).clusterId = '22222222-2222-2222-2222-222222222222';
+    const store = new MemoryStore();
+    const one = run(cluster, clock, { store, everyMs: hourMs });
+    await settled(clock, () => one.events.length > 0);
+    expect(one.events[0]).toMatchObject({ type: 'failed', code: 'CLUSTER_MISMATCH' });
+    expect(store.files.size).toBe(0);
+  });
+});
+
+describe('a lease', () => {
+  const lease = { mount: 'kv', path: 'lease', ttlMs: 60_000 };
+
+  it('lets only one of several runners take each backup', async () => {
+    const clock = new VirtualClock(Date.UTC(2026, 2, 1));
+    const cluster = new ScriptedCluster('leader');
+    const store = new MemoryStore();
+    let seed = 0.1;
+    const runs = [1, 2, 3, 4].map(() => {
+      seed += 0.1;
+      const own = seed;
+      return run(cluster, clock, { store, everyMs: hourMs, lease }, () => own);
+    });
+    const all = () => runs.reduce((sum, one) => sum + saves(one), 0);
+    await clock.advanceUntil(() => all() >= 12, 13 * hourMs, 5000);
+    await clock.advance(120_000);
+    expect(all()).toBe(12);
+    expect(snapshots(store)).toHaveLength(12);
+    const fences = (await listBackups(store)).backups.map(manifest => manifest.fence as number);
+    // Each backup was taken under a later lease than the one before.
+    expect(fences).toEqual([...new Set(fences)].sort((a, b) => b - a));
+  });
+
+  it('of a runner that died is taken over when it has stood still for its time, and not before', async () => {
+    const clock = new VirtualClock(Date.UTC(2026, 2, 1));
+    const cluster = new ScriptedCluster('leader');
+    const gone = {
+      owner: 'gone',
+      fence: 41,
+      state: 'held',
+      ttlMs: 60_000,
+      expiresAt: '2000-01-01T00:00:00Z',
+    };
+    cluster.secrets.set('kv/data/lease', { data: gone, version: 9 });
+    const one = run(cluster, clock, { store: new MemoryStore(), everyMs: hourMs, lease });
+    await clock.advance(55_000);
+    expect(saves(one)).toBe(0);
+    await clock.advanceUntil(() => saves(one) === 1, 30_000, 1000);
+    expect(one.schedule.newest?.fence).toBe(42);
+  });
+
+  it('is renewed while a long backup goes on, so nobody takes it over', async () => {
+    const clock = new VirtualClock(Date.UTC(2026, 2, 1));
+    const cluster = new ScriptedCluster('leader');
+    cluster.node(0).snapshot = async function* slow() {
+      for (const piece of pieces(archive, 1 + (archive.length >> 2))) {
+        await new Promise<void>(resolve => clock.schedule(100_000, resolve));
+        yield piece;
+      }
+    };
+    const store = new MemoryStore();
+    const one = run(cluster, clock, { store, everyMs: hourMs, lease }, () => 0.2);
+    const two = run(cluster, clock, { store, everyMs: hourMs, lease }, () => 0.7);
+    await clock.advanceUntil(() => saves(one) + saves(two) === 1, 500_000, 1000);
+    await clock.advance(120_000);
+    expect(saves(one) + saves(two)).toBe(1);
+    expect([...one.types(), ...two.types()]).not.toContain('failed');
+  });
+
+  it('that was lost in the middle breaks the backup off before it counts', async () => {
+    const clock = new VirtualClock(Date.UTC(2026, 2, 1));
+    const cluster = new ScriptedCluster('leader');
+    const store = new MemoryStore();
+    cluster.node(0).snapshot = function* stolen() {
+      yield* pieces(archive);
+      const { version } = cluster.secrets.get('kv/data/lease') as { version: number };
+      const data = { owner: 'thief', fence: 8, state: 'held', ttlMs: 60_000, expiresAt: '' };
+      cluster.secrets.set('kv/data/lease', { data, version: version + 1 });
+    };
+    const one = run(cluster, clock, { store, everyMs: hourMs, lease });
+    await settled(clock, () => one.types().includes('failed'));
+    expect(one.events.at(-1)).toMatchObject({
+      code: 'CHECK_AND_SET_FAILED',
+      message: 'backup: the lease was lost to another runner',
+    });
+    expect(store.files.size + store.open).toBe(0);
+    expect(cluster.secrets.get('kv/data/lease')?.data).toMatchObject({ owner: 'thief' });
+  });
+
+  it('whose renewal was made and its answer lost is still ours', async () => {
+    const clock = new VirtualClock(Date.UTC(2026, 2, 1));
+    const cluster = new ScriptedCluster('leader');
+    const inner = cluster.transport;
+    let writes = 0;
+    const vault = cluster.client({
+      clock,
+      async transport(request) {
+        const answer = await inner(request);
+        if (request.method === 'POST' && request.path.includes('kv/data') && ++writes === 2) {
+          throw Object.assign(new Error('reset'), { code: 'ECONNRESET' });
+        }
+        return answer;
+      },
+    });
+    cluster.node(0).snapshot = async function* slow() {
+      await new Promise<void>(resolve => clock.schedule(40_000, resolve));
+      yield* pieces(archive);
+    };
+    const events: BackupEvent[] = [];
+    const plan = { store: new MemoryStore(), everyMs: hourMs, lease };
+    const schedule = backupSchedule(vault, plan, { onEvent: event => events.push(event) });
+    running.push(schedule);
+    await clock.advanceUntil(
+      () => events.some(({ type }) => type === 'saved' || type === 'failed'),
+      120_000,
+      1000,
+    );
+    expect(events.map(({ type }) => type)).toContain('saved');
+    expect(writes).toBeGreaterThan(2);
+  });
+
+  it('held by another makes "now" fail in words', async () => {
+    const clock = new VirtualClock(Date.UTC(2026, 2, 1));
+    const cluster = new ScriptedCluster('leader');
+    const data = { owner: 'other', fence: 1, state: 'held', ttlMs: 60_000, expiresAt: '' };
+    cluster.secrets.set('kv/data/lease', { data, version: 1 });
+    const one = run(cluster, clock, { store: new MemoryStore(), everyMs: hourMs, lease });
+    const error = await failure(one.schedule.runNow());
+    expect(error.message).toBe('backup: another runner holds the lease');
+    expect(error.retryable).toBe(true);
+  });
+});
+
+describe('a backup', () => {
+  const taken = async (store: MemoryStore, options = {}) =>
+    await takeBackup(new ScriptedCluster('leader').client({ clock: new VirtualClock() }), store, options);
+
+  it('has a manifest beside it that tells all about it', async () => {
+    const store = new MemoryStore();
+    const manifest = await taken(store, { prefix: 'eu-1' });
+    expect([...store.files.keys()]).toEqual([
+      'eu-1-20260101T000000Z.snap',
+      'eu-1-20260101T000000Z.snap.json',
+    ]);
+    expect(parseManifest(store.files.get('eu-1-20260101T000000Z.snap.json') as Uint8Array)).toEqual(manifest);
+    expect(manifest).toMatchObject({
+      format: 1,
+      takenAt: '2026-01-01T00:00:00.000Z',
+      bytes: archive.length,
+      version: '2.7.2',
+      clusterId: '11111111-1111-1111-1111-111111111111',
+      leader: 'http://10.0.0.1:8200',
+    });
+    expect((await verifyBackup(store, manifest)).ok).toBe(true);
+  });
+
+  it('has a name of its own also when several are taken in one second', async () => {
+    const store = new MemoryStore();
+    await taken(store);
+    await Promise.all([taken(store), taken(store)]);
+    expect(snapshots(store)).toEqual([
+      'vault-20260101T000000.000Z.snap',
+      'vault-20260101T000000.001Z.snap',
+      'vault-20260101T000000Z.snap',
+    ]);
+    expect((await listBackups(store)).backups).toHaveLength(3);
+    const nowMs = Date.UTC(2026, 0, 3);
+    await pruneBackups(store, { last: 1 }, { nowMs });
+    expect(snapshots(store)).toHaveLength(1);
+  });
+
+  it('that a store gives back otherwise than it got it is thrown away', async () => {
+    const store = new MemoryStore();
+    store.read = async function* rotten() {
+      const bytes = archive.slice();
+      bytes[9000] = (bytes[9000] as number) ^ 1;
+      yield bytes;
+    };
+    const error = await failure(taken(store));
+    expect(error.code).toBe('SNAPSHOT_INVALID');
+    expect(error.message).toMatch(/^vault-20260101T000000Z.snap, read back from its store: /);
+    expect(store.files.size + store.open).toBe(0);
+  });
+
+  it('whose manifest cannot be written is thrown away', async () => {
+    const store = new MemoryStore();
+    store.onCommit = name => {
+      if (name.endsWith('.json')) throw new Error('the disk is full');
+    };
+    await expect(taken(store)).rejects.toThrow('the disk is full');
+    expect(store.files.size + store.open).toBe(0);
+  });
+
+  it('is not taken under a prefix that could be a path', async () => {
+    for (const prefix of ['../x', 'A', '', 'a b']) {
+      expect((await failure(taken(new MemoryStore(), { prefix }))).message).toContain(
+        'prefix: must be small letters',
+      );
+    }
+  });
+
+  it('that is damaged by now is passed over, and said so', async () => {
+    const store = new MemoryStore();
+    const clock = new VirtualClock();
+    const vault = new ScriptedCluster('leader').client({ clock });
+    const older = await takeBackup(vault, store);
+    await clock.advance(60_000);
+    const newer = await takeBackup(vault, store);
+    const bytes = (store.files.get(newer.snapshot) as Uint8Array).slice();
+    bytes[5000] = (bytes[5000] as number) ^ 1;
+    store.files.set(newer.snapshot, bytes);
+    const found = await findGoodBackup(store);
+    expect(found.manifest).toEqual(older);
+    expect(found.passedOver).toEqual([{ snapshot: newer.snapshot, problem: expect.any(String) }]);
+    store.files.delete(older.snapshot);
+    const error = await failure(findGoodBackup(store));
+    expect(error.message).toContain(`no backup is good: ${newer.snapshot}: `);
+    store.files.clear();
+    expect((await failure(findGoodBackup(store))).message).toContain(
+      'there is no verified backup in this store',
+    );
+  });
+
+  it('that the disk does not give back any more is passed over too', async () => {
+    const store = new MemoryStore();
+    const clock = new VirtualClock();
+    const vault = new ScriptedCluster('leader').client({ clock });
+    const older = await takeBackup(vault, store);
+    await clock.advance(60_000);
+    const newer = await takeBackup(vault, store);
+    const { read } = store;
+    store.read = async function* failing(name) {
+      yield* read.call(store, name);
+      if (name === newer.snapshot) throw new Error('EIO: i/o error, read');
+    };
+    const found = await findGoodBackup(store);
+    expect(found.manifest).toEqual(older);
+    expect(found.passedOver).toEqual([
+      { snapshot: newer.snapshot, problem: 'it cannot be read: EIO: i/o error, read' },
+    ]);
+    const signal = AbortSignal.abort();
+    expect((await failure(findGoodBackup(store, { signal }))).code).toBe('ABORTED');
+  });
+});
+
+describe('a manifest that the store does not return', () => {
+  async function threeBackups() {
+    const [store, clock, cluster] = [new MemoryStore(), new VirtualClock(), new ScriptedCluster('leader')];
+    const take = async () => {
+      await clock.advance(hourMs);
+      return await takeBackup(cluster.client({ clock }), store);
+    };
+    const [oldest, middle, newest] = [await take(), await take(), await take()];
+    const { read } = store;
+    const refuse = (isRefused: (name: string) => boolean, error = new Error('its KMS key is gone')) => {
+      store.read = name => {
+        if (isRefused(name)) throw error;
+        return read.call(store, name);
+      };
+    };
+    return { store, clock, cluster, oldest, middle, newest, refuse };
+  }
+
+  it('does not hide a good backup, and is reported', async () => {
+    const { store, oldest, middle, newest, refuse } = await threeBackups();
+    refuse(name => !name.startsWith(middle.snapshot));
+    const found = {
+      manifest: middle,
+      passedOver: [
+        { snapshot: newest.snapshot, problem: 'its manifest cannot be read: its KMS key is gone' },
+      ],
+      nextSteps: [expect.stringContaining('is not the newest snapshot')],
+    };
+    expect(await findGoodBackup(store, { clusterId: middle.clusterId })).toEqual(found);
+    expect(await findGoodBackup(store)).toEqual({
+      ...found,
+      nextSteps: [
+        expect.stringContaining(`${oldest.snapshot} cannot be read and may be of another`),
+        ...found.nextSteps,
+      ],
+    });
+  });
+
+  it('is the error if no backup is left, or if it may pass', async () => {
+    const { store, newest, refuse } = await threeBackups();
+    refuse(() => true);
+    await expect(findGoodBackup(store)).rejects.toThrow(/^its KMS key is gone$/);
+    refuse(name => name.startsWith(newest.snapshot), new VaultError('NETWORK', 'down', { retryable: true }));
+    expect((await failure(findGoodBackup(store))).code).toBe('NETWORK');
+  });
+
+  it('neither stops nor hurries a schedule, which reports it and deletes nothing', async () => {
+    const { store, clock, cluster, refuse } = await threeBackups();
+    refuse(name => name.endsWith('.json'));
+    const one = run(cluster, clock, { store, everyMs: hourMs, keep: { last: 1 } });
+    await settled(clock, () => one.types().includes('planned'));
+    expect(one.types()).toEqual(['started', 'saved', 'failed', 'planned']);
+    expect(one.events[2]).toMatchObject({ message: 'old backups could not be removed: its KMS key is gone' });
+    expect(one.events[3]).toMatchObject({ atMs: clock.nowMs() + hourMs });
+    expect(snapshots(store)).toHaveLength(4);
+  });
+});
+
+describe('the list of backups', () => {
+  it('that was removed while the list was made is left out of it', async () => {
+    const store = new MemoryStore();
+    const clock = new VirtualClock();
+    const vault = new ScriptedCluster('leader').client({ clock });
+    const older = await takeBackup(vault, store);
+    await clock.advance(60_000);
+    const newer = await takeBackup(vault, store);
+    const { read } = store;
+    store.read = name => {
+      store.files.delete(`${older.snapshot}.json`);
+      store.files.delete(older.snapshot);
+      return read.call(store, name);
+    };
+    expect(await listBackups(store)).toEqual({ backups: [newer], unverified: [], broken: [] });
+    store.read = () => {
+      throw new Error('the bucket is not allowed to be read');
+    };
+    await expect(listBackups(store)).rejects.toThrow('not allowed to be read');
+  });
+
+  it('counts only what has a manifest that fits, and leaves strangers alone', async () => {
+    const store = new MemoryStore();
+    const manifest = await takeBackup(
+      new ScriptedCluster('leader').client({ clock: new VirtualClock() }),
+      store,
+    );
+    const other = 'vault-20250101T000000Z.snap';
+    store.files.set(other, archive);
+    store.files.set('vault-20240101T000000Z.snap.json', formatManifest(manifest));
+    store.files.set('vault-20230101T000000Z.snap', archive);
+    store.files.set('vault-20230101T000000Z.snap.json', new TextEncoder().encode('{"format":1}'));
+    store.files.set('notes.txt', new Uint8Array(3));
+    store.files.set('holiday.json', new Uint8Array(3));
+    const list = await listBackups(store);
+    expect(list.backups).toEqual([manifest]);
+    expect(list.unverified).toEqual([other]);
+    expect(list.broken).toEqual(['vault-20230101T000000Z.snap.json', 'vault-20240101T000000Z.snap.json']);
+
+    const removed = await pruneBackups(store, { last: 1 }, { nowMs: Date.UTC(2026, 0, 2) });
+    expect(removed).toEqual([]);
+    expect(store.files.has(manifest.snapshot)).toBe(true);
+    expect(store.files.has('notes.txt') && store.files.has('holiday.json')).toBe(true);
+  });
+
+  it('does not prune what has a manifest that it cannot read, such as that of a later version', async () => {
+    const store = new MemoryStore();
+    const clock = new VirtualClock();
+    const vault = new ScriptedCluster('leader').client({ clock });
+    const { snapshot, ...facts } = await takeBackup(vault, store);
+    const later = new TextEncoder().encode(JSON.stringify({ ...facts, snapshot, format: 2 }));
+    store.files.set(`${snapshot}.json`, later);
+    await clock.advance(72 * hourMs);
+    await takeBackup(vault, store);
+    expect(await pruneBackups(store, undefined, { nowMs: clock.nowMs() })).toEqual([]);
+    expect(store.files.has(snapshot)).toBe(true);
+  });
+
+  it('without a single verified one nothing is pruned: what there is may be all there is', async () => {
+    const store = new MemoryStore();
+    store.files.set('vault-20230101T000000Z.snap', archive);
+    expect(await pruneBackups(store, { last: 1 }, { nowMs: Date.UTC(2026, 0, 2) })).toEqual([]);
+    expect(store.files.size).toBe(1);
+  });
+
+  it('removes the manifest after its snapshot, so that the next run can finish one that was cut off', async () => {
+    const store = new MemoryStore();
+    const clock = new VirtualClock();
+    const vault = new ScriptedCluster('leader').client({ clock });
+    for (let at = 0; at < 3; at++) {
+      await takeBackup(vault, store);
+      await clock.advance(60_000);
+    }
+    const order: string[] = [];
+    store.delete = async name => {
+      order.push(name);
+      store.files.delete(name);
+      if (order.length === 3) throw new Error('cut off');
+    };
+    await expect(pruneBackups(store, { last: 1 }, { nowMs: clock.nowMs() })).rejects.toThrow('cut off');
+    expect(order.map(name => name.endsWith('.json'))).toEqual([false, true, false]);
+    const list = await listBackups(store);
+    expect(list).toMatchObject({ broken: [expect.any(String)], unverified: [] });
+    expect(await pruneBackups(store, { last: 1 }, { nowMs: clock.nowMs() })).toEqual(list.broken);
+    expect(store.files.size).toBe(2);
+  });
+
+  it.each([
+    ['no JSON', 'x'],
+    ['null', 'null'],
+    ['a list', '[]'],
+    ['another format', '{"format":2}'],
+  ])('takes %s for no manifest', (_, text) => {
+    expect(parseManifest(new TextEncoder().encode(text))).toBeUndefined();
+  });
+});

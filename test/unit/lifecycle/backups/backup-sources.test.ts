@@ -1,0 +1,91 @@
+import { expect, it } from 'vitest';
+import { type BackupManifest, backupName } from '../../../../src/lifecycle/backups/backup-manifest.ts';
+import { chooseBackups } from '../../../../src/lifecycle/backups/backup-retention.ts';
+import { lacksMember } from '../../../../src/lifecycle/backups/backup-sources.ts';
+
+type Facts = Partial<Pick<BackupManifest, 'members' | 'index' | 'term' | 'leader' | 'clusterId'>> & {
+  readonly prefix?: string;
+  readonly minute?: number;
+};
+
+/** One backup a day, unless `minute` says otherwise. */
+function backups(...all: readonly Facts[]): BackupManifest[] {
+  return all.map(({ prefix = 'vault', minute, ...facts }, day) => {
+    const ms = Date.UTC(2026, 0, 1) + (minute ?? day * 1440) * 60_000;
+    return {
+      format: 1,
+      snapshot: backupName(prefix, ms, new Set()),
+      takenAt: new Date(ms).toISOString(),
+      bytes: 1,
+      sha256: '00'.repeat(32),
+      index: 100,
+      term: 5,
+      version: '2.7.2',
+      clusterId: 'one',
+      leader: 'http://a:8200',
+      members: ['a', 'b', 'c'],
+      ...facts,
+    };
+  });
+}
+
+const legacy = { members: undefined };
+
+it.each<[string, Facts, Facts]>([
+  ['another cluster id', {}, { clusterId: 'two' }],
+  ['another prefix', {}, { prefix: 'vault-staging' }],
+  ['another prefix, in manifests without members', legacy, { ...legacy, prefix: 'staging' }],
+  ['no member in common', {}, { members: ['x'] }],
+  ['the same members and a lower index', {}, { index: 99 }],
+  ['the same members and a lower term', {}, { index: 200, term: 4 }],
+  ['another leader than a manifest without members', legacy, { leader: 'http://x:8200' }],
+  ['no members and another leader', {}, { ...legacy, leader: 'http://x:8200' }],
+  ['a lower index, one minute later', { minute: 0 }, { minute: 1, index: 99 }],
+])('a later backup with %s does not displace an earlier one', (_, earlier, later) => {
+  expect(chooseBackups(backups(earlier, later), { last: 1 }).remove).toEqual([]);
+});
+
+it.each<[string, Facts, Facts]>([
+  ['after a failover', {}, { leader: 'http://b:8200', term: 6, index: 101 }],
+  ['after two nodes were replaced', {}, { members: ['c', 'd', 'e'] }],
+  ['of a concurrent run with a lower index', { minute: 0 }, { minute: 0.1, index: 99 }],
+  ['by an earlier release, after a failover', legacy, { ...legacy, leader: 'http://b:8200' }],
+  ['after an upgrade of this package', legacy, {}],
+  ['after a downgrade of this package', {}, legacy],
+])('a backup %s displaces the one before it', (_, earlier, later) => {
+  const all = backups(earlier, later);
+  expect(chooseBackups(all, { last: 1 }).remove).toEqual([all[0]]);
+});
+
+it('a cluster and a copy with the same node names each keep their newest backup', () => {
+  const all = backups({}, { term: 3, index: 110 }, { index: 120 }, { term: 3, index: 130 }, { index: 140 });
+  expect(chooseBackups(all, { last: 1 }).keep).toEqual([all[4], all[3]]);
+});
+
+it.each<[string, Facts, Facts]>([
+  ['term', { term: 3, index: 110 }, {}],
+  ['index', { members: ['a'] }, { members: ['b'], index: 110 }],
+])('a backup that may continue two sources displaces the one with the higher %s', (_, copy, original) => {
+  for (const earlier of [
+    [copy, original],
+    [original, copy],
+  ]) {
+    const all = backups(...earlier, { index: 120 });
+    expect(chooseBackups(all, { last: 1 }).remove).toEqual([all[earlier.indexOf(original)]]);
+  }
+});
+
+it.each<[string, Facts, boolean]>([
+  ['among its members', { members: ['a@10.0.0.1:8201', 'b@10.0.0.2:8201'] }, false],
+  ['without members', legacy, false],
+  ['with a longer address', { members: ['a@110.0.0.1:8201'] }, true],
+])('only a manifest that lists other members rules a node out: %s', (_, facts, expected) => {
+  expect(backups(facts).map(one => lacksMember(one, 'https://10.0.0.1:8201'))).toEqual([expected]);
+});
+
+it('old backups still expire when one node is replaced every day', () => {
+  const days = Array.from({ length: 100 }, (_, day) => ({ members: [day, day + 1, day + 2].map(String) }));
+  let kept: readonly BackupManifest[] = [];
+  for (const manifest of backups(...days)) kept = chooseBackups([...kept, manifest], { monthly: 2 }).keep;
+  expect(kept.at(-1)?.takenAt).toMatch(/^2026-03-31/);
+});

@@ -1,0 +1,190 @@
+import { createHash } from 'node:crypto';
+import { expect, it } from 'vitest';
+import { VaultError } from '../../../../src/core/errors.ts';
+import {
+  type BackupManifest,
+  backupName,
+  formatManifest,
+} from '../../../../src/lifecycle/backups/backup-manifest.ts';
+import { findGoodBackup, pruneBackups } from '../../../../src/lifecycle/index.ts';
+import { writeSnapshot } from '../../../../src/raft/archive/index.ts';
+import { MemoryStore } from '../memory-store.ts';
+
+interface Backup {
+  /** The hosts of the raft members. */
+  readonly hosts: readonly string[];
+  readonly leader: string;
+  /** Written by a release that recorded no members. */
+  readonly legacy?: boolean;
+  readonly term?: number;
+}
+
+const nowMs = Date.UTC(2026, 5, 1);
+const old: Backup = { hosts: ['10.0.0.1', '10.0.0.2'], leader: 'https://vault-1', legacy: true };
+const failedOver: Backup = { hosts: old.hosts, leader: 'https://vault-2' };
+const copy: Backup = { hosts: ['10.9.0.1'], leader: 'https://sandbox' };
+
+/** Returns a store with one backup a day from January 30, and the names of the snapshots. */
+async function storeOf(...backups: readonly Backup[]): Promise<[MemoryStore, ...string[]]> {
+  const store = new MemoryStore();
+  const names: string[] = [];
+  for (const [day, { hosts, leader, legacy, term = 5 }] of backups.entries()) {
+    const ms = Date.UTC(2026, 0, 30 + day);
+    const position = { index: 100 + day, term };
+    const servers = hosts.map(host => ({ id: 'n', address: `${host}:8201`, suffrage: 'voter' as const }));
+    const stream = writeSnapshot({
+      flavor: 'vault-1.21',
+      meta: { ...position, configurationIndex: 1, servers },
+      entries: [{ key: 'core/keyring', value: new Uint8Array(10) }],
+      unsealKey: new Uint8Array(32),
+      modifiedAtMs: ms,
+    });
+    const bytes = new Uint8Array(await new Response(stream).arrayBuffer());
+    const manifest: BackupManifest = {
+      format: 1,
+      snapshot: backupName('vault', ms, new Set()),
+      takenAt: new Date(ms).toISOString(),
+      bytes: bytes.length,
+      sha256: createHash('sha256').update(bytes).digest('hex'),
+      ...position,
+      version: '1.21.4',
+      clusterId: 'prod',
+      leader,
+      ...(!legacy && { members: servers.map(({ id, address }) => `${id}@${address}`) }),
+    };
+    store.files.set(manifest.snapshot, bytes).set(`${manifest.snapshot}.json`, formatManifest(manifest));
+    names.push(manifest.snapshot);
+  }
+  return [store, ...names];
+}
+
+function snapshotsIn(store: MemoryStore): string[] {
+  return [...store.files.keys()].filter(name => name.endsWith('.snap'));
+}
+
+function failReading(store: MemoryStore, snapshot: string | undefined, error: Error): void {
+  const read = store.read.bind(store);
+  store.read = name => {
+    if (name === snapshot) throw error;
+    return read(name);
+  };
+}
+
+it.each<[string, Backup[]]>([
+  ['at the upgrade of this package', [old, old, failedOver, failedOver]],
+  ['while an old and a new release take turns', [old, failedOver, old, old, failedOver]],
+  ['after a downgrade of this package', [failedOver, old]],
+])('a failover %s does not split a cluster in two', async (_, backups) => {
+  const [store, ...names] = await storeOf(...backups);
+  expect((await findGoodBackup(store)).nextSteps).toBeUndefined();
+  await pruneBackups(store, { last: 1 }, { nowMs });
+  expect([...store.files.keys()]).toEqual([names.at(-1), `${names.at(-1)}.json`]);
+});
+
+it.each([copy.leader, old.leader])('a restored copy at %s does not displace old backups', async leader => {
+  const [store, , original, , ofCopy] = await storeOf(old, old, { ...copy, leader }, { ...copy, leader });
+  await pruneBackups(store, { last: 1 }, { nowMs });
+  expect(snapshotsIn(store)).toEqual([original, ofCopy]);
+  expect((await findGoodBackup(store)).nextSteps?.join()).toContain(original);
+});
+
+it('an old backup stays as the link between two that share no member', async () => {
+  const before = { ...old, hosts: ['10.0.0.7'] };
+  const between = { ...old, hosts: ['10.0.0.7', '10.0.0.1'] };
+  const [store, , january, link, , newest] = await storeOf(before, before, between, failedOver, failedOver);
+  await pruneBackups(store, { monthly: 2 }, { nowMs });
+  expect(snapshotsIn(store)).toEqual([january, link, newest]);
+  await pruneBackups(store, { monthly: 1 }, { nowMs });
+  expect(snapshotsIn(store)).toEqual([newest]);
+});
+
+it('a damaged old snapshot has the members of another from the same leader', async () => {
+  const [store, , last = '', newest] = await storeOf(old, old, failedOver);
+  store.files.set(last, new Uint8Array(2000));
+  expect((await findGoodBackup(store)).nextSteps).toBeUndefined();
+  await pruneBackups(store, { last: 1 }, { nowMs });
+  expect(snapshotsIn(store)).toEqual([newest]);
+});
+
+it('a mistyped prefix is named, with those that the store has', async () => {
+  const [store] = await storeOf(old);
+  await expect(findGoodBackup(store, { prefix: 'valut' })).rejects.toThrow(
+    'with the prefix "valut"; it has "vault"',
+  );
+});
+
+it('the old manifest that a killed pruning left is deleted by the next one', async () => {
+  const [store, gone = ''] = await storeOf(old, failedOver);
+  store.files.delete(gone);
+  expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([`${gone}.json`]);
+});
+
+it('an old backup with a higher term than its successor is of another source, and stays', async () => {
+  const [store, ofCopy, , newest] = await storeOf({ ...old, term: 9 }, old, failedOver);
+  await pruneBackups(store, { last: 1 }, { nowMs });
+  expect(snapshotsIn(store)).toEqual([ofCopy, newest]);
+});
+
+it('the manifest that a killed pruning left is deleted although the store has a second source', async () => {
+  const [store, gone = ''] = await storeOf(failedOver, failedOver, copy);
+  store.files.delete(gone);
+  expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([`${gone}.json`]);
+});
+
+it('an old snapshot is read up to its members, in however small pieces it comes', async () => {
+  const [store, last = ''] = await storeOf(old, failedOver);
+  const bytes = store.files.get(last) as Uint8Array;
+  const read = store.read.bind(store);
+  let served = 0;
+  store.read = async function* (name) {
+    if (name !== last) return yield* read(name);
+    while (served < bytes.length) yield bytes.subarray(served, ++served);
+  };
+  expect(await pruneBackups(store, { last: 1 }, { nowMs })).toContain(last);
+  expect(served).toBeLessThan(bytes.length);
+});
+
+it('an old manifest is returned as stored', async () => {
+  const [store, , , last = '', newest = ''] = await storeOf(old, old, old, failedOver);
+  const stored: unknown = JSON.parse(new TextDecoder().decode(store.files.get(`${last}.json`)));
+  store.files.set(newest, new Uint8Array(1));
+  const { manifest, nextSteps } = await findGoodBackup(store);
+  expect(manifest).toStrictEqual(stored);
+  expect(nextSteps).toEqual([expect.stringContaining('is not the newest snapshot')]);
+});
+
+it.each<[string, (store: MemoryStore, name: string, other: string) => unknown]>([
+  ['cannot be read', (store, name) => failReading(store, name, new Error('archived'))],
+  ['is damaged', (store, name) => store.files.set(name, new Uint8Array(2000))],
+  ['is another one', (store, name, other) => store.files.set(name, store.files.get(other) as Uint8Array)],
+])('an old snapshot that %s is no evidence, and stays', async (_, spoil) => {
+  const [store, last = '', newest = ''] = await storeOf(old, failedOver);
+  spoil(store, last, newest);
+  expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([]);
+});
+
+it('an old snapshot with the same index and another term is no evidence, and stays', async () => {
+  const [store, last = ''] = await storeOf(old, failedOver);
+  const [other] = await storeOf({ ...old, term: 4 });
+  store.files.set(last, other.files.get(last) as Uint8Array);
+  expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([]);
+});
+
+it('an outage while an old snapshot is read is an error', async () => {
+  const [store, last] = await storeOf(old, { ...copy, leader: old.leader });
+  const outage = new VaultError('NETWORK', 'the store is unreachable');
+  failReading(store, last, outage);
+  await expect(pruneBackups(store, { last: 1 }, { nowMs })).rejects.toBe(outage);
+  await expect(findGoodBackup(store)).rejects.toBe(outage);
+});
+
+it.each<[string, Backup[], number]>([
+  ['in a store of an earlier release', [old, old, { ...copy, legacy: true }], 1],
+  ['behind the same address', [old, old, { ...copy, leader: old.leader, legacy: true }], 1],
+  ['after a rollback of this package', [failedOver, failedOver, old, { ...copy, legacy: true }], 2],
+  ['beside a newer one of the copy', [{ ...old, term: 9 }, copy, { ...copy, legacy: true }], 0],
+])('the old manifest of a copy does not displace the original %s', async (_, backups, newest) => {
+  const [store, ...names] = await storeOf(...backups);
+  await pruneBackups(store, { last: 1 }, { nowMs });
+  expect(snapshotsIn(store)).toEqual([names[newest], names.at(-1)]);
+});

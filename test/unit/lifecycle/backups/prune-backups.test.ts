@@ -1,0 +1,112 @@
+import { expect, it, vi } from 'vitest';
+import { pruneBackups, takeBackup } from '../../../../src/lifecycle/index.ts';
+import { failure } from '../../../support/failure.ts';
+import { VirtualClock } from '../../../support/virtual-clock.ts';
+import { MemoryStore } from '../memory-store.ts';
+import { archive, ScriptedCluster } from '../scripted-cluster.ts';
+
+const nowMs = Date.UTC(2026, 5, 1);
+
+/** Returns the names of three backups, the oldest first. */
+async function threeBackups(): Promise<[MemoryStore, string, string, string]> {
+  const store = new MemoryStore();
+  const clock = new VirtualClock();
+  const take = async (): Promise<string> => {
+    await clock.advance(60_000);
+    return (await takeBackup(new ScriptedCluster('leader').client({ clock }), store)).snapshot;
+  };
+  return [store, await take(), await take(), await take()];
+}
+
+it('the newest good backup stays when a newer one is damaged', async () => {
+  const [store, oldest, , newest] = await threeBackups();
+  store.files.set(newest, archive.subarray(0, 500));
+  expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([`${oldest}.json`, oldest]);
+});
+
+it('nothing is deleted when the newest snapshot cannot be read', async () => {
+  const [store, , , newest] = await threeBackups();
+  const { read } = store;
+  store.read = name => read.call(store, name === newest ? 'it' : name);
+  await expect(pruneBackups(store, { last: 1 }, { nowMs })).rejects.toThrow('it is not there');
+  expect(store.files.size).toBe(6);
+});
+
+it('a manifest without its snapshot is deleted only where the rules would delete its backup', async () => {
+  const [store, oldest, , newest] = await threeBackups();
+  for (const name of [oldest, newest]) store.files.delete(name);
+  expect(await pruneBackups(store, undefined, { nowMs })).toEqual([]);
+  expect(await pruneBackups(store, { last: 1 }, { nowMs, prefix: 'other' })).toEqual([]);
+  expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([`${oldest}.json`]);
+});
+
+it('a dry run returns what a run deletes, and both report unknown files', async () => {
+  const [store] = await threeBackups();
+  const unknown = ['notes.txt', 'vault-20200101T000000Z.snap'];
+  for (const name of unknown) store.files.set(name, archive);
+  const sweep = vi.fn(async () => []);
+  Object.assign(store, { sweep });
+  const onLeftAlone = vi.fn();
+  const options = { nowMs, onLeftAlone };
+  const planned = await pruneBackups(store, { last: 1 }, { ...options, planOnly: true });
+  expect([planned.length, store.files.size, sweep.mock.calls.length]).toEqual([4, 8, 0]);
+  expect(await pruneBackups(store, { last: 1 }, options)).toEqual(planned);
+  expect(onLeftAlone.mock.calls).toEqual([[unknown], [unknown]]);
+});
+
+it.each([{ dryRun: true }, { planOnly: 'false' }, { prefix: 'Vault' }])('%j is refused', async bad => {
+  const [store] = await threeBackups();
+  const error = await failure(pruneBackups(store, { last: 1 }, { nowMs, ...(bad as object) }));
+  expect([error.code, store.files.size]).toEqual(['INVALID_INPUT', 6]);
+});
+
+it.each([{ last: 1, planOnly: true }, { last: 0 }])(
+  'the rules %j are rejected before the store is used',
+  async bad => {
+    const store = new MemoryStore();
+    const list = vi.spyOn(store, 'list');
+    const { code, message } = await failure(pruneBackups(store, bad, { nowMs }));
+    expect([code, list.mock.calls]).toEqual(['INVALID_INPUT', []]);
+    expect(message).toMatch(/pass it with the options|must keep something/);
+  },
+);
+
+it.each([{ prefix: 'other' }, { clusterId: 'other' }])(
+  'nothing outside of %j is deleted',
+  async selection => {
+    const [store] = await threeBackups();
+    expect(await pruneBackups(store, { last: 1 }, { nowMs, ...selection })).toEqual([]);
+  },
+);
+
+it.each(['', '.json'])('both files of a backup stay while its .snap%s is locked', async suffix => {
+  const [store, oldest, middle] = await threeBackups();
+  Object.assign(store, { isRetained: async (name: string) => name === oldest + suffix });
+  expect(await pruneBackups(store, { last: 1 }, { nowMs })).toEqual([`${middle}.json`, middle]);
+  expect(store.files.size).toBe(4);
+});
+
+it('the oldest backup is deleted first, so that a failure leaves the newer ones', async () => {
+  const [store, oldest, middle] = await threeBackups();
+  const deleted = vi.spyOn(store, 'delete');
+  await pruneBackups(store, { last: 1 }, { nowMs });
+  expect(deleted.mock.calls.flat()).toEqual([oldest, `${oldest}.json`, middle, `${middle}.json`]);
+});
+
+it('unfinished writes are swept only after a day, and nothing is reported without unknown files', async () => {
+  const [store] = await threeBackups();
+  const [sweep, onLeftAlone] = [vi.fn(async () => ['killed.partial']), vi.fn()];
+  Object.assign(store, { sweep });
+  expect(await pruneBackups(store, undefined, { nowMs, onLeftAlone })).toEqual(['killed.partial']);
+  expect([sweep.mock.calls, onLeftAlone.mock.calls]).toEqual([[[86_400_000]], []]);
+});
+
+it('the backup with the newest data stays when a fast clock has dated an older one after it', async () => {
+  const [store, , middle, last] = await threeBackups();
+  const manifestOf = (name: string) => JSON.parse(new TextDecoder().decode(store.files.get(`${name}.json`)));
+  const { takenAt, index } = manifestOf(last);
+  const ahead = { ...manifestOf(middle), index: index + 1, takenAt: new Date(Date.parse(takenAt) - 30_000) };
+  store.files.set(`${middle}.json`, new TextEncoder().encode(JSON.stringify(ahead)));
+  await pruneBackups(store, { last: 1 }, { nowMs });
+  expect([store.files.has(middle), store.files.size]).toEqual([true, 4]);
+});

@@ -1,0 +1,120 @@
+/** A gateway that blocks a request that a procedure adds by itself does not fail the procedure. */
+
+import { expect, it } from 'vitest';
+import { certificate, pki } from '../../../src/engines/index.ts';
+import type { Transport, TransportRequest } from '../../../src/http/transport.ts';
+import { VaultClient } from '../../../src/index.ts';
+import { bootstrapCluster, openSnapshot, recoverSecrets } from '../../../src/lifecycle/index.ts';
+import { withRootToken } from '../../../src/seal/index.ts';
+import { moveFolder } from '../../../src/secrets/index.ts';
+import { createFakeCluster, type FakeFlavor } from '../../../src/testing/index.ts';
+import { answerOf } from '../../support/answer-of.ts';
+import { snapshotOf } from './opening/random-tree.ts';
+
+/** `vault` reaches the server through a gateway that rejects what `blocks` matches; `root` reaches it directly. */
+async function behindGateway(
+  blocks: (request: TransportRequest) => boolean,
+  flavor: FakeFlavor = 'openbao-2.7',
+) {
+  const cluster = createFakeCluster({ seed: 7, flavor, nodes: 1 });
+  const keys = cluster.initAndUnseal();
+  const blocked: string[] = [];
+  const transport: Transport = async request => {
+    if (!blocks(request)) return await cluster.transport(request);
+    blocked.push(request.path);
+    return answerOf(403, '<h1>Forbidden</h1>');
+  };
+  const options = { address: cluster.node('node1').url, token: keys.rootToken };
+  const root = new VaultClient({ ...options, transport: cluster.transport });
+  await root.sys.mounts.enable('secret', { type: 'kv', options: { version: '2' } });
+  return { root, vault: new VaultClient({ ...options, transport }), keys, blocked };
+}
+
+const reads = (path: string) => (request: TransportRequest) =>
+  request.method === 'GET' && request.path.startsWith(`/v1/${path}`);
+
+const base = { init: { secret_shares: 1, secret_threshold: 1 }, onKeys() {} };
+const policy = 'path "secret/*" { capabilities = ["read"] }';
+
+it.each([
+  ['the token of a dry run', 'auth/token/lookup-self'],
+  ['a policy that is not in the plan', 'sys/policies/acl/other'],
+  ["the server's configuration", 'sys/config/state'],
+])('a dry run of bootstrapCluster does without %s', async (_, path) => {
+  const { root, vault, keys, blocked } = await behindGateway(reads(path));
+  for (const name of ['app', 'other']) await root.sys.policies.write(name, `# old\n${policy}`);
+  const plan = {
+    ...base,
+    policies: { app: policy },
+    audit: { file: { type: 'file', options: { file_path: 'stdout' } } },
+  };
+  const report = await bootstrapCluster([{ id: 'node1', vault }], plan, {
+    planOnly: true,
+    token: keys.rootToken,
+  });
+  expect(report.changes).toContainEqual(expect.objectContaining({ kind: 'policy', name: 'app' }));
+  expect(report.unplanned).toContainEqual({ kind: 'policy', name: 'other' });
+  expect(blocked).not.toEqual([]);
+});
+
+it('bootstrapCluster writes a policy that it cannot compare, and its dry run does not guess', async () => {
+  const { root, vault, keys } = await behindGateway(reads('sys/policies/acl/app'));
+  const bootstrap = (planOnly: boolean) =>
+    bootstrapCluster(
+      [{ id: 'node1', vault }],
+      { ...base, policies: { app: policy } },
+      { planOnly, token: keys.rootToken },
+    );
+  await expect(bootstrap(true)).rejects.toMatchObject({ code: 'PROTOCOL' });
+  await bootstrap(false);
+  expect((await root.sys.policies.read('app')).policy).toBe(policy);
+});
+
+it('moveFolder reports an empty source that it cannot explain', async () => {
+  const { vault, blocked } = await behindGateway(({ path }) => /\/data\/old$|\/metadata\/new/.test(path));
+  const report = await moveFolder(vault, {
+    from: { mount: 'secret', path: 'old' },
+    to: { mount: 'secret', path: 'new' },
+  });
+  expect(report.nextSteps).toEqual([expect.stringContaining('nothing was done')]);
+  expect(new Set(blocked.map(path => path.split('/')[3]))).toEqual(new Set(['data', 'metadata']));
+});
+
+it("recoverSecrets does without the engine's settings", async () => {
+  const { root, vault, keys, blocked } = await behindGateway(reads('secret/config'));
+  await root.kv('secret').write('app', { colour: 'blue' });
+  const backup = await openSnapshot(await snapshotOf(root), { shares: keys.keys });
+  await root.kv('secret').deleteMetadata('app');
+  await recoverSecrets(vault, backup, { mount: 'secret', path: 'app' });
+  expect((await root.kv('secret').get('app')).data).toEqual({ colour: 'blue' });
+  expect(blocked).not.toEqual([]);
+});
+
+it('withRootToken uses the routes that the gateway lets through', async () => {
+  const { vault, keys, blocked } = await behindGateway(
+    ({ path }) => path.includes('generate-root-token'),
+    'vault-1.21',
+  );
+  const policies = await withRootToken(
+    vault,
+    keys.keys,
+    async root => (await root.auth.token.lookupSelf()).policies,
+  );
+  expect([policies, blocked.length > 0]).toEqual([['root'], true]);
+});
+
+it('withRootToken does not blame the token if the gateway blocks all of them', async () => {
+  const { vault, keys } = await behindGateway(({ path }) => path.includes('generate-root'));
+  await expect(withRootToken(vault, keys.keys, async () => {})).rejects.toMatchObject({ code: 'PROTOCOL' });
+});
+
+it('a certificate that would outlive its issuer does without not_after', async () => {
+  const { root, vault, blocked } = await behindGateway(({ body }) => String(body).includes('not_after'));
+  await root.sys.mounts.enable('pki', { type: 'pki' });
+  await pki(root).writeRole('web', { key_type: 'ec', ttl: '1h' });
+  await pki(root).generateRoot({ common_name: 'Root', key_type: 'ec', ttl: '30m' });
+  await using tls = await certificate(vault, { role: 'web', request: { common_name: 'localhost' } });
+  expect([Math.round((Number(tls.current.expiresAt) - Date.now()) / 60_000), blocked.length]).toEqual([
+    27, 1,
+  ]);
+});

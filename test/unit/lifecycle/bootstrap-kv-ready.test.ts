@@ -1,0 +1,23 @@
+import { expect, it } from 'vitest';
+import { VaultClient } from '../../../src/index.ts';
+import { isUpgraded } from '../../../src/lifecycle/bootstrap/changes/mounts.ts';
+import { type Step, scriptedTransport } from '../http/scripted-transport.ts';
+
+const check = (mount: string, step: Step) =>
+  isUpgraded(
+    new VaultClient({ address: 'http://node1:8200', transport: scriptedTransport(step) }),
+    mount,
+    {},
+  );
+
+it('an engine that is not of version 2 does not pass as ready', async () => {
+  await expect(check('old', { body: { data: {} } })).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_SERVER' });
+});
+
+it('the name of a mount is not taken for the message of an upgrade', async () => {
+  expect(await check('upgrading', { status: 403, body: { errors: ['permission denied'] } })).toBe(true);
+});
+
+it('a gateway that blocks the settings of the engine does not stop a bootstrap', async () => {
+  expect(await check('secret', { status: 403 })).toBe(true);
+});

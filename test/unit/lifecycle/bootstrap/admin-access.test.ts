@@ -1,0 +1,203 @@
+import { describe, expect, it } from 'vitest';
+import { VaultClient } from '../../../../src/client.ts';
+import {
+  type BootstrapOptions,
+  bootstrapCluster,
+} from '../../../../src/lifecycle/bootstrap/bootstrap-cluster.ts';
+import type { BootstrapPlan } from '../../../../src/lifecycle/bootstrap/bootstrap-plan.ts';
+import { KeysNotHandedOverError } from '../../../../src/lifecycle/bootstrap/errors.ts';
+import type { ClusterKeys, KeyStore } from '../../../../src/seal/stores/key-store.ts';
+import { createFakeCluster, createFakeVault } from '../../../../src/testing/index.ts';
+import { failure } from '../../../support/failure.ts';
+import { movingClock } from '../../../support/moving-clock.ts';
+
+const init = { secret_shares: 3, secret_threshold: 2 };
+const everything = 'path "*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }';
+
+/** As `holderFiles` with `rootTokenTo: 'nobody'`. */
+const envelopes: KeyStore = {
+  name: 'envelopes',
+  init,
+  keepsRootToken: false,
+  prepare: async () => {},
+  save: async () => {},
+  load: async () => undefined,
+};
+
+function server(storage: 'raft' | 'inmem' = 'raft') {
+  const fake = createFakeVault({ state: 'uninitialized', storage });
+  const vault = new VaultClient({ address: fake.url, transport: fake.transport, clock: movingClock(fake) });
+  const run = (plan: Partial<BootstrapPlan>, options?: BootstrapOptions) =>
+    bootstrapCluster([{ id: 'node1', vault }], { init, keyStore: envelopes, ...plan }, options);
+  return { fake, vault, run };
+}
+
+function administrator(): (policy: string) => Partial<BootstrapPlan> {
+  let credentials = { role_id: '', secret_id: '' };
+  return admin => ({
+    policies: { admin },
+    appRoles: { approle: { admin: { token_policies: ['admin'] } } },
+    deliver: ({ role_id, secret_id }) => {
+      credentials = { role_id, secret_id };
+    },
+    admin: async vault => vault.withToken((await vault.auth.approle().login(credentials)).client_token),
+  });
+}
+
+it('says how to start over with auto-unseal, only if no keys were stored', async () => {
+  const fake = createFakeCluster({ seal: { type: 'transit' } });
+  const vault = new VaultClient({
+    address: fake.nodes[0]?.url ?? '',
+    transport: fake.transport,
+    clock: movingClock(fake),
+  });
+  const recovery = { recovery_shares: 3, recovery_threshold: 2 };
+  const keys = await vault.sys.init(recovery);
+  const told = async (plan: Partial<BootstrapPlan>) =>
+    (
+      await failure(
+        bootstrapCluster([{ id: 'node1', vault }], { init: recovery, keyStore: envelopes, ...plan }),
+      )
+    ).message;
+  for (const plan of [{}, administrator()(everything)]) {
+    expect(await told(plan)).toMatch(/Only if the first run was killed.*never used.*data directory/);
+    const keyStore = { ...envelopes, load: async () => ({ ...keys, root_token: '' }) };
+    expect(await told({ ...plan, keyStore })).toMatch(/make-a-root-token$/);
+  }
+});
+
+describe('a root token that no store keeps', () => {
+  it.each([
+    ['an administrator who lacks rights', 'path "secret/*" { capabilities = ["read"] }'],
+    ['a mistyped policy', 'path "*" {'],
+  ])('is in the error after %s, and lets the fixed plan finish', async (_, policy) => {
+    const { run } = server();
+    const plan = administrator();
+    const error = await failure(run(plan(policy)));
+    expect(error).toBeInstanceOf(KeysNotHandedOverError);
+    const { keys, root_token: token } = (error as KeysNotHandedOverError).takeKeys();
+    expect(keys).toEqual([]);
+    expect(error.message).not.toContain(token);
+    expect(error.message).not.toContain('was kept');
+    expect((await failure(run(plan(everything)))).message).toContain('withRootToken');
+    expect(await run(plan(everything), { token })).toMatchObject({ rootTokenRevoked: true, nextSteps: [] });
+  });
+
+  it('is in the error although an onKeys was called', async () => {
+    const { run } = server();
+    const plan = administrator();
+    const error = await failure(run({ ...plan('path "*" {'), onKeys() {} }));
+    expect(error.message).toContain('unless "onKeys" stored it');
+    expect(error.cause).toMatchObject({ code: 'INVALID_REQUEST' });
+    const { root_token: token } = (error as KeysNotHandedOverError).takeKeys();
+    expect(await run(plan(everything), { token })).toMatchObject({ rootTokenRevoked: true });
+  });
+
+  it('does not fail a successful run with an onKeys', async () => {
+    const onKeys = (): void => {};
+    expect(await server().run({ ...administrator()(everything), onKeys })).toMatchObject({ nextSteps: [] });
+    expect((await server().run({ onKeys })).nextSteps).toEqual([
+      expect.stringContaining('Add "admin"'),
+      expect.stringMatching(/^unless "onKeys" stored it, nobody has the root token/),
+    ]);
+  });
+
+  it('is left to an onKeys that is a key store', async () => {
+    const { prepare, save, load } = envelopes;
+    const onKeys = Object.assign(() => {}, { prepare, save, load });
+    const error = await failure(server().run({ ...administrator()('path "*" {'), onKeys }));
+    expect(error.code).toBe('INVALID_REQUEST');
+  });
+
+  it.each([undefined, false])(
+    'is reported as lost without an administrator (revokeRootToken: %s)',
+    async revokeRootToken => {
+      const { nextSteps } = await server().run({ revokeRootToken });
+      expect(nextSteps).toEqual([
+        expect.stringMatching(/^nobody has the root token: envelopes .*withRootToken/),
+      ]);
+    },
+  );
+});
+
+it('an administrator who has only a token is told when it expires', async () => {
+  const { fake, run } = server();
+  const { nextSteps } = await run({
+    policies: { admin: everything },
+    admin: async root => {
+      const made = await root.auth.token.create({ policies: ['admin'], no_parent: true, ttl: '1h' });
+      return root.withToken(made.client_token);
+    },
+  });
+  const expiresAt = /token expires at (\S+Z)/.exec(nextSteps.join())?.[1] ?? '';
+  expect((Date.parse(expiresAt) - fake.clock.now()) / 3_600_000).toBeCloseTo(1, 1);
+});
+
+it('a file that has all shares of the holders in clear is named', async () => {
+  let stored: ClusterKeys | undefined;
+  const clearFile = async (keys: ClusterKeys): Promise<void> => {
+    stored = keys;
+  };
+  const onKeys = Object.assign(clearFile, {
+    prepare: async () => {},
+    save: clearFile,
+    load: async () => stored,
+  });
+  const { nextSteps } = await server().run({ ...administrator()(everything), onKeys });
+  expect(nextSteps).toEqual([expect.stringMatching(/^clearFile has key shares in clear.*Do not delete it/)]);
+});
+
+it('a store that cannot save the mark is named, and the bootstrap finishes', async () => {
+  const keyStore = { ...envelopes, saveMark: () => Promise.reject(new Error('the disk is full')) };
+  const done: number[] = [];
+  const report = await server().run(
+    { ...administrator()(everything), keyStore },
+    { onProgress: progress => done.push(progress.done / progress.total) },
+  );
+  expect(report.nextSteps).toEqual([expect.stringContaining('could not record their generation')]);
+  expect(done).toEqual([...new Set(done)].sort());
+  expect(done.at(-1)).toBe(1);
+});
+
+it.each<[string, object, object]>([
+  ['emergencyLogin', { emergencyLogin: true }, {}],
+  ['emergencyLogin', { emergencyLogin: true, deliver() {}, appRoles: { approle: { emergency: {} } } }, {}],
+  ['revokeRootToken', { revokeRootToken: 'false' }, {}],
+  ['options.revokeRootToken', {}, { revokeRootToken: false }],
+  ['plan.token', { token: 'old' }, {}],
+])('%s that cannot be obeyed is refused before init', async (where, plan, options) => {
+  const { vault, run } = server();
+  expect(await failure(run(plan, options))).toMatchObject({ code: 'INVALID_INPUT', where });
+  expect(await vault.sys.initialized()).toBe(false);
+});
+
+it.each([
+  ['inmem', 'UNSUPPORTED_BY_SERVER'],
+  ['raft', 'CLUSTER_MISMATCH'],
+] as const)('a server with inmem storage and one with %s are refused before init', async (storage, code) => {
+  const { vault } = server('inmem');
+  const { fake } = server(storage);
+  const other = new VaultClient({
+    address: 'http://127.0.0.1:8300',
+    transport: request => fake.transport({ ...request, origin: fake.url }),
+  });
+  const nodes = [
+    { id: 'node1', vault },
+    { id: 'node2', vault: other },
+  ];
+  expect((await failure(bootstrapCluster(nodes, { init, keyStore: envelopes }))).code).toBe(code);
+  expect(await vault.sys.initialized()).toBe(false);
+});
+
+it('envelopes whose mark has no generation may be outdated, and those of another scheme are', async () => {
+  const { run } = server();
+  const plan = administrator()(everything);
+  await run(plan);
+  for (const [shares, says] of [
+    [3, 'envelopes may be outdated'],
+    [5, 'envelopes is outdated'],
+  ] as const) {
+    const keyStore = { ...envelopes, loadMark: async () => ({ seal: 'shamir', shares, threshold: 2 }) };
+    expect((await run({ ...plan, keyStore })).nextSteps).toEqual([expect.stringContaining(says)]);
+  }
+});

@@ -1,0 +1,52 @@
+import { describe, expect, it } from 'vitest';
+import { VaultClient } from '../../../src/client.ts';
+import { bootstrapCluster } from '../../../src/lifecycle/bootstrap/bootstrap-cluster.ts';
+import { restoreSnapshot } from '../../../src/lifecycle/snapshots/restore-snapshot.ts';
+import { saveSnapshot } from '../../../src/lifecycle/snapshots/save-snapshot.ts';
+import type { SnapshotSink } from '../../../src/lifecycle/snapshots/snapshot-sink.ts';
+import { unsealNode } from '../../../src/seal/unseal-node.ts';
+import { createFakeVault } from '../../../src/testing/index.ts';
+
+const kept: SnapshotSink = {
+  open: async () => ({ write: async () => {}, commit: async () => {}, discard: async () => {} }),
+};
+
+// One that fails later would end the process, and vitest fails for it, when nobody caught that.
+describe.each([
+  [
+    'at once',
+    () => {
+      throw new Error('observer');
+    },
+  ],
+  ['later', async () => await Promise.reject(new Error('observer'))],
+])('an observer that fails %s', (_when, observer) => {
+  it('stops no bootstrap, whose keys exist once', async () => {
+    const fake = createFakeVault({ state: 'uninitialized', storage: 'raft' });
+    const vault = new VaultClient({ address: fake.url, transport: fake.transport });
+    let keys = 0;
+    const plan = {
+      init: { secret_shares: 1, secret_threshold: 1 },
+      onKeys: () => {
+        keys++;
+      },
+      autopilot: { min_quorum: 1 },
+      revokeRootToken: false,
+    };
+    await bootstrapCluster([{ id: 'node1', vault }], plan, { onEvent: observer });
+    expect(keys).toBe(1);
+  });
+
+  it('stops no unseal, no snapshot and no restore', async () => {
+    const fake = createFakeVault({ state: 'sealed', storage: 'raft' });
+    const vault = new VaultClient({
+      address: fake.url,
+      transport: fake.transport,
+      token: fake.keys.root,
+    });
+    expect((await unsealNode(vault, fake.keys.unseal, { onProgress: observer })).sealed).toBe(false);
+    expect((await saveSnapshot(vault, kept, { onProgress: observer })).attempts).toBe(1);
+    const bytes = new Uint8Array(await new Response(await vault.raft.snapshot()).arrayBuffer());
+    expect((await restoreSnapshot(vault, bytes, { onProgress: observer })).state).toBe('applied');
+  });
+});

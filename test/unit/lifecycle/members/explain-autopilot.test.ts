@@ -1,0 +1,59 @@
+import { expect, it } from 'vitest';
+import { explainAutopilot } from '../../../../src/lifecycle/members/explain-autopilot.ts';
+import type { AutopilotServer, AutopilotState } from '../../../../src/raft/routes.ts';
+
+const server = (id: string, more: Partial<AutopilotServer> = {}): AutopilotServer => ({
+  id,
+  name: id,
+  address: `${id}:8201`,
+  node_status: 'alive',
+  last_contact: '0s',
+  last_term: 8,
+  last_index: 92,
+  healthy: true,
+  stable_since: '2026-11-23T13:25:00.862257274Z',
+  status: 'voter',
+  version: '2.7.2',
+  node_type: 'voter',
+  ...more,
+});
+const state = (servers: readonly AutopilotServer[], failure_tolerance: number): AutopilotState => ({
+  healthy: servers.every(({ healthy }) => healthy),
+  failure_tolerance,
+  leader: 'node1',
+  voters: servers.filter(({ status }) => status !== 'non-voter').map(({ id }) => id),
+  servers: Object.fromEntries(servers.map(one => [one.id, one])),
+});
+
+it('says that one voter may fail, and nothing more, of three healthy voters', () => {
+  const healthy = [server('node1', { status: 'leader' }), server('node2'), server('node3')];
+  expect(explainAutopilot(state(healthy, 1))).toEqual(['One voter may fail and the cluster goes on.']);
+});
+
+it('says of each server that is not well why', () => {
+  // node3 is as a server answered it, 12 s after the node was killed.
+  const dead = server('node3', {
+    healthy: false,
+    last_contact: '12.000893334s',
+    last_term: 0,
+    last_index: 0,
+  });
+  const slow = server('node2', { healthy: false, last_contact: '377.971522ms', last_index: 40 });
+  const silent = server('node4', { healthy: false, last_contact: '1m30s' });
+  expect(explainAutopilot(state([server('node1', { status: 'leader' }), slow, dead, silent], -1))).toEqual([
+    'No voter may fail: 4 voters, 1 of them healthy.',
+    '4 voters bear no more failures than 3 would; an odd number is better.',
+    'node2 (voter) is not healthy: it is 52 entries behind.',
+    'node3 (voter) is not healthy: it has not reported to this leader yet, or is dead.',
+    'node4 (voter) is not healthy: the leader has had no message from it for 90 s.',
+  ]);
+});
+
+it('says who waits for a vote, and that versions differ', () => {
+  const waiting = server('node2', { status: 'non-voter', version: '2.6.2' });
+  expect(explainAutopilot(state([server('node1', { status: 'leader' }), waiting], 0))).toEqual([
+    'No voter may fail: 1 voter, 1 of them healthy.',
+    'node2 waits to be made a voter; it has to be healthy for the stabilization time first.',
+    'The servers run different versions: 2.6.2, 2.7.2.',
+  ]);
+});

@@ -1,0 +1,412 @@
+import { describe, expect, it, vi } from 'vitest';
+import { VaultClient } from '../../../../src/client.ts';
+import { findLeader } from '../../../../src/cluster/find-leader.ts';
+import { type Transport, type TransportRequest, TransportTimeout } from '../../../../src/http/transport.ts';
+import { addNode } from '../../../../src/lifecycle/members/add-node.ts';
+import { demoteNode, promoteNode, removeNode } from '../../../../src/lifecycle/members/change-member.ts';
+import { joinNode } from '../../../../src/lifecycle/members/join-node.ts';
+import { replaceNode } from '../../../../src/lifecycle/members/replace-node.ts';
+import { createFakeCluster, createFakeVault, type FakeCluster } from '../../../../src/testing/index.ts';
+import { failure } from '../../../support/failure.ts';
+import { movingClock } from '../../../support/moving-clock.ts';
+
+/** As a node that was paused: it takes the request and never answers. */
+function standsStill({ timeoutMs, signal }: TransportRequest): Promise<never> {
+  return new Promise((_, reject) => {
+    const onAbort = (): void => reject(signal?.reason);
+    setTimeout(() => reject(new TransportTimeout(Number(timeoutMs))), timeoutMs);
+    signal?.addEventListener('abort', onAbort, { once: true });
+  });
+}
+
+function fourNodes(): {
+  fake: FakeCluster;
+  root: VaultClient;
+  rootToken: string;
+  keys: readonly string[];
+} {
+  const fake = createFakeCluster({ flavor: 'openbao-2.7', nodes: 4 });
+  const { rootToken, keys } = fake.initAndUnseal();
+  const root = new VaultClient({
+    address: fake.node('node1').url,
+    nodes: fake.nodes.map(({ url }) => url),
+    transport: fake.transport,
+    clock: movingClock(fake),
+    token: rootToken,
+  });
+  return { fake, root, rootToken, keys };
+}
+
+describe('a leader that is new', () => {
+  it('is given time to hear from the others before a change is refused', async () => {
+    const { fake, root } = fourNodes();
+    const dead = fake.leader()?.id as string;
+    fake.kill(dead);
+    fake.clock.advanceUntil(() => fake.leader() !== undefined);
+    const { changed } = await removeNode(root, dead);
+    expect(changed).toBe(true);
+    expect((await root.raft.configuration()).servers).toHaveLength(3);
+  });
+
+  it('does not keep a change from being refused when who is silent is dead', async () => {
+    const { fake, root } = fourNodes();
+    const dead = fake.leader()?.id as string;
+    fake.kill(dead);
+    fake.clock.advanceUntil(() => fake.leader() !== undefined);
+    const living = fake.nodes.find(({ id }) => id !== dead && id !== fake.leader()?.id)?.id as string;
+    const error = await failure(removeNode(root, living));
+    expect(error).toMatchObject({ code: 'QUORUM_AT_RISK' });
+    expect(error.message).toContain(dead);
+    expect((await root.raft.configuration()).servers).toHaveLength(4);
+  });
+});
+
+it('a voter that stands still, and that autopilot calls healthy yet, does not let the cluster lose its quorum', async () => {
+  const { fake, root } = fourNodes();
+  const leader = fake.leader()?.id;
+  const [first, second, third] = fake.nodes.filter(({ id }) => id !== leader).map(({ id }) => id) as string[];
+  await removeNode(root, first as string);
+  fake.kill(second as string);
+  expect((await root.raft.autopilot.state())?.servers[second as string]?.healthy).toBe(true);
+  const error = await failure(removeNode(root, third as string));
+  expect(error).toMatchObject({ code: 'QUORUM_AT_RISK' });
+  expect((await root.raft.configuration()).servers).toHaveLength(3);
+});
+
+describe('a node that was removed', () => {
+  it.each([
+    [503, 'nobody leads for a moment'],
+    [500, 'the node that led is a standby without a leader'],
+  ])('counts as removed when %i says that %s right after it', async status => {
+    const { fake, root, rootToken } = fourNodes();
+    const watched = { method: 'GET', path: '/v1/sys/storage/raft/configuration' };
+    let fault: { readonly struck: number } | undefined;
+    const failing = new VaultClient({
+      address: fake.node('node1').url,
+      nodes: root.nodes,
+      clock: root.clock,
+      token: rootToken,
+      transport: async request => {
+        const answer = await fake.transport(request);
+        if (request.path.endsWith('/remove-peer'))
+          fault = fake.faults
+            .on(watched)
+            .respond(status, { errors: ['no leader'] })
+            .times(12);
+        return answer;
+      },
+    });
+    const { changed } = await removeNode(failing, 'node4');
+    expect(changed).toBe(true);
+    expect(fault?.struck).toBe(12);
+    expect((await root.raft.configuration()).servers.map(server => server.node_id).sort()).toEqual([
+      'node1',
+      'node2',
+      'node3',
+    ]);
+  });
+
+  it('counts as removed when the leader steps down right after it', async () => {
+    const { fake, root, rootToken } = fourNodes();
+    const seen: string[] = [];
+    const transport = fake.transport;
+    const moving = new VaultClient({
+      address: fake.node('node1').url,
+      nodes: root.nodes,
+      clock: root.clock,
+      token: rootToken,
+      transport: async request => {
+        const answer = await transport(request);
+        if (request.path.endsWith('/remove-peer')) {
+          seen.push(request.origin);
+          fake.stepDown();
+        }
+        return answer;
+      },
+    });
+    expect((await removeNode(moving, 'node4')).changed).toBe(true);
+    expect(seen).toHaveLength(1);
+  });
+
+  it('counts as removed when the leader stands still right after it and another one takes over', async () => {
+    const { fake, root, rootToken } = fourNodes();
+    const transport = fake.transport;
+    let paused = '';
+    const hanging: Transport = async request => {
+      fake.clock.advance(1000);
+      if (request.origin === paused) return await standsStill(request);
+      const answer = await transport(request);
+      if (request.path.endsWith('/remove-peer')) {
+        paused = request.origin;
+        fake.stepDown();
+      }
+      return answer;
+    };
+    const vault = new VaultClient({
+      address: fake.node('node1').url,
+      nodes: root.nodes,
+      token: rootToken,
+      transport: hanging,
+    });
+    vi.useFakeTimers();
+    try {
+      const removing = removeNode(vault, 'node4').catch((error: unknown) => error);
+      await vi.advanceTimersByTimeAsync(60_000);
+      expect(await Promise.race([removing, 'still waiting'])).toMatchObject({ changed: true });
+      await vi.advanceTimersByTimeAsync(180_000);
+      await removing;
+    } finally {
+      vi.useRealTimers();
+    }
+  });
+
+  it('may be removed by the same call when the leader dies over the removal', async () => {
+    const { fake, root, rootToken } = fourNodes();
+    const { leader } = await leading(root);
+    const old = leader === 'node4' ? 'node3' : 'node4';
+    const dies: Transport = async request => {
+      if (request.path.endsWith('/remove-peer') && fake.leader()?.id === leader) fake.kill(leader);
+      return await fake.transport(request);
+    };
+    const [address = '', ...nodes] = root.nodes;
+    const vault = new VaultClient({ address, nodes, clock: root.clock, token: rootToken, transport: dies });
+    const error = await failure(removeNode(vault, old));
+    expect(error.code).toBe('NETWORK');
+    expect(error.message).toMatch(
+      new RegExp(`^remove ${old}: interrupted, .*; run this again when a node leads`),
+    );
+    // What is safe has changed by then, and is worked out anew.
+    expect((await failure(removeNode(vault, old))).message).toContain(`not healthy (${leader}) would stay`);
+    expect((await removeNode(vault, leader)).changed).toBe(true);
+    expect((await removeNode(vault, old, { stepDown: true })).changed).toBe(true); // it may lead by now
+  });
+
+  it('is a failure when the change itself is refused', async () => {
+    const { fake, root } = fourNodes();
+    fake.faults.on({ path: '/v1/sys/storage/raft/remove-peer' }).respond(503, { errors: ['no leader'] });
+    await expect(removeNode(root, 'node4')).rejects.toMatchObject({ code: 'SERVER_ERROR' });
+  });
+});
+
+describe('a replacement that was interrupted', () => {
+  it('goes on when the new node is a member and the old one was not removed yet', async () => {
+    const { fake, root, keys } = fourNodes();
+    const fresh = fake.add();
+    const old = (await leading(root)).leader === 'node4' ? 'node3' : 'node4';
+    const change = {
+      oldId: old,
+      node: { id: fresh.id, vault: root.withNodes([fresh.url]) },
+      join: { shares: keys },
+    };
+    const path = '/v1/sys/storage/raft/remove-peer';
+    fake.faults
+      .on({ path })
+      .respond(403, { errors: ['permission denied'] })
+      .times(1);
+    await expect(replaceNode(root, change)).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
+    const ids = async (): Promise<string[]> =>
+      (await root.raft.configuration()).servers.map(server => server.node_id);
+    expect(await ids()).toHaveLength(5);
+    expect((await replaceNode(root, change)).changed).toBe(true);
+    expect(await ids()).toHaveLength(4);
+    expect(await ids()).not.toContain(old);
+  });
+
+  it('says that the new node has joined when the old one has come to lead meanwhile', async () => {
+    const { fake, root, rootToken, keys } = fourNodes();
+    const fresh = fake.add();
+    const old = (await leading(root)).leader === 'node4' ? 'node3' : 'node4';
+    const vault = new VaultClient({
+      address: root.nodes[0] as string,
+      nodes: root.nodes.slice(1),
+      clock: root.clock,
+      token: rootToken,
+      transport: async request => {
+        const answer = await fake.transport(request);
+        if (!request.path.endsWith('/raft/configuration') || fake.node(fresh.id).sealed) return answer;
+        while (fake.leader()?.id !== old) {
+          fake.stepDown();
+          fake.clock.advance(20_000);
+        }
+        return answer;
+      },
+    });
+    const node = { id: fresh.id, vault: root.withNodes([fresh.url]) };
+    const error = await failure(replaceNode(vault, { oldId: old, node, join: { shares: keys } }));
+    expect(error.code).toBe('QUORUM_AT_RISK');
+    expect(error.message).toContain(
+      `"stepDown: true"). ${fresh.id} has joined, and ${old} is still a member`,
+    );
+  });
+
+  it('says that the old one is gone, and takes that for no success: its name may be mistyped', async () => {
+    const { fake, root, keys } = fourNodes();
+    const fresh = fake.add();
+    const node = { id: fresh.id, vault: root.withNodes([fresh.url]) };
+    const old = (await leading(root)).leader === 'node4' ? 'node3' : 'node4';
+    const replace = (oldId: string) => replaceNode(root, { oldId, node, join: { shares: keys } });
+    const mistyped = await failure(replace('nod4'));
+    expect(mistyped.message).toBe('oldId: there is no member nod4; there are node1, node2, node3, node4');
+    expect((await replace(old)).changed).toBe(true);
+    const again = await failure(replace(old));
+    expect(again.code).toBe('INVALID_INPUT');
+    expect(again.message).toContain(
+      `${fresh.id} is in: if ${old} was the name of the old one, it is replaced, and all that is left is to stop it and wipe`,
+    );
+  });
+
+  it('goes on by itself when the leader dies while the new node joins', async () => {
+    const { fake, root, rootToken, keys } = fourNodes();
+    const fresh = fake.add();
+    const { leader } = await leading(root);
+    const dies: Transport = async request => {
+      if (request.path.endsWith('/raft/join') && fake.leader()?.id === leader) fake.kill(leader);
+      return await fake.transport(request);
+    };
+    const [address = '', ...nodes] = root.nodes;
+    const vault = new VaultClient({ address, nodes, clock: root.clock, token: rootToken, transport: dies });
+    const node = { id: fresh.id, vault: vault.withNodes([fresh.url]) };
+    const { changed } = await replaceNode(
+      vault,
+      { oldId: leader, node, join: { shares: keys } },
+      { stepDown: true },
+    );
+    expect(changed).toBe(true);
+    const left = (
+      await (await findLeader(vault.withNodes(fake.nodes.map(({ url }) => url)))).raft.configuration()
+    ).servers;
+    expect(left.map(server => server.node_id)).not.toContain(leader);
+  });
+
+  it('finds the new node when that has come to lead, though the client was not given it', async () => {
+    const { fake, root, rootToken, keys } = fourNodes();
+    const fresh = fake.add();
+    const old = (await leading(root)).leader === 'node4' ? 'node3' : 'node4';
+    const leads: Transport = async request => {
+      const answer = await fake.transport(request);
+      if (!request.path.endsWith('/raft/configuration') || fake.node(fresh.id).sealed) return answer;
+      while (fake.leader()?.id !== fresh.id) {
+        fake.stepDown();
+        fake.clock.advance(20_000);
+      }
+      return answer;
+    };
+    const [address = '', ...nodes] = root.nodes;
+    const vault = new VaultClient({ address, nodes, clock: root.clock, token: rootToken, transport: leads });
+    const node = { id: fresh.id, vault: vault.withNodes([fresh.url]) };
+    expect((await replaceNode(vault, { oldId: old, node, join: { shares: keys } })).changed).toBe(true);
+    expect(fake.leader()?.id).toBe(fresh.id);
+  });
+
+  it('never removes the new node for the old one when both were given one name', async () => {
+    const { root } = fourNodes();
+    const node = { id: 'node4', vault: root.withNode(root.nodes[3] as string) };
+    const error = await failure(replaceNode(root, { oldId: 'node4', node, join: {} }));
+    expect(error.message).toMatch(/^node.id: is node4, that of the old one/);
+    expect((await root.raft.configuration()).servers).toHaveLength(4);
+  });
+});
+
+describe('with autopilot switched off', () => {
+  it('a dead voter is still found, and no living one is given up beside it', async () => {
+    const { fake, root } = fourNodes();
+    await removeNode(root, 'node4');
+    const path = '/v1/sys/storage/raft/autopilot/state';
+    fake.faults.on({ method: 'GET', path }).respond(404, { errors: [] });
+    const { leader } = await leading(root);
+    const [dead = '', living = ''] = ['node1', 'node2', 'node3'].filter(id => id !== leader);
+    fake.kill(dead);
+    fake.clock.advance(60_000);
+    const error = await failure(removeNode(root, living));
+    expect(error.code).toBe('QUORUM_AT_RISK');
+    expect(error.message).toContain(
+      '1 of 2 voters would be healthy and 2 are needed: the cluster would stop',
+    );
+    expect((await removeNode(root, dead)).changed).toBe(true);
+    expect((await removeNode(root, living)).changed).toBe(true);
+  });
+});
+
+describe('a leader that is to step down', () => {
+  it('keeps its role when the client could not see who follows', async () => {
+    const { fake, root } = fourNodes();
+    const { address, leader } = await leading(root);
+    const alone = root.withNode(address);
+    const error = await failure(removeNode(alone, leader, { stepDown: true }));
+    expect(error.code).toBe('INVALID_INPUT');
+    expect(error.message).toMatch(/^vault: must know all nodes of the cluster/);
+    expect((await leading(root)).leader).toBe(leader);
+    expect((await removeNode(alone, leader, { stepDown: true, planOnly: true })).plan.leader).toBe(true);
+    expect((await removeNode(root, leader, { stepDown: true })).changed).toBe(true);
+    expect(fake.nodes).toHaveLength(4);
+  });
+});
+
+async function leading(root: VaultClient): Promise<{ address: string; leader: string }> {
+  const [address = ''] = (await findLeader(root, { timeoutMs: 30_000 })).nodes;
+  const { servers } = await root.raft.configuration();
+  return { address, leader: servers.find(server => server.leader)?.node_id ?? '' };
+}
+
+describe('a change of members', () => {
+  function withSpare() {
+    const { fake, root, keys } = fourNodes();
+    const { id, url } = fake.add();
+    return { fake, root, node: { id, vault: root.withNodes([url]) }, join: { shares: keys } };
+  }
+
+  it.each([true, 'true'])('sends only reads with planOnly: %j', async value => {
+    const { fake, root, node, join } = withSpare();
+    const options = { planOnly: value as true };
+    fake.requests.clear();
+    const { plan, changed } = await addNode(root, node, join, options);
+    expect([plan.before.voters.length, plan.after.voters.length, changed]).toEqual([4, 5, false]);
+    expect((await addNode(root, node, { ...join, nonVoter: true }, options)).plan.after).toEqual(plan.before);
+    await replaceNode(root, { oldId: 'node4', node, join }, options);
+    await removeNode(root, 'node4', options);
+    expect(new Set(fake.requests.match({}).map(({ method }) => method))).toEqual(new Set(['GET']));
+  });
+
+  it('refuses nonVoter among the options', async () => {
+    const { root, node, join } = withSpare();
+    await expect(addNode(root, node, join, { nonVoter: true } as never)).rejects.toThrow('options.nonVoter');
+  });
+
+  it('reports each step', async () => {
+    const { root, node, join } = withSpare();
+    const lines = new Set<string>();
+    await replaceNode(
+      root,
+      { oldId: 'node1', node, join },
+      {
+        stepDown: true,
+        onProgress: ({ done, total, step, id }) => lines.add(`${done}/${total} ${step} ${id}`),
+      },
+    );
+    expect([...lines]).toEqual([
+      '0/6 plan node5',
+      '1/6 join node5',
+      '2/6 catch-up node5',
+      '3/6 plan node1',
+      '4/6 step-down node1',
+      '5/6 change node1',
+      '6/6 finished node1',
+    ]);
+  });
+
+  it('says that it needs raft before it changes anything', async () => {
+    const fake = createFakeVault({ storage: 'inmem' });
+    const vault = new VaultClient({ address: fake.url, transport: fake.transport, token: fake.keys.root });
+    const { root, node, join } = withSpare();
+    const changes = [
+      addNode(vault, node, join),
+      addNode(root, { id: 'other', vault }, join),
+      joinNode(node, { ...join, member: vault }),
+      replaceNode(vault, { oldId: 'node1', node, join }),
+      ...[removeNode, promoteNode, demoteNode].map(change => change(vault, 'node1')),
+    ];
+    for (const { message } of await Promise.all(changes.map(failure)))
+      expect(message).toContain('needs raft');
+    expect(new Set(fake.requests.match({}).map(({ method }) => method))).toEqual(new Set(['GET']));
+  });
+});

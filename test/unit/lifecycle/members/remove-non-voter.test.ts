@@ -1,0 +1,100 @@
+import { describe, expect, it } from 'vitest';
+import { VaultClient } from '../../../../src/client.ts';
+import type { Transport } from '../../../../src/http/transport.ts';
+import { removeNode } from '../../../../src/lifecycle/members/change-member.ts';
+import { createFakeCluster } from '../../../../src/testing/index.ts';
+import { failure } from '../../../support/failure.ts';
+import { movingClock } from '../../../support/moving-clock.ts';
+
+interface Scenario {
+  /** How many reads of autopilot's state after the removal still list node4, as a non-voter. */
+  readonly staleReads: number;
+  /** Autopilot promotes node4 just before this read of its state. */
+  readonly promotedAtRead?: number;
+  /** Whether the configuration lists node4 as a voter before the removal. */
+  readonly voter?: boolean;
+  /** Whether responses lack the headers of a server. */
+  readonly mocked?: boolean;
+  /** Whether a request for autopilot's state gets a 404. */
+  readonly noState?: boolean;
+}
+
+/** The fake's autopilot is never stale, so the transport adds node4 to the responses of three nodes. */
+function withStaleAutopilot({ staleReads, promotedAtRead, voter = false, mocked, noState }: Scenario) {
+  const fake = createFakeCluster({ flavor: 'openbao-2.7', nodes: 3 });
+  const { rootToken: token } = fake.initAndUnseal();
+  if (noState) fake.faults.on({ path: '/v1/sys/storage/raft/autopilot/state' }).respond(404, { errors: [] });
+  const node4 = { listed: true, voter };
+  /** The requests from the first removal on. */
+  const requests: string[] = [];
+  const count = (name: string): number => requests.filter(request => request === name).length;
+  const transport: Transport = async request => {
+    const response = await fake.transport(request);
+    const name = request.path.split('/').at(-1) ?? '';
+    if (name === 'remove-peer' || requests.length > 0) requests.push(name);
+    if (name === 'remove-peer') node4.listed = false;
+    if (response.status !== 200 || (name !== 'state' && name !== 'configuration')) return response;
+    const body = JSON.parse(await response.text());
+    if (name === 'state') {
+      if (count('state') === promotedAtRead) Object.assign(node4, { listed: true, voter: true });
+      const { servers, leader } = body.data;
+      if (count('state') <= staleReads)
+        servers.node4 = { ...servers[leader], id: 'node4', status: 'non-voter' };
+    } else if (node4.listed) {
+      body.data.config.servers.push({
+        node_id: 'node4',
+        address: 'node4:8201',
+        leader: false,
+        voter: node4.voter,
+      });
+    }
+    return {
+      ...response,
+      header: header => (mocked && header === 'cache-control' ? undefined : response.header(header)),
+      text: async () => JSON.stringify(body),
+    };
+  };
+  const [address = '', ...nodes] = fake.nodes.map(({ url }) => url);
+  const vault = new VaultClient({ address, nodes, transport, clock: movingClock(fake), token });
+  return { vault, node4, requests, count };
+}
+
+describe('removing a node that autopilot may still promote', () => {
+  it.each<[string, Scenario]>([
+    ['while its state is stale', { staleReads: 5, promotedAtRead: 3 }],
+    ['between the reads of the configuration and the state', { staleReads: 0, promotedAtRead: 1 }],
+    ['for the second time', { staleReads: 5, promotedAtRead: 3, voter: true }],
+  ])('removes it again when autopilot promotes it %s', async (_, scenario) => {
+    const { vault, node4, count } = withStaleAutopilot(scenario);
+    await removeNode(vault, 'node4');
+    expect(count('remove-peer')).toBe(2);
+    expect(count('state')).toBeGreaterThan(scenario.staleReads);
+    expect(node4.listed).toBe(false);
+  });
+
+  it('times out while autopilot lists it', async () => {
+    const { vault, count } = withStaleAutopilot({ staleReads: Infinity });
+    expect((await failure(removeNode(vault, 'node4', { timeoutMs: 3000 }))).code).toBe('NOT_CONVERGED');
+    expect(count('remove-peer')).toBe(1);
+  });
+
+  it('can be aborted while autopilot lists it', async () => {
+    const { vault, count } = withStaleAutopilot({ staleReads: Infinity });
+    const controller = new AbortController();
+    const onProgress = (): void => {
+      if (count('state') === 2) controller.abort();
+    };
+    const error = await failure(removeNode(vault, 'node4', { signal: controller.signal, onProgress }));
+    expect(error.code).toBe('ABORTED');
+  });
+
+  it.each<[string, Scenario]>([
+    ['for a voter', { staleReads: 0, voter: true }],
+    ['to a mock whose state never changes', { staleReads: Infinity, mocked: true }],
+    ['without the state of autopilot', { staleReads: 0, noState: true }],
+  ])('sends no further request %s', async (_, scenario) => {
+    const { vault, requests } = withStaleAutopilot(scenario);
+    await removeNode(vault, 'node4');
+    expect(requests).toEqual(['remove-peer', 'configuration', 'state']);
+  });
+});

@@ -1,0 +1,98 @@
+import { describe, expect, it, vi } from 'vitest';
+import { VaultClient } from '../../../../src/client.ts';
+import { fetchTransport } from '../../../../src/http/fetch-transport.ts';
+import type { Transport } from '../../../../src/http/transport.ts';
+import { addNode as add } from '../../../../src/lifecycle/members/add-node.ts';
+import { replaceNode } from '../../../../src/lifecycle/members/replace-node.ts';
+import { createFakeCluster, type FakeFlavor } from '../../../../src/testing/index.ts';
+import { movingClock } from '../../../support/moving-clock.ts';
+
+/** The fake's new nodes are never stale, so `respond` can replace the response to a request for a list of mounts. */
+function withNewcomer(
+  respond: (url: URL, isNewcomer: boolean) => Response | undefined,
+  flavor: FakeFlavor = 'openbao-2.7',
+) {
+  const fake = createFakeCluster({ flavor, nodes: 3 });
+  const { rootToken: token, keys: shares } = fake.initAndUnseal();
+  const { id, url: address } = fake.add();
+  const lists: string[] = [];
+  const transport: Transport = request => {
+    const url = new URL(request.path, request.origin);
+    if (!/^\/v1\/sys\/(mounts|auth)$/.test(url.pathname)) return fake.transport(request);
+    lists.push(url.pathname);
+    const response = respond(url, url.origin === address);
+    return response ? fetchTransport(async () => response)(request) : fake.transport(request);
+  };
+  const options = { transport, clock: movingClock(fake) };
+  const vault = new VaultClient({ ...options, address: fake.node('node1').url, token });
+  const node = { id, vault: new VaultClient({ ...options, address }) };
+  return { vault, node, join: { shares }, lists };
+}
+
+/** Returns the warnings of `addNode`. */
+async function addNode(...args: Parameters<typeof add>) {
+  using warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  expect(await add(...args)).toBeUndefined();
+  return { nextSteps: warn.mock.calls.flat() };
+}
+
+const old = (): Response => Response.json({ data: { 'old/': { accessor: 'old_1' } } });
+const denied = (): Response => Response.json({ errors: ['permission denied'] }, { status: 403 });
+const restart = expect.stringContaining('restart and unseal node4');
+
+describe('the mounts of a new node', () => {
+  it.each(['mounts', 'auth'])('lead to a step if sys/%s differs and the other list is denied', async list => {
+    const { vault, node, join } = withNewcomer(({ pathname }, isNewcomer) => {
+      if (!pathname.endsWith(list)) return denied();
+      return isNewcomer ? old() : undefined;
+    });
+    expect(await addNode(vault, node, join)).toEqual({ nextSteps: [restart] });
+    expect((await node.vault.sys.sealStatus()).sealed).toBe(false);
+  });
+
+  it('are compared by accessor, since a path can be mounted again', async () => {
+    const { vault, node, join } = withNewcomer((_, isNewcomer) =>
+      isNewcomer ? old() : Response.json({ data: { 'old/': { accessor: 'old_2' } } }),
+    );
+    expect(await addNode(vault, node, join)).toEqual({ nextSteps: [restart] });
+  });
+
+  it('are reported by replaceNode too', async () => {
+    const { vault, node, join } = withNewcomer((_, isNewcomer) => (isNewcomer ? old() : undefined));
+    const { nextSteps } = await replaceNode(vault, { oldId: 'node3', node, join });
+    expect(nextSteps).toEqual([restart, expect.stringContaining('stop the server node3')]);
+  });
+
+  it('may lag for a moment', async () => {
+    let lagging = 4;
+    const { vault, node, join } = withNewcomer((_, isNewcomer) =>
+      isNewcomer && lagging-- > 0 ? old() : undefined,
+    );
+    expect(await addNode(vault, node, join)).toEqual({ nextSteps: [] });
+    expect(lagging).toBeLessThan(0);
+  });
+
+  it.each([
+    ['a policy', denied],
+    ['a gateway', () => new Response('<h1>Not Found</h1>', { status: 404 })],
+    [
+      'a mock',
+      (): never => {
+        throw new Error('unexpected request');
+      },
+    ],
+  ])('lead to no step if %s blocks the reads on either node', async (_, block) => {
+    for (const onNewcomer of [true, false]) {
+      const { vault, node, join } = withNewcomer((_, isNewcomer) =>
+        isNewcomer === onNewcomer ? block() : old(),
+      );
+      expect(await addNode(vault, node, join)).toEqual({ nextSteps: [] });
+    }
+  });
+
+  it.each(['vault-1.21', 'vault-2.0'] as const)('are not requested on %s', async flavor => {
+    const { vault, node, join, lists } = withNewcomer(old, flavor);
+    expect(await addNode(vault, node, join)).toEqual({ nextSteps: [] });
+    expect(lists).toEqual([]);
+  });
+});

@@ -1,0 +1,78 @@
+import { expect, it } from 'vitest';
+import { VaultClient } from '../../../../src/client.ts';
+import { restoreDrill } from '../../../../src/lifecycle/snapshots/restore-drill.ts';
+import { restoreSnapshot } from '../../../../src/lifecycle/snapshots/restore-snapshot.ts';
+import { saveSnapshot } from '../../../../src/lifecycle/snapshots/save-snapshot.ts';
+import { rehearseShares } from '../../../../src/seal/shares/rehearse-shares.ts';
+import { createFakeCluster } from '../../../../src/testing/index.ts';
+import { movingClock } from '../../../support/moving-clock.ts';
+import { MemoryStore } from '../memory-store.ts';
+
+function server(seed: number) {
+  const fake = createFakeCluster({ seed, nodes: 1, seal: { type: 'transit' } });
+  const vault = new VaultClient({
+    address: fake.node('node1').url,
+    transport: fake.transport,
+    clock: movingClock(fake),
+  });
+  return { fake, vault };
+}
+
+async function backedUp(seed: number) {
+  const { vault } = server(seed);
+  const { recovery_keys: shares, root_token: token } = await vault.sys.init({
+    recovery_shares: 3,
+    recovery_threshold: 2,
+  });
+  const root = vault.withToken(token);
+  const store = new MemoryStore();
+  await saveSnapshot(root, store.put('a'));
+  return { root, token, shares, source: () => store.read('a') };
+}
+
+it('a new cluster with the same KMS key takes a snapshot without force, and the report names the shares', async () => {
+  const { source, token, shares } = await backedUp(1);
+  const { root } = await backedUp(2);
+  const report = await restoreSnapshot(root, source);
+  expect(report).toMatchObject({ state: 'applied', shares: { valid: 'snapshot' }, differences: ['shares'] });
+  expect(report.nextSteps[0]).toMatch(/snapshot's time .2 of 3 recovery shares.* count now/);
+  expect((await rehearseShares(root.withToken(token), shares ?? [])).proven).toHaveLength(3);
+});
+
+it('a token that may not read a snapshot restores one, and is told that the shares are unknown', async () => {
+  const { root, source } = await backedUp(1);
+  await root.sys.policies.write('restore', 'path "sys/storage/raft/snapshot" { capabilities = ["update"] }');
+  const { client_token } = await root.auth.token.create({ policies: ['restore'] });
+  const { shares, nextSteps } = await restoreSnapshot(root.withToken(client_token), source);
+  expect(shares?.valid).toBe('unknown');
+  expect(nextSteps[0]).toContain('rehearseShares');
+});
+
+it("a drill restarts the server, and passes only with the snapshot's recovery shares", async () => {
+  const { source, token, shares } = await backedUp(1);
+  const drill = (given: typeof shares) => {
+    const { fake, vault } = server(3);
+    const nodes = [{ id: 'node1', vault, restart: async () => void fake.restart('node1') }];
+    return restoreDrill({
+      source,
+      shares: given,
+      start: async () => ({ nodes, stop: async () => {} }),
+      login: node => node.withToken(token),
+      canary: async node => (await node.auth.token.lookupSelf()).policies.includes('root'),
+    });
+  };
+  const printed = shares?.map((share, at) => `Recovery Key ${at + 1}: ${share}`);
+  const { steps, nextSteps } = await drill(printed);
+  expect(steps.map(({ step }) => step)).toContain('restart');
+  expect(nextSteps).toEqual([
+    expect.stringContaining('keep the seal "'),
+    expect.stringContaining('lastDrillAt'),
+  ]);
+  expect((await drill(undefined)).nextSteps).toContainEqual(expect.stringContaining('rehearseShares'));
+  await expect(drill((await backedUp(2)).shares)).rejects.toMatchObject({ step: 'unseal' });
+});
+
+it('a drill says what "start" must return', async () => {
+  const { source } = await backedUp(1);
+  await expect(restoreDrill({ source, start: async () => {} } as never)).rejects.toThrow('{ nodes, stop }');
+});

@@ -1,0 +1,67 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { describe, it } from 'vitest';
+import { findLeader } from '../../../../src/cluster/find-leader.ts';
+import type { Transport, TransportRequest } from '../../../../src/http/transport.ts';
+import { restoreSnapshot } from '../../../../src/lifecycle/snapshots/restore-snapshot.ts';
+import { archive, ScriptedCluster } from '../scripted-cluster.ts';
+
+const three = () => new ScriptedCluster('leader', 'standby', 'standby');
+
+/** The limits for one node run on real time. */
+function delayed(cluster: ScriptedCluster, delayMs: (request: TransportRequest) => number) {
+  const transport: Transport = async request => {
+    await sleep(delayMs(request), undefined, { signal: request.signal });
+    return await cluster.transport(request);
+  };
+  return cluster.client({ transport });
+}
+
+describe.concurrent('a restore', () => {
+  it('finds a leader that is slower than its standbys, as one look does', async ({ expect }) => {
+    const cluster = three();
+    const { address } = cluster.node(0);
+    const vault = delayed(cluster, ({ origin, path }) =>
+      origin === address && path.endsWith('/leader') && cluster.uploads.length === 0 ? 1800 : 0,
+    );
+    expect((await findLeader(vault)).nodes).toEqual([address]);
+    expect((await restoreSnapshot(vault, archive)).state).toBe('applied');
+  });
+
+  it('is seen to succeed when a slow follower begins to hang', async ({ expect }) => {
+    const cluster = three();
+    const vault = delayed(cluster, ({ origin }) =>
+      origin !== cluster.node(2).address ? 0 : cluster.uploads.length === 0 ? 1400 : 60_000,
+    );
+    const { nodes } = await restoreSnapshot(vault, archive, { timeoutMs: 4000 });
+    expect(nodes.map(({ state }) => state)).toEqual(['applied', 'applied', 'away']);
+  });
+
+  it("does not measure followers by the leader's index from before", async ({ expect }) => {
+    const cluster = three();
+    cluster.node(0).restore = () => ({ status: 204 });
+    const vault = delayed(cluster, ({ method, path }) => {
+      if (method === 'GET' && path.includes('cubbyhole')) {
+        cluster.cubbyhole.clear();
+        cluster.node(0).appliedIndex = 600;
+      }
+      return 0;
+    });
+    const { nodes } = await restoreSnapshot(vault, archive, { timeoutMs: 3000 });
+    expect(nodes.map(({ state }) => state)).toEqual(['applied', 'away', 'away']);
+  });
+
+  it('without a mark and without silence is left to the probe', async ({ expect }) => {
+    const cluster = three();
+    const transport: Transport = async request => {
+      const answer = await cluster.transport(request);
+      if (!request.path.includes('cubbyhole')) return answer;
+      return { ...answer, status: 403, text: async () => '{"errors":["permission denied"]}' };
+    };
+    const vault = cluster.client({ transport });
+    await expect(restoreSnapshot(vault, archive, { timeoutMs: 1000 })).rejects.toThrow(
+      'took the snapshot. Whether it has the snapshot cannot be told',
+    );
+    const report = await restoreSnapshot(vault, archive, { timeoutMs: 1000, probe: async () => true });
+    expect(report.state).toBe('applied');
+  });
+});

@@ -1,0 +1,466 @@
+import { describe, expect, it } from 'vitest';
+import type { VaultClient } from '../../../../src/client.ts';
+import type { Transport } from '../../../../src/http/transport.ts';
+import type {
+  RestoreProgress,
+  RestoreSnapshotOptions,
+} from '../../../../src/lifecycle/snapshots/restore-options.ts';
+import type { RestoreReport } from '../../../../src/lifecycle/snapshots/restore-report.ts';
+import { restoreSnapshot } from '../../../../src/lifecycle/snapshots/restore-snapshot.ts';
+import { failure } from '../../../support/failure.ts';
+import { VirtualClock } from '../../../support/virtual-clock.ts';
+import { fixture } from '../../raft/archive/archives.ts';
+import { archive, broken, pieces, reusing, ScriptedCluster } from '../scripted-cluster.ts';
+
+/** Opens the archive anew each time, asynchronously, and counts how often. */
+function source(bytes: Uint8Array = archive): { open: () => AsyncIterable<Uint8Array>; opened: number } {
+  const counted = {
+    opened: 0,
+    async *open() {
+      counted.opened++;
+      yield* pieces(bytes, 4096);
+    },
+  };
+  return counted;
+}
+
+describe('restoring a snapshot', () => {
+  it('hands it to the leader and to nobody else, and ends when every node has it', async () => {
+    const cluster = new ScriptedCluster('standby', 'leader', 'standby');
+    const from = source();
+    const seen: RestoreProgress[] = [];
+    const report = await restoreSnapshot(cluster.client(), from.open, { onProgress: one => seen.push(one) });
+    expect(report).toMatchObject({
+      state: 'applied',
+      leader: 'http://10.0.0.2:8200',
+      nodes: cluster.nodes.map(({ address }) => ({ address, state: 'applied' })),
+      nextSteps: [],
+      snapshot: { archiveBytes: archive.length, sealedSums: 'unopened' },
+    });
+    expect(cluster.uploads).toHaveLength(1);
+    expect(cluster.uploads[0]).toMatchObject({ origin: 'http://10.0.0.2:8200', force: false });
+    expect(Buffer.from(cluster.uploads[0]?.bytes ?? []).equals(archive)).toBe(true);
+    expect(from.opened).toBe(2);
+    const last = (phase: string) => seen.findLast(one => one.phase === phase);
+    expect(last('verify')).toMatchObject({ transferredBytes: archive.length, totalBytes: undefined });
+    expect(last('upload')).toMatchObject({ transferredBytes: archive.length, totalBytes: archive.length });
+  });
+
+  it('takes bytes as they are', async () => {
+    const cluster = new ScriptedCluster('leader');
+    expect((await restoreSnapshot(cluster.client(), archive)).state).toBe('applied');
+    expect(Buffer.from(cluster.uploads[0]?.bytes ?? []).equals(archive)).toBe(true);
+  });
+
+  it('sends what was verified also when the source fills one buffer again and again', async () => {
+    const cluster = new ScriptedCluster('leader');
+    expect((await restoreSnapshot(cluster.client(), () => reusing(archive))).state).toBe('applied');
+    expect(Buffer.from(cluster.uploads[0]?.bytes ?? []).equals(archive)).toBe(true);
+  });
+
+  it('waits while the active node is mute and while followers lag', async () => {
+    const clock = new VirtualClock(0);
+    const cluster = new ScriptedCluster('leader', 'standby', 'standby');
+    const [leader, follower] = [cluster.node(0), cluster.node(1)];
+    leader.restore = () => {
+      cluster.cubbyhole.clear();
+      leader.state = 'dead';
+      clock.schedule(5500, () => {
+        leader.state = 'leader';
+        leader.appliedIndex = 60;
+        cluster.node(2).appliedIndex = 60;
+      });
+      clock.schedule(9000, () => {
+        follower.appliedIndex = 60;
+      });
+      return { status: 204 };
+    };
+    const applied: string[] = [];
+    let done = false;
+    const restoring = restoreSnapshot(cluster.client({ clock }), archive, {
+      onProgress: ({ phase, appliedNodes }) => void (phase === 'apply' && applied.push(appliedNodes.join())),
+    }).finally(() => {
+      done = true;
+    });
+    await clock.advance(8900);
+    expect(done).toBe(false);
+    expect([...new Set(applied)]).toEqual(['', 'http://10.0.0.1:8200,http://10.0.0.3:8200']);
+    await clock.advance(1000);
+    expect((await restoring).state).toBe('applied');
+  });
+
+  it('does not wait for a node that was sealed or away before, and says what to see to', async () => {
+    const cluster = new ScriptedCluster('leader', 'sealed', 'dead');
+    const report = await restoreSnapshot(cluster.client(), archive);
+    expect(report.nodes.map(({ state }) => state)).toEqual(['applied', 'away', 'away']);
+    expect(report.nextSteps).toEqual([
+      'http://10.0.0.2:8200 was sealed or away: when it is up and unsealed, see that it catches up with the others, then restart it: it keeps the policies and mounts that it loaded before that',
+      'http://10.0.0.3:8200 was sealed or away: when it is up and unsealed, see that it catches up with the others, then restart it: it keeps the policies and mounts that it loaded before that',
+    ]);
+  });
+
+  it('asks the probe on every node, and takes a failed request for not yet', async () => {
+    const cluster = new ScriptedCluster('leader', 'standby');
+    const asked: string[] = [];
+    await restoreSnapshot(cluster.client(), archive, {
+      async probe(node) {
+        asked.push(node.nodes.join());
+        if (asked.length === 1) await node.kv('kv').read('missing');
+        return asked.length > 2;
+      },
+    });
+    expect(asked).toEqual([
+      'http://10.0.0.1:8200',
+      'http://10.0.0.1:8200',
+      'http://10.0.0.1:8200',
+      'http://10.0.0.2:8200',
+    ]);
+  });
+
+  it('says on which node the probe finds nothing', async () => {
+    const clock = new VirtualClock(0);
+    const cluster = new ScriptedCluster('leader', 'standby');
+    const probe = async (node: { nodes: readonly string[] }) => node.nodes[0] === 'http://10.0.0.1:8200';
+    const failing = failure(
+      restoreSnapshot(cluster.client({ clock }), archive, { probe, timeoutMs: 10_000 }),
+    );
+    await clock.advance(15_000);
+    const error = await failing;
+    expect(error.code).toBe('NOT_CONVERGED');
+    expect(error.message).toContain(
+      'the snapshot was applied, but the probe does not find on http://10.0.0.2:8200 what it looks for',
+    );
+  });
+
+  it('goes by the silence of the active node when the token may not leave a mark', async () => {
+    const clock = new VirtualClock(0);
+    const cluster = new ScriptedCluster('leader');
+    const inner = cluster.transport;
+    const transport: typeof inner = async request => {
+      const answer = await inner(request);
+      return request.path.includes('cubbyhole')
+        ? { ...answer, status: 403, text: async () => '{"errors":["permission denied"]}' }
+        : answer;
+    };
+    const leader = cluster.node(0);
+    leader.restore = () => {
+      clock.schedule(200, () => {
+        leader.state = 'dead';
+      });
+      clock.schedule(5500, () => {
+        leader.state = 'leader';
+      });
+      return { status: 204 };
+    };
+    let done = false;
+    const restoring = restoreSnapshot(cluster.client({ clock, transport }), archive).finally(() => {
+      done = true;
+    });
+    await clock.advance(5400);
+    expect(done).toBe(false);
+    await clock.advance(1000);
+    expect((await restoring).state).toBe('applied');
+  });
+});
+
+describe('nothing is sent', () => {
+  const refused = async (bytes: Uint8Array | (() => AsyncIterable<Uint8Array>), options = {}) => {
+    const cluster = new ScriptedCluster('leader', 'standby');
+    const error = await failure(restoreSnapshot(cluster.client(), bytes, options));
+    expect(cluster.uploads).toEqual([]);
+    expect(cluster.seen).toEqual([]);
+    return error;
+  };
+
+  it('of a damaged snapshot, wherever it is damaged', async () => {
+    for (let at = 0; at < archive.length; at += 499) {
+      const damaged = archive.slice();
+      damaged[at] = (damaged[at] as number) ^ 0x41;
+      const error = await refused(source(damaged).open);
+      expect(error.code).toBe('SNAPSHOT_INVALID');
+    }
+  });
+
+  it.each([
+    ['half a snapshot', archive.subarray(0, archive.length >> 1), 'the archive ends too early'],
+    ['an empty file', new Uint8Array(0), 'empty'],
+    ['a web page', new TextEncoder().encode('<html>no</html>'), 'it looks like a web page'],
+  ])('of %s', async (_, bytes, words) => {
+    const error = await refused(bytes);
+    expect(error.code).toBe('SNAPSHOT_INVALID');
+    expect(error.message).toContain(words);
+  });
+
+  it('of a snapshot that the given key does not open, even by force', async () => {
+    const error = await refused(archive, { unsealKey: new Uint8Array(32), force: true });
+    expect(error.message).toContain('the unseal key does not open SHA256SUMS.sealed');
+  });
+
+  it('of a stream, which could be read only once', async () => {
+    const stream = new ReadableStream() as unknown as Uint8Array;
+    const error = await refused(stream);
+    expect(error.code).toBe('INVALID_INPUT');
+    expect(error.message).toContain('for a stream there is spool()');
+  });
+
+  it('when it was called off before', async () => {
+    const error = await refused(archive, { signal: AbortSignal.abort() });
+    expect(error.code).toBe('ABORTED');
+  });
+
+  it('to nodes of two clusters', async () => {
+    const cluster = new ScriptedCluster('leader', 'standby');
+    cluster.node(1).clusterId = '22222222-2222-2222-2222-222222222222';
+    const error = await failure(restoreSnapshot(cluster.client(), archive));
+    expect(error.code).toBe('CLUSTER_MISMATCH');
+    expect(cluster.uploads).toEqual([]);
+  });
+
+  it('to a standby alone, which would seal itself', async () => {
+    const cluster = new ScriptedCluster('standby', 'leader');
+    const alone = cluster.client().withNode('http://10.0.0.1:8200');
+    const error = await failure(restoreSnapshot(alone, archive));
+    expect(error.code).toBe('NO_ACTIVE_NODE');
+    expect(error.message).toContain('is a standby and names http://10.0.0.2:8200; give the client all nodes');
+    expect(cluster.uploads).toEqual([]);
+  });
+});
+
+describe('an upload', () => {
+  it('is aborted before its end when the source returns other bytes the second time', async () => {
+    const cluster = new ScriptedCluster('leader');
+    let opened = 0;
+    const changing = async function* () {
+      opened++;
+      const bytes = archive.slice();
+      if (opened === 2) bytes[3000] = (bytes[3000] as number) ^ 1;
+      yield* pieces(bytes, 1000);
+    };
+    const error = await failure(restoreSnapshot(cluster.client(), changing));
+    expect(error.message).toContain('returned other bytes for the upload than for the verification');
+    expect(cluster.uploads).toEqual([]);
+    expect(cluster.cubbyhole.size).toBe(0);
+  });
+
+  it('of another cluster is refused, the way out is named, and the mark is taken away', async () => {
+    const cluster = new ScriptedCluster('leader');
+    const words =
+      'could not verify hash file, possibly the snapshot is using a different set of unseal keys; use the snapshot-force API to bypass this check';
+    cluster.node(0).restore = () => ({ status: 400, body: { errors: [words] } });
+    const error = await failure(restoreSnapshot(cluster.client(), archive));
+    expect(error.code).toBe('RESTORE_NOT_APPLIED');
+    expect(error.message).toMatch(
+      /made under other unseal keys than this cluster has now; nothing was changed. "force" restores it all the same/,
+    );
+    expect(cluster.cubbyhole.size).toBe(0);
+  });
+
+  it('whose response was lost is said to be of unknown outcome', async () => {
+    const cluster = new ScriptedCluster('leader');
+    cluster.node(0).restore = () => {
+      throw broken();
+    };
+    const error = await failure(restoreSnapshot(cluster.client(), archive));
+    expect(error.code).toBe('NOT_CONVERGED');
+    expect(error.message).toContain('whether the server has the whole of it is unknown');
+    expect(cluster.uploads).toHaveLength(1);
+  });
+
+  it('that breaks before its end has changed nothing, and names the limit of the listener', async () => {
+    const cluster = new ScriptedCluster('leader');
+    const transport: Transport = async request => {
+      if (typeof request.body !== 'object' || request.body instanceof Uint8Array)
+        return await cluster.transport(request);
+      await request.body[Symbol.asyncIterator]().next();
+      throw broken();
+    };
+    const error = await failure(restoreSnapshot(cluster.client({ transport }), source().open));
+    expect(error.code).toBe('RESTORE_NOT_APPLIED');
+    expect(error.message).toMatch(/nothing was changed.*http_read_timeout/);
+  });
+
+  it('that a proxy gave up waiting for is of unknown outcome too', async () => {
+    for (const status of [502, 504]) {
+      const cluster = new ScriptedCluster('leader');
+      cluster.node(0).restore = () => ({ status });
+      const error = await failure(restoreSnapshot(cluster.client(), archive));
+      expect(error.code).toBe('NOT_CONVERGED');
+      expect(error.message).toContain('whether the server has the whole of it is unknown');
+      expect(error.message).not.toContain('nothing was changed');
+    }
+  });
+
+  it('is given more time for its answer than a client has for small requests', async () => {
+    const cluster = new ScriptedCluster('leader');
+    const patience: (number | undefined)[] = [];
+    const vault = cluster.client({
+      timeoutMs: 2000,
+      transport: request => {
+        if (request.method === 'POST' && request.path.endsWith('raft/snapshot'))
+          patience.push(request.timeoutMs);
+        return cluster.transport(request);
+      },
+    });
+    await restoreSnapshot(vault, archive);
+    expect(patience).toEqual([300_000]);
+  });
+
+  it('that is not allowed says so', async () => {
+    const cluster = new ScriptedCluster('leader');
+    cluster.node(0).restore = () => ({ status: 403, body: { errors: ['permission denied'] } });
+    const error = await failure(restoreSnapshot(cluster.client(), archive));
+    expect(error.code).toBe('PERMISSION_DENIED');
+  });
+
+  it('can be called off, and then the mark is taken away', async () => {
+    const cluster = new ScriptedCluster('leader');
+    const control = new AbortController();
+    cluster.node(0).restore = () => {
+      control.abort();
+      throw new Error('called off');
+    };
+    const error = await failure(restoreSnapshot(cluster.client(), archive, { signal: control.signal }));
+    expect(error.code).toBe('ABORTED');
+    expect(cluster.cubbyhole.size).toBe(0);
+  });
+});
+
+describe('by force', () => {
+  it('a foreign snapshot ends with all nodes sealed, and with what to do in order', async () => {
+    const clock = new VirtualClock(0);
+    const cluster = new ScriptedCluster('leader', 'standby', 'standby');
+    cluster.node(0).restore = () => {
+      for (const [at, afterMs] of [6000, 2000, 2500].entries()) {
+        clock.schedule(afterMs, () => {
+          cluster.node(at).state = 'sealed';
+        });
+      }
+      return { status: 204 };
+    };
+    const { bytes, unsealKey } = fixture('openbao-2.6');
+    let done = false;
+    const restoring = restoreSnapshot(cluster.client({ clock }), bytes, { force: true, unsealKey }).finally(
+      () => {
+        done = true;
+      },
+    );
+    // The key is tried in another thread, which takes its own time: nothing is sent before.
+    while (cluster.uploads.length === 0) await clock.settle();
+    await clock.advanceUntil(() => done, 8000);
+    const report = await restoring;
+    expect(cluster.uploads[0]?.force).toBe(true);
+    expect(report).toMatchObject({ state: 'restart-needed', snapshot: { sealedSums: 'opened' } });
+    expect(report.nodes.map(({ state }) => state)).toEqual(['sealed', 'sealed', 'sealed']);
+    expect(report.nextSteps[1]).toBe(
+      'restart every node (http://10.0.0.1:8200, http://10.0.0.2:8200, http://10.0.0.3:8200): until then each refuses every key share, the right ones too',
+    );
+    // It may be one of this very cluster, from before a rekey.
+    expect(report.nextSteps[2]).toBe(
+      "unseal each with the key shares that the snapshot's cluster had when it was taken",
+    );
+    expect(report.nextSteps).toHaveLength(8);
+  });
+
+  it('a foreign snapshot is restored also when the leader dies over it', async () => {
+    const clock = new VirtualClock(0);
+    const cluster = new ScriptedCluster('leader', 'standby', 'standby');
+    cluster.node(0).restore = () => {
+      for (const node of cluster.nodes) node.state = 'sealed';
+      cluster.node(0).state = 'dead';
+      return { status: 204 };
+    };
+    let done = false;
+    const restoring = restoreSnapshot(cluster.client({ clock }), archive, { force: true }).finally(() => {
+      done = true;
+    });
+    await clock.advanceUntil(() => done, 15_000);
+    const report = await restoring;
+    expect(report.state).toBe('restart-needed');
+    expect(report.nodes.map(({ state }) => state)).toEqual(['away', 'sealed', 'sealed']);
+  });
+
+  it('without force a node that seals itself is reported, and needs only the same shares', async () => {
+    const cluster = new ScriptedCluster('leader');
+    cluster.node(0).restore = () => {
+      cluster.node(0).state = 'sealed';
+      return { status: 204 };
+    };
+    const { state, nextSteps } = await restoreSnapshot(cluster.client(), archive);
+    expect(state).toBe('restart-needed');
+    expect(nextSteps[0]).toContain('unseal http://10.0.0.1:8200 with the same key shares as before');
+  });
+});
+
+describe('a restore whose leader goes away right after it', () => {
+  async function restored(
+    to: 'dead' | 'sealed',
+    reached: 'the others' | 'nobody else',
+    options: RestoreSnapshotOptions = {},
+    transport?: (cluster: ScriptedCluster) => Transport,
+  ): Promise<RestoreReport> {
+    const clock = new VirtualClock(0);
+    const cluster = new ScriptedCluster('leader', 'standby', 'standby');
+    cluster.node(0).restore = () => {
+      if (reached === 'the others') cluster.cubbyhole.clear();
+      cluster.node(0).state = to;
+      cluster.node(1).state = 'leader';
+      return { status: 204 };
+    };
+    const vault = cluster.client({ clock, ...(transport && { transport: transport(cluster) }) });
+    let done = false;
+    const restoring = restoreSnapshot(vault, archive, options).finally(() => {
+      done = true;
+    });
+    restoring.catch(() => {});
+    await clock.advanceUntil(() => done, 15_000);
+    return await restoring;
+  }
+
+  it.each([
+    ['dead', 'away', 'was sealed or away: when it is up and unsealed, see that it catches up'],
+    ['sealed', 'sealed', 'was sealed or restarted meanwhile: unseal it, and see that it catches up'],
+  ] as const)('is applied when the others have it: the old leader is %s', async (to, state, next) => {
+    const report = await restored(to, 'the others');
+    expect(report).toMatchObject({ state: 'applied', leader: 'http://10.0.0.1:8200' });
+    expect(report.nodes.map(node => node.state)).toEqual([state, 'applied', 'applied']);
+    expect(report.nextSteps).toEqual([expect.stringContaining(`http://10.0.0.1:8200 ${next}`)]);
+  });
+
+  it('is not applied when another leads with the data from before', async () => {
+    const error = await failure(restored('dead', 'nobody else'));
+    expect(error.code).toBe('RESTORE_NOT_APPLIED');
+    expect(error.message).toContain(
+      'http://10.0.0.2:8200 leads now, with the data from before; run this again',
+    );
+  });
+
+  it('cannot be told without a mark, but by a probe', async () => {
+    const markless =
+      (cluster: ScriptedCluster): Transport =>
+      async request => {
+        const answer = await cluster.transport(request);
+        if (!request.path.includes('cubbyhole') || request.method !== 'POST') return answer;
+        return { ...answer, status: 403, text: async () => '{"errors":["permission denied"]}' };
+      };
+    const error = await failure(restored('dead', 'the others', {}, markless));
+    expect(error.code).toBe('NOT_CONVERGED');
+    expect(error.message).toContain('check the data, or pass a "probe"');
+    const probed: string[] = [];
+    const probe = async (node: VaultClient) => probed.push(node.nodes[0] as string) > 0;
+    expect(await restored('dead', 'the others', { probe }, markless)).toMatchObject({ state: 'applied' });
+    expect(probed).toEqual(['http://10.0.0.2:8200', 'http://10.0.0.3:8200']);
+  });
+});
+
+it('a restore that never shows is given up with what was seen last', async () => {
+  const clock = new VirtualClock(0);
+  const cluster = new ScriptedCluster('leader', 'standby');
+  cluster.node(0).restore = () => ({ status: 204 });
+  const failing = failure(restoreSnapshot(cluster.client({ clock }), archive, { timeoutMs: 20_000 }));
+  await clock.advance(25_000);
+  const error = await failing;
+  expect(error.code).toBe('NOT_CONVERGED');
+  expect(error.message).toBe(
+    'restoreSnapshot: not reached within 20 s: applied on no node of http://10.0.0.1:8200, http://10.0.0.2:8200. The server took the snapshot and may still apply it; check the logs of these nodes. If http://10.0.0.1:8200 runs Vault and stays unresponsive, it has deadlocked: kill it with SIGKILL, start and unseal it, and check the data',
+  );
+});

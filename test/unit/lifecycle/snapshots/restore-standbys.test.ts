@@ -1,0 +1,443 @@
+import { gunzipSync } from 'node:zlib';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { VaultClient, type VaultClientOptions } from '../../../../src/client.ts';
+import type { Transport, TransportRequest, TransportResponse } from '../../../../src/http/transport.ts';
+import { rekeyCluster, restoreSnapshot, rotateKeyring, unsealNode } from '../../../../src/lifecycle/index.ts';
+import type { RestoreReport } from '../../../../src/lifecycle/snapshots/restore-report.ts';
+import { createFakeCluster, type FakeClusterOptions } from '../../../../src/testing/index.ts';
+import { failure } from '../../../support/failure.ts';
+import { movingClock } from '../../../support/moving-clock.ts';
+
+/** A cluster of OpenBao that node1 leads, and a snapshot of it. `intercept` may respond in place of a node. */
+async function backedUp(options: FakeClusterOptions = {}) {
+  const cluster = createFakeCluster({ seed: 3, ...options });
+  const { keys: shares, rootToken: token } = cluster.initAndUnseal({ shares: 3, threshold: 2 });
+  cluster.elect('node1');
+  const hurry = setInterval(() => cluster.clock.advance(100), 1);
+  onTestFinished(() => clearInterval(hurry));
+  const urls = cluster.nodes.map(({ url }) => url) as [string, ...string[]];
+  const sent: string[] = [];
+  const connect = (
+    intercept?: (
+      request: TransportRequest,
+    ) => TransportResponse | undefined | Promise<TransportResponse | undefined>,
+    more: Partial<VaultClientOptions> = {},
+  ): VaultClient => {
+    const transport: Transport = async request => {
+      if (request.method !== 'GET') sent.push(request.path);
+      return (await intercept?.(request)) ?? (await cluster.transport(request));
+    };
+    return new VaultClient({
+      address: urls[0],
+      nodes: urls,
+      token,
+      transport,
+      clock: movingClock(cluster),
+      ...more,
+    });
+  };
+  const vault = connect();
+  const save = async (): Promise<Uint8Array> =>
+    new Uint8Array(await new Response(await vault.withNode(urls[0]).raft.snapshot()).arrayBuffer());
+  const count = (path: string): number => sent.filter(one => one === `/v1/${path}`).length;
+  return { cluster, shares, urls, vault, connect, count, save, snapshot: await save() };
+}
+
+function response(status: number, location?: string): TransportResponse {
+  return {
+    status,
+    header: name => (name === 'location' ? location : undefined),
+    text: async () => '{"errors":["permission denied"]}',
+    stream: () => new ReadableStream(),
+  };
+}
+
+const states = ({ nodes }: RestoreReport): string[] =>
+  nodes.map(({ state, stale }) => (stale ? 'stale' : state));
+
+describe('a restore does not call standbys of OpenBao done', () => {
+  it.each([
+    ['denies', response(403)],
+    ['redirects', response(302, 'https://login.example/v1/sso')],
+  ])('when a gateway %s the requests that the restore adds', async (_, blocked) => {
+    const { connect, snapshot } = await backedUp();
+    const vault = connect(({ path }) =>
+      /ui\/mounts|raft\/configuration|health/.test(path) ? blocked : undefined,
+    );
+    expect(states(await restoreSnapshot(vault, snapshot))).toEqual(['applied', 'stale', 'stale']);
+  });
+
+  it('in the state that released programs read', async () => {
+    const { vault, snapshot } = await backedUp();
+    const { nodes } = await restoreSnapshot(vault, snapshot);
+    expect(nodes.map(({ state }) => state)).toEqual(['applied', 'away', 'away']);
+  });
+
+  it('when the client has only the address of the leader', async () => {
+    const { connect, snapshot } = await backedUp();
+    expect(await restoreSnapshot(connect(undefined, { nodes: [] }), snapshot)).toMatchObject({
+      state: 'restart-needed',
+      nextSteps: [
+        expect.stringContaining('the cluster has 3 nodes (node1, node2, node3) and the client has 1'),
+      ],
+    });
+    const limited = connect(({ path }) => (path.endsWith('configuration') ? response(403) : undefined), {
+      nodes: [],
+    });
+    expect((await restoreSnapshot(limited, snapshot)).nextSteps).toEqual([
+      expect.stringContaining('the snapshot lists 3 nodes and the client has 1'),
+    ]);
+  });
+});
+
+describe('with key shares, no standby is sealed', () => {
+  it('if they are wrong, and then nothing is restored either', async () => {
+    const { vault, snapshot, count } = await backedUp();
+    const { shares } = await backedUp({ seed: 4 });
+    expect((await failure(restoreSnapshot(vault, snapshot, { shares }))).code).toBe('SHARES_REJECTED');
+    expect([count('sys/seal'), count('sys/storage/raft/snapshot')]).toEqual([0, 0]);
+  });
+
+  it('if the snapshot has other shares, which have to be proven before any restart', async () => {
+    const { vault, snapshot, shares: old, count } = await backedUp();
+    const shares: string[] = [];
+    await rekeyCluster(vault, {
+      shares: old,
+      secret_shares: 3,
+      secret_threshold: 2,
+      onKeys: ({ keys = [] }) => void shares.push(...keys),
+    });
+    const { nextSteps } = await restoreSnapshot(vault, snapshot, { shares, force: true });
+    expect(count('sys/seal')).toBe(0);
+    expect(nextSteps[0]).toContain('Prove them with rehearseShares before you restart');
+    expect(nextSteps.at(-1)).toContain('restart and unseal');
+  });
+
+  it('if it expects the threshold from before a rekey', async () => {
+    const { vault, save, shares: old, count } = await backedUp({ seal: { type: 'transit' } });
+    const shares: string[] = [];
+    await rekeyCluster(vault, {
+      shares: old,
+      secret_shares: 5,
+      secret_threshold: 3,
+      onKeys: ({ recovery_keys = [] }) => void shares.push(...recovery_keys),
+    });
+    const { nextSteps } = await restoreSnapshot(vault, await save(), { shares });
+    expect(count('sys/seal')).toBe(0);
+    expect(nextSteps[0]).toContain('still expects 2 of 3 key shares');
+  });
+
+  it('while another voter is cut off from the leader', async () => {
+    const { cluster, connect, snapshot, shares, urls, count } = await backedUp();
+    const vault = connect(({ path }) => {
+      if (path.endsWith('ui/mounts')) cluster.lag('node3', Number.POSITIVE_INFINITY);
+      return undefined;
+    });
+    const report = await restoreSnapshot(vault, snapshot, { shares });
+    expect(count('sys/seal')).toBe(0);
+    expect(states(report)).toEqual(['applied', 'stale', 'stale']);
+    expect(report.nextSteps[0]).toContain(`${urls[2]} is down or does not follow the leader`);
+  });
+
+  it('in a cluster of two voters', async () => {
+    const { vault, snapshot, shares, count } = await backedUp({ nodes: 2 });
+    expect((await restoreSnapshot(vault, snapshot, { shares })).nextSteps[0]).toContain(
+      'fewer than three voters',
+    );
+    expect(count('sys/seal')).toBe(0);
+  });
+
+  it('if the client lacks a member, whose health is unknown', async () => {
+    const { connect, snapshot, shares, urls, count } = await backedUp();
+    const report = await restoreSnapshot(connect(undefined, { nodes: urls.slice(0, 2) }), snapshot, {
+      shares,
+    });
+    expect(report.nextSteps[0]).toContain('the api_addr of every member');
+    expect(count('sys/seal')).toBe(0);
+  });
+
+  it('through an address that may be a load balancer', async () => {
+    const { cluster, connect, snapshot, shares, urls, count } = await backedUp();
+    const balancer = 'http://balancer:8200';
+    const vault = connect(
+      request =>
+        request.origin === balancer
+          ? cluster.transport({ ...request, origin: urls[1] as string })
+          : undefined,
+      { nodes: [...urls.slice(0, 2), balancer] },
+    );
+    expect((await restoreSnapshot(vault, snapshot, { shares })).nextSteps[0]).toContain(
+      'the api_addr of every member',
+    );
+    expect(count('sys/seal')).toBe(0);
+  });
+});
+
+describe('reloading the standbys', () => {
+  it('names them when the token may not seal', async () => {
+    const { connect, snapshot, shares } = await backedUp();
+    const vault = connect(({ path }) => (path === '/v1/sys/seal' ? response(403) : undefined));
+    const report = await restoreSnapshot(vault, snapshot, { shares });
+    expect(states(report)).toEqual(['applied', 'stale', 'stale']);
+    expect(report.nextSteps[0]).toContain('403');
+  });
+
+  it('stops at a node that stays sealed', async () => {
+    const { connect, snapshot, shares, count } = await backedUp();
+    const vault = connect(({ path }) => (path === '/v1/sys/unseal' ? response(403) : undefined));
+    const report = await restoreSnapshot(vault, snapshot, { shares });
+    expect(states(report)).toEqual(['applied', 'sealed', 'stale']);
+    expect(count('sys/seal')).toBe(1);
+  });
+
+  it.each([
+    ['the first share', [1]],
+    ['the last share', [2]],
+    ['several attempts', [1, 2, 4]],
+  ])('retries the unseal when a gateway fails for %s', async (_, failing) => {
+    const { connect, snapshot, shares, count } = await backedUp();
+    const vault = connect(({ path }) =>
+      path === '/v1/sys/unseal' && failing.includes(count('sys/unseal')) ? response(502) : undefined,
+    );
+    expect(await restoreSnapshot(vault, snapshot, { shares })).toMatchObject({
+      state: 'applied',
+      nextSteps: [],
+    });
+    expect(count('sys/seal')).toBe(2);
+  });
+
+  it.each([
+    [502, 'retries for a limited time', true],
+    [403, 'does not retry', false],
+  ])('after a %i for every unseal, %s and names the sealed node', async (status, _, retries) => {
+    const { connect, snapshot, shares, count } = await backedUp();
+    const vault = connect(({ path }) => (path === '/v1/sys/unseal' ? response(status) : undefined));
+    const report = await restoreSnapshot(vault, snapshot, { shares });
+    expect(states(report)).toEqual(['applied', 'sealed', 'stale']);
+    expect(report.nextSteps[0]).toContain(`${status}`);
+    expect(count('sys/unseal') > 1).toBe(retries);
+  });
+
+  it('retries an unseal that took a minute to fail', async () => {
+    const { connect, snapshot, shares, count, cluster } = await backedUp();
+    const vault = connect(({ path }) => {
+      if (path !== '/v1/sys/unseal' || count('sys/unseal') !== 1) return undefined;
+      cluster.clock.advance('1m');
+      return response(504);
+    });
+    expect(await restoreSnapshot(vault, snapshot, { shares })).toMatchObject({ state: 'applied' });
+  });
+
+  it('names the sealed node when the caller aborts the retries', async () => {
+    const { connect, snapshot, shares, urls, count } = await backedUp();
+    const control = new AbortController();
+    const vault = connect(({ path }) => {
+      if (path !== '/v1/sys/unseal') return undefined;
+      control.abort();
+      return response(502);
+    });
+    const error = await failure(restoreSnapshot(vault, snapshot, { shares, signal: control.signal }));
+    expect(error.code).toBe('ABORTED');
+    expect(error.message).toContain(`${urls[1]} may still be sealed`);
+    expect(count('sys/unseal')).toBe(1);
+  });
+
+  it('is not finished while the last node stays sealed', async () => {
+    const { connect, snapshot, shares, urls } = await backedUp();
+    const vault = connect(({ origin, path }) =>
+      origin === urls[2] && path === '/v1/sys/unseal' ? response(403) : undefined,
+    );
+    const report = await restoreSnapshot(vault, snapshot, { shares });
+    expect([report.state, ...states(report)]).toEqual(['restart-needed', 'applied', 'applied', 'sealed']);
+  });
+
+  it.each(['the caller aborts', 'the response is lost'])(
+    'unseals the node when %s as it is sealed',
+    async event => {
+      const { cluster, connect, snapshot, shares, urls, count } = await backedUp();
+      const control = new AbortController();
+      const vault = connect(async request => {
+        if (request.path !== '/v1/sys/seal') return undefined;
+        const sealed = await cluster.transport(request);
+        if (event === 'the response is lost') return response(504);
+        control.abort();
+        return sealed;
+      });
+      await Promise.allSettled([restoreSnapshot(vault, snapshot, { shares, signal: control.signal })]);
+      expect(count('sys/seal')).toBe(1);
+      expect((await vault.withNode(urls[1] as string).sys.sealStatus()).sealed).toBe(false);
+    },
+  );
+});
+
+describe('the undo of a restore across a keyring rotation', () => {
+  async function rolledBack(options: FakeClusterOptions, afterRotation: string) {
+    const made = await backedUp(options);
+    await made.vault.request('POST /sys/rotate');
+    made.cluster.clock.advance(afterRotation);
+    const newer = await made.save();
+    await restoreSnapshot(made.vault, made.snapshot);
+    return { ...made, newer };
+  }
+
+  it('is refused before the upload, also if the token may only read snapshots', async () => {
+    const { connect, newer, count } = await rolledBack({}, '3m');
+    const vault = connect(({ path }) => (path.endsWith('key-status') ? response(403) : undefined));
+    expect((await failure(restoreSnapshot(vault, newer))).message).toContain('would seal every node');
+    expect(count('sys/storage/raft/snapshot')).toBe(1);
+    expect(states(await restoreSnapshot(vault, newer, { force: true }))).toEqual([
+      'sealed',
+      'sealed',
+      'sealed',
+    ]);
+  });
+
+  it('may seal if the cluster has a newer key that is older than the snapshot', async () => {
+    const { cluster, vault, snapshot, shares, save, count } = await backedUp({ nodes: 1 });
+    const rotateAndSave = async (rotations: number): Promise<Uint8Array> => {
+      for (let done = 0; done < rotations; done++) await vault.request('POST /sys/rotate');
+      cluster.clock.advance('3m');
+      return await save();
+    };
+    const atTerm3 = await rotateAndSave(2);
+    await restoreSnapshot(vault, snapshot);
+    const atTerm2 = await rotateAndSave(1);
+    await restoreSnapshot(vault, atTerm3, { force: true });
+    await unsealNode(vault, shares);
+
+    expect((await failure(restoreSnapshot(vault, atTerm2))).message).toContain('may seal every node');
+    expect(count('sys/storage/raft/snapshot')).toBe(1);
+    expect(states(await restoreSnapshot(vault, atTerm2, { force: true }))).toEqual(['sealed']);
+  });
+
+  it.each([
+    ['the snapshot still has the new key under the old one', {}, '1s'],
+    ['a KMS unseals the cluster', { seal: { type: 'transit' } }, '3m'],
+  ] as const)('needs no force if %s', async (_, options, afterRotation) => {
+    const { vault, newer } = await rolledBack({ nodes: 1, ...options }, afterRotation);
+    expect((await restoreSnapshot(vault, newer)).state).toBe('applied');
+    // Now the cluster has the same key as the snapshot.
+    expect((await restoreSnapshot(vault, newer)).state).toBe('applied');
+  });
+});
+
+it('a rotation right after the snapshot needs no force, although servers round the time of an archive up', async () => {
+  const { vault, connect, save } = await backedUp({ nodes: 1 });
+  await vault.request('POST /sys/rotate');
+  const snapshot = await save();
+  const mtime = gunzipSync(snapshot).toString('latin1', 136, 148);
+  const install_time = new Date(Number.parseInt(mtime, 8) * 1000 - 400).toISOString();
+  await vault.request('POST /sys/rotate');
+  const rounded = connect(request =>
+    request.path.endsWith('key-status')
+      ? { ...response(200), text: async () => JSON.stringify({ data: { term: 3, install_time } }) }
+      : undefined,
+  );
+  expect((await restoreSnapshot(rounded, snapshot)).state).toBe('applied');
+});
+
+it("the fake's stale standby reloads a policy that is written again, and everything when it becomes the leader", async () => {
+  const { cluster, vault, snapshot, urls } = await backedUp();
+  const node2 = vault.withNode(urls[1] as string);
+  await vault.sys.mounts.enable('later', { type: 'kv' });
+  await vault.sys.policies.write('later', '# before');
+  await restoreSnapshot(vault, snapshot);
+  expect(await node2.sys.policies.list()).toContain('later');
+  await vault.sys.policies.write('later', '# after');
+  cluster.heal();
+  expect(JSON.stringify(await node2.sys.policies.read('later'))).toContain('# after');
+  expect(await node2.sys.mounts.list()).toHaveProperty(['later/']);
+  cluster.elect('node2');
+  cluster.elect('node1');
+  expect(await node2.sys.mounts.list()).not.toHaveProperty(['later/']);
+});
+
+describe('the caller learns of every node that needs attention', () => {
+  it('after a snapshot of Vault, when the server does not tell its product', async () => {
+    const { snapshot } = await backedUp({ flavor: 'vault-1.21' });
+    const vault = (await backedUp()).connect(({ path }) =>
+      path.includes('health') ? response(403) : undefined,
+    );
+    expect(states(await restoreSnapshot(vault, snapshot, { force: true }))).toEqual([
+      'applied',
+      'stale',
+      'stale',
+    ]);
+  });
+
+  it('when the probe fails', async () => {
+    const { connect, snapshot, shares, urls } = await backedUp();
+    const vault = connect(({ path }) => (path.endsWith('sys/unseal') ? response(403) : undefined));
+    const options = { shares, timeoutMs: 20_000, probe: async () => false };
+    const { code, message } = await failure(restoreSnapshot(vault, snapshot, options));
+    expect(code).toBe('NOT_CONVERGED');
+    expect(message).toContain(`${urls[1]} was sealed`);
+    expect(message).toContain(`restart and unseal ${urls[2]}`);
+  });
+
+  it('when a request to seal may still be running', async () => {
+    const { connect, snapshot, shares, urls } = await backedUp();
+    const vault = connect(({ path }) => (path.endsWith('sys/seal') ? response(504) : undefined));
+    const { nextSteps } = await restoreSnapshot(vault, snapshot, { shares });
+    expect(nextSteps[0]).toContain(`${urls[1]} may still seal itself`);
+  });
+});
+
+it('no standby is sealed if another voter is lost during the checks', async () => {
+  const { cluster, connect, snapshot, shares, count } = await backedUp();
+  const vault = connect(({ path }) => {
+    if (path.endsWith('ha-status')) cluster.lag('node3', Number.POSITIVE_INFINITY);
+    return undefined;
+  });
+  await restoreSnapshot(vault, snapshot, { shares });
+  expect(count('sys/seal')).toBe(0);
+});
+
+describe.each(['openbao-2.7', 'vault-1.21'] as const)(
+  'a node of %s that was down during a restore is told to restart',
+  flavor => {
+    it.each([
+      ['lacks the key', false, /no decryption key/],
+      ['has another key for the term', true, /message authentication failed/],
+    ])('and cannot read the data until then if it %s', async (_, rotatesAgain, problem) => {
+      const { cluster, shares, urls, vault, save, snapshot } = await backedUp({ flavor });
+      await rotateKeyring(vault);
+      cluster.clock.advance('3m');
+      const rotated = await save();
+      await restoreSnapshot(vault, snapshot);
+      if (rotatesAgain) await rotateKeyring(vault);
+      cluster.kill('node3');
+      const { nextSteps } = await restoreSnapshot(vault, rotated, { force: true });
+      expect(nextSteps).toContainEqual(
+        expect.stringMatching(`^${urls[2]} was sealed or away.* then restart it`),
+      );
+
+      for (const url of urls.slice(0, 2)) await unsealNode(vault.withNode(url), shares);
+      await vault.sys.keyStatus();
+      const node3 = vault.withNode(urls[2] as string);
+      const restart = async (): Promise<void> => {
+        cluster.restart('node3');
+        await unsealNode(node3, shares);
+      };
+      await restart();
+      await expect(node3.sys.leader()).rejects.toThrow(problem);
+      await restart();
+      expect((await node3.sys.leader()).leader_address).toBe(cluster.leader()?.url);
+    });
+  },
+);
+
+it('a standby that a sealing restore did not reach is to be restarted', async () => {
+  const { cluster, vault, connect, urls, snapshot: first, save } = await backedUp();
+  await vault.request('POST /sys/rotate');
+  cluster.clock.advance('3m');
+  const second = await save();
+  await restoreSnapshot(vault, first);
+  const cuttingOff = connect(({ path }) => {
+    if (path.includes('snapshot-force')) cluster.partition(['node1', 'node2'], ['node3']);
+    return undefined;
+  });
+  const report = await restoreSnapshot(cuttingOff, second, { force: true });
+  expect(states(report)).toEqual(['sealed', 'sealed', 'away']);
+  expect(report.nextSteps).toContainEqual(expect.stringMatching(new RegExp(`^${urls[2]} .*then restart it`)));
+});

@@ -1,0 +1,156 @@
+import { readFileSync } from 'node:fs';
+import { beforeAll, expect, it } from 'vitest';
+import { allChecks } from '../../../../src/lifecycle/survey/audit-cluster.ts';
+import {
+  type AuditOptions,
+  auditCluster,
+  type ClusterSurvey,
+  type SurveyedNode,
+  surveyCluster,
+} from '../../../../src/lifecycle/survey/index.ts';
+import { lintPolicy } from '../../../../src/policy/index.ts';
+import { finding } from './findings.ts';
+import { onFake } from './on-fake.ts';
+
+let survey: ClusterSurvey;
+const withNodes = (change: Partial<SurveyedNode>): ClusterSurvey => ({
+  ...survey,
+  nodes: survey.nodes.map(node => ({ ...node, ...change })),
+});
+beforeAll(async () => {
+  survey = {
+    ...(await surveyCluster(onFake().vault, { timeoutMs: 60_000 })),
+    at: '2027-03-31T23:00:00.000Z',
+  };
+}, 120_000);
+
+it('the manual has a section for every finding and no other, with its title and severity', () => {
+  const page = readFileSync(new URL('../../../../docs/findings.md', import.meta.url), 'utf8');
+  const sections = [...page.matchAll(/^### (.+)\n\n\*\*(.+)\*\* \((\w+)\)\n\n\S/gm)].map(match =>
+    match.slice(1),
+  );
+  expect(sections).toEqual(allChecks().map(({ id, title, severity }) => [id, title, severity]));
+});
+
+it('failures come first, the worst at the top, each with evidence and a fix', () => {
+  const findings = auditCluster(survey);
+  const failed = findings.filter(({ result }) => result === 'fail');
+  expect(findings.slice(0, failed.length)).toEqual(failed);
+  expect([...new Set(failed.map(({ severity }) => severity))]).toEqual(['critical', 'high', 'medium', 'low']);
+  expect(failed.filter(({ evidence, fix }) => evidence.length === 0 || !fix)).toEqual([]);
+});
+
+it('a cluster that does not answer passes nothing that a server would have to tell', async () => {
+  const { cluster, vault } = onFake();
+  for (const { id } of cluster.nodes) cluster.kill(id);
+  const findings = auditCluster(await surveyCluster(vault));
+  expect(findings[0]?.id).toBe('NODE-2');
+  expect(findings.filter(({ id, result }) => result === 'pass' && id !== 'VER-2')).toEqual([]);
+});
+
+it('a finding is ignored to the end of its last day, and stays a failure', () => {
+  const until = (day: string) =>
+    finding(auditCluster(survey, { ignore: [{ id: 'AUD-1', reason: 'a lab', until: day }] }), 'AUD-1');
+  expect(until('2027-03-31')).toMatchObject({ result: 'fail', ignored: { reason: 'a lab' } });
+  expect(until('2027-03-30').ignored).toBeUndefined();
+  expect(until('2027-03-30').evidence).toContain('it was ignored until 2027-03-30T23:59:59.999Z: a lab');
+});
+
+it.each([
+  [{ ignore: [{ id: 'AUD-99', reason: 'a', until: '2027-01-01' }] }, 'ignore[0].id'],
+  [{ ignore: [{ id: 'AUD-1', reason: ' ', until: '2027-01-01' }] }, 'ignore[0].reason'],
+  [{ ignore: [{ id: 'AUD-1', reason: 'a' }] }, 'ignore[0].until'],
+  [{ ignore: [{ id: 'AUD-1', reason: 'a', until: '2027-02-30' }] }, 'ignore[0].until'],
+  [{ ignore: [null] }, 'ignore[0].id'],
+  [{ expectedMembers: 'node1' }, 'expectedMembers'],
+  [{ limits: { lease: 1 } }, 'is not a limit'],
+  [{ limits: { leases: -1 } }, 'limits.leases'],
+  [{ limits: { loginHours: 0 } }, 'limits.loginHours'],
+  [{ backups: [] }, 'listBackups'],
+])('%j is refused', (options, message) => {
+  expect(() => auditCluster(survey, options as unknown as AuditOptions)).toThrow(message);
+});
+
+it('a name cannot steer the terminal or add a command', () => {
+  const device = {
+    path: "a\n\x1b[2J'b",
+    type: 'file',
+    target: 'x',
+    logRaw: true,
+    hmacAccessor: true,
+    hasPrefix: false,
+  };
+  const { evidence, fix } = finding(auditCluster({ ...survey, auditDevices: { value: [device] } }), 'AUD-3');
+  expect(evidence).toEqual(["the device a\\u{a}\\u{1b}[2J'b has log_raw"]);
+  expect(fix?.split('\n').slice(1)).toEqual([
+    "# Only if another device keeps a log: bao delete 'sys/audit/a\\u{a}\\u{1b}[2J'\\''b'",
+  ]);
+});
+
+it.each([
+  ['openbao', '2.5.1', 'fail'],
+  ['openbao', '2.10.0', 'pass'],
+  ['vault', '1.21.4+ent', 'fail'],
+  ['vault', '2.0.0', 'pass'],
+  ['vault', undefined, 'unknown'],
+] as const)('VER-1 for %s %s is %s', (product, version, result) => {
+  expect(finding(auditCluster(withNodes({ product, version })), 'VER-1').result).toBe(result);
+});
+
+it('years later the key is too old, and so is the list of defects', () => {
+  const findings = auditCluster({ ...survey, at: '2099-01-01T00:00:00.000Z' });
+  expect(finding(findings, 'KEY-4').fix).toBe('bao operator rotate');
+  expect(finding(findings, 'VER-2').result).toBe('unknown');
+});
+
+it('swap is a finding, and a disk that is nearly full a high one', () => {
+  const host = { value: { swapBytes: 2e9, disks: [{ path: '/', usedBytes: 97e9, freeBytes: 3e9 }] } };
+  const settings = survey.nodes[0]?.settings.value;
+  const findings = auditCluster(withNodes(settings ? { settings: { value: { ...settings, host } } } : {}));
+  expect(finding(findings, 'HST-1')).toMatchObject({ result: 'fail', severity: 'high' });
+  expect(finding(findings, 'HST-2').evidence[0]).toBe('node1 has 2000 MB of swap');
+});
+
+it.each([
+  ['path "*" { capabilities = ["update"] }', 'fail'],
+  ['path "*" { capabilities = ["update"] } path "sys/*" { capabilities = ["deny"] }', 'fail'],
+  ['path "sys/p*" { capabilities = ["update"] } path "sys/pol*" { capabilities = ["deny"] }', 'pass'],
+  ['path "sys/policies/acl/ops" { capabilities = ["update"] }', 'fail'],
+  ['path "auth/token/create" { capabilities = ["update"] }', 'pass'],
+  ['path "auth/token/create" { capabilities = ["update", "sudo"] }', 'fail'],
+  ['path "', 'unknown'],
+])('POL-1 for %s is %s, unless the policy is for administrators', (value, result) => {
+  const policies = [{ path: 'sys/policies/acl/ops', value }];
+  const changed = { ...survey, settings: { value: { ...survey.settings.value, policies } } } as ClusterSurvey;
+  expect(finding(auditCluster(changed), 'POL-1').result).toBe(result);
+  expect(finding(auditCluster(changed, { adminPolicies: ['ops'] }), 'POL-1').result).not.toBe('fail');
+});
+
+it.each([
+  ['sys/policies/acl/default', true],
+  ['identity/group/*', true],
+  ['auth/token/roles/+', true],
+  ['auth/token/create-orphan', true],
+  ['sys/auth/*', true],
+  ['sys/raw/*', true],
+  ['auth/approle/role/*', true],
+  ['auth/userpass/users/+', true],
+  ['sys/policies/acl/team-*', false],
+  ['secret/data/shop/*', false],
+])('the audit and the lint agree whether writing to %s is dangerous: %s', (path, dangerous) => {
+  const value = `path "${path}" { capabilities = ["create", "update", "sudo"] }`;
+  const policies = [{ path: 'sys/policies/acl/shop', value }];
+  const changed = { ...survey, settings: { value: { ...survey.settings.value, policies } } } as ClusterSurvey;
+  expect(finding(auditCluster(changed), 'POL-1').result).toBe(dangerous ? 'fail' : 'pass');
+  expect(lintPolicy(value).some(({ rule }) => rule === 'escalation')).toBe(dangerous);
+});
+
+it('without raft, it does not say that a node may fail, and asks for no snapshots', () => {
+  const none = { value: null };
+  const findings = auditCluster({ ...survey, storage: 'file', members: none, autopilot: none });
+  for (const id of ['RFT-3', 'BKP-1', 'BKP-2'])
+    expect(finding(findings, id)).toMatchObject({
+      result: 'manual',
+      evidence: [expect.stringContaining('the storage')],
+    });
+});

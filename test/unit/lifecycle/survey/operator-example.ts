@@ -1,0 +1,86 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'vitest';
+import { operatorIn } from '../../../package/examples/run-operator.ts';
+
+interface Operated {
+  readonly folder: string;
+  readonly addresses: readonly string[];
+  readonly token: string;
+  /** As many as the threshold. */
+  readonly keys: readonly string[];
+  sealAll(): unknown;
+}
+
+/** Runs every command of the operator's example against an unsealed cluster of three. */
+export async function operate({ folder, addresses, token, keys, sealAll }: Operated): Promise<void> {
+  const { run, printed } = operatorIn(folder, { addresses, token });
+
+  const status = await run('status', { env: { FORCE_COLOR: '1', NO_COLOR: '1' } });
+  expect(status).toMatchObject({ code: 0, out: expect.stringMatching(/^node\d +http\S+ +active +\d/m) });
+  expect(status.out).not.toContain('\x1b');
+  expect((await run('peers', { env: { FORCE_COLOR: '1' } })).out).toContain('\x1b[32mhealthy');
+  expect(await run('backup backups')).toMatchObject({
+    code: 0,
+    out: expect.stringContaining('Saved and verified'),
+  });
+
+  const doctor = await run('doctor');
+  expect(doctor).toMatchObject({
+    code: 2,
+    out: expect.stringMatching(/^Verdict: critical .*critical AUD-1/s),
+  });
+  for (const flag of ['--tokens', '--backups', '--rules']) expect(doctor.out).toContain(flag);
+  expect(doctor.out).not.toMatch(/lookUpTokens|listBackups/);
+  const findings: { id: string; result: string }[] = JSON.parse(
+    (await run('doctor --json --tokens --backups backups')).out,
+  );
+  expect(findings).toContainEqual(expect.objectContaining({ id: 'BKP-1', result: 'pass' }));
+  const ignoring = (...results: string[]) => {
+    const ignore = findings
+      .filter(({ result }) => results.includes(result))
+      .map(({ id }) => ({ id, reason: 'a test', until: '2999-01-01' }));
+    writeFileSync(join(folder, 'rules.json'), `\ufeff${JSON.stringify({ ignore })}\r\n`, 'utf16le');
+    return run('doctor --rules rules.json --tokens --backups backups');
+  };
+  expect(await ignoring('fail')).toMatchObject({ code: 3, out: expect.stringMatching(/^Verdict: unknown/) });
+  expect(await ignoring('fail', 'unknown')).toMatchObject({
+    code: 0,
+    out: expect.stringMatching(/^Verdict: fine/),
+  });
+  expect(await run('doctor --rules rules.json', { env: { VAULT_TOKEN: 'wrong' } })).toMatchObject({
+    code: 3,
+    out: expect.stringContaining('Set BAO_TOKEN'),
+  });
+  writeFileSync(join(folder, 'rules.json'), '{ "expectedMember": [] }');
+  expect(await run('doctor --rules rules.json')).toMatchObject({
+    code: 3,
+    err: expect.stringContaining('no other keys than'),
+  });
+
+  expect(await run('rekey keys.json --shares 4 --threshold 2', { input: keys.join('\n') })).toMatchObject({
+    code: 0,
+    out: expect.stringMatching(/Hand them out.+Next steps:\n {2}Take a backup now/s),
+  });
+  const made: string[] = JSON.parse(readFileSync(join(folder, 'keys.json'), 'utf8')).keys;
+  expect(made).toHaveLength(4);
+  const again = await run('rekey keys.json --shares 4 --threshold 2', { input: keys.join('\n') });
+  expect(again.out).toContain('This run made no new shares');
+  expect(again.out).not.toContain('Hand them out');
+  await sealAll();
+  expect(await run('status')).toMatchObject({
+    code: 2,
+    out: expect.stringMatching(/is sealed.+Next steps:\n +unseal http\S+ with/s),
+  });
+  const mistyped = made[0]?.replace(/^./, digit => (digit === '0' ? '1' : '0'));
+  const unsealed = await run('unseal --json', { input: [mistyped, ...made.slice(2)].join('\r\n') });
+  expect(unsealed.err).toContain('The share of holder 1 is wrong');
+  expect(JSON.parse(unsealed.out)).toEqual(addresses.map(address => ({ address, state: 'unsealed' })));
+
+  expect(await run('backup')).toEqual({
+    code: 3,
+    out: '',
+    err: 'Error: backup takes one path; see --help\n',
+  });
+  expect([token, ...keys, ...made].some(secret => printed().includes(secret))).toBe(false);
+}

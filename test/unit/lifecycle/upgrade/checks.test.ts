@@ -1,0 +1,215 @@
+import { describe, expect, it } from 'vitest';
+import { appRole, openSession, tokenMethod } from '../../../../src/index.ts';
+import { pruneBackups, takeBackup, unsealNode, verifyBackup } from '../../../../src/lifecycle/index.ts';
+import { upgradeCluster } from '../../../../src/lifecycle/upgrade/upgrade-cluster.ts';
+import { isNewer, matchesVersion } from '../../../../src/lifecycle/upgrade/versions.ts';
+import { createFakeCluster } from '../../../../src/testing/index.ts';
+import { failure } from '../../../support/failure.ts';
+import { type OldFake, oldFake, rewriting, type Shape } from './old-fake.ts';
+
+const answering = (old: OldFake, from: string, to: string) =>
+  old.connect(rewriting(old.fake.transport, text => text.replaceAll(from, to)));
+
+describe('upgradeCluster restarts no node', () => {
+  const refuses = (name: string, expected: RegExp, run: (old: OldFake) => Promise<unknown>, shape?: Shape) =>
+    it(name, async () => {
+      const old = await oldFake(shape);
+      const { code, message } = await failure(run(old));
+      expect(`${code} ${message}`).toMatch(expected);
+      expect(old.restarted).toEqual([]);
+    });
+
+  refuses('while a voter is down', /^NOT_CONVERGED .*8210 does not answer/, old => {
+    old.fake.kill('node2');
+    return old.upgrade();
+  });
+  refuses('while a voter is sealed', /^NOT_CONVERGED .*8210 is sealed/, old => {
+    old.fake.seal('node2');
+    return old.upgrade();
+  });
+  refuses(
+    'in a rolling restart while a voter is sealed',
+    /^NOT_CONVERGED .*8210 is sealed.*takeOver/,
+    old => {
+      old.fake.seal('node2');
+      return old.upgrade({ to: undefined });
+    },
+  );
+  refuses(
+    'while two are down, also with takeOver',
+    /^NOT_CONVERGED .*8210.*8220/,
+    old => {
+      for (const id of ['node2', 'node3']) old.fake.kill(id);
+      return old.upgrade({}, { takeOver: true });
+    },
+    { nodes: 5 },
+  );
+  refuses('while a voter answers but is cut off', /^NOT_CONVERGED .*must reach raft index/, old => {
+    old.fake.partition(['node3']);
+    return old.upgrade({ admin: undefined }, {}, old.root);
+  });
+  refuses('if the client lacks a member', /^CLUSTER_MISMATCH .*node1, node2, node3/, old =>
+    old.upgrade({}, {}, old.root.withNodes(old.root.nodes.slice(0, 2))),
+  );
+  refuses('if the client lacks the leader', /^CLUSTER_MISMATCH .*the leader \S+8200 is not among/, old =>
+    old.upgrade({}, {}, old.root.withNodes(old.root.nodes.slice(1))),
+  );
+  refuses(
+    'for a downgrade',
+    /^INVALID_INPUT .*downgrade from 2.6.2.*2.6.2 has led already, so never start 2.6.1/,
+    old => old.upgrade({ to: '2.6.1' }),
+  );
+  refuses('without shares', /^INVALID_INPUT shares/, old => old.upgrade({ shares: undefined }));
+  refuses('with the shares of another cluster', /^SHARES_REJECTED/, old =>
+    old.upgrade({ shares: createFakeCluster({ seed: 2 }).initAndUnseal({ shares: 3, threshold: 2 }).keys }),
+  );
+  refuses(
+    'with an LDAP mount in a namespace',
+    /^UNSUPPORTED_BY_SERVER .*team\/auth\/staff\/ \(ldap\)/,
+    async old => {
+      await old.root.write('sys/namespaces/team');
+      await old.root.withNamespace('team').sys.auth.enable('staff', { type: 'ldap' });
+      return old.upgrade({ to: '2.9.0' });
+    },
+  );
+  refuses('with a seal that is gone', /^UNSUPPORTED_BY_SERVER .*"awskms"/, old => old.upgrade(), {
+    seal: 'awskms',
+  });
+  refuses('with a storage that is gone', /^UNSUPPORTED_BY_SERVER .*does not start with "file"/, old =>
+    old.upgrade({}, {}, answering(old, '"raft"', '"file"')),
+  );
+  refuses('if versions are hidden', /^UNSUPPORTED_BY_SERVER .*hides its version/, old =>
+    old.upgrade({}, {}, answering(old, '2.6.2', '')),
+  );
+  refuses('if the login fails', /^LOGIN_FAILED/, old =>
+    old.upgrade({ admin: appRole({ mount: 'people', roleId: 'a', secretId: 'b' }) }),
+  );
+  refuses('if the session cannot log in again', /^LOGIN_FAILED/, async old => {
+    await using session = await openSession(old.root, old.plan.admin);
+    await old.root.delete('auth/people/role/admin');
+    return await upgradeCluster(session, { ...old.plan, admin: undefined });
+  });
+  refuses('without an administrator', /^INVALID_INPUT admin.*may not write policies/, old =>
+    old.upgrade({ admin: undefined }),
+  );
+  refuses(
+    'for Vault 2 with only a root token',
+    /^INVALID_INPUT admin.*no longer make a root token/,
+    old => old.upgrade({ admin: undefined }, {}, old.root),
+    { product: 'vault' },
+  );
+  refuses('if the backup cannot be stored', /^SNAPSHOT_NOT_TAKEN/, old => {
+    old.store.onCommit = () => Promise.reject(new Error('disk full'));
+    return old.upgrade();
+  });
+  refuses(
+    'of two, unless the outage is accepted',
+    /^QUORUM_AT_RISK upgradeCluster.*outage/,
+    old => old.upgrade(),
+    { nodes: 2 },
+  );
+  refuses(
+    'and unseals no new version without a backup',
+    /^INVALID_INPUT backup.*stays sealed/,
+    old => {
+      old.fake.restart('node1', { flavor: 'openbao-2.7' });
+      return old.upgrade({ allowDowntime: true });
+    },
+    { nodes: 1 },
+  );
+  refuses('in a rolling restart of mixed versions', /^INVALID_INPUT to.*2.6.2 and 2.7.2/, old => {
+    old.fake.restart('node2', { flavor: 'openbao-2.7' });
+    return old.upgrade({ to: undefined });
+  });
+});
+
+it('a bad plan is refused before any request', async () => {
+  const old = await oldFake({ nodes: 1 });
+  const silent = old.connect(() => expect.unreachable());
+  const plans: object[] = [
+    { to: '2.7' },
+    { to: '' },
+    { backup: undefined },
+    { backup: 'backups' },
+    { restart: 'reboot' },
+    { shares: 'abc' },
+    { admin: 'token' },
+    { planOnly: true },
+    { pauseMs: 60_000 },
+    { timeoutMs: 60_000 },
+  ];
+  for (const plan of plans)
+    await expect(old.upgrade(plan, {}, silent)).rejects.toMatchObject({
+      code: 'INVALID_INPUT',
+      where: expect.stringContaining(`${Object.keys(plan)}`),
+    });
+  for (const options of [{ allowDowntime: true }, { to: '2.7.2' }, { backup: old.store }] as object[])
+    await expect(old.upgrade({}, options, silent)).rejects.toThrow(
+      `options.${Object.keys(options)}: has no effect`,
+    );
+});
+
+describe('planOnly', () => {
+  const planOnly = true;
+
+  it('returns the order, and a verified backup that is not pruned', async () => {
+    const { fake, root, store, upgrade, restarted } = await oldFake();
+    const { nodes, backup, ...report } = await upgrade({ to: 'v2.7.2\r\n' }, { planOnly });
+    expect(nodes.map(({ id }) => id)).toEqual(['node2', 'node3', 'node1']);
+    expect(report).toMatchObject({ changed: false, downtime: false, unchecked: [] });
+    expect(restarted).toEqual([]);
+    for (let day = 0; day < 2; day++) {
+      fake.clock.advance('48h');
+      await takeBackup(root, store);
+    }
+    expect(await pruneBackups(store, { last: 1 }, { nowMs: fake.clock.now() })).toHaveLength(2);
+    expect(backup && (await verifyBackup(store, backup)).ok).toBe(true);
+  });
+
+  it('tells of a node that is out of service during a rollback', async () => {
+    const { fake, root, keys, upgrade } = await oldFake();
+    fake.restart('node2', { flavor: 'openbao-2.7' });
+    await unsealNode(root.withNode(root.nodes[1] as string), keys);
+    fake.restart('node3');
+    await expect(upgrade({}, { planOnly })).rejects.toThrow('8220 is sealed');
+    const { nextSteps } = await upgrade({}, { planOnly, takeOver: true });
+    expect(nextSteps[0]).toMatch(/^stop no other node: \S+8220 is sealed/);
+  });
+
+  it('tells of an outage, and of what it could not check', async () => {
+    const { root, upgrade } = await oldFake({ nodes: 1, seal: 'awskms' });
+    await root.write('sys/namespaces/safe', { seal: 'seal "shamir" {\n shares = 1\n threshold = 1\n}' });
+    const report = await upgrade({ to: '2.8.0', sealPlugin: true, admin: undefined }, { planOnly }, root);
+    expect(report.downtime).toBe(true);
+    expect(report.unchecked).toEqual(
+      ['knows 2.6.0 to 2.7.2', 'seal "awskms"', 'namespace safe/', 'only a token'].map(words =>
+        expect.stringContaining(words),
+      ),
+    );
+    expect(report.nextSteps.join()).toMatch(/not checked.*announce an outage/);
+  });
+
+  it('accepts a root token for Vault 2 that is said to be kept', async () => {
+    const { rootToken, upgrade } = await oldFake({ product: 'vault' });
+    const { unchecked } = await upgrade({ admin: tokenMethod(rootToken) }, { planOnly });
+    expect(unchecked).toEqual([expect.stringContaining('Keep it')]);
+  });
+
+  it('needs "addresses" if the cluster knows its nodes by other names', async () => {
+    const old = await oldFake();
+    const forwarded = answering(old, '"api_address":"http://127.0.0.1', '"api_address":"http://inside');
+    await expect(old.upgrade({}, { planOnly }, forwarded)).rejects.toThrow('pass "addresses"');
+    const addresses = Object.fromEntries(old.fake.nodes.map(({ id, url }) => [id, url]));
+    expect((await old.upgrade({ addresses }, { planOnly }, forwarded)).nodes).toHaveLength(3);
+  });
+});
+
+it('versions are ordered by their numbers, and a build is no other version', () => {
+  const ordered = ['2.7.0-beta2', '2.7.0-beta10', '2.7.0-rc1', '2.7.0', '2.7.2+hsm', '2.10.0'];
+  for (const [at, one] of ordered.entries())
+    expect(ordered.filter(other => isNewer(one, other))).toEqual(ordered.slice(0, at));
+  expect(['2.0.1', '2.0.1+ent', '2.0.10', '2.0.1-rc1'].filter(one => matchesVersion(one, '2.0.1'))).toEqual([
+    '2.0.1',
+    '2.0.1+ent',
+  ]);
+});

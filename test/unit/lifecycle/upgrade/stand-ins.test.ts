@@ -1,0 +1,150 @@
+/** Vault Enterprise and OpenBao 2.3 are played by the fake, with rewritten responses. */
+import { describe, expect, it } from 'vitest';
+import type { Transport } from '../../../../src/http/transport.ts';
+import { VaultClient } from '../../../../src/index.ts';
+import { bootstrapCluster } from '../../../../src/lifecycle/index.ts';
+import { createFakeCluster } from '../../../../src/testing/index.ts';
+import { answerOf } from '../../../support/answer-of.ts';
+import { failure } from '../../../support/failure.ts';
+import { movingClock } from '../../../support/moving-clock.ts';
+import { type OldFake, oldFake, rewriting } from './old-fake.ts';
+
+const planOnly = true;
+
+describe('Vault Enterprise', () => {
+  const both = ['1.21.0', '2.0.1'];
+
+  /** Returns a client to which these versions are Enterprise. */
+  function enterprise(
+    old: OldFake,
+    versions: readonly string[],
+    automated = false,
+    transport = old.fake.transport,
+  ): VaultClient {
+    return old.connect(
+      rewriting(transport, text =>
+        text
+          .replace(/(?<="version":")[\d.]+/, version =>
+            versions.includes(version) ? `${version}+ent` : version,
+          )
+          .replace('"disable_upgrade_migration":false', `"disable_upgrade_migration":${!automated}`)
+          .replace(/(?<="replication_dr_mode":")\w+/, 'primary'),
+      ),
+    );
+  }
+
+  it('restarts no node while automated upgrades are on', async () => {
+    const old = await oldFake({ product: 'vault' });
+    const { code, message } = await failure(old.upgrade({}, {}, enterprise(old, both, true)));
+    expect(`${code} ${message}`).toMatch(/^CLUSTER_MISMATCH .*disable_upgrade_migration: true/);
+    expect(old.restarted).toEqual([]);
+  });
+
+  it('is upgraded when they are off, and names the order of replicated clusters', async () => {
+    const old = await oldFake({ product: 'vault' });
+    const { unchecked } = await old.upgrade({}, {}, enterprise(old, both));
+    expect(unchecked).toEqual([expect.stringContaining('replication secondaries')]);
+    expect(old.restarted).toHaveLength(3);
+  });
+
+  it('restarts no node if the setting cannot be read for another reason than a policy', async () => {
+    const old = await oldFake({ product: 'vault' });
+    const broken: Transport = async request =>
+      request.path.includes('autopilot/configuration')
+        ? answerOf(400, '{"errors":["broken"]}')
+        : await old.fake.transport(request);
+    const vault = enterprise(old, both, true, broken);
+    await expect(old.upgrade({}, {}, vault)).rejects.toThrow('broken');
+    expect(old.restarted).toEqual([]);
+  });
+
+  it('has its namespaces checked for mounts', async () => {
+    const { fake, connect, upgrade } = await oldFake({ product: 'vault' });
+    const paths: string[] = [];
+    const licensed = rewriting(fake.transport, text =>
+      text.replace('"enterprise":false', '"enterprise":true'),
+    );
+    const vault = connect(request => {
+      paths.push(request.path);
+      return request.path.includes('sys/namespaces')
+        ? Promise.resolve(answerOf(404, '{"errors":[]}'))
+        : licensed(request);
+    });
+    await upgrade({}, { planOnly }, vault);
+    expect(paths.join()).toContain('sys/namespaces');
+  });
+
+  it('reports a setting that the token may not read', async () => {
+    const old = await oldFake({ product: 'vault' });
+    await old.root.sys.policies.write(
+      'upgrade',
+      'path "sys/*" { capabilities = ["create", "read", "update", "delete", "list"] }\npath "sys/storage/raft/autopilot/*" { capabilities = ["deny"] }',
+    );
+    const { unchecked } = await old.upgrade({}, { planOnly }, enterprise(old, both, true));
+    expect(unchecked.join()).toContain('whether automated upgrades are off');
+  });
+
+  it.each(both)('gives no share to a node of another edition, if only %s is Enterprise', async version => {
+    const old = await oldFake({ product: 'vault' });
+    const vault = enterprise(old, [version]);
+    await expect(old.upgrade({}, {}, vault)).rejects.toThrow(/node2 came back with.*another edition/);
+    await expect(old.upgrade({}, { takeOver: true }, vault)).rejects.toThrow('to: must name the edition');
+    expect(await old.states()).toEqual(['1.21.0', 'sealed', '1.21.0']);
+  });
+
+  it('leaves a single node of another edition sealed in the next run too', async () => {
+    const old = await oldFake({ product: 'vault', nodes: 1 });
+    const run = () => old.upgrade({ allowDowntime: true }, { takeOver: true }, enterprise(old, ['1.21.0']));
+    await expect(run()).rejects.toThrow('another edition');
+    await expect(run()).rejects.toThrow('another edition');
+    expect(await old.states()).toEqual(['sealed']);
+  });
+
+  it('replaces the community edition if "to" names it', async () => {
+    const old = await oldFake({ product: 'vault' });
+    await old.upgrade({ to: '2.0.1+ent' }, {}, enterprise(old, ['2.0.1']));
+    expect(old.restarted).toHaveLength(3);
+  });
+});
+
+describe('OpenBao 2.3 with auto-unseal', () => {
+  const asOld = (old: OldFake, asNew = (text: string): string => text): VaultClient =>
+    old.connect(
+      rewriting(old.fake.transport, text =>
+        text.includes('"version":"2.6.2"')
+          ? text.replace('"2.6.2"', '"2.3.2"').replace('"type":"transit"', '"type":"shamir"')
+          : asNew(text),
+      ),
+    );
+
+  it('is upgraded in one run, which says that it could not check the seal', async () => {
+    const old = await oldFake({ seal: 'transit' });
+    const { unchecked } = await old.upgrade({}, {}, asOld(old));
+    expect(unchecked.join()).toMatch(/2.3.2 does not report its type.*awskms/);
+    expect(await old.states()).toEqual(['2.7.2', '2.7.2', '2.7.2']);
+  });
+
+  it('stops at a node that comes back with a Shamir seal', async () => {
+    const old = await oldFake({ seal: 'transit' });
+    const vault = asOld(old, text =>
+      text.replace('"transit"', '"shamir"').replace('"recovery_seal":true', '"recovery_seal":false'),
+    );
+    await expect(old.upgrade({}, {}, vault)).rejects.toThrow('node2 came back with another seal');
+  });
+});
+
+it('bootstrapCluster sends no share to an auto-unseal that OpenBao 2.3 calls "shamir"', async () => {
+  const fake = createFakeCluster({ seed: 7, seal: { type: 'transit' } });
+  const transport = rewriting(fake.transport, text => text.replace('"type":"transit"', '"type":"shamir"'));
+  const clock = movingClock(fake);
+  const nodes = fake.nodes.map(({ id, url }) => ({
+    id,
+    vault: new VaultClient({ address: url, transport, clock }),
+  }));
+  const report = await bootstrapCluster(nodes, {
+    init: { recovery_shares: 1, recovery_threshold: 1 },
+    onKeys() {},
+  });
+  expect(report.nodes.map(({ voter }) => voter)).toEqual([true, true, true]);
+  expect(fake.requests.match({ path: 'sys/unseal' })).toEqual([]);
+});

@@ -1,0 +1,195 @@
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { VaultClient } from '../../../../src/client.ts';
+import {
+  type WatchEvent,
+  type WatchEventOptions,
+  type WatchStatus,
+  watchCluster,
+} from '../../../../src/lifecycle/watch/index.ts';
+
+type Script = Record<string, object | number | Promise<object>>;
+const never = new Promise<never>(() => {});
+const autopilot = (healthy: boolean, last_index = 5000): object => ({
+  failure_tolerance: healthy ? 1 : 0,
+  voters: ['a', 'c'],
+  servers: { a: { healthy: true, last_index: 5000 }, c: { healthy, last_index } },
+});
+const well: Script = {
+  a: { standby: false },
+  b: {},
+  c: {},
+  state: autopilot(true),
+  'ha-status': { nodes: [] },
+};
+
+/** Watches three nodes that answer by a script: the health of `a`, `b` and `c`, and autopilot's `state`. A number is a status. */
+function watch(first: Script = {}, options: Partial<WatchEventOptions> = {}) {
+  let script = { ...well, ...first };
+  const vault = new VaultClient({
+    address: 'https://a',
+    nodes: ['https://b', 'https://c'],
+    async fetch(url) {
+      const { hostname, pathname } = new URL(String(url));
+      const name = pathname.split('/').at(-1) ?? '';
+      const data = await script[name === 'health' ? hostname : name];
+      if (typeof data === 'number') return Response.json({ errors: ['no'] }, { status: data });
+      if (name !== 'health') return Response.json({ data });
+      const server_time_utc = Math.floor(Date.now() / 1000);
+      const health = {
+        initialized: true,
+        sealed: false,
+        standby: true,
+        version: '2.7.2',
+        cluster_id: 'one',
+        server_time_utc,
+        ...data,
+      };
+      return Response.json(health, { status: health.sealed ? 503 : health.standby ? 429 : 200 });
+    },
+  });
+  const stop = new AbortController();
+  const events: WatchEvent[] = [];
+  const statuses: WatchStatus[] = [];
+  const onStatus = (status: WatchStatus): void => void statuses.push(status);
+  const all = {
+    format: 1,
+    intervalMs: 1,
+    nodeTimeoutMs: 3_600_000,
+    signal: stop.signal,
+    onStatus,
+    ...options,
+  } as const;
+  const running = (async () => {
+    for await (const event of watchCluster(vault, all)) events.push(event);
+  })();
+  onTestFinished(async () => {
+    stop.abort();
+    await running;
+  });
+  return {
+    events,
+    statuses,
+    /** Changes the script, lets several looks pass, and returns their events. */
+    async play(changes: Script): Promise<readonly string[]> {
+      script = { ...well, ...changes };
+      const [from, looks] = [events.length, statuses.length];
+      await vi.waitUntil(() => statuses.length > looks + 12, { timeout: 60_000, interval: 5 });
+      return events.slice(from).map(({ phase, key }) => `${phase} ${key}`);
+    },
+  };
+}
+
+describe('watchCluster with format 1', () => {
+  it.each([
+    [['no-leader'], { a: {} }],
+    [['several-leaders'], { b: { standby: false } }],
+    [['two-clusters'], { b: { cluster_id: 'two' } }],
+    [['node-down https://b sealed'], { b: { sealed: true } }],
+    [['version-skew'], { b: { version: '2.6.2' } }],
+    [['clock-skew https://b'], { b: { server_time_utc: 1 } }],
+    [['voter-lost c', 'quorum-at-risk'], { state: autopilot(false) }],
+    [['lag c'], { state: autopilot(true, 1) }],
+    [['members-unknown'], { state: 403 }],
+    [['leader-failing https://a'], { state: 500 }],
+  ])('reports one beginning and one end of %s', async (keys, fault) => {
+    const { play } = watch();
+    expect(await play({})).toEqual(['notice leader-changed']);
+    expect(await play(fault)).toEqual(keys.map(key => `begin ${key}`));
+    expect(await play({})).toEqual(keys.map(key => `end ${key}`));
+  });
+
+  it('keeps the fields of its schema, and the id of a cluster that is sealed', async () => {
+    const { play, events } = watch();
+    const sealed = { sealed: true, cluster_id: undefined };
+    await play({});
+    await play({ a: sealed, b: sealed, c: sealed });
+    await play({});
+    const [begin, end] = events.filter(({ key }) => key === 'no-leader sealed');
+    const common = {
+      format: 1,
+      at: expect.stringMatching(/^\d{4}-.+T.+Z$/),
+      clusterId: 'one',
+      severity: 'critical',
+      type: 'no-leader',
+      key: 'no-leader sealed',
+      sealed: ['https://a', 'https://b', 'https://c'],
+      message: expect.stringContaining('all nodes are sealed'),
+    };
+    expect(begin).toStrictEqual({ ...common, phase: 'begin' });
+    expect(end).toStrictEqual({ ...common, phase: 'end', since: begin?.at, durationMs: expect.any(Number) });
+  });
+
+  it('reports other nodes while one, and the backup store, have never answered', async () => {
+    const { play } = watch({ b: never }, { snapshotAgeMs: () => never });
+    expect(await play({ b: never })).toEqual(['notice leader-changed']);
+    expect(await play({ c: { sealed: true } })).toEqual(['begin node-down https://c sealed']);
+  });
+
+  it('does not take a slow new leader for no leader', async () => {
+    const { play, events, statuses } = watch();
+    let answer = (_: object): void => {};
+    const late = new Promise<object>(resolve => {
+      answer = resolve;
+    });
+    await play({});
+    expect(await play({ a: {}, b: late })).toEqual([]);
+    answer({ standby: false });
+    expect(await play({ a: {}, b: late })).toEqual(['notice leader-changed']);
+    expect(events.at(-1)).toMatchObject({ from: 'https://a', to: 'https://b' });
+    expect(statuses.at(-1)?.leaderChanges).toBe(1);
+  });
+
+  it('does not end a problem that it can no longer see', async () => {
+    const { play, statuses } = watch();
+    await play({ b: { version: '2.6.2' }, state: autopilot(false) });
+    expect(await play({ b: 502, state: 403 })).toEqual([
+      'begin node-down https://b unclear',
+      'begin members-unknown',
+    ]);
+    expect(statuses.at(-1)?.autopilot).toBeUndefined();
+  });
+
+  it('reports a backup that is too old, and a store that fails', async () => {
+    const snapshotAgeMs = vi.fn<() => Promise<number>>().mockResolvedValue(2000);
+    const { play } = watch({}, { snapshotAgeMs, limits: { snapshotAgeMs: 1000 } });
+    expect(await play({})).toContain('begin snapshot-too-old');
+    snapshotAgeMs.mockRejectedValue(new Error('away'));
+    expect(await play({})).toEqual(['begin snapshot-unknown']);
+    snapshotAgeMs.mockResolvedValue(0);
+    expect(await play({})).toEqual(['end snapshot-too-old', 'end snapshot-unknown']);
+  });
+
+  it.each([
+    ['format', { format: 2 }],
+    ['intervalMs', { intervalMs: 0 }],
+    ['limits.lagEntries', { limits: { lagEntries: '5' } }],
+    ['snapshotAgeMs', { limits: { snapshotAgeMs: 1000 } }],
+  ])('refuses a bad %s before it sends anything', async (where, options) => {
+    const fetch = vi.fn();
+    const events = watchCluster(new VaultClient({ address: 'https://a', fetch }), {
+      format: 1,
+      ...options,
+    } as WatchEventOptions);
+    await expect(events.next()).rejects.toMatchObject({ code: 'INVALID_INPUT', where });
+    expect(fetch).not.toHaveBeenCalled();
+  });
+});
+
+it('passes events to onEvent, and close() ends a loop that waits for the next poll', async () => {
+  const fetch = async () =>
+    Response.json({ initialized: true, sealed: true, standby: true }, { status: 503 });
+  const reported: WatchEvent[] = [];
+  const yielded: WatchEvent[] = [];
+  const watching = watchCluster(new VaultClient({ address: 'https://a', fetch }), {
+    format: 1,
+    intervalMs: 3_600_000,
+    onEvent: event => reported.push(event),
+  });
+  const loop = (async () => {
+    for await (const event of watching) yielded.push(event);
+  })();
+  await vi.waitUntil(() => yielded.length > 0, { timeout: 20_000 });
+  await watching.close();
+  await loop;
+  expect(reported).toEqual(yielded);
+});

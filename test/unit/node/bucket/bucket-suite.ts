@@ -1,0 +1,298 @@
+import { inspect } from 'node:util';
+import { describe, expect, it } from 'vitest';
+import { systemClock } from '../../../../src/core/clock.ts';
+import type { TransportRequest } from '../../../../src/http/transport.ts';
+import { findGoodBackup, listBackups, pruneBackups, takeBackup } from '../../../../src/lifecycle/index.ts';
+import { backupBucket } from '../../../../src/node/bucket/backup-bucket.ts';
+import type { BackupBucketOptions } from '../../../../src/node/bucket/bucket-options.ts';
+import { nodeTransport } from '../../../../src/node/transport/node-transport.ts';
+import type { S3Server } from '../../../servers/start-s3.ts';
+import { waitUntil } from '../../../servers/wait-until.ts';
+import { failure } from '../../../support/failure.ts';
+import { bytesOf, responseOf } from './s3-stand-in.ts';
+import { refusal } from './stand-in-bucket.ts';
+import { describeStore } from './store-suite.ts';
+import {
+  byHand,
+  connectionReset,
+  holds,
+  keysOf,
+  large,
+  partBytes,
+  put,
+  runningVault,
+  sizes,
+  small,
+  storeBehind,
+} from './tools.ts';
+
+/** How servers differ. */
+export interface S3Facts {
+  readonly pageSize: number;
+  readonly checksRegion: boolean;
+  /** Whether it has a KMS with the key `backups`. */
+  readonly hasKms: boolean;
+}
+
+type NewBucket = (objectLock?: boolean) => Promise<BackupBucketOptions>;
+
+/** The suite of all stores, and what only a bucket must do. */
+export function describeBucket(title: string, server: () => S3Server, facts: S3Facts): void {
+  const newBucket: NewBucket = async (objectLock = false) => ({
+    ...(await server().createBucket({ objectLock })),
+    partBytes,
+  });
+  describeStore(title, async () => ({ ...(await newBucket()), folder: "vault/R&D's (ü) +1" }));
+  describe(`${title}, on a bad line,`, () => onBadLine(newBucket));
+  describe(`${title}, with Object Lock,`, () => withLock(newBucket));
+  describe(title, () => withSettings(newBucket, facts));
+}
+
+function onBadLine(newBucket: NewBucket): void {
+  const isPart = ({ path }: TransportRequest, number: number): boolean =>
+    path.includes(`/a?partNumber=${number}&`);
+  const publishes = ({ path, headers }: TransportRequest): boolean =>
+    /\/a\b/.test(path) && 'if-none-match' in headers;
+
+  it('sends only that part again which was damaged, cut off or turned away', async () => {
+    const tries = { first: 0, second: 0 };
+    const store = storeBehind(await newBucket(), async (request, send) => {
+      if (isPart(request, 1)) tries.first++;
+      const attempt = isPart(request, 2) && ++tries.second;
+      if (attempt === 1) return await send({ ...request, body: (await bytesOf(request.body)).reverse() });
+      if (attempt === 2) throw connectionReset();
+      return attempt === 3 ? responseOf(refusal(503, 'SlowDown')) : await send(request);
+    });
+    await put(store, 'a', large);
+    expect(tries).toEqual({ first: 1, second: 4 });
+    expect(await holds(store, 'a', large)).toBe(true);
+  });
+
+  it('keeps nothing when a part is damaged every time', async () => {
+    const options = await newBucket();
+    const store = storeBehind(options, async (request, send) =>
+      send(isPart(request, 1) ? { ...request, body: (await bytesOf(request.body)).fill(0, 0, 16) } : request),
+    );
+    expect(await failure(put(store, 'a', large))).toMatchObject({ errors: ['BadDigest'], attempts: 5 });
+    expect([await store.list(), await keysOf(options, 'uploads')]).toEqual([[], []]);
+  });
+
+  it.each(sizes)('knows its own %s object when the last answer was lost', async (_, bytes) => {
+    const options = await newBucket();
+    let tries = 0;
+    const store = storeBehind(options, async (request, send) => {
+      const response = await send(request);
+      if (!publishes(request) || ++tries > 1) return response;
+      await response.text();
+      throw connectionReset();
+    });
+    expect(await put(store, 'a', bytes)).toBe(`s3://${options.bucket}/a`);
+    expect([tries, await holds(store, 'a', bytes), await keysOf(options, 'uploads')]).toEqual([2, true, []]);
+  });
+
+  it('removes its object when every answer was lost', async () => {
+    const store = storeBehind(await newBucket(), async (request, send) => {
+      const response = await send(request);
+      if (!publishes(request)) return response;
+      await response.text();
+      throw connectionReset();
+    });
+    expect((await failure(put(store, 'a'))).code).toBe('NETWORK');
+    expect(await store.list()).toEqual([]);
+  });
+
+  it('does not take a 200 with an error in it for a stored object', async () => {
+    let tries = 0;
+    const store = storeBehind(await newBucket(), async (request, send) =>
+      publishes(request) && ++tries === 1 ? responseOf(refusal(200, 'InternalError')) : await send(request),
+    );
+    await put(store, 'a', large);
+    expect([tries, await store.list()]).toEqual([2, ['a']]);
+  });
+
+  it('continues a broken download, but not with another object', async () => {
+    const options = await newBucket();
+    await put(backupBucket(options), 'a');
+    const store = storeBehind(options, async (request, send) => {
+      const response = await send(request);
+      if (!request.path.endsWith('/a') || 'range' in request.headers) return response;
+      const start = (await bytesOf(response.stream())).subarray(0, 4);
+      const body = new ReadableStream({
+        start: to => to.enqueue(start),
+        pull: to => to.error(connectionReset()),
+      });
+      return { ...response, stream: () => body };
+    });
+    expect(await holds(store, 'a', small)).toBe(true);
+    const reading = store.read('a')[Symbol.asyncIterator]();
+    await reading.next();
+    await byHand(options, { method: 'PUT', name: 'a', body: 'something else' });
+    await expect(reading.next()).rejects.toThrow('the rest of the same object');
+  });
+}
+
+function withLock(newBucket: NewBucket): void {
+  const lock = { mode: 'COMPLIANCE', forMs: 3_600_000 } as const;
+
+  it.each([
+    ['COMPLIANCE', large],
+    ['GOVERNANCE', small],
+  ] as const)('stores an object that the server keeps in the mode %s', async (mode, bytes) => {
+    const options = await newBucket(true);
+    const store = backupBucket({ ...options, lock: { ...lock, mode } });
+    const beforeMs = Date.now();
+    await put(store, 'a', bytes);
+    const { header } = await byHand(options, { method: 'HEAD', name: 'a' });
+    expect(header('x-amz-object-lock-mode')).toBe(mode);
+    expect(Date.parse(header('x-amz-object-lock-retain-until-date') ?? '')).toBeGreaterThanOrEqual(
+      beforeMs + lock.forMs,
+    );
+    await expect(store.delete('a')).rejects.toThrow('is locked');
+    const query = { versionId: header('x-amz-version-id') };
+    await expect(
+      byHand(options, { method: 'DELETE', name: 'a', query, right: 's3:DeleteObjectVersion' }),
+    ).rejects.toThrow(/: 40[03] .*Object Lock/);
+    expect(await holds(store, 'a', bytes)).toBe(true);
+  });
+
+  it('finds a backup that was deleted, and then written over, also without "lock"', async () => {
+    const options = await newBucket(true);
+    const manifest = await takeBackup(runningVault().vault, backupBucket({ ...options, lock }));
+    const names = await keysOf(options, 'objects');
+    for (const name of names) await byHand(options, { method: 'DELETE', name });
+    expect(await keysOf(options, 'objects')).toEqual([]);
+    const store = backupBucket(options);
+    expect(await findGoodBackup(store)).toEqual({ manifest, passedOver: [] });
+    await expect(put(store, manifest.snapshot)).rejects.toThrow('there already');
+    await put(backupBucket({ ...options, lock }), 'next');
+    for (const name of names) await byHand(options, { method: 'PUT', name, body: 'rubbish' });
+    expect(await findGoodBackup(store)).toEqual({ manifest, passedOver: [] });
+  });
+
+  it('reads a name that another tool wrote as its current version', async () => {
+    const options = await newBucket(true);
+    const store = backupBucket(options);
+    const name = 'vault-20260101T000000Z.snap';
+    for (const body of ['first', 'second', 'last']) await byHand(options, { method: 'PUT', name, body });
+    expect(String(await bytesOf(store.read(name)))).toBe('last');
+    await byHand(options, { method: 'DELETE', name });
+    expect(await store.list()).toEqual([]);
+    expect((await failure(bytesOf(store.read(name)))).code).toBe('NOT_FOUND');
+    await expect(put(store, name)).rejects.toThrow('there already');
+  });
+
+  it('prunes every version of a backup whose lock has ended, and nothing of one that is locked or held', async () => {
+    const options = await newBucket(true);
+    const { vault } = runningVault();
+    const store = backupBucket({ ...options, lock });
+    const ended = await takeBackup(vault, backupBucket({ ...options, lock: { ...lock, forMs: 1000 } }));
+    await byHand(options, { method: 'DELETE', name: ended.snapshot });
+    const held = await takeBackup(vault, backupBucket(options));
+    const headers = { 'x-amz-object-lock-legal-hold': 'ON' };
+    await byHand(options, {
+      method: 'PUT',
+      name: held.snapshot,
+      headers,
+      body: await bytesOf(store.read(held.snapshot)),
+    });
+    const kept = [held, await takeBackup(vault, store), await takeBackup(vault, store)];
+    const names = [`${ended.snapshot}.json`, ended.snapshot];
+    for (const name of names)
+      await waitUntil('the lock has ended', async () => !(await store.isRetained?.(name)), { everyMs: 250 });
+    expect(await pruneBackups(store, { last: 1 }, { nowMs: Date.now() })).toEqual(names);
+    expect(await listBackups(store)).toEqual({ backups: kept.reverse(), unverified: [], broken: [] });
+    const others = (await keysOf(options, 'versions')).filter(
+      key => !kept.some(one => key.startsWith(one.snapshot)),
+    );
+    expect(others).toEqual(['_probe']);
+  });
+
+  it('refuses "lock" in a bucket that has none, before it writes', async () => {
+    const options = await newBucket();
+    await expect(put(backupBucket({ ...options, lock }), 'a')).rejects.toThrow(
+      'the bucket has no Object Lock',
+    );
+    expect(await keysOf(options, 'objects')).toEqual([]);
+  });
+}
+
+function withSettings(newBucket: NewBucket, { pageSize, checksRegion, hasKms }: S3Facts): void {
+  it('lists more than a page, of objects and of versions', async () => {
+    const options = {
+      ...(await newBucket(true)),
+      folder: 'vault',
+      transport: nodeTransport({ useNodeHttp: true }),
+    };
+    const names = Array.from({ length: pageSize + 2 }, (_, n) => `n${10_000 + n}`);
+    for (let at = 0; at < names.length; at += 8)
+      await Promise.all(
+        names.slice(at, at + 8).map(name => byHand(options, { method: 'PUT', name, body: '' })),
+      );
+    for (const list of ['versions=', 'list-type=']) {
+      let pages = 0;
+      const store = storeBehind(options, async (request, send) => {
+        if (request.path.includes(list)) pages++;
+        const hidesLock = list === 'list-type=' && request.path.includes('object-lock');
+        return hidesLock ? responseOf(refusal(403, 'AccessDenied')) : await send(request);
+      });
+      expect(await store.list()).toEqual(names);
+      expect(pages).toBe(2);
+    }
+  });
+
+  it('neither lists nor sweeps what belongs to others', async () => {
+    const options = await newBucket();
+    const others = [
+      'a/below/vault-20200101T000000Z.snap',
+      'a/vault-20200101T000000Z.snap',
+      'a/video.mp4',
+      'ab/vault-20200101T000000Z.snap',
+    ];
+    for (const name of others) await byHand(options, { method: 'POST', name, query: { uploads: '' } });
+    for (const name of ['a/below/x', 'ab/x', 'x']) await byHand(options, { method: 'PUT', name, body: 'x' });
+    const store = backupBucket({ ...options, folder: '/a/' });
+    expect([await store.list(), await store.sweep?.(0)]).toEqual([[], []]);
+    expect(await keysOf(options, 'uploads')).toEqual(others);
+  });
+
+  const encryptions = [{ type: 'AES256' }, { type: 'aws:kms', keyId: 'backups' }] as const;
+  it.each(hasKms ? encryptions : [encryptions[0]])('has objects encrypted with $type', async encryption => {
+    const options = await newBucket();
+    const store = backupBucket({ ...options, encryption });
+    for (const [name, bytes] of sizes) {
+      await put(store, name, bytes);
+      const { header } = await byHand(options, { method: 'HEAD', name });
+      expect(header('x-amz-server-side-encryption')).toBe(encryption.type);
+      if ('keyId' in encryption)
+        expect(header('x-amz-server-side-encryption-aws-kms-key-id')).toContain('backups');
+      expect(await holds(store, name, bytes)).toBe(true);
+    }
+  });
+
+  const clockAt = (offsetMs: number) => ({ ...systemClock, nowMs: () => Date.now() + offsetMs });
+  const mistakes: [string, string, Partial<BackupBucketOptions>][] = [
+    [
+      'does not know this access key',
+      'CREDENTIALS_REJECTED',
+      { credentials: { accessKeyId: 'other', secretAccessKey: 'testsecret123' } },
+    ],
+    [
+      'the secret key is wrong',
+      'CREDENTIALS_REJECTED',
+      { credentials: { accessKeyId: 'testaccess', secretAccessKey: 'testsecret124' } },
+    ],
+    ['has no bucket misspelt', 'NOT_FOUND', { bucket: 'misspelt' }],
+    ['is 60 minutes behind', 'INVALID_REQUEST', { clock: clockAt(-3_600_000) }],
+    ['is 60 minutes ahead', 'INVALID_REQUEST', { clock: clockAt(3_600_000) }],
+  ];
+  if (checksRegion)
+    mistakes.push(['in the region us-east-1, not in eu-west-1', 'INVALID_REQUEST', { region: 'eu-west-1' }]);
+  it.each(mistakes)('says "%s"', async (words, code, mistake) => {
+    const store = backupBucket({ ...(await newBucket()), ...mistake });
+    for (const use of [() => put(store, 'a'), () => findGoodBackup(store), () => bytesOf(store.read('a'))]) {
+      const error = await failure(use());
+      expect(error).toMatchObject({ code, message: expect.stringContaining(words), attempts: 1 });
+      expect(inspect(error)).not.toContain('testsecret');
+    }
+  });
+}

@@ -1,0 +1,226 @@
+import { inspect } from 'node:util';
+import { expect, it, vi } from 'vitest';
+import { type CertificateEvent, certificate, pki } from '../../../../src/engines/pki/index.ts';
+import { VaultClient } from '../../../../src/index.ts';
+import { createFakeVault } from '../../../../src/testing/index.ts';
+import { onFake } from './on-fake.ts';
+
+const minute = 60_000;
+
+it('is replaced after two thirds of its life, shows no key, and ends with its session', async () => {
+  const { open, clock, session } = await onFake();
+  const events: CertificateEvent[] = [];
+  const tls = await open({ onEvent: event => events.push(event) });
+  await clock.advance(125 * minute);
+  expect(inspect([tls, tls.current, events], { depth: 9 })).not.toContain('PRIVATE');
+  await session.close();
+  const startMs = Number(events[0]?.at);
+  expect(events.map(({ type, at }) => `${type} ${Math.round((Number(at) - startMs) / minute)}`)).toEqual([
+    'issued 0',
+    'issued 40',
+    'issued 80',
+    'issued 120',
+    'closed 125',
+  ]);
+  expect(clock.timers).toBe(0);
+  await expect(tls.renew()).rejects.toMatchObject({ code: 'SESSION_CLOSED' });
+});
+
+it('stays in use while the server is sealed, and is replaced within a second once it has expired', async () => {
+  const { open, clock, fake } = await onFake();
+  const tls = await open();
+  const first = tls.current;
+  const types: string[] = [];
+  tls.onEvent(({ type }) => types.push(type));
+  fake.faults.on({ path: 'pki/*' }).respond(503, { errors: ['Vault is sealed'] });
+  await clock.advance(59 * minute);
+  expect(tls.health()).toMatchObject({ ready: true, state: 'degraded' });
+  expect(types.length).toBeLessThan(100);
+  await clock.advance(minute);
+  expect(tls.health()).toMatchObject({ ready: false, state: 'expired' });
+  expect(tls.current).toBe(first);
+  fake.faults.clear();
+  await clock.advance(1000);
+  expect(tls.health()).toMatchObject({ ready: true, state: 'fresh' });
+  expect([...new Set(types)]).toEqual(['issue-failed', 'expired', 'issued']);
+});
+
+it('waits for the first certificate until openWithinMs or the signal', async () => {
+  const { open, clock, fake } = await onFake();
+  fake.faults.on({ path: 'pki/*' }).respond(503, { errors: ['Vault is sealed'] });
+  const stop = new AbortController();
+  const all = Promise.allSettled([
+    open({ openWithinMs: 2000 }),
+    open({ signal: stop.signal }),
+    open({ signal: AbortSignal.abort() }),
+    open(),
+  ]);
+  await clock.advance(5000);
+  stop.abort();
+  fake.faults.clear();
+  await clock.advance(1000);
+  expect((await all).map(each => (each.status === 'rejected' ? each.reason.code : 'issued'))).toEqual([
+    'SEALED',
+    'ABORTED',
+    'ABORTED',
+    'issued',
+  ]);
+});
+
+it('goes on when a deleted role is written again', async () => {
+  const { open, clock, root } = await onFake();
+  const tls = await open();
+  const role = await pki(root).readRole('web');
+  await pki(root).deleteRole('web');
+  await expect(tls.renew()).rejects.toThrow('unknown role');
+  await clock.advance(45 * minute);
+  await pki(root).writeRole('web', role);
+  await clock.advance(30_000);
+  expect(tls.health().state).toBe('fresh');
+});
+
+it('gives up an attempt that gets no answer, and tries again', async () => {
+  const { open, clock, fake } = await onFake();
+  const events: CertificateEvent[] = [];
+  await open({ onEvent: event => events.push(event) });
+  fake.faults.on({ path: 'pki/*' }).hang().times(1);
+  await clock.advance(42 * minute);
+  expect(events).toMatchObject([{ type: 'issued' }, { code: 'TIMEOUT' }, { type: 'issued' }]);
+});
+
+it('is replaced within a minute after the machine slept', async () => {
+  const { open, clock } = await onFake();
+  const tls = await open();
+  clock.sleepMachine(120 * minute);
+  expect(tls.health().ready).toBe(false);
+  await clock.advance(minute);
+  expect(tls.health().ready).toBe(true);
+});
+
+it('names the clocks when a new certificate has already expired', async () => {
+  const { open, clock } = await onFake();
+  clock.sleepMachine(120 * minute);
+  await expect(open()).rejects.toThrow('compare the clocks');
+});
+
+it('makes one certificate for calls of renew at the same time', async () => {
+  const tls = await (await onFake()).open();
+  expect(new Set([tls.current, ...(await Promise.all([tls.renew(), tls.renew()]))]).size).toBe(2);
+});
+
+it.each([
+  ['role', { role: undefined }],
+  ['request', { request: undefined }],
+  ['ttl', { request: { ttl: '500ms' } }],
+  ['alt_names', { request: { alt_names: ['a.example.com,b.example.com'] } }],
+  ['request.format', { request: { format: 'pem_bundle' } }],
+  ['openWithinMs', { openWithinMs: -1 }],
+])('refuses a bad %s', async (where, options) => {
+  await expect((await onFake()).open(options as never)).rejects.toMatchObject({
+    code: 'INVALID_INPUT',
+    where,
+  });
+});
+
+it('ends with the session of session.vault, and refuses a closed session', async () => {
+  const { session, open } = await onFake();
+  const tls = await certificate(session.vault, { role: 'web', request: { common_name: 'localhost' } });
+  await session.close();
+  await expect(tls.ready()).rejects.toMatchObject({ code: 'SESSION_CLOSED' });
+  await expect(open()).rejects.toMatchObject({ code: 'SESSION_CLOSED' });
+});
+
+it('the fake fails loudly for routes and settings that it lacks', async () => {
+  const { root, open } = await onFake();
+  await root.sys.mounts.enable('ssh', { type: 'ssh' });
+  await pki(root).writeRole('web', { allowed_domains_template: true });
+  for (const call of [
+    open,
+    () => root.write('pki/tidy'),
+    () => root.patch('pki/roles/web', {}),
+    () => root.withToken(undefined).read('pki/issuer/default/pem'),
+    () => root.write('ssh/creds/otp'),
+  ]) {
+    await expect(call()).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_FAKE' });
+  }
+});
+
+it('ready returns a valid certificate after a suspend, and says why it has none in an outage', async () => {
+  const { open, clock, fake } = await onFake();
+  const tls = await open();
+  const first = await tls.ready();
+  clock.sleepMachine(120 * minute);
+  clock.onMove();
+  expect(Number((await tls.ready()).expiresAt) - Number(first.expiresAt)).toBe(120 * minute);
+  fake.faults.on({ path: 'pki/*' }).respond(503, { errors: ['Vault is sealed'] });
+  clock.sleepMachine(120 * minute);
+  await Promise.all([
+    expect(tls.ready({ timeoutMs: 2000 })).rejects.toThrow(/2000 ms.*sealed/),
+    clock.advance(2000),
+  ]);
+});
+
+it('calls a failing listener again, and is not ready while that has an expired certificate', async () => {
+  const { open, clock } = await onFake();
+  const tls = await open();
+  const onError = vi.fn();
+  const listener = vi.fn().mockRejectedValue(new Error('busy'));
+  tls.onChange(listener, { onError });
+  await clock.advance(41 * minute);
+  expect(onError).toHaveBeenCalledWith(new Error('busy'));
+  expect(tls.health().state).toBe('degraded');
+  await clock.advance(20 * minute);
+  expect(tls.health().ready).toBe(false);
+  listener.mockResolvedValue(undefined);
+  await clock.advance(minute);
+  expect([tls.health().state, listener.mock.lastCall]).toEqual(['fresh', [tls.current]]);
+});
+
+it('with a lease, is not ready from the loss of its token until it is replaced', async () => {
+  const { open, clock, fake, root, session } = await onFake();
+  await pki(root).writeRole('web', { key_type: 'ec', ttl: '1h', generate_lease: true });
+  const tls = await open();
+  const { accessor } = await session.vault.auth.token.lookupSelf();
+  await root.write('auth/token/revoke-accessor', { accessor });
+  fake.faults.on({ path: 'pki/*' }).respond(503, { errors: ['Vault is sealed'] });
+  await session.vault.auth.token.lookupSelf();
+  expect(tls.health().ready).toBe(false);
+  fake.faults.clear();
+  const [{ serialNumber }] = await Promise.all([tls.ready(), clock.advance(2000)]);
+  expect((await pki(root).readCertificate(serialNumber)).revocation_time).toBe(0);
+});
+
+it('lasts to the end of its authority without a flood of requests, and moves to the next one', async () => {
+  const { open, clock, root } = await onFake();
+  const issueFrom = async (name: string, ttl: string) => {
+    await pki(root).generateRoot({ common_name: name, issuer_name: name, key_type: 'ec', ttl });
+    await pki(root).writeRole('web', { issuer_ref: name, key_type: 'ec', ttl: '1h' });
+  };
+  await issueFrom('old', '90m');
+  const events: CertificateEvent[] = [];
+  const tls = await open({ onEvent: event => events.push(event) });
+  expect(events[0]).toMatchObject({ expiringAuthority: { name: 'old' } });
+  await clock.advance(89 * minute);
+  expect(tls.health().state).toBe('fresh');
+  await clock.advance(2 * minute);
+  expect(tls.health().state).toBe('expired');
+  expect(events.length).toBeLessThan(40);
+  await issueFrom('new', '700h');
+  await clock.advance(minute);
+  expect([tls.health().state, tls.current.warnings]).toEqual(['fresh', []]);
+});
+
+it.each(['transport', 'fetch', 'port'])(
+  'the fake dates its answers by its own clock through its %s',
+  async door => {
+    await using fake = createFakeVault();
+    fake.clock.freeze();
+    fake.clock.advance('48h');
+    const vault = new VaultClient({
+      address: door === 'port' ? (await fake.listen()).url : fake.url,
+      ...{ transport: { transport: fake.transport }, fetch: { fetch: fake.fetch } }[door],
+    });
+    const reply = await vault.send({ route: 'GET /sys/seal-status' });
+    expect(reply.header('date')).toBe(new Date(fake.clock.now()).toUTCString());
+  },
+);

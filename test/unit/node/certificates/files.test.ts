@@ -1,0 +1,78 @@
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
+import { expect, it, vi } from 'vitest';
+import { Secret } from '../../../../src/index.ts';
+import { certificateFiles } from '../../../../src/node/certificates/index.ts';
+import { writeVersion } from '../../../../src/node/certificates/write-version.ts';
+import { onFake } from './on-fake.ts';
+import { workshop } from './tools.ts';
+
+it('a reader always finds a whole pair, only the owner can read the key, and old keys are removed', async () => {
+  const tls = await (await onFake()).open();
+  const { folder, read } = workshop();
+  writeFileSync(join(folder, 'notes'), 'mine');
+  const files = await certificateFiles(tls, { folder });
+  for (let round = 0; round < 5; round++) {
+    const { cert, key } = await tls.renew();
+    while (read('current/cert.pem') !== cert) {
+      const bundle = readFileSync(files.bundlePath);
+      expect(new X509Certificate(bundle).checkPrivateKey(createPrivateKey(bundle))).toBe(true);
+      await setImmediate();
+    }
+    expect(read('current/key.pem') === key.reveal()).toBe(true);
+  }
+  await files.close();
+  for (const path of [files.keyPath, files.bundlePath]) expect(statSync(path).mode & 0o777).toBe(0o600);
+  expect(readFileSync(files.caPath, 'utf8')).toBe(tls.current.ca);
+  expect(readdirSync(folder).sort().slice(2)).toEqual(['current', 'notes']);
+});
+
+it('a failed write and a failed reload are reported and tried again', async () => {
+  const tls = await (await onFake()).open();
+  const folder = join(workshop().folder, 'tls');
+  const [reload, onError] = [vi.fn(), vi.fn()];
+  const files = await certificateFiles(tls, { folder, reload, onError, retryMs: 5 });
+  renameSync(folder, `${folder}-away`);
+  writeFileSync(folder, '');
+  onError.mockImplementationOnce(() => rmSync(folder));
+  reload.mockRejectedValueOnce(new Error('not running'));
+  const { cert } = await tls.renew();
+  await vi.waitFor(() => expect(reload).toHaveBeenCalledTimes(3), 30_000);
+  await files.close();
+  expect(onError.mock.calls.flat()).toMatchObject([{ where: 'folder' }, { message: 'not running' }]);
+  expect(readFileSync(files.certPath, 'utf8')).toBe(cert);
+});
+
+it('writes neither a key that does not fit, nor over what is not its own', async () => {
+  const tls = await (await onFake()).open();
+  const { folder } = workshop();
+  const first = tls.current;
+  for (const key of [(await tls.renew()).key, new Secret('')]) {
+    await expect(writeVersion(folder, { ...first, key })).rejects.toThrow('does not fit');
+  }
+  mkdirSync(join(folder, 'current'));
+  await expect(certificateFiles(tls, { folder })).rejects.toThrow('belongs to something else');
+  expect(readdirSync(folder)).toEqual(['current']);
+});
+
+it('has events and health, and ends with its signal', async () => {
+  const tls = await (await onFake()).open();
+  const stop = new AbortController();
+  const types: string[] = [];
+  const files = await certificateFiles(tls, {
+    folder: workshop().folder,
+    reload: vi.fn().mockResolvedValueOnce(undefined).mockRejectedValue(new Error('not running')),
+    retryMs: 600_000,
+    signal: stop.signal,
+    onEvent: ({ type }) => types.push(type),
+    onError() {},
+  });
+  await tls.renew();
+  await vi.waitFor(() => expect(files.health().state).toBe('degraded'), 30_000);
+  vi.spyOn(Date, 'now').mockReturnValueOnce(Number(tls.current.expiresAt));
+  expect(files.health().state).toBe('expired');
+  stop.abort();
+  await vi.waitFor(() => expect(types).toEqual(['written', 'write-failed', 'closed']), 30_000);
+});

@@ -1,0 +1,133 @@
+import { mkdtemp, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { reveal, type Secret } from '../../../src/core/secret.ts';
+import { secretIdFile, tokenFile } from '../../../src/node/files/credential-file.ts';
+import { failure } from '../../support/failure.ts';
+import { putSettled } from './put-settled.ts';
+import { shown } from './shown.ts';
+
+let folder: string;
+let path: string;
+
+beforeEach(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'credential-'));
+  path = join(folder, 'secret-id');
+});
+
+afterEach(async () => {
+  await rm(folder, { recursive: true, force: true });
+});
+
+const put = (text: string): Promise<void> => putSettled(path, text);
+
+const context = { vault: undefined as never, signal: new AbortController().signal, refused: false };
+
+async function read(source: ReturnType<typeof secretIdFile>): Promise<string> {
+  return reveal((await source.read(context)) as string | Secret);
+}
+
+describe('a credential in a file', () => {
+  it('is read anew each time, without the line end', async () => {
+    const source = secretIdFile(path);
+    await put('one\n');
+    expect(await read(source)).toBe('one');
+    await put('two\r\n\n');
+    expect(await read(source)).toBe('two');
+  });
+
+  it.each([
+    ['is missing', async () => {}, 'there is no such file'],
+    ['is empty', () => put('\n'), 'the file is empty'],
+  ])('that %s is a typed error', async (_what, prepare, message) => {
+    await prepare();
+    await expect(read(secretIdFile(path))).rejects.toMatchObject({
+      code: 'CREDENTIALS_REJECTED',
+      message: `secret_id: ${path}: ${message}`,
+    });
+  });
+
+  it('that is a directory or far too large is a typed error', async () => {
+    await expect(read(tokenFile(folder))).rejects.toMatchObject({
+      code: 'INVALID_INPUT',
+      message: `${folder}: is a directory, not a file`,
+    });
+    await put('x'.repeat(70_000));
+    await expect(read(tokenFile(path))).rejects.toMatchObject({ code: 'INVALID_INPUT' });
+  });
+
+  it('that is written this very moment is waited for', async () => {
+    await writeFile(path, 'half');
+    const reading = read(secretIdFile(path));
+    await new Promise(resolve => setTimeout(resolve, 30));
+    await writeFile(path, 'half and the rest'.replaceAll(' ', '-'));
+    expect(await reading).toBe('half-and-the-rest');
+  });
+
+  it('says when it changes, also by a rename, and stops when told to', async () => {
+    await put('one');
+    const source = tokenFile(path, { pollMs: 20 });
+    let changes = 0;
+    const stop = source.watch?.(() => changes++);
+    await new Promise(resolve => setTimeout(resolve, 100));
+    expect(changes).toBe(0);
+    await writeFile(`${path}.new`, 'two');
+    await rename(`${path}.new`, path);
+    for (let waits = 0; changes === 0 && waits < 100; waits++) {
+      await new Promise(resolve => setTimeout(resolve, 20));
+    }
+    expect(changes).toBeGreaterThan(0);
+    stop?.();
+    const seen = changes;
+    await put('three');
+    await new Promise(resolve => setTimeout(resolve, 100));
+    expect(changes).toBe(seen);
+  });
+
+  it('may be deleted after the login and is then remembered', async () => {
+    await put('one');
+    const source = secretIdFile(path, { removeAfterLogin: true });
+    expect(await read(source)).toBe('one');
+    await source.accepted?.();
+    await expect(stat(path)).rejects.toThrow('ENOENT');
+    expect(await read(source)).toBe('one');
+    await put('two');
+    expect(await read(source)).toBe('two');
+  });
+
+  it.each([
+    ['a byte order mark', Buffer.from('\uFEFFhvs.one\r\n')],
+    ['UTF-16', Buffer.from('\uFEFFhvs.one\r\n', 'utf16le')],
+    ['white space around it', Buffer.from('\n  hvs.one \n')],
+  ])('is read from a file with %s', async (_what, bytes) => {
+    await putSettled(path, bytes);
+    expect(await read(secretIdFile(path))).toBe('hvs.one');
+    expect(await read(tokenFile(path))).toBe('hvs.one');
+  });
+
+  it('that was passed in place of its file is never repeated', async () => {
+    const { message } = await failure(read(tokenFile('hvs.CANARY')));
+    expect(message).toBe('token: (name not shown, it may be a credential): there is no such file');
+    const pem = `-----BEGIN PRIVATE KEY-----\n${'CANARY/'.repeat(999)}`;
+    for (const credential of ['CANARY', 'CANARY/+x==', '/CANARY/+x==', pem, 'CANARY\0'])
+      for (const source of [tokenFile(credential), secretIdFile(credential)])
+        expect(shown(await failure(read(source)))).not.toContain('CANARY');
+  });
+
+  it('without a path is where the command line tools keep it', async () => {
+    const home = vi.stubEnv('HOME', folder).stubEnv('BAO_TOKEN_PATH', undefined);
+    await putSettled(join(folder, '.vault-token'), 'from-home');
+    expect(await read(tokenFile())).toBe('from-home');
+    await put('named');
+    home.stubEnv('VAULT_TOKEN_PATH', path);
+    expect(await read(tokenFile())).toBe('named');
+    home.stubEnv('BAO_TOKEN_PATH', join(folder, 'gone'));
+    await expect(read(tokenFile())).rejects.toThrow(`${join(folder, 'gone')}: there is no such file`);
+    vi.unstubAllEnvs();
+  });
+
+  it('must have a path', () => {
+    expect(() => secretIdFile('')).toThrow('path: must name the file with the secret_id');
+  });
+});

@@ -1,0 +1,121 @@
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { fallbackFile } from '../../../src/node/files/fallback-file.ts';
+import { type CachedKv2, type CacheEvent, secretCache } from '../../../src/secrets/index.ts';
+import { failure } from '../../support/failure.ts';
+import { VirtualClock } from '../../support/virtual-clock.ts';
+import { ScriptedServer } from '../session/scripted-server.ts';
+import { putSettled } from './put-settled.ts';
+import { shown } from './shown.ts';
+
+let folder: string;
+let path: string;
+
+beforeEach(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'fallback-'));
+  path = join(folder, 'db.json');
+});
+
+afterEach(async () => {
+  await rm(folder, { recursive: true, force: true });
+});
+
+const put = (text: string): Promise<void> => putSettled(path, text);
+
+/** A cache over a server that is sealed. */
+function sealedCache(): { kv: CachedKv2; events: CacheEvent[]; server: ScriptedServer } {
+  const server = new ScriptedServer(new VirtualClock());
+  const events: CacheEvent[] = [];
+  const kv = secretCache(server.client({ token: 't' }), { onEvent: event => events.push(event) }).kv(
+    'secret',
+  );
+  server.fault = () => ({ status: 503, errors: ['Vault is sealed'] });
+  return { kv, events, server };
+}
+
+describe('a file to fall back on', () => {
+  it('is given while the server is away, marked, with an event each time, and read anew', async () => {
+    const { kv, events } = sealedCache();
+    const fallback = fallbackFile<{ password: string; port: bigint }>(path);
+    await put('{ "password": "one", "port": 9007199254740993 }');
+    expect(await kv.read('db', { fallback })).toEqual({
+      data: { password: 'one', port: 9007199254740993n },
+      metadata: undefined,
+      from: 'fallback',
+      ageMs: 0,
+    });
+    await put('{ "password": "two" }');
+    expect(await kv.read('db', { fallback })).toMatchObject({ data: { password: 'two' }, from: 'fallback' });
+    const told = events.filter(({ type }) => type === 'fallback');
+    expect(told).toMatchObject([
+      { mount: 'secret', path: 'db', code: 'SEALED' },
+      { mount: 'secret', path: 'db', code: 'SEALED' },
+    ]);
+    expect(JSON.stringify(events)).not.toContain('one');
+  });
+
+  it('is not given to those who did not ask for it', async () => {
+    await put('{ "password": "one" }');
+    await expect(sealedCache().kv.read('db')).rejects.toMatchObject({ code: 'SEALED' });
+  });
+
+  it.each([
+    ['is missing', async () => {}, 'there is no such file'],
+    ['is a directory', () => mkdir(path), 'is a directory, not a file'],
+    ['is empty', () => put(''), 'must hold one JSON object, the data of the secret'],
+    [
+      'is half-written',
+      () => put('{ "password": "canary'),
+      'must hold one JSON object, the data of the secret',
+    ],
+    ['holds a list', () => put('["canary"]'), 'must hold one JSON object, the data of the secret'],
+    ['is far too large', () => put(' '.repeat(2 ** 20 + 1)), 'is larger than 1 MB; is this the right file?'],
+  ])(
+    'that %s is an error in words, an event, and the read fails as without it',
+    async (_what, prepare, words) => {
+      await prepare();
+      const fallback = fallbackFile(path);
+      await expect(fallback()).rejects.toMatchObject({ code: 'INVALID_INPUT', message: `${path}: ${words}` });
+      const { kv, events } = sealedCache();
+      await expect(kv.read('db', { fallback })).rejects.toMatchObject({ code: 'SEALED' });
+      expect(events.map(({ type, code }) => [type, code])).toEqual([
+        ['refresh-failed', 'SEALED'],
+        ['fallback-failed', 'INVALID_INPUT'],
+      ]);
+    },
+  );
+
+  it.each([
+    ['a byte order mark', Buffer.from('\uFEFF{ "password": "Grüße" }')],
+    ['UTF-16', Buffer.from('\uFEFF{ "password": "Grüße" }', 'utf16le')],
+  ])('is read from a file with %s', async (_what, bytes) => {
+    await putSettled(path, bytes);
+    expect(await fallbackFile(path)()).toEqual({ password: 'Grüße' });
+  });
+
+  it('in a code page is refused, not misread', async () => {
+    await putSettled(path, Buffer.from('{ "password": "Grüße" }', 'latin1'));
+    await expect(fallbackFile(path)()).rejects.toThrow(
+      `${path}: is not UTF-8 (perhaps "ANSI"); save it as UTF-8`,
+    );
+  });
+
+  it('whose content was passed in place of its name is not repeated', async () => {
+    const error = await failure(fallbackFile('{ "password": "CANARY" }')());
+    expect(shown(error)).not.toContain('CANARY');
+  });
+
+  it('that is written this very moment is waited for', async () => {
+    await writeFile(path, '{ "password": ');
+    const reading = fallbackFile(path)();
+    await new Promise(resolve => setTimeout(resolve, 30));
+    await writeFile(path, '{ "password": "whole" }');
+    expect(await reading).toEqual({ password: 'whole' });
+  });
+
+  it('must have a path', () => {
+    expect(() => fallbackFile('')).toThrow('path: must name the file of the fallback');
+  });
+});

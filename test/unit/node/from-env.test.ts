@@ -1,0 +1,242 @@
+import fs, { mkdirSync, mkdtempSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { inspect } from 'node:util';
+import { afterAll, describe, expect, test, vi } from 'vitest';
+import { reveal, Secret } from '../../../src/core/secret.ts';
+import { VaultClient } from '../../../src/index.ts';
+import { fromEnv } from '../../../src/node/environment/from-env.ts';
+import { createCertificateAuthority } from '../../servers/certificate-authority.ts';
+import { failure } from '../../support/failure.ts';
+import { loopback } from './loopback.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'env-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+const authority = createCertificateAuthority();
+const other = createCertificateAuthority('other').caPem;
+const { caPem } = authority;
+const { certificatePem, keyPem } = authority.issue();
+
+function file(name: string, content: string | Uint8Array): string {
+  const path = join(folder, name);
+  writeFileSync(path, content);
+  return path;
+}
+const caFile = file('ca.pem', caPem);
+const certFile = file('cert.pem', certificatePem);
+const keyFile = file('key.pem', keyPem);
+
+const address = { VAULT_ADDR: 'https://vault.example:8200' };
+
+test('an address alone makes a client, and nothing else is set', () => {
+  expect(fromEnv(address)).toEqual({ address: 'https://vault.example:8200' });
+  expect(new VaultClient(fromEnv(address)).nodes).toEqual(['https://vault.example:8200']);
+});
+
+test('everything that is read, in one', () => {
+  const { token, ...rest } = fromEnv({
+    ...address,
+    VAULT_TOKEN: 'hvs.CANARY',
+    VAULT_NAMESPACE: 'org/team/',
+    VAULT_CACERT: caFile,
+    VAULT_CLIENT_CERT: certFile,
+    VAULT_CLIENT_KEY: keyFile,
+    VAULT_TLS_SERVER_NAME: 'vault.internal',
+    VAULT_SKIP_VERIFY: 'true',
+    VAULT_CLIENT_TIMEOUT: '1m30s',
+    VAULT_MAX_RETRIES: '2',
+  });
+  expect(rest).toEqual({
+    address: 'https://vault.example:8200',
+    namespace: 'org/team',
+    timeoutMs: 90_000,
+    retry: { attempts: 3 },
+    tls: {
+      ca: caPem,
+      cert: certificatePem,
+      key: new Secret(keyPem),
+      servername: 'vault.internal',
+      insecureSkipVerify: true,
+    },
+  });
+  expect(reveal(token as string)).toBe('hvs.CANARY');
+  expect(reveal(rest.tls?.key as string)).toBe(keyPem);
+  expect(inspect({ token, key: rest.tls?.key })).toBe('{ token: [secret], key: [secret] }');
+});
+
+describe('precedence', () => {
+  test('BAO_ wins over VAULT_', () => {
+    expect(fromEnv({ ...address, BAO_ADDR: 'http://bao.example:1' }).address).toBe('http://bao.example:1');
+  });
+
+  test('BAO_ that is set to nothing switches VAULT_ off', () => {
+    expect(fromEnv({ ...address, VAULT_TOKEN: 'a', BAO_TOKEN: '' })).not.toHaveProperty('token');
+    expect(() => fromEnv({ ...address, BAO_ADDR: '' })).toThrow('BAO_ADDR or VAULT_ADDR: must be set');
+  });
+
+  test('a CA file goes before bytes, and those before a folder', () => {
+    const all = { VAULT_CACERT: caFile, VAULT_CACERT_BYTES: other, VAULT_CAPATH: folder };
+    expect(fromEnv({ ...address, ...all }).tls).toEqual({ ca: caPem });
+    expect(fromEnv({ ...address, ...all, BAO_CACERT: '' }).tls).toEqual({ ca: other });
+  });
+
+  test('files of a client certificate go before its bytes', () => {
+    const bytes = { BAO_CLIENT_CERT_BYTES: certificatePem, BAO_CLIENT_KEY_BYTES: keyPem };
+    const expected = { cert: certificatePem, key: new Secret(keyPem) };
+    expect(fromEnv({ ...address, ...bytes }).tls).toEqual(expected);
+    const own = authority.issue();
+    const files = {
+      VAULT_CLIENT_CERT: file('own.pem', own.certificatePem),
+      VAULT_CLIENT_KEY: file('own-key.pem', own.keyPem),
+    };
+    expect(fromEnv({ ...address, ...bytes, ...files }).tls?.cert).toBe(own.certificatePem);
+  });
+
+  test('the address of an agent goes before that of the server, and is enough', () => {
+    const agent = { VAULT_AGENT_ADDR: 'http://127.0.0.1:8100' };
+    expect(fromEnv(agent)).toEqual({ address: 'http://127.0.0.1:8100' });
+    expect(fromEnv({ ...agent, BAO_ADDR: 'https://bao.example' }).address).toBe('http://127.0.0.1:8100');
+  });
+
+  test('a token goes before the file of one, which may still be missing', () => {
+    const path = file('token', '\uFEFFhvs.stored\r\n');
+    const token = (more: object): unknown => {
+      const found = fromEnv({ ...address, ...more }).token;
+      return found === undefined ? undefined : reveal(found);
+    };
+    expect(token({ BAO_TOKEN_PATH: path })).toBe('hvs.stored');
+    expect(token({ BAO_TOKEN_PATH: path, VAULT_TOKEN: 'hvs.set' })).toBe('hvs.set');
+    expect(token({ BAO_TOKEN_PATH: join(folder, 'none') })).toBeUndefined();
+  });
+
+  test('a timeout of 0 is the default', () => {
+    expect(fromEnv({ ...address, VAULT_CLIENT_TIMEOUT: '0' })).toEqual(fromEnv(address));
+  });
+
+  test('a check that is left on sets nothing', () => {
+    for (const value of ['0', 'f', 'F', 'false', 'FALSE', '']) {
+      expect(fromEnv({ ...address, VAULT_SKIP_VERIFY: value })).not.toHaveProperty('tls');
+    }
+  });
+});
+
+test.each([
+  [{ VAULT_ADDR: undefined }, 'BAO_ADDR or VAULT_ADDR: must be set to the address of the server'],
+  [{ VAULT_ADDR: 'vault.example:8200' }, 'VAULT_ADDR: is not a URL'],
+  [{ BAO_ADDR: 'https://CANARY@vault.example' }, 'BAO_ADDR: must not contain a user name'],
+  [{ VAULT_ADDR: 'https://vault.example/v1' }, 'VAULT_ADDR: must not contain a query, a fragment or /v1'],
+  [{ VAULT_TOKEN: 'CANARY\n' }, 'VAULT_TOKEN: must be a non-empty string of printable characters'],
+  [{ BAO_TOKEN: 'CANARY CANARY' }, 'BAO_TOKEN: must be a non-empty string'],
+  [{ VAULT_NAMESPACE: '../CANARY' }, 'VAULT_NAMESPACE: must be a path'],
+  [{ VAULT_CACERT: '/nowhere/CANARY' }, 'VAULT_CACERT: there is no such file'],
+  [{ VAULT_CACERT: '/dev/zero' }, 'VAULT_CACERT: is larger than 16 MB; is this the right file?'],
+  [{ VAULT_CACERT: keyFile }, 'VAULT_CACERT: has a private key in place of a certificate'],
+  [
+    { VAULT_CACERT: file('x.pfx', Buffer.from([0x30, 0x82, 1, 2])) },
+    'VAULT_CACERT: names a binary file (.pfx',
+  ],
+  [{ VAULT_CACERT: file('ansi.pem', Buffer.from([0xfc])) }, 'VAULT_CACERT: is not UTF-8 (perhaps "ANSI")'],
+  [{ VAULT_CACERT: file('notes.txt', 'CANARY') }, 'VAULT_CACERT: names a file that has no PEM text'],
+  [{ VAULT_CACERT: file('empty.pem', '') }, 'VAULT_CACERT: names a file that has no PEM text'],
+  [{ BAO_CACERT_BYTES: 'CANARY' }, 'BAO_CACERT_BYTES: must be a PEM string, not a path'],
+  [{ VAULT_CAPATH: '/nowhere/CANARY' }, 'VAULT_CAPATH: there is no such'],
+  [{ VAULT_CLIENT_KEY: `-----BEGIN PRIVATE KEY-----\nCANARY` }, 'VAULT_CLIENT_KEY: '],
+  [{ BAO_CLIENT_KEY: folder }, 'BAO_CLIENT_KEY: is a directory, not a file'],
+  [
+    { VAULT_CLIENT_CERT: certFile },
+    'BAO_CLIENT_KEY or VAULT_CLIENT_KEY: must be set too: VAULT_CLIENT_CERT is',
+  ],
+  [{ BAO_CLIENT_KEY_BYTES: keyPem }, 'BAO_CLIENT_CERT_BYTES or VAULT_CLIENT_CERT_BYTES: must be set too'],
+  [
+    { VAULT_CLIENT_CERT: certFile, VAULT_CLIENT_KEY: file('k.pem', authority.issue().keyPem) },
+    'VAULT_CLIENT_KEY: belongs to another certificate than the one in VAULT_CLIENT_CERT',
+  ],
+  [{ VAULT_WRAP_TTL: '60s' }, 'VAULT_WRAP_TTL: would wrap every answer; pass "wrapTtl"'],
+  [{ VAULT_MFA: 'CANARY' }, 'VAULT_MFA: is not for every request; pass the header "X-Vault-MFA"'],
+  [{ BAO_RATE_LIMIT: '5' }, 'BAO_RATE_LIMIT: is not supported; limit the requests in your program'],
+  [
+    { VAULT_SRV_LOOKUP: '1' },
+    'VAULT_SRV_LOOKUP: cannot be obeyed here; pass the addresses that "nodesFromSrv"',
+  ],
+  [{ VAULT_DISABLE_REDIRECTS: 'true' }, 'VAULT_DISABLE_REDIRECTS: cannot be obeyed; redirects only lead to'],
+  [{ VAULT_HEADERS: '{"X-A":"CANARY' }, 'VAULT_HEADERS: must be a JSON object with a string for each header'],
+  [
+    { VAULT_HEADERS: '{"X-Vault-Token":"CANARY"}' },
+    'VAULT_HEADERS: headers.X-Vault-Token: cannot be set here',
+  ],
+  [{ VAULT_PROXY_ADDR: 'socks5://u:CANARY@127.0.0.1' }, 'VAULT_PROXY_ADDR: is a proxy of the kind "socks5"'],
+  [{ HTTPS_PROXY: 'https://u:CANARY@127.0.0.1' }, 'HTTPS_PROXY: is a proxy of the kind "https"'],
+  [{ VAULT_SKIP_VERIFY: 'yes' }, 'VAULT_SKIP_VERIFY: must be true or false'],
+  [{ VAULT_SKIP_VERIFY: '2' }, 'VAULT_SKIP_VERIFY: must be true or false'],
+  [{ VAULT_CLIENT_TIMEOUT: 'soon' }, 'VAULT_CLIENT_TIMEOUT: must be a number of seconds or a string'],
+  [{ VAULT_CLIENT_TIMEOUT: '-5s' }, 'VAULT_CLIENT_TIMEOUT: must not be negative'],
+  [{ BAO_MAX_RETRIES: '-1' }, 'BAO_MAX_RETRIES: must be a whole number'],
+  [{ BAO_MAX_RETRIES: '1.5' }, 'BAO_MAX_RETRIES: must be a whole number'],
+])('%j is refused by the name of the variable, its value not repeated', async (change, message) => {
+  const error = await failure((async () => fromEnv({ ...address, ...change }))());
+  expect(error.message).toContain(message);
+  expect(inspect(error)).not.toContain('CANARY');
+});
+
+test('a folder of CAs brings all certificates in it, also through the links of Kubernetes', () => {
+  const mount = join(folder, 'mount');
+  mkdirSync(join(mount, '..data'), { recursive: true });
+  writeFileSync(join(mount, '..data', 'ca.crt'), caPem);
+  writeFileSync(join(mount, 'other.pem'), `some words\n${other}`);
+  writeFileSync(join(mount, 'README'), 'no certificate');
+  writeFileSync(join(mount, 'disk.img'), '');
+  truncateSync(join(mount, 'disk.img'), 3 * 2 ** 30);
+  symlinkSync(join('..data', 'ca.crt'), join(mount, 'ca.crt'));
+  symlinkSync('..data', join(mount, 'link-to-folder'));
+  const { ca } = fromEnv({ ...address, VAULT_CAPATH: mount }).tls as { ca: string[] };
+  expect(ca.toSorted()).toEqual([caPem, other].toSorted());
+});
+
+test.each([
+  ['with a byte order mark', Buffer.from(`\uFEFF${caPem}`)],
+  ['in UTF-16', Buffer.from(`\uFEFF${caPem}`, 'utf16le')],
+  ['in DER', Buffer.from(caPem.replaceAll(/-----.*-----|\s/g, ''), 'base64')],
+])('a CA file %s is read', (_how, bytes) => {
+  expect(fromEnv({ ...address, VAULT_CACERT: file('saved.pem', bytes) }).tls).toEqual({ ca: caPem });
+});
+
+test('a CA file that is far too large is refused without a look into it', () => {
+  const path = file('large.pem', '');
+  truncateSync(path, 3 * 2 ** 30);
+  const read = vi.spyOn(fs, 'readSync');
+  syncBuiltinESMExports();
+  try {
+    expect(() => fromEnv({ ...address, VAULT_CACERT: path })).toThrow('VAULT_CACERT: is larger than 16 MB');
+    expect(read).not.toHaveBeenCalled();
+    expect(() => fromEnv({ ...address, VAULT_CACERT: caFile })).not.toThrow();
+    expect(read).toHaveBeenCalled();
+  } finally {
+    read.mockRestore();
+    syncBuiltinESMExports();
+  }
+});
+
+test('headers go with every request', async () => {
+  const { origin } = await loopback((request, response) =>
+    response.end(JSON.stringify({ sealed: request.headers['x-extra'] === 'yes' })),
+  );
+  const vault = new VaultClient(fromEnv({ VAULT_ADDR: origin, VAULT_HEADERS: '{"X-Extra":"yes"}' }));
+  expect(await vault.sys.sealStatus()).toEqual({ sealed: true });
+});
+
+test("a client's header replaces that of the environment in any letter case", async () => {
+  const { origin } = await loopback(({ headersDistinct }, response) =>
+    response.end(JSON.stringify(headersDistinct)),
+  );
+  const options = fromEnv({ VAULT_ADDR: origin, VAULT_HEADERS: '{"authorization":"old"}' });
+  const vault = new VaultClient({ ...options, headers: { Authorization: 'new' } });
+  expect((await vault.send({ route: 'GET /kv/a' })).body).toMatchObject({ authorization: ['new'] });
+});
+
+test('without an argument the process is asked', () => {
+  for (const name of Object.keys(process.env)) if (/^(?:VAULT|BAO)_/.test(name)) vi.stubEnv(name, undefined);
+  expect(() => fromEnv()).toThrow('BAO_ADDR or VAULT_ADDR');
+  vi.stubEnv('BAO_ADDR', 'http://127.0.0.1:1');
+  expect(fromEnv()).toEqual({ address: 'http://127.0.0.1:1' });
+});

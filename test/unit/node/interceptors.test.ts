@@ -1,0 +1,90 @@
+import { channel } from 'node:diagnostics_channel';
+import http, { type IncomingMessage, type ServerResponse } from 'node:http';
+import https from 'node:https';
+import net from 'node:net';
+import tls from 'node:tls';
+import { HttpResponse, http as msw } from 'msw';
+import { setupServer } from 'msw/node';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { VaultClient } from '../../../src/index.ts';
+import { Interceptors } from '../../../src/node/transport/interceptors.ts';
+import { nodeTransport } from '../../../src/node/transport/node-transport.ts';
+import { loopback } from './loopback.ts';
+
+const answerOk = (_request: IncomingMessage, response: ServerResponse): void =>
+  void response.end('{"sealed":false}');
+
+test.each([
+  ['http.request', http, 'request'],
+  ['https.request', https, 'request'],
+  ['addRequest of agents', http.Agent.prototype, 'addRequest'],
+  ['_storeHeader of requests', http.OutgoingMessage.prototype, '_storeHeader'],
+  ['end of requests', http.OutgoingMessage.prototype, 'end'],
+  ['onSocket of requests', http.ClientRequest.prototype, 'onSocket'],
+  ['net.connect', net, 'connect'],
+  ['tls.connect', tls, 'connect'],
+  ['connect of sockets', net.Socket.prototype, 'connect'],
+])('a replaced %s is noticed until it is restored', (_what, holder: object, name) => {
+  const interceptors = new Interceptors(true, () => {});
+  expect(interceptors.arePresent()).toBe(false);
+  const spy = vi.spyOn(holder as Record<string, () => void>, name);
+  expect(interceptors.arePresent()).toBe(true);
+  spy.mockRestore();
+  expect(interceptors.arePresent()).toBe(false);
+});
+
+test('a tracer that copies the headers to add its own loses none', async () => {
+  const { origin } = await loopback(({ headers }, response) => response.end(JSON.stringify(headers)));
+  const { request } = http;
+  vi.spyOn(http, 'request').mockImplementation(given => {
+    const options = given as http.RequestOptions;
+    return request({ ...options, headers: { ...(options.headers as object), traceparent: 'added' } });
+  });
+  onTestFinished(() => void vi.restoreAllMocks());
+  const response = await nodeTransport()({
+    origin,
+    method: 'GET',
+    path: '/v1/x',
+    headers: { own: 'kept' },
+    streams: false,
+  });
+  expect(JSON.parse(await response.text())).toMatchObject({ own: 'kept', traceparent: 'added' });
+});
+
+test('MSW answers requests of a client that was used before', async () => {
+  const { origin } = await loopback(answerOk);
+  const vault = new VaultClient({ address: origin, transport: nodeTransport({ useNodeHttp: false }) });
+  expect(await vault.sys.sealStatus()).toEqual({ sealed: false });
+  const server = setupServer(
+    msw.get(`${origin}/v1/sys/seal-status`, () => HttpResponse.json({ sealed: true })),
+  );
+  server.listen();
+  onTestFinished(() => server.close());
+  expect(await vault.sys.sealStatus()).toEqual({ sealed: true });
+  server.close();
+  expect(await vault.sys.sealStatus()).toEqual({ sealed: false });
+});
+
+test('a library that wraps http.request sees every request', async () => {
+  const { origin } = await loopback(answerOk);
+  const request = vi.spyOn(http, 'request');
+  onTestFinished(() => request.mockRestore());
+  await new VaultClient({
+    address: origin,
+    transport: nodeTransport({ useNodeHttp: false }),
+  }).sys.sealStatus();
+  expect(request).toHaveBeenCalledTimes(1);
+});
+
+test("whoever listens to node:http's diagnostics channel hears of every request", async () => {
+  const { origin } = await loopback(answerOk);
+  const started = channel('http.client.request.start');
+  const listener = vi.fn();
+  started.subscribe(listener);
+  onTestFinished(() => void started.unsubscribe(listener));
+  await new VaultClient({
+    address: origin,
+    transport: nodeTransport({ useNodeHttp: false }),
+  }).sys.sealStatus();
+  expect(listener).toHaveBeenCalledTimes(1);
+});

@@ -1,0 +1,80 @@
+import { randomBytes } from 'node:crypto';
+import { expect, it } from 'vitest';
+import { sealAge } from '../../../../../src/node/keys/age/age-file.ts';
+import { isSameRecipient, readRecipient } from '../../../../../src/node/keys/age/x25519.ts';
+import { needsProgram } from '../../../../support/needs-program.ts';
+import { AgeKey } from './age-tool.ts';
+import { openAge, readIdentity } from './open-age.ts';
+
+// The pair that the specification of the format prints.
+const secret = 'AGE-SECRET-KEY-1GFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPQ4EGAEX';
+const recipient = 'age1zvkyg2lqzraa2lnjvqej32nkuu0ues2s82hzrye869xeexvn73equnujwj';
+const [identity, key] = [readIdentity(secret, 'identity'), readRecipient(recipient, 'recipient')];
+
+it('opens what the real age sealed, and the real age opens its files', context => {
+  needsProgram(context, 'age', 'age-keygen');
+  const tool = new AgeKey();
+  try {
+    const mine = readIdentity(tool.secret, 'tool');
+    for (const size of [0, 1, 65_535, 65_536, 65_537, 200_000]) {
+      const content = randomBytes(size);
+      const sealed = sealAge(content, readRecipient(tool.recipient, 'tool'));
+      expect(tool.openBytes(sealed).equals(content), `${size} bytes`).toBe(true);
+      for (const options of [[], ['-a']])
+        expect(openAge(tool.seal(content, ...options), mine).equals(content), `${size} bytes`).toBe(true);
+    }
+  } finally {
+    tool.remove();
+  }
+});
+
+it('opens what it sealed, and never writes the same file twice', () => {
+  const content = Buffer.from('a key share');
+  const files = [sealAge(content, key), sealAge(content, key)];
+  expect(files[0]).not.toBe(files[1]);
+  for (const file of files) expect(openAge(Buffer.from(file), identity).toString()).toBe('a key share');
+});
+
+it('opens nothing of a file in which any byte was changed, or that was cut off', () => {
+  const text = sealAge(Buffer.from('a key share'), key);
+  const file = Buffer.from(text.split('\n').slice(1, -2).join(''), 'base64');
+  expect(openAge(file, identity).toString()).toBe('a key share');
+  for (let at = 0; at < file.length; at++) {
+    const changed = Buffer.from(file);
+    changed.writeUInt8(file.readUInt8(at) ^ 1, at);
+    expect(() => openAge(changed, identity), `byte ${at}`).toThrow('age: ');
+    expect(() => openAge(file.subarray(0, at), identity), `${at} bytes`).toThrow('age: ');
+  }
+});
+
+it('takes a public key in both spellings, and knows them as the same', () => {
+  const upper = readRecipient(` ${recipient.toUpperCase()}\n`, 'recipient');
+  expect(isSameRecipient(key, upper)).toBe(true);
+  // X25519 ignores the highest bit.
+  const other = Uint8Array.from(key, (byte, at) => (at === 31 ? byte ^ 0x80 : byte));
+  expect(isSameRecipient(key, other)).toBe(true);
+  expect(
+    isSameRecipient(
+      key,
+      Uint8Array.from(key, byte => byte ^ 1),
+    ),
+  ).toBe(false);
+});
+
+it.each([
+  [secret, 'is a secret key. Its holder must never hand it out'],
+  [recipient.replace('zvkyg', 'zvkyq'), 'is mistyped or cut off'],
+  [recipient.slice(0, -1), 'is mistyped or cut off'],
+  [recipient.replace('age1z', 'age1Z'), 'is mistyped or cut off'],
+  ['ssh-ed25519 AAAAC3Nz alice', 'is an SSH key'],
+  ['', 'is mistyped or cut off'],
+  // A point of low order: everybody knows the secret that it makes. (32 zero bytes)
+  ['age1qqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqq5cu47z', 'is not a key that can keep a secret'],
+])('refuses what is no public key, without showing it (%#)', (text, problem) => {
+  expect(() => readRecipient(text, 'alice.age')).toThrow(`alice.age: ${problem}`);
+  try {
+    readRecipient(text, 'alice.age');
+  } catch (error) {
+    expect(String(error)).not.toMatch(/GFPYY|zvky|AAAAC3/i);
+  }
+});

@@ -1,0 +1,62 @@
+import { lstatSync, mkdtempSync, readdirSync, rmSync, statSync, symlinkSync } from 'node:fs';
+import fileSystem from 'node:fs/promises';
+import { syncBuiltinESMExports } from 'node:module';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { keyFile } from '../../../../src/node/keys/key-file.ts';
+import { keyStores } from '../../../../src/seal/stores/key-stores.ts';
+import { killedAfter } from './killed-disk.ts';
+
+const keysOf = (byte: string) => ({ keys: [1, 2].map(x => `${byte.repeat(32)}0${x}`) });
+const mark = { seal: 'shamir', shares: 2, threshold: 2, generation: 'g1' };
+
+let folder: string;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'marks-'));
+});
+afterEach(() => {
+  vi.restoreAllMocks();
+  syncBuiltinESMExports();
+  rmSync(folder, { recursive: true });
+});
+
+async function saved(name: string, byte = '5a') {
+  const store = await keyFile(join(folder, name));
+  await store.save(keysOf(byte));
+  return store;
+}
+
+it('keeps the keys when it is killed at any moment of saving their mark', async () => {
+  const store = await saved('keys');
+  for (let limit = 0; (await store.loadMark?.()) === undefined; limit++) {
+    await killedAfter(limit, async () => await store.saveMark?.(mark));
+    expect(await (await keyFile(store.name)).load()).toMatchObject(keysOf('5a'));
+    expect(readdirSync(folder)).toEqual(['keys']);
+  }
+  expect(statSync(store.name).mode & 0o777).toBe(0o600);
+});
+
+it('leaves the keys where a link points to', async () => {
+  const store = await saved('keys');
+  const link = join(folder, 'link');
+  symlinkSync(store.name, link);
+  await (await keyFile(link)).saveMark?.(mark);
+  expect([lstatSync(link).isSymbolicLink(), await store.loadMark?.()]).toEqual([true, mark]);
+});
+
+it('does not mark a store that has other keys than the rest', async () => {
+  const outdated = await saved('c', '11');
+  const all = keyStores([await saved('a'), await saved('b'), outdated], { atLeast: 2 });
+  await all.saveMark?.(mark);
+  expect([await all.loadMark?.(), await outdated.loadMark?.()]).toEqual([mark, undefined]);
+});
+
+it('works on a disk without links, and finds one that cannot name files before there are keys', async () => {
+  const link = vi.spyOn(fileSystem, 'link').mockRejectedValue({ code: 'EISDIR' });
+  syncBuiltinESMExports();
+  expect(await (await saved('keys')).load()).toMatchObject(keysOf('5a'));
+  link.mockRejectedValue({ code: 'EIO' });
+  await expect(keyFile(join(folder, 'other'))).rejects.toThrow('cannot be written: EIO');
+  expect(readdirSync(folder)).toEqual(['keys']);
+});

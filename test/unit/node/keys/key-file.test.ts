@@ -1,0 +1,187 @@
+import {
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import fileSystem from 'node:fs/promises';
+import { syncBuiltinESMExports } from 'node:module';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
+import { keyFile } from '../../../../src/node/keys/key-file.ts';
+import { failure } from '../../../support/failure.ts';
+import { withoutLinks } from '../without-links.ts';
+
+let folder: string;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'key-file-'));
+});
+afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+const keys = { keys: ['aa', 'bb'], keys_base64: ['qg==', 'uw=='], root_token: 'r' };
+const others = { ...keys, root_token: 'other' };
+
+it('stores the whole answer, readable by its owner only, under its name when all of it is on the disk', async () => {
+  const path = join(folder, 'keys.json');
+  const store = await keyFile(path);
+  expect(readdirSync(folder)).toEqual([]);
+  await store.prepare();
+  expect(readdirSync(folder)).toEqual([expect.stringMatching(/^keys\.json\..+\.partial$/)]);
+  await store(keys);
+  expect(readdirSync(folder)).toEqual(['keys.json']);
+  expect(JSON.parse(readFileSync(path, 'utf8'))).toEqual(keys);
+  expect(statSync(path).mode & 0o777).toBe(0o600);
+});
+
+it('returns the keys to a later run, and refuses to write others over them', async () => {
+  const path = join(folder, 'keys.json');
+  const first = await keyFile(path);
+  expect(first.name).toBe(path);
+  expect(await first.load()).toBeUndefined();
+  await first.prepare();
+  await first.save(keys);
+  const later = await keyFile(path);
+  expect(await later.load()).toEqual(keys);
+  await later.save(keys); // the same keys are no other keys
+  await expect(later.prepare()).rejects.toMatchObject({
+    name: 'KeysExistError',
+    message: `keyFile: ${path} is there already; keys are never written over other keys. For another cluster use another file`,
+  });
+  await expect(later(others)).rejects.toThrow(/is there already .* the keys are in /);
+  expect(JSON.parse(readFileSync(path, 'utf8'))).toEqual(keys);
+});
+
+it('reads the keys after an editor saved them', async () => {
+  const path = join(folder, 'keys.json');
+  const text = JSON.stringify(keys, undefined, 2).replaceAll('\n', '\r\n');
+  for (const saved of [`\ufeff${text}`, Buffer.from(`\ufeff${text}`, 'utf16le')]) {
+    writeFileSync(path, saved);
+    expect(await (await keyFile(path)).load()).toEqual(keys);
+  }
+});
+
+it('names a damaged file and what is wrong, and never shows its text', async () => {
+  const path = join(folder, 'keys.json');
+  const text = JSON.stringify({ ...keys, root_token: 'canary' }, undefined, 2);
+  for (const [content, problem] of [
+    [text.slice(0, -5), 'is cut off: its end is missing'],
+    [Buffer.from(text.replace('canary', 'canary\u00e9'), 'latin1'), 'is not UTF-8'],
+  ] as const) {
+    writeFileSync(path, content);
+    const store = await keyFile(path);
+    const error = await failure(store.load());
+    expect(error.message).toContain(`${path}: ${problem}`);
+    expect(`${error.stack} ${JSON.stringify(error)}`).not.toContain('canary');
+    await expect(store.prepare()).rejects.toThrow('is there already');
+  }
+});
+
+it('is refused before any key exists when its folder is not there', async () => {
+  await expect(keyFile(join(folder, 'none', 'keys.json'))).rejects.toThrow('cannot be written: ENOENT');
+});
+
+it('is refused before any key exists when the path is a link to a disk that is not there, or no file', async () => {
+  const path = join(folder, 'keys.json');
+  symlinkSync(join(folder, 'stick', 'keys.json'), path);
+  await expect(keyFile(path)).rejects.toThrow('is a link to a place that is not there; is its disk mounted?');
+  await expect(keyFile(folder)).rejects.toThrow('is there already and is not a file');
+  for (const none of ['', join(folder, 'keys/')])
+    await expect(keyFile(none)).rejects.toThrow('keyFile: must name a file');
+  expect(readdirSync(folder)).toEqual(['keys.json']);
+});
+
+it('never takes the place of keys that came in between', async () => {
+  const path = join(folder, 'keys.json');
+  const store = await keyFile(path);
+  writeFileSync(path, 'other keys');
+  await expect(store(keys)).rejects.toThrow(/is there already .* the keys are in /);
+  expect(readFileSync(path, 'utf8')).toBe('other keys');
+  const kept = readdirSync(folder).find(name => name.endsWith('.partial')) ?? '';
+  expect(JSON.parse(readFileSync(join(folder, kept), 'utf8'))).toEqual(keys);
+});
+
+it('gives them no name, and says where they are, when the disk gives back other bytes than it got', async () => {
+  const path = join(folder, 'keys.json');
+  const store = await keyFile(path);
+  const { readFile } = fileSystem;
+  const replace = (by: typeof readFile): void => {
+    fileSystem.readFile = by;
+    syncBuiltinESMExports();
+  };
+  onTestFinished(() => replace(readFile));
+  replace((async () => '{}') as unknown as typeof readFile);
+  await expect(store(keys)).rejects.toThrow(/partial does not read back as it was written/);
+  expect(readdirSync(folder)).toEqual([expect.stringMatching(/\.partial$/)]);
+});
+
+it('stores them on a stick without hard links too, and never over others there', async () => {
+  withoutLinks('EPERM');
+  const path = join(folder, 'keys.json');
+  const [first, second] = [await keyFile(path), await keyFile(path)];
+  await first(keys);
+  await expect(second(others)).rejects.toThrow(/the keys are in /);
+  expect(JSON.parse(readFileSync(path, 'utf8'))).toEqual(keys);
+});
+
+it('of two runs at once only the first gets the name, and neither loses its keys', async () => {
+  const path = join(folder, 'keys.json');
+  const [first, second] = [await keyFile(path), await keyFile(path)];
+  await first(keys);
+  await expect(second(others)).rejects.toThrow(/the keys are in /);
+  expect(JSON.parse(readFileSync(path, 'utf8'))).toEqual(keys);
+  const kept = readdirSync(folder).find(name => name.endsWith('.partial')) ?? '';
+  expect(JSON.parse(readFileSync(join(folder, kept), 'utf8'))).toEqual(others);
+});
+
+it('goes on after a run that ended before there were keys', async () => {
+  const path = join(folder, 'keys.json');
+  await (await keyFile(path)).prepare();
+  await (await keyFile(path))(keys);
+  expect(readdirSync(folder)).toEqual(['keys.json']);
+});
+
+it('a file that an earlier run left before its keys got their name is not emptied', async () => {
+  const partial = join(folder, 'keys.json.partial');
+  writeFileSync(partial, 'the only copy');
+  await expect(keyFile(join(folder, 'keys.json'))).rejects.toMatchObject({ code: 'INVALID_INPUT' });
+  expect(readFileSync(partial, 'utf8')).toBe('the only copy');
+});
+
+it('gives whole keys their name when the run that wrote them was killed before it could', async () => {
+  const path = join(folder, 'keys.json');
+  writeFileSync(`${path}.7-abc.partial`, JSON.stringify(keys));
+  expect(await (await keyFile(path)).load()).toEqual(keys);
+  expect(readdirSync(folder)).toEqual(['keys.json']);
+  // Killed after that, and before the other name was gone.
+  writeFileSync(`${path}.7-abc.partial`, JSON.stringify(keys));
+  await keyFile(path);
+  expect(readdirSync(folder)).toEqual(['keys.json']);
+});
+
+it('does not choose between a file and other keys that an earlier run left beside it', async () => {
+  const path = join(folder, 'keys.json');
+  writeFileSync(path, JSON.stringify(keys));
+  writeFileSync(`${path}.7-abc.partial`, JSON.stringify(others));
+  await expect(keyFile(path)).rejects.toThrow(`holds what an earlier run left: other keys than ${path}`);
+  expect(readdirSync(folder)).toHaveLength(2);
+});
+
+it('stores the keys though another run took their place for an empty file and deleted it', async () => {
+  const path = join(folder, 'keys.json');
+  const store = await keyFile(path);
+  await keyFile(path);
+  for (const name of readdirSync(folder)) rmSync(join(folder, name));
+  await store(keys);
+  expect(readdirSync(folder)).toEqual(['keys.json']);
+});
+
+it('leaves alone what a run for a file with a longer name left', async () => {
+  const partial = join(folder, 'keys.prod.7-abc.partial');
+  writeFileSync(partial, JSON.stringify(keys));
+  expect(await (await keyFile(join(folder, 'keys'))).load()).toBeUndefined();
+  expect(await (await keyFile(join(folder, 'keys.prod'))).load()).toEqual(keys);
+});

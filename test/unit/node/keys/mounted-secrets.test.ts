@@ -1,0 +1,40 @@
+import { mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { storedShares, unsealNode } from '../../../../src/lifecycle/index.ts';
+import { keyFile, shareFiles } from '../../../../src/node/keys/index.ts';
+import { openCluster } from '../../seal/open-cluster.ts';
+import { runProgram } from './manual-program.ts';
+
+function sealedNode() {
+  const { fake, vault, keys } = openCluster();
+  fake.restart('node2');
+  const folder = mkdtempSync(join(tmpdir(), 'secrets-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  return { vault: vault.withNode(fake.node('node2').url), keys, folder };
+}
+
+it('the program of the manual unseals with files as Docker mounts them', async () => {
+  const { vault, keys, folder } = sealedNode();
+  for (const [at, end] of ['', '\n', '\r\n'].entries())
+    writeFileSync(join(folder, `share-${at + 1}`), keys[at] + end, { mode: 0o444 });
+  await runProgram('/run/secrets/', {
+    vault,
+    shareFiles: (paths: string[]) => shareFiles(paths.map(path => path.replace('/run/secrets', folder))),
+  });
+  expect((await vault.sys.sealStatus()).sealed).toBe(false);
+});
+
+it('keyFile reads a secret through the links of a Kubernetes volume, and writes nothing beside it', async () => {
+  const { vault, keys, folder } = sealedNode();
+  mkdirSync(join(folder, '..2026'));
+  writeFileSync(join(folder, '..2026/keys.json'), JSON.stringify({ keys }), { mode: 0o444 });
+  symlinkSync('..2026', join(folder, '..data'));
+  symlinkSync('..data/keys.json', join(folder, 'keys.json'));
+  const { mtimeMs } = statSync(folder);
+  expect((await unsealNode(vault, storedShares(await keyFile(join(folder, 'keys.json'))))).sealed).toBe(
+    false,
+  );
+  expect(statSync(folder).mtimeMs).toBe(mtimeMs);
+});

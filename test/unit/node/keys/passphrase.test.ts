@@ -1,0 +1,175 @@
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { PassThrough } from 'node:stream';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { VaultClient } from '../../../../src/client.ts';
+import { Secret } from '../../../../src/core/secret.ts';
+import { bootstrapCluster, keyStores, rekeyCluster } from '../../../../src/lifecycle/index.ts';
+import { HiddenLines } from '../../../../src/node/keys/hidden-lines.ts';
+import { type HolderFilesOptions, holderFiles, shareFiles } from '../../../../src/node/keys/index.ts';
+import { askPassphrase } from '../../../../src/node/keys/passphrase.ts';
+import { createFakeCluster } from '../../../../src/testing/index.ts';
+import { failure } from '../../../support/failure.ts';
+import { VirtualClock } from '../../../support/virtual-clock.ts';
+import { memoryStore } from '../../seal/memory-store.ts';
+import { openCluster } from '../../seal/open-cluster.ts';
+import { keyboard } from './terminal.ts';
+
+const good = 'canary words of Bob';
+const alice = { name: 'Alice', age: 'age1ffnu458dfkhrunv3x9cjrtmhq5dhdj3x5yj23y87tmxfr7l7ne2s0f3tws' };
+
+let folder: string;
+beforeEach(() => {
+  folder = join(mkdtempSync(join(tmpdir(), 'passphrase-')), 'envelopes');
+});
+afterEach(() => rmSync(join(folder, '..'), { recursive: true }));
+
+const storeWith = (options: Partial<HolderFilesOptions>, passphrase: unknown = true) =>
+  holderFiles(folder, [alice, { name: 'Bob', passphrase: passphrase as true }], {
+    threshold: 2,
+    rootTokenTo: 'nobody',
+    ...options,
+  });
+
+async function answer(...typed: (string | Buffer)[]) {
+  const { input, output } = keyboard(...typed);
+  const lines = new HiddenLines(input, { where: 'test', keepsTabs: true });
+  return {
+    passphrase: await askPassphrase('Bob', { lines, output, signal: undefined }),
+    shown: output.shown,
+  };
+}
+
+it.each([
+  ['has fewer than 12 characters', ['canary äöüß\r']],
+  ['has more than 1000 bytes', [`${'canary'.repeat(1000)}\r`]],
+  ['has a tab', ['canary\twords of Bob\r']],
+  ['begins or ends with white space', [`${good} \r`]],
+  ['is not UTF-8', [Buffer.from(`${good}ä\r`, 'latin1')]],
+  ['The two passphrases differ', [`${good}!\r`, `${good}?\r`]],
+])('says "%s" and asks again', async (problem, typed) => {
+  const { passphrase, shown } = await answer(...typed, `${good}\r`, `${good}\r`);
+  expect(passphrase).toBe(good);
+  expect(shown).toContain(problem);
+  expect(shown).not.toContain('canary');
+});
+
+it('never takes what one holder typed too often as the passphrase of the next', async () => {
+  const other = 'canary words of Carol';
+  const { input, output } = keyboard(`${good}\r`, `${`${good}\r`.repeat(3)}can`, `${other}\r`, `${other}\r`);
+  const terminal = { lines: new HiddenLines(input, { where: 'test' }), output, signal: undefined };
+  expect(await askPassphrase('Bob', terminal)).toBe(good);
+  expect(output.shown).toMatch(/Thank you, Bob\. Please wait\.\n$/);
+  expect(await askPassphrase('Carol', terminal)).toBe(other);
+});
+
+it('refuses a holder with a key and a passphrase, and takes an empty key for none', () => {
+  const withBob = (age: string | undefined) =>
+    holderFiles(folder, [alice, { name: 'Bob', age: age as string, passphrase: true }], {
+      threshold: 2,
+      rootTokenTo: 'nobody',
+    });
+  expect(() => withBob('age1m07q6cvcdlvnxqwpf7rp30vh438plvw77079pndg4smap696r3lssq8req')).toThrow(
+    'Bob: has a public key and "passphrase"',
+  );
+  for (const age of ['', undefined]) expect(withBob(age).asksPeople).toBe(true);
+});
+
+it('erases a whole character with one backspace', async () => {
+  const typed = `\u007f${good}ä🔑\u007f\r`;
+  expect((await answer(typed, typed)).passphrase).toBe(`${good}ä`);
+});
+
+it.each([
+  ['Ctrl-C', () => keyboard(`${good}\r`, '\u0003'), 'holderFiles: aborted with Ctrl-C'],
+  ['Ctrl-D', () => keyboard('\u0004'), 'the input ended before Bob chose a passphrase'],
+  ['a pipe', () => ({ input: new PassThrough() }), 'the input is not a terminal'],
+])('makes no cluster after %s', async (_, streams, message) => {
+  const fake = createFakeCluster({ nodes: 1 });
+  const vault = new VaultClient({ address: fake.node('node1').url, transport: fake.transport });
+  const keyStore = storeWith({ ...streams(), rootTokenTo: 'Bob' });
+  const error = await failure(bootstrapCluster([{ id: 'node1', vault }], { keyStore, init: keyStore.init }));
+  expect(error.message).toContain(message);
+  expect((await vault.sys.sealStatus()).initialized).toBe(false);
+});
+
+it('ends the prompt with the signal of a bootstrap', async () => {
+  const fake = createFakeCluster({ nodes: 1 });
+  const vault = new VaultClient({ address: fake.node('node1').url, transport: fake.transport });
+  const stop = new AbortController();
+  const keyStore = storeWith({ ...keyboard(), output: { write: () => stop.abort() }, rootTokenTo: 'Bob' });
+  const made = bootstrapCluster(
+    [{ id: 'node1', vault }],
+    { keyStore, init: keyStore.init },
+    { signal: stop.signal },
+  );
+  expect((await failure(made)).message).toContain('holderFiles: aborted');
+});
+
+it('ends the prompt with the signal of a rekey, and restores the terminal', async () => {
+  const { vault, keys: shares } = openCluster();
+  const { input } = keyboard();
+  const stop = new AbortController();
+  const keyStore = storeWith({ input, output: { write: () => stop.abort({ wasRaw: input.isRaw }) } });
+  const error = await failure(
+    rekeyCluster(vault, { ...keyStore.init, shares, keyStore }, { signal: stop.signal }),
+  );
+  expect(error).toMatchObject({ code: 'ABORTED', cause: { wasRaw: true } });
+  expect(input.isRaw).toBe(false);
+});
+
+it.each([
+  ['never write a passphrase into the list', good],
+  ['needs a public key', false],
+  ['must return a string or a Secret', () => undefined],
+  ['has a tab, a line break', async () => new Secret(`${good}\n`)],
+])('refuses a holder with "%s"', async (problem, passphrase) => {
+  const error = await failure((async () => await storeWith({}, passphrase).prepare())());
+  expect(error).toMatchObject({ code: 'INVALID_INPUT', message: expect.stringContaining(problem) });
+  expect(error.message).not.toContain('canary');
+});
+
+it('among several stores, waits as long as the holder needs, and Ctrl-C stops all', async () => {
+  const [clock, terminal] = [new VirtualClock(), keyboard()];
+  const stores = keyStores([keyStores([storeWith(terminal)], { clock }), memoryStore()], {
+    atLeast: 1,
+    clock,
+  });
+  const prepared = failure(stores.prepare());
+  await expect.poll(() => terminal.output.shown, { timeout: 60_000 }).toContain('Bob, choose');
+  await clock.advance(3_600_000);
+  terminal.input.write('\u0003');
+  expect((await prepared).code).toBe('ABORTED');
+});
+
+it('asks nobody when another of the stores has keys already', async () => {
+  const terminal = keyboard();
+  const used = Object.assign(memoryStore(), { keys: {} });
+  expect((await failure(keyStores([storeWith(terminal), used]).prepare())).name).toBe('KeysExistError');
+  expect(terminal.output.shown).toBe('');
+});
+
+it('writes a letter that says how to open it, and asks nobody in a later run', async () => {
+  const keys = { keys: ['01'.repeat(33), '02'.repeat(33)] };
+  await storeWith({}, () => new Secret(good)).save(keys);
+  const read = (name: string): string => readFileSync(join(folder, name), 'utf8');
+  expect(read('key-share-Bob.txt')).toContain('only your own passphrase opens this file');
+  expect(read('key-share-Bob.txt')).not.toMatch(/secret key|key\.txt/);
+  expect(readdirSync(folder).map(read).join()).not.toMatch(/canary|(?:02){33}/);
+
+  const terminal = keyboard();
+  const later = storeWith(terminal);
+  expect((await failure(later.prepare())).name).toBe('KeysExistError');
+  await later.save(keys);
+  expect(await later.hasOtherHolders?.()).toBe(false);
+  expect(terminal.output.shown).toBe('');
+
+  const binary = Buffer.from(read('key-share-Bob.age').replaceAll(/-.*-/g, ''), 'base64');
+  expect(binary.toString('latin1')).toMatch(/^-> scrypt \S{22} 18$/m);
+  writeFileSync(join(folder, 'binary'), binary);
+  const refusal = async (name: string) => (await failure(shareFiles([join(folder, name)]).next())).message;
+  expect(await refusal('key-share-Bob.txt')).toContain('"age -d key-share-Bob.age"');
+  expect(await refusal('key-share-Bob.age')).toContain('"age -d key-share-Bob.age"');
+  expect(await refusal('binary')).toContain('"age -d binary"');
+});

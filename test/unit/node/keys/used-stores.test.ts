@@ -1,0 +1,101 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { holderFiles } from '../../../../src/node/keys/holder-files.ts';
+import { keyFile } from '../../../../src/node/keys/key-file.ts';
+import { type RekeyPlan, rekeyCluster } from '../../../../src/seal/rekey/rekey-cluster.ts';
+import type { KeyStore } from '../../../../src/seal/stores/key-store.ts';
+import { keyStores } from '../../../../src/seal/stores/key-stores.ts';
+import { failure } from '../../../support/failure.ts';
+import { openCluster } from '../../seal/open-cluster.ts';
+
+const holders = [
+  { name: 'Alice', age: 'age1ffnu458dfkhrunv3x9cjrtmhq5dhdj3x5yj23y87tmxfr7l7ne2s0f3tws' },
+  { name: 'Bob', age: 'age12zu3jnlclnfmg3hjuxsylvaxejln42mrlg5wexu7tyddddd68ass67mhsk' },
+];
+
+function site() {
+  const folder = mkdtempSync(join(tmpdir(), 'used-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const { vault, keys } = openCluster();
+  return {
+    file: (name: string) => keyFile(join(folder, name)),
+    envelopes: (name: string) =>
+      holderFiles(join(folder, name), holders, { threshold: 2, rootTokenTo: 'nobody' }),
+    /** Uses the cluster's first shares, unless the plan has others. */
+    async rekey(keyStore: KeyStore, plan: Partial<RekeyPlan> = {}) {
+      const made: string[] = [];
+      const report = await rekeyCluster(vault, {
+        secret_shares: 2,
+        secret_threshold: 2,
+        shares: keys,
+        keyStore,
+        onKeys: fresh => void made.push(...(fresh.keys ?? [])),
+        ...plan,
+      });
+      return { ...report, made };
+    },
+  };
+}
+
+it('does not call the old shares valid when a later rekey has replaced both sets', async () => {
+  const { file, rekey } = site();
+  const plan = { secret_shares: 5, secret_threshold: 3 };
+  const { made } = await rekey(await file('a'), plan);
+  const last = await rekey(await file('b'), { ...plan, shares: made });
+  expect((await failure(rekey(await file('a'), plan))).code).toBe('SHARES_REJECTED');
+  expect((await rekey(await file('a'), { ...plan, shares: last.made })).valid).toBe('old');
+});
+
+it('does not take the envelopes of a cancelled rekey for those that the holders opened', async () => {
+  const { envelopes, rekey } = site();
+  await failure(rekey(envelopes('cancelled'), { onKeys: () => Promise.reject(new Error('no printer')) }));
+  const { made: newShares } = await rekey(envelopes('valid'));
+  expect((await failure(rekey(envelopes('cancelled'), { newShares }))).message).toContain(
+    'are not the shares in',
+  );
+  expect((await envelopes('cancelled').loadMark?.())?.generation).toBeUndefined();
+  expect((await rekey(envelopes('valid'), { newShares })).valid).toBe('new');
+});
+
+it('goes by the mark where envelopes have no check codes', async () => {
+  const { envelopes, rekey } = site();
+  const { made } = await rekey(envelopes('a'));
+  const { made: newShares } = await rekey(envelopes('b'), { shares: made });
+  const unchecked = { ...envelopes('a'), loadChecks: async () => [] };
+  expect((await failure(rekey(unchecked, { newShares }))).message).toContain('are not the shares in');
+});
+
+it('does not mark envelopes of which nothing is known', async () => {
+  const { envelopes, rekey } = site();
+  await failure(rekey(envelopes('cancelled'), { newShares: [] }));
+  const { made: newShares } = await rekey(envelopes('valid'));
+  const { detail } = await rekey({ ...envelopes('cancelled'), loadChecks: async () => [] }, { newShares });
+  expect(detail).toContain('Check that');
+  expect((await envelopes('cancelled').loadMark?.())?.generation).toBeUndefined();
+});
+
+it('keeps the mark of old envelopes that are listed beside the current key file', async () => {
+  const { file, envelopes, rekey } = site();
+  const { made: shares, mark } = await rekey(envelopes('old'));
+  await failure(rekey(envelopes('cancelled'), { shares, newShares: [] }));
+  const current = await rekey(keyStores([file('current'), envelopes('new')]), { shares });
+  await rekey(keyStores([file('current'), envelopes('old'), envelopes('cancelled')]), { shares });
+  expect(await envelopes('new').loadMark?.()).toEqual(current.mark);
+  expect((await envelopes('cancelled').loadMark?.())?.generation).toBeUndefined();
+  expect(await envelopes('old').loadMark?.()).toEqual(mark);
+});
+
+it('refuses "compromised" with the store of a finished rekey, which has the exposed shares', async () => {
+  const { file, rekey } = site();
+  await rekey(await file('a'));
+  expect((await failure(rekey(await file('a'), { compromised: true }))).message).toContain(
+    'has the current shares',
+  );
+});
+
+it('asks for a rehearsal when no holder has opened an envelope', async () => {
+  const { envelopes, rekey } = site();
+  expect((await rekey(envelopes('a'))).nextSteps?.[0]).toContain('rehearseShares');
+});

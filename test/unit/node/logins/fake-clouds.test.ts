@@ -1,0 +1,27 @@
+import { expect, it } from 'vitest';
+import { VaultClient } from '../../../../src/index.ts';
+import { createFakeVault, oidcRedirect } from '../../../../src/testing/index.ts';
+import { describeCloudLogins } from '../../../support/logins/describe-cloud-logins.ts';
+import { mountLogin } from '../../../support/logins/describe-login.ts';
+
+const fake = createFakeVault({ flavor: 'vault-1.21' });
+const vault = new VaultClient({ address: fake.url, transport: fake.transport });
+const root = vault.withToken(fake.keys.root);
+
+// test/e2e/long/cloud-plugins.test.ts runs the same tests on the real plugins.
+describeCloudLogins(() => ({ vault, root, fake }));
+
+it.each([
+  ['azure', 'bound_locations'],
+  ['gcp', 'bound_regions'],
+])('the fake fails a login at %s rather than ignore %s', async (type, bound) => {
+  const mount = await mountLogin(root, type, { 'role/app': { type: 'gce', [bound]: 'north' } });
+  await expect(root.write(`auth/${mount}/login`, { role: 'app', jwt: 'a.b.c' })).rejects.toThrow(
+    `${bound}: the fake does not support`,
+  );
+});
+
+it('oidcRedirect refuses what is no link of a login', () => {
+  for (const link of ['', 'https://provider.example'])
+    expect(() => oidcRedirect(link, {})).toThrow('must be the auth_url');
+});

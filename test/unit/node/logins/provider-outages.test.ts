@@ -1,0 +1,85 @@
+import { expect, test } from 'vitest';
+import { type AuthMethod, openSession, tokenMethod, VaultClient } from '../../../../src/index.ts';
+import { aws, azure, envCredential, gcp } from '../../../../src/node/logins/index.ts';
+import { classifyLogin } from '../../../../src/renewal/classify-failure.ts';
+import { firstOf } from '../../../../src/session/methods/index.ts';
+import { failure } from '../../../support/failure.ts';
+import { loginContext } from '../../../support/logins/describe-login.ts';
+import { temporaryFile } from '../../../support/logins/temporary-file.ts';
+import { loopback } from '../loopback.ts';
+
+/** One server for all providers, whose first answer is a failure, and for a Vault that accepts every login. */
+async function failingOnce(status: number | 'reset', body = '') {
+  let asked = 0;
+  const { origin } = await loopback(({ url, socket }, response) => {
+    if (url?.startsWith('/v1/')) response.end('{"auth":{"client_token":"token","lease_duration":0}}');
+    else if (asked++ > 0) response.end('a.b.c');
+    else if (status === 'reset') socket.destroy();
+    else response.writeHead(status).end(body);
+  });
+  const at = {
+    role: 'app',
+    environment: {},
+    metadataAddress: origin,
+    stsAddress: origin,
+    containerAddress: origin,
+    authorityAddress: origin,
+  };
+  const file = temporaryFile('of-the-pod');
+  const methods = {
+    gcp: gcp(at),
+    azure: azure(at),
+    entra: azure({ ...at, clientId: 'c', tenantId: 't', environment: { AZURE_FEDERATED_TOKEN_FILE: file } }),
+    ec2: aws(at),
+    ecs: aws({ ...at, environment: { AWS_CONTAINER_CREDENTIALS_RELATIVE_URI: '/keys' } }),
+    sts: aws({ ...at, environment: { AWS_WEB_IDENTITY_TOKEN_FILE: file, AWS_ROLE_ARN: 'arn' } }),
+  };
+  return { vault: new VaultClient({ address: origin }), methods, asked: () => asked };
+}
+
+const passing = [
+  ['gcp', 'reset', ''],
+  ['gcp', 408, ''],
+  ['azure', 404, ''],
+  ['azure', 410, ''],
+  ['entra', 'reset', ''],
+  ['entra', 400, '{"error":"temporarily_unavailable","error_description":"AADSTS90033"}'],
+  ['ec2', 'reset', ''],
+  ['ecs', 'reset', ''],
+  ['sts', 'reset', ''],
+  ['sts', 400, '<Code>IDPCommunicationError</Code>'],
+  ['sts', 400, '<Code>InvalidIdentityToken</Code>'],
+  ['sts', 400, '<Code>Throttling</Code>'],
+] as const;
+
+test.each(passing)('%s: %s %s counts as an outage', async (name, status, body) => {
+  const { vault, methods } = await failingOnce(status, body);
+  expect(classifyLogin(await failure(methods[name].login(loginContext(vault)))).kind).toBe('transient');
+});
+
+test.each(passing)('%s: after %s %s, firstOf uses its next method', async (name, status, body) => {
+  const { vault, methods } = await failingOnce(status, body);
+  const token = { client_token: 'next', lease_duration: 0, renewable: false };
+  const next: AuthMethod = { name: 'next', login: async () => token };
+  expect(await firstOf(methods[name], next).login(loginContext(vault))).toBe(token);
+});
+
+test.each([
+  ['gcp', 404, ''],
+  ['azure', 400, '{"error":"invalid_request"}'],
+  ['sts', 403, '<Code>AccessDenied</Code>'],
+] as const)('%s: %s %s ends the start at once', async (name, status, body) => {
+  const { vault, methods, asked } = await failingOnce(status, body);
+  expect(await failure(openSession(vault, methods[name]))).toMatchObject({ code: 'CREDENTIALS_REJECTED' });
+  expect(asked()).toBe(1);
+});
+
+test('a session waits for a late metadata service, also in a firstOf whose other methods have nothing', async () => {
+  const [alone, first] = [await failingOnce('reset'), await failingOnce('reset')];
+  const sessions = await Promise.all([
+    openSession(alone.vault, alone.methods.gcp),
+    openSession(first.vault, firstOf(first.methods.gcp, tokenMethod(envCredential('NO_SUCH_VARIABLE')))),
+  ]);
+  for (const session of sessions) await session.close();
+  expect([alone.asked(), first.asked()]).toEqual([2, 2]);
+});

@@ -1,0 +1,540 @@
+import { once } from 'node:events';
+import { createReadStream } from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { setTimeout as delay } from 'node:timers/promises';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { provablyUnsent, type TransportRequest } from '../../../src/http/transport.ts';
+import {
+  nodeTransport as makeTransport,
+  type NodeTransportOptions,
+} from '../../../src/node/transport/node-transport.ts';
+import { failureOf } from '../../support/failure.ts';
+import { testTimeOfPieces } from '../http/time-of-pieces.ts';
+import { bodyOf, heldBack, loopback, patiently, rawLoopback, stopTime, whileTimePasses } from './loopback.ts';
+import { ways } from './transports.ts';
+
+const get = { method: 'GET', path: '/v1/x', headers: {}, streams: false } as const;
+const getStream = { ...get, streams: true } as const;
+
+function answerOk(_request: IncomingMessage, response: ServerResponse): void {
+  response.end('{"a":1}');
+}
+
+describe.each(ways)('over %s', (_way, way) => {
+  const nodeTransport = (options?: NodeTransportOptions) => makeTransport({ ...way, ...options });
+
+  async function send(origin: string, request: Partial<TransportRequest> = {}): Promise<string> {
+    return await (await nodeTransport()({ ...get, origin, ...request })).text();
+  }
+
+  describe('a request', () => {
+    test('goes out as it is, and its answer comes back with status, headers and text', async () => {
+      const seen: object[] = [];
+      const { origin } = await loopback(async (request, response) => {
+        const { method, url, headers } = request;
+        seen.push({ method, url, headers, body: await bodyOf(request) });
+        response.writeHead(418, { 'X-A': 'b', 'Set-Cookie': ['c', 'd'] });
+        response.end('é'.repeat(50_000));
+      });
+      const response = await nodeTransport()({
+        ...get,
+        method: 'PUT',
+        origin,
+        path: '/v1/a%20b?list=true',
+        headers: { 'X-Vault-Token': 't' },
+        body: '{"é":1}',
+      });
+      expect(response.status).toBe(418);
+      expect(response.header('x-a')).toBe('b');
+      expect(response.header('set-cookie')).toBe('c');
+      expect(response.header('x-none')).toBeUndefined();
+      expect(await response.text()).toBe('é'.repeat(50_000));
+      expect(seen).toEqual([
+        {
+          method: 'PUT',
+          url: '/v1/a%20b?list=true',
+          headers: {
+            'x-vault-token': 't',
+            'content-length': '8',
+            'user-agent': expect.stringMatching(/^vault-lifecycle\//),
+            connection: 'keep-alive',
+            host: origin.slice('http://'.length),
+          },
+          body: '{"é":1}',
+        },
+      ]);
+    });
+
+    test.each(['POST', 'PUT', 'DELETE', 'GET', 'PATCH'])('%s without a body announces none', async method => {
+      const { origin } = await loopback(async (request, response) => {
+        expect(request.headers['transfer-encoding']).toBeUndefined();
+        expect(request.headers['content-length'] ?? '0').toBe('0');
+        response.end(await bodyOf(request));
+      });
+      expect(await send(origin, { method })).toBe('');
+    });
+
+    test.each([204, 304])('a %i ends at its head and leaves the connection usable', async status => {
+      const { origin, sockets } = await loopback((_request, response) => response.writeHead(status).end());
+      const transport = nodeTransport();
+      for (let count = 0; count < 3; count++)
+        expect(await (await transport({ ...get, origin })).text()).toBe('');
+      expect(sockets).toHaveLength(1);
+    });
+
+    test('HEAD ends at its head, whatever length it names', async () => {
+      const { origin, sockets } = await loopback((_request, response) =>
+        response.writeHead(200, { 'Content-Length': '500' }).end(),
+      );
+      const transport = nodeTransport();
+      for (let count = 0; count < 2; count++) {
+        expect(await (await transport({ ...get, method: 'HEAD', origin })).text()).toBe('');
+      }
+      expect(sockets).toHaveLength(1);
+    });
+  });
+
+  describe('connections', () => {
+    test('are kept: a hundred requests one after the other use one', async () => {
+      const { origin, sockets } = await loopback(answerOk);
+      const transport = nodeTransport();
+      for (let count = 0; count < 100; count++) await (await transport({ ...get, origin })).text();
+      expect(sockets).toHaveLength(1);
+    });
+
+    test('are bounded: what is over the bound waits its turn', async () => {
+      const { origin, sockets } = await loopback(answerOk);
+      const transport = nodeTransport({ maxSockets: 4 });
+      await Promise.all(Array.from({ length: 40 }, async () => (await transport({ ...get, origin })).text()));
+      expect(sockets).toHaveLength(4);
+    });
+
+    test('are kept up to the bound, also when that is high, and the bound is at least one', async () => {
+      const { origin, sockets } = await loopback((_request, response) => {
+        waiting.push(response);
+        if (waiting.length === 300) for (const one of waiting.splice(0)) one.end('ok');
+      });
+      const waiting: ServerResponse[] = [];
+      const transport = nodeTransport({ maxSockets: 300 });
+      for (let round = 0; round < 2; round++) {
+        await Promise.all(
+          Array.from({ length: 300 }, async () => (await transport({ ...get, origin })).text()),
+        );
+        await delay(20);
+      }
+      expect(sockets).toHaveLength(300);
+      for (const maxSockets of [0, Number.NaN])
+        expect(() => nodeTransport({ maxSockets })).toThrow('maxSockets: must be 1 or more');
+    });
+
+    test('that the server closed while they were idle are replaced', async () => {
+      const { origin, sockets } = await loopback(answerOk);
+      const transport = nodeTransport();
+      await (await transport({ ...get, origin })).text();
+      const [first] = sockets;
+      first?.end();
+      await once(first as NonNullable<typeof first>, 'close');
+      await delay(20);
+      expect(await (await transport({ ...get, origin })).text()).toBe('{"a":1}');
+      expect(sockets).toHaveLength(2);
+    });
+
+    test('that break under a request are ECONNRESET, which may have been carried out', async () => {
+      const { origin } = await loopback(request => request.socket.destroy());
+      const error = await send(origin).catch((thrown: unknown) => thrown);
+      expect(error).toMatchObject({ code: 'ECONNRESET' });
+      expect(provablyUnsent(error)).toBe(false);
+    });
+
+    test('that nobody accepts are ECONNREFUSED, and nothing was sent', async () => {
+      const { origin, server } = await loopback(answerOk);
+      await new Promise(resolve => server.close(resolve));
+      const error = await send(origin).catch((thrown: unknown) => thrown);
+      expect(error).toMatchObject({ code: 'ECONNREFUSED' });
+      expect(provablyUnsent(error)).toBe(true);
+    });
+  });
+
+  describe('a unix socket', () => {
+    test('is spoken to like any server', async () => {
+      const folder = await mkdtemp(join(tmpdir(), 'sock-'));
+      onTestFinished(() => rm(folder, { recursive: true }));
+      const { origin } = await loopback((request, response) => response.end(request.headers.host), {
+        path: join(folder, 'a b.sock'),
+      });
+      expect(await send(origin)).toBe('localhost');
+    });
+
+    test('that is not there is ENOENT, and nothing was sent', async () => {
+      const error = await send('unix:///nowhere/bao.sock').catch((thrown: unknown) => thrown);
+      expect(error).toMatchObject({ code: 'ENOENT' });
+      expect(provablyUnsent(error)).toBe(true);
+    });
+  });
+
+  describe('an answer that is cut off', () => {
+    test.each([
+      ['in its announced length', 'HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\n{"a":'],
+      ['in its chunks', 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n5\r\n{"a":\r\n'],
+      ['between chunk and end', 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n5\r\n{"a":\r\n0\r\n'],
+      ['in its head', 'HTTP/1.1 200 OK\r\nContent-Le'],
+      ['before its head', ''],
+    ])('%s is an error, as text and as stream', async (_where, bytes) => {
+      const { origin } = await rawLoopback(socket => socket.end(bytes));
+      const transport = nodeTransport();
+      const text = async () => await (await transport({ ...get, origin })).text();
+      const stream = async () =>
+        await new Response((await transport({ ...getStream, origin })).stream()).text();
+      await expect(text()).rejects.toMatchObject({ code: 'ECONNRESET' });
+      await expect(stream()).rejects.toThrow();
+    });
+
+    test('while nobody reads yet, breaks the stream when someone does', async () => {
+      const { origin } = await rawLoopback(socket => {
+        socket.write('HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\n{"a":');
+        setTimeout(() => socket.resetAndDestroy(), 20);
+      });
+      const response = await nodeTransport()({ ...getStream, origin });
+      const stream = response.stream();
+      await delay(60);
+      await expect(new Response(stream).text()).rejects.toThrow();
+    });
+
+    test('that is not HTTP is an error', async () => {
+      const { origin } = await rawLoopback(socket => socket.end('SSH-2.0-OpenSSH_9.6\r\n'));
+      await expect(send(origin)).rejects.toMatchObject({
+        code: expect.stringMatching(/^HPE_|^INVALID_HTTP$/),
+      });
+    });
+  });
+
+  describe('time', () => {
+    stopTime();
+
+    test('runs out before the head', async () => {
+      const { origin, sockets, asked } = await heldBack();
+      const sending = failureOf(send(origin, { timeoutMs: 50 }));
+      await asked();
+      expect(await whileTimePasses(sending)).toMatchObject({
+        code: 'TRANSPORT_TIMEOUT',
+        message: 'no answer within 50 ms',
+        unsent: false,
+      });
+      await vi.waitFor(() => expect(sockets.every(socket => socket.destroyed)).toBe(true), patiently);
+    });
+
+    testTimeOfPieces(nodeTransport());
+
+    test.each([2 ** 40, Number.POSITIVE_INFINITY])(
+      'of %d ms, longer than a timer can wait, is not taken for no time at all',
+      async timeoutMs => {
+        const { origin, asked } = await heldBack();
+        const sending = send(origin, { timeoutMs });
+        const response = await asked();
+        vi.advanceTimersByTime(50);
+        response.end('ok');
+        expect(await sending).toBe('ok');
+      },
+    );
+
+    test('that runs out while the request waits for a connection means that nothing was sent', async () => {
+      const { origin, asked } = await heldBack();
+      const transport = nodeTransport({ maxSockets: 1 });
+      const first = failureOf(transport({ ...get, origin, timeoutMs: 200 }));
+      await asked();
+      const second = failureOf(transport({ ...get, origin, timeoutMs: 50 }));
+      expect(await whileTimePasses(second)).toMatchObject({
+        message: 'no connection within 50 ms',
+        unsent: true,
+      });
+      expect(provablyUnsent(await second)).toBe(true);
+      expect(await whileTimePasses(first)).toMatchObject({ unsent: false });
+    });
+
+    test('and an abort end the wait for a connection while others keep theirs', async () => {
+      const { origin, asked } = await heldBack();
+      const transport = nodeTransport({ maxSockets: 1 });
+      const first = transport({ ...get, origin });
+      const answer = await asked();
+      const controller = new AbortController();
+      const waiting = [
+        failureOf(transport({ ...get, origin, timeoutMs: 50 })),
+        failureOf(transport({ ...get, origin, signal: controller.signal })),
+      ];
+      controller.abort(new Error('shutdown'));
+      const ended = whileTimePasses(Promise.all(waiting));
+      const held = new Promise(resolve => setImmediate(() => setTimeout(resolve, 5000, 'held up')));
+      expect(await Promise.race([ended, held])).toMatchObject([{ unsent: true }, { message: 'shutdown' }]);
+      answer.end('ok');
+      expect(await (await first).text()).toBe('ok');
+    });
+  });
+
+  describe('an abort', () => {
+    test('before the request opens no connection', async () => {
+      const { origin, sockets } = await loopback(answerOk);
+      const reason = new Error('shutdown');
+      await expect(send(origin, { signal: AbortSignal.abort(reason) })).rejects.toBe(reason);
+      expect(sockets).toHaveLength(0);
+    });
+
+    test('during the wait for the head gives the reason and closes the connection', async () => {
+      const { origin, sockets } = await loopback(() => controller.abort(new Error('shutdown')));
+      const controller = new AbortController();
+      await expect(send(origin, { signal: controller.signal })).rejects.toThrow('shutdown');
+      await vi.waitFor(() => expect(sockets.every(socket => socket.destroyed)).toBe(true), patiently);
+    });
+
+    test('with a reason that is no error gives just that', async () => {
+      const { origin } = await loopback(() => controller.abort('enough'));
+      const controller = new AbortController();
+      await expect(send(origin, { signal: controller.signal })).rejects.toBe('enough');
+    });
+
+    test('in the middle of a text ends it', async () => {
+      const { origin } = await loopback((_request, response) => {
+        response.write('{"a":');
+        setTimeout(() => controller.abort(new Error('shutdown')), 20);
+      });
+      const controller = new AbortController();
+      await expect(send(origin, { signal: controller.signal })).rejects.toThrow('shutdown');
+    });
+
+    test('in the middle of a stream breaks it, also when all bytes have come', async () => {
+      const { origin, sockets } = await loopback((_request, response) => response.end('x'.repeat(1000)));
+      const controller = new AbortController();
+      const response = await nodeTransport()({ ...getStream, origin, signal: controller.signal });
+      const reader = response.stream().getReader();
+      await delay(30);
+      controller.abort(new Error('shutdown'));
+      await expect(reader.read()).rejects.toThrow('shutdown');
+      await vi.waitFor(() => expect(sockets.every(socket => socket.destroyed)).toBe(true), patiently);
+    });
+
+    test('after the answer does nothing, and leaves no listener behind', async () => {
+      const { origin, sockets } = await loopback(answerOk);
+      const controller = new AbortController();
+      const added = vi.spyOn(controller.signal, 'addEventListener');
+      const removed = vi.spyOn(controller.signal, 'removeEventListener');
+      const transport = nodeTransport();
+      for (let count = 0; count < 3; count++) {
+        await (await transport({ ...get, origin, signal: controller.signal })).text();
+      }
+      expect(added).toHaveBeenCalledTimes(3);
+      expect(removed).toHaveBeenCalledTimes(3);
+      controller.abort();
+      expect(await (await transport({ ...get, origin })).text()).toBe('{"a":1}');
+      expect(sockets).toHaveLength(1);
+    });
+  });
+
+  describe('a stream', () => {
+    test('is read no faster than its reader reads', async () => {
+      let written = 0;
+      const { origin } = await loopback(async (_request, response) => {
+        for (let count = 0; count < 200 && !response.destroyed; count++) {
+          written += 1e5;
+          if (!response.write(Buffer.alloc(1e5))) await once(response, 'drain').catch(() => {});
+        }
+        response.end();
+      });
+      const response = await nodeTransport()({ ...getStream, origin });
+      const reader = response.stream().getReader();
+      await reader.read();
+      await delay(100);
+      expect(written).toBeLessThan(1.5e7);
+      let length = 0;
+      for (let next = await reader.read(); !next.done; next = await reader.read())
+        length += next.value.length;
+      expect(length).toBeGreaterThan(1.9e7);
+      expect(written).toBe(2e7);
+    });
+
+    test.each([0, 1])('that is cancelled after %i reads gives its connection up', async reads => {
+      const { origin, sockets } = await loopback(
+        (_request, response) => void response.write('x'.repeat(1000)),
+      );
+      const response = await nodeTransport()({ ...getStream, origin });
+      const reader = response.stream().getReader();
+      for (let count = 0; count < reads; count++) await reader.read();
+      await reader.cancel();
+      await vi.waitFor(() => expect(sockets.every(socket => socket.destroyed)).toBe(true), patiently);
+    });
+
+    test('that is cancelled while a read waits ends the read', async () => {
+      const { origin } = await loopback((_request, response) => void response.writeHead(200).flushHeaders());
+      const response = await nodeTransport()({ ...getStream, origin });
+      const reader = response.stream().getReader();
+      const pending = reader.read();
+      await reader.cancel();
+      expect(await pending).toEqual({ done: true, value: undefined });
+    });
+  });
+
+  describe('a body that streams', () => {
+    async function* pieces(count: number, size = 1000): AsyncGenerator<Uint8Array> {
+      for (let at = 0; at < count; at++) yield new Uint8Array(size).fill(97);
+    }
+    const post = { ...getStream, method: 'POST' };
+
+    test('arrives whole', async () => {
+      const { origin } = await loopback(async (request, response) => {
+        expect(request.headers['transfer-encoding']).toBe('chunked');
+        response.end(String((await bodyOf(request)).length));
+      });
+      expect(await send(origin, { ...post, body: pieces(100) })).toBe('100000');
+    });
+
+    test('is read no faster than it is sent', async () => {
+      let made = 0;
+      async function* counted(): AsyncGenerator<Uint8Array> {
+        for (let at = 0; at < 400; at++) {
+          made++;
+          yield new Uint8Array(1e5);
+        }
+      }
+      let proceed = () => {};
+      const gate = new Promise<void>(resolve => {
+        proceed = resolve;
+      });
+      const { origin } = await loopback(async (request, response) => {
+        await gate;
+        response.end(String((await bodyOf(request)).length));
+      });
+      const sent = send(origin, { ...post, body: counted() });
+      await delay(150);
+      expect(made).toBeLessThan(200);
+      proceed();
+      expect(await sent).toBe(String(400 * 1e5));
+    });
+
+    test('whose source fails breaks the request off and says so', async () => {
+      const { origin, sockets } = await loopback((request, response) => {
+        request.resume();
+        request.once('end', () => response.end('complete'));
+        request.on('error', () => {});
+      });
+      async function* failing(): AsyncGenerator<Uint8Array> {
+        yield new Uint8Array(10);
+        throw new Error('disk');
+      }
+      await expect(send(origin, { ...post, body: failing() })).rejects.toMatchObject({
+        code: 'INVALID_INPUT',
+        message: 'body: its source could not be read to the end; the request was aborted',
+        cause: { message: 'disk' },
+      });
+      await vi.waitFor(() => expect(sockets.every(socket => socket.destroyed)).toBe(true), patiently);
+    });
+
+    test('that is refused at the head is not sent, and the refusal is read', async () => {
+      let begun = false;
+      let ended = false;
+      async function* watched(): AsyncGenerator<Uint8Array> {
+        try {
+          begun = true;
+          yield* pieces(10_000, 1e5);
+        } finally {
+          ended = true;
+        }
+      }
+      const { origin, server } = await loopback(() => {});
+      server.on('checkContinue', (_request, response: ServerResponse) => {
+        response.writeHead(403, { Connection: 'close' }).end('{"errors":["permission denied"]}');
+      });
+      const response = await nodeTransport()({ ...post, origin, body: watched() });
+      expect(response.status).toBe(403);
+      expect(await response.text()).toBe('{"errors":["permission denied"]}');
+      expect({ begun, ended }).toEqual({ begun: false, ended: false });
+    });
+
+    test('that is refused on the way stops, and its source is closed', async () => {
+      let ended = false;
+      async function* watched(): AsyncGenerator<Uint8Array> {
+        try {
+          yield* pieces(100_000, 1000);
+        } finally {
+          ended = true;
+        }
+      }
+      const { origin } = await loopback((request, response) => {
+        request.once('data', () => response.writeHead(413).end('too large'));
+      });
+      const response = await nodeTransport()({ ...post, origin, body: watched() });
+      expect(response.status).toBe(413);
+      expect(await response.text()).toBe('too large');
+      await vi.waitFor(() => expect(ended).toBe(true), patiently);
+    });
+
+    test('is closed when nobody wants it: refused at the head, or without a connection', async () => {
+      const { origin, server } = await loopback(answerOk);
+      server.on('checkContinue', (_request, response) => void response.writeHead(307).end());
+      for (const address of [origin, 'unix:///nowhere/bao.sock']) {
+        const body = Readable.from([Buffer.alloc(10), Buffer.alloc(10)]);
+        await send(address, { method: 'POST', body }).catch(() => {});
+        await vi.waitFor(() => expect(body.destroyed).toBe(true), patiently);
+      }
+    });
+
+    test('whose source fails before the server has asked for it says so', async () => {
+      const { origin, server } = await loopback(answerOk);
+      server.on('checkContinue', () => {});
+      const error = await failureOf(
+        send(origin, { method: 'POST', body: createReadStream('/nowhere/raft.snap') }),
+      );
+      expect(error).toMatchObject({ code: 'INVALID_INPUT', cause: { code: 'ENOENT' } });
+    });
+
+    test('goes to a server that does not know 100-continue after a second', async () => {
+      const { origin } = await rawLoopback(socket => {
+        socket.on('data', piece => {
+          if (String(piece).endsWith('0\r\n\r\n'))
+            socket.end('HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok');
+        });
+      });
+      expect(await send(origin, { ...post, body: pieces(1) })).toBe('ok');
+    });
+
+    test('is let go when the caller gives up', async () => {
+      let ended = false;
+      async function* endless(): AsyncGenerator<Uint8Array> {
+        try {
+          for (;;) yield new Uint8Array(1e5);
+        } finally {
+          ended = true;
+        }
+      }
+      const { origin } = await loopback(
+        request => void request.once('data', () => controller.abort(new Error('enough'))),
+      );
+      const controller = new AbortController();
+      const sent = send(origin, { ...post, body: endless(), signal: controller.signal });
+      await expect(sent).rejects.toThrow('enough');
+      await vi.waitFor(() => expect(ended).toBe(true), patiently);
+    });
+
+    test('is closed when the caller gives up while its source stands still', async () => {
+      const { origin } = await loopback(
+        request => void request.once('data', () => controller.abort(new Error('enough'))),
+      );
+      const controller = new AbortController();
+      const source = new Readable({ read() {} });
+      source.push('a piece, and no other');
+      const sent = send(origin, { ...post, body: source, signal: controller.signal });
+      await expect(sent).rejects.toThrow('enough');
+      await vi.waitFor(() => expect(source.destroyed).toBe(true), patiently);
+    });
+
+    test.each([10, 1e6])('of %i bytes at once arrives whole', async length => {
+      const { origin } = await loopback(async (request, response) => {
+        response.end(`${request.headers['content-length']} ${(await bodyOf(request)).length}`);
+      });
+      const headers = { 'Content-Length': String(length) };
+      const body = new Uint8Array(length).fill(97);
+      expect(await send(origin, { ...post, headers, body })).toBe(`${length} ${length}`);
+    });
+  });
+});

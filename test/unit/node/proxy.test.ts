@@ -1,0 +1,143 @@
+import { once } from 'node:events';
+import { createServer, request } from 'node:http';
+import { type AddressInfo, connect } from 'node:net';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { VaultClient } from '../../../src/index.ts';
+import { fromEnv } from '../../../src/node/environment/from-env.ts';
+import {
+  nodeTransport as makeTransport,
+  type NodeTransportOptions,
+} from '../../../src/node/transport/node-transport.ts';
+import { createCertificateAuthority } from '../../servers/certificate-authority.ts';
+import { failure } from '../../support/failure.ts';
+import { loopback } from './loopback.ts';
+import { shown } from './shown.ts';
+import { ways } from './transports.ts';
+
+const authority = createCertificateAuthority();
+const { certificatePem: cert, keyPem: key } = authority.issue({ dnsNames: ['vault.test'] });
+const tls = { ca: authority.caPem };
+const sealed = '{"sealed":false}';
+
+/** A proxy that lets people with the right password through, whatever name they ask for, to the server on this port. */
+async function proxyTo(origin: string): Promise<{ readonly address: string; readonly asked: string[] }> {
+  const port = Number(new URL(origin).port);
+  const asked: string[] = [];
+  const welcome = `Basic ${Buffer.from('me:p@ss').toString('base64')}`;
+  const server = createServer((incoming, outgoing) => {
+    asked.push(`${incoming.method} ${incoming.url} for ${incoming.headers.host}`);
+    const { headers, method, url } = incoming;
+    const to = request({ port, method, headers, path: new URL(url as string).pathname }, answer =>
+      answer.pipe(outgoing),
+    );
+    incoming.pipe(to);
+  });
+  server.on('connect', (incoming, socket) => {
+    asked.push(`CONNECT ${incoming.url}`);
+    if (incoming.headers['proxy-authorization'] !== welcome) {
+      socket.end('HTTP/1.1 407 Proxy Authentication Required\r\n\r\n');
+      return;
+    }
+    const to = connect(port, '127.0.0.1', () => socket.write('HTTP/1.1 200 OK\r\n\r\n'));
+    socket.pipe(to).pipe(socket);
+    for (const end of [socket, to]) end.on('error', () => {});
+  });
+  await new Promise<void>(resolve => server.listen(0, '127.0.0.1', resolve));
+  onTestFinished(() => void server.close());
+  return { address: `127.0.0.1:${(server.address() as AddressInfo).port}`, asked };
+}
+
+describe.each(ways)('over %s', (_way, way) => {
+  const nodeTransport = (options?: NodeTransportOptions) => makeTransport({ ...way, ...options });
+
+  test('https goes through a tunnel, which is kept, and the certificate is that of the node', async () => {
+    const { origin, sockets } = await loopback((_request, response) => response.end(sealed), {
+      tls: { cert, key },
+    });
+    const proxy = await proxyTo(origin);
+    const transport = nodeTransport({ tls, proxy: `http://me:p%40ss@${proxy.address}` });
+    const vault = new VaultClient({ address: 'https://vault.test:8200', transport });
+    for (let count = 0; count < 3; count++) expect(await vault.sys.sealStatus()).toEqual({ sealed: false });
+    expect(proxy.asked).toEqual(['CONNECT vault.test:8200']);
+    expect(sockets).toHaveLength(1);
+    const elsewhere = new VaultClient({ address: 'https://other.test', transport, retry: { attempts: 1 } });
+    await expect(elsewhere.sys.sealStatus()).rejects.toThrow("the server's certificate is for another name");
+  });
+
+  test('http is asked for by its whole address, with a path below which Vault is served', async () => {
+    const { origin } = await loopback((_request, response) => response.end(sealed));
+    const proxy = await proxyTo(origin);
+    const transport = nodeTransport({ proxy: proxy.address });
+    const get = { method: 'GET', path: '/v1/x', headers: {}, streams: false };
+    expect(await (await transport({ ...get, origin: 'http://vault.test:8200' })).text()).toBe(sealed);
+    expect(await (await transport({ ...get, origin: 'http://vault.test/vault' })).text()).toBe(sealed);
+    expect(proxy.asked).toEqual([
+      'GET http://vault.test:8200/v1/x for vault.test:8200',
+      'GET http://vault.test/vault/v1/x for vault.test',
+    ]);
+  });
+
+  test('a proxy that refuses or is down is named, and its password is not', async () => {
+    const { origin, sockets } = await loopback((_request, response) => response.end(sealed));
+    const proxy = await proxyTo(origin);
+    const server = createServer().listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    const down = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+    await new Promise(resolve => server.close(resolve));
+    for (const [address, words] of [
+      [
+        proxy.address,
+        `the proxy ${proxy.address} answered 407 to a request for a connection to vault.test:443`,
+      ],
+      [down, `the proxy ${down} cannot be reached; nothing was sent`],
+    ] as const) {
+      for (const scheme of address === proxy.address ? ['https'] : ['https', 'http']) {
+        const transport = nodeTransport({ proxy: `http://me:CANARY@${address}` });
+        const vault = new VaultClient({
+          address: `${scheme}://vault.test`,
+          transport,
+          retry: { attempts: 1 },
+        });
+        const error = await failure(vault.sys.init({ secret_shares: 1, secret_threshold: 1 }));
+        expect(error).toMatchObject({ code: 'NETWORK', unsent: true });
+        expect(error.message).toContain(words);
+        expect(shown(error)).not.toContain('CANARY');
+      }
+    }
+    expect(sockets).toHaveLength(0);
+  });
+
+  test('a proxy that never answers ends with the time of the request', async () => {
+    const server = createServer().on('connect', () => {});
+    await new Promise<void>(resolve => server.listen(0, '127.0.0.1', resolve));
+    onTestFinished(() => server.closeAllConnections());
+    const proxy = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const vault = new VaultClient({
+      address: 'https://vault.test',
+      transport: nodeTransport({ proxy }),
+      timeoutMs: 100,
+      retry: { attempts: 1 },
+    });
+    await expect(vault.sys.sealStatus()).rejects.toMatchObject({ code: 'TIMEOUT', unsent: true });
+  });
+
+  test('fromEnv goes through the proxy of the environment', async () => {
+    const { origin } = await loopback((_request, response) => response.end(sealed), { tls: { cert, key } });
+    const proxy = await proxyTo(origin);
+    const environment = { VAULT_ADDR: 'https://vault.test:8200', VAULT_CACERT_BYTES: authority.caPem };
+    for (const variable of ['HTTPS_PROXY', 'VAULT_PROXY_ADDR']) {
+      const vault = new VaultClient(
+        fromEnv({ ...environment, [variable]: `http://me:p%40ss@${proxy.address}` }),
+      );
+      expect(await vault.sys.sealStatus()).toEqual({ sealed: false });
+    }
+    expect(proxy.asked).toEqual(['CONNECT vault.test:8200', 'CONNECT vault.test:8200']);
+  });
+
+  test.each([
+    ['ftp://x', 'proxy: is a proxy of the kind "ftp"; only http:// is supported'],
+    ['http://', 'proxy: is not a URL'],
+  ])('the address %s is refused at once', (proxy, message) => {
+    expect(() => nodeTransport({ proxy })).toThrow(message);
+  });
+});

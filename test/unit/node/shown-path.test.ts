@@ -1,0 +1,52 @@
+import { randomBytes, randomUUID } from 'node:crypto';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { shownPath } from '../../../src/node/files/shown-path.ts';
+import { fileSink, fileSource } from '../../../src/node/files/snapshot-file.ts';
+import { spool } from '../../../src/node/files/spool.ts';
+import { failure } from '../../support/failure.ts';
+import { shown } from './shown.ts';
+
+test.each([
+  '/vault/secrets/db-token',
+  '/token',
+  join(tmpdir(), 'No Such Folder', 'Token.txt'),
+  './token',
+  '../conf/Secret ID.txt',
+  '~/.vault-token',
+  'C:\\ProgramData\\app\\token.txt',
+  '\\\\server\\share\\token',
+  'test/no-such-file',
+  'package.json',
+  'daily.snap',
+])('shows the path %s', path => {
+  expect(shownPath(path)).toBe(path);
+});
+
+test('shows no credential that was passed in place of a path', () => {
+  for (let count = 0; count < 1000; count++) {
+    const bytes = randomBytes(33);
+    const credentials = [
+      randomUUID(),
+      bytes.toString('hex'),
+      bytes.toString('base64'),
+      `/${bytes.toString('base64')}`,
+      `hvs.${bytes.toString('base64url')}`,
+      `-----BEGIN PRIVATE KEY-----\n${bytes.toString('base64')}\n-----END PRIVATE KEY-----\n`,
+    ];
+    for (const credential of credentials)
+      expect(shownPath(credential)).toBe('(name not shown, it may be a credential)');
+  }
+});
+
+test('no function that takes a path repeats a credential', async () => {
+  const credential = 'CANARY/+x==';
+  const empty = (async function* () {})();
+  for (const work of [
+    () => fileSource(credential)()[Symbol.asyncIterator]().next(),
+    () => fileSink(credential).open(),
+    () => spool(empty, { folder: credential }),
+  ])
+    expect(shown(await failure(work()))).not.toContain('CANARY');
+});

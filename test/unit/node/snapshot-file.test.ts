@@ -1,0 +1,442 @@
+import { execFileSync } from 'node:child_process';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { open } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { VaultError } from '../../../src/core/errors.ts';
+import { restoreSnapshot } from '../../../src/lifecycle/snapshots/restore-snapshot.ts';
+import { saveSnapshot } from '../../../src/lifecycle/snapshots/save-snapshot.ts';
+import type { SnapshotFacts, SnapshotWriting } from '../../../src/lifecycle/snapshots/snapshot-sink.ts';
+import { backupFolder } from '../../../src/node/files/backup-folder.ts';
+import { fileSink, fileSource } from '../../../src/node/files/snapshot-file.ts';
+import { spool } from '../../../src/node/files/spool.ts';
+import { failure } from '../../support/failure.ts';
+import { notRun } from '../../support/needs-program.ts';
+import { archive, pieces, reusing, ScriptedCluster } from '../lifecycle/scripted-cluster.ts';
+import { withoutLinks } from './without-links.ts';
+
+let folder: string;
+const disks: string[] = [];
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'snapshot-file-'));
+});
+afterEach(() => {
+  for (const disk of disks.splice(0)) execFileSync('umount', [disk]);
+  rmSync(folder, { recursive: true, force: true });
+});
+
+const facts: SnapshotFacts = {
+  bytes: 0,
+  sha256: '00'.repeat(32),
+  index: 1,
+  term: 1,
+  version: '2.7.2',
+  clusterId: undefined,
+  leader: 'http://10.0.0.1:8200',
+};
+
+async function bytesOf(source: AsyncIterable<Uint8Array>): Promise<Buffer> {
+  const parts: Uint8Array[] = [];
+  for await (const piece of source) parts.push(piece);
+  return Buffer.concat(parts);
+}
+
+/** A disk of half a megabyte; `undefined` where this user may not make one. */
+function tinyDisk(): string | undefined {
+  const place = join(folder, 'disk');
+  mkdirSync(place);
+  try {
+    execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=512k', 'tmpfs', place], { stdio: 'ignore' });
+  } catch {
+    return undefined;
+  }
+  disks.push(place);
+  return place;
+}
+
+describe('a file as a sink', () => {
+  it('holds the snapshot, for its owner only, and nothing else is left in the folder', async () => {
+    const path = join(folder, 'raft.snap');
+    const saved = await saveSnapshot(new ScriptedCluster('leader').client(), fileSink(path));
+    expect(saved.path).toBe(path);
+    expect(readFileSync(path).equals(archive)).toBe(true);
+    expect(statSync(path).mode & 0o777).toBe(0o600);
+    expect(readdirSync(folder)).toEqual(['raft.snap']);
+  });
+
+  it('has another name until it is verified', async () => {
+    const path = join(folder, 'raft.snap');
+    const seen: string[][] = [];
+    await saveSnapshot(new ScriptedCluster('leader').client(), fileSink(path), {
+      onProgress: () => seen.push(readdirSync(folder)),
+    });
+    expect(seen.length).toBeGreaterThan(5);
+    for (const names of seen) expect(names).toEqual([expect.stringMatching(/^\.raft\.snap\..+\.partial$/)]);
+  });
+
+  it('is never written over another, and the server is not asked', async () => {
+    const path = join(folder, 'raft.snap');
+    writeFileSync(path, 'older');
+    const cluster = new ScriptedCluster('leader');
+    const error = await failure(saveSnapshot(cluster.client(), fileSink(path)));
+    expect(error.message).toBe(`path: ${path} is there already; a snapshot is never written over another`);
+    expect(cluster.requests('raft/snapshot')).toEqual([]);
+    expect(readFileSync(path, 'utf8')).toBe('older');
+  });
+
+  it('does not take the place of a file that came in between', async () => {
+    const path = join(folder, 'raft.snap');
+    const writing = await fileSink(path).open();
+    await writing.write(archive);
+    writeFileSync(path, 'quicker');
+    const error = await failure(writing.commit(facts));
+    await writing.discard(error);
+    expect(error.message).toContain('is there already');
+    expect(readFileSync(path, 'utf8')).toBe('quicker');
+    expect(readdirSync(folder)).toEqual(['raft.snap']);
+  });
+
+  it.each([
+    ['a directory', (place: string) => place, 'is a directory; give the name of a file in it'],
+    [
+      'in a folder that is not there',
+      (place: string) => join(place, 'no', 'x.snap'),
+      'ENOENT, it does not exist',
+    ],
+    ['below a file', (place: string) => join(place, 'file', 'x.snap'), 'ENOTDIR'],
+    ['a link that leads nowhere', (place: string) => join(place, 'link'), 'is there already'],
+    ['a folder to be', (place: string) => join(place, 'new/'), 'must name a file'],
+    ['empty', () => '', 'must name a file'],
+  ])('is refused when the path is %s', async (_, pathIn, words) => {
+    writeFileSync(join(folder, 'file'), '');
+    symlinkSync(join(folder, 'stick', 'x.snap'), join(folder, 'link'));
+    const error = await failure(fileSink(pathIn(folder)).open());
+    expect(error.code).toBe('INVALID_INPUT');
+    expect(error.message).toContain(words);
+    expect(readdirSync(folder)).toEqual(['file', 'link']);
+  });
+
+  it('on a disk that fills up says so, and gives the room back', async context => {
+    const disk = tinyDisk();
+    if (disk === undefined) return notRun(context, 'the right to mount a tmpfs');
+    const writing = await fileSink(join(disk, 'raft.snap')).open();
+    const error = await failure(
+      (async () => {
+        for (let at = 0; at < 40; at++) await writing.write(new Uint8Array(100_000));
+        await writing.commit(facts);
+      })(),
+    );
+    expect(error.code).toBe('SNAPSHOT_NOT_TAKEN');
+    expect(error.message).toBe(
+      `${join(disk, 'raft.snap')} could not be written and was not kept: ENOSPC, the disk is full; free some space or choose another place`,
+    );
+    expect((error.cause as { code: string }).code).toBe('ENOSPC');
+    await writing.discard(error);
+    expect(readdirSync(disk)).toEqual([]);
+  });
+
+  it('on a full disk stops the saving of a snapshot, with nothing left', async context => {
+    const disk = tinyDisk();
+    if (disk === undefined) return notRun(context, 'the right to mount a tmpfs');
+    writeFileSync(join(disk, 'ballast'), new Uint8Array(500_000));
+    const path = join(disk, 'raft.snap');
+    const error = await failure(saveSnapshot(new ScriptedCluster('leader').client(), fileSink(path)));
+    expect(error.code).toBe('SNAPSHOT_NOT_TAKEN');
+    expect(error.message).toContain('the disk is full');
+    expect(readdirSync(disk)).toEqual(['ballast']);
+  });
+
+  it('on a disk that becomes read-only says so', async () => {
+    const path = join(folder, 'raft.snap');
+    const writing = await fileSink(path).open();
+    const handle = await open(join(folder, 'other'), 'w');
+    const prototype = Object.getPrototypeOf(handle) as { writev: unknown };
+    await handle.close();
+    const readOnly = Object.assign(new Error('EROFS: read-only file system, write'), { code: 'EROFS' });
+    const spy = vi.spyOn(prototype as { writev(): Promise<unknown> }, 'writev').mockRejectedValue(readOnly);
+    onTestFinished(() => spy.mockRestore());
+    await writing.write(archive);
+    const error = await failure(writing.commit(facts));
+    expect(error.message).toContain('EROFS, the disk has become read-only; look at its health');
+    await writing.discard(error);
+    expect(readdirSync(folder)).toEqual(['other']);
+  });
+
+  it('whose folder fails after it has its name says that it is there', async () => {
+    const path = join(folder, 'raft.snap');
+    const writing = await fileSink(path).open();
+    await writing.write(archive);
+    const handle = await open(join(folder, 'other'), 'w');
+    const prototype = Object.getPrototypeOf(handle) as { sync(): Promise<void> };
+    await handle.close();
+    const broken = Object.assign(new Error('EIO: i/o error, fsync'), { code: 'EIO' });
+    const spy = vi.spyOn(prototype, 'sync').mockResolvedValueOnce().mockRejectedValueOnce(broken);
+    onTestFinished(() => spy.mockRestore());
+    const error = await failure(writing.commit(facts));
+    expect(error.code).toBe('SNAPSHOT_NOT_TAKEN');
+    expect(error.message).toBe(
+      `${path} is there and verified, but its name may not outlive a power cut: EIO, the disk fails; do not trust it`,
+    );
+    await writing.discard(error);
+    expect(readFileSync(path).equals(archive)).toBe(true);
+    expect(readdirSync(folder)).toEqual(['other', 'raft.snap']);
+  });
+
+  it('on a file system without hard links, or whose folders cannot be synced, is there all the same', async () => {
+    withoutLinks('EPERM');
+    const path = join(folder, 'raft.snap');
+    const handle = await open(join(folder, 'other'), 'w');
+    const prototype = Object.getPrototypeOf(handle) as { sync(): Promise<void> };
+    await handle.close();
+    const cannot = Object.assign(new Error('EINVAL: invalid argument, fsync'), { code: 'EINVAL' });
+    const spy = vi.spyOn(prototype, 'sync').mockResolvedValueOnce().mockRejectedValueOnce(cannot);
+    onTestFinished(() => spy.mockRestore());
+    const saved = await saveSnapshot(new ScriptedCluster('leader').client(), fileSink(path));
+    expect(saved.path).toBe(path);
+    expect(readFileSync(path).equals(archive)).toBe(true);
+    expect(readdirSync(folder)).toEqual(['other', 'raft.snap']);
+  });
+
+  it('without hard links does not take the place of a file that came in between either', async () => {
+    withoutLinks('ENOTSUP');
+    const path = join(folder, 'raft.snap');
+    const writing = await fileSink(path).open();
+    await writing.write(archive);
+    writeFileSync(path, 'quicker');
+    const error = await failure(writing.commit(facts));
+    await writing.discard(error);
+    expect(error.message).toContain('is there already');
+    expect(readFileSync(path, 'utf8')).toBe('quicker');
+    expect(readdirSync(folder)).toEqual(['raft.snap']);
+  });
+
+  it('that is called off while it gets its name leaves nothing', async () => {
+    const control = new AbortController();
+    const handle = await open(join(folder, 'other'), 'w');
+    const prototype = Object.getPrototypeOf(handle) as { sync(): Promise<void> };
+    await handle.close();
+    const spy = vi
+      .spyOn(prototype, 'sync')
+      .mockResolvedValueOnce()
+      .mockImplementationOnce(async () => {
+        expect(readdirSync(folder)).toEqual(['other', 'raft.snap']);
+        control.abort();
+        await new Promise(resolve => setTimeout(resolve, 20));
+      });
+    onTestFinished(() => spy.mockRestore());
+    const sink = fileSink(join(folder, 'raft.snap'));
+    const { signal } = control;
+    const error = await failure(saveSnapshot(new ScriptedCluster('leader').client(), sink, { signal }));
+    expect(error.code).toBe('ABORTED');
+    expect(readdirSync(folder)).toEqual(['other']);
+  });
+
+  it('that is given up as too slow after it got its name stays, since whoever gave it up is told to look', async () => {
+    const handle = await open(join(folder, 'other'), 'w');
+    const prototype = Object.getPrototypeOf(handle) as { sync(): Promise<void> };
+    await handle.close();
+    let discarded: Promise<void> | undefined;
+    const spy = vi
+      .spyOn(prototype, 'sync')
+      .mockResolvedValueOnce()
+      .mockImplementationOnce(async () => {
+        discarded = writing.discard(new VaultError('SNAPSHOT_NOT_TAKEN', 'too slow'));
+      });
+    onTestFinished(() => spy.mockRestore());
+    const writing = await fileSink(join(folder, 'raft.snap')).open();
+    await writing.write(archive);
+    await writing.commit(facts);
+    await discarded;
+    expect(discarded).toBeDefined();
+    expect(readdirSync(folder)).toEqual(['other', 'raft.snap']);
+  });
+
+  it('takes what a short write left over', async () => {
+    const path = join(folder, 'raft.snap');
+    const writing = await fileSink(path).open();
+    const handle = await open(join(folder, 'other'), 'w');
+    const prototype = Object.getPrototypeOf(handle) as { writev: Writev };
+    await handle.close();
+    const whole = prototype.writev;
+    const spy = vi.spyOn(prototype, 'writev').mockImplementation(function short(this: unknown, buffers) {
+      const [first] = buffers;
+      return whole.call(this, [(first as Uint8Array).subarray(0, 777)]);
+    });
+    onTestFinished(() => spy.mockRestore());
+    for (const piece of pieces(archive, 5000)) await writing.write(piece);
+    await writing.commit(facts);
+    expect(readFileSync(path).equals(archive)).toBe(true);
+  });
+
+  it('that is called off at any byte leaves nothing', async () => {
+    for (let at = 0; at <= archive.length; at += Math.ceil(archive.length / 25)) {
+      const control = new AbortController();
+      const saving = saveSnapshot(
+        new ScriptedCluster('leader').client(),
+        fileSink(join(folder, 'raft.snap')),
+        {
+          signal: control.signal,
+          onProgress: ({ transferredBytes }) => void (transferredBytes >= at && control.abort()),
+        },
+      );
+      expect((await failure(saving)).code).toBe('ABORTED');
+      expect(readdirSync(folder)).toEqual([]);
+    }
+  });
+});
+
+type Writev = (this: unknown, buffers: readonly Uint8Array[]) => Promise<{ bytesWritten: number }>;
+
+describe('a file as a source', () => {
+  it('is opened anew each time', async () => {
+    const path = join(folder, 'raft.snap');
+    writeFileSync(path, archive);
+    const cluster = new ScriptedCluster('leader');
+    expect((await restoreSnapshot(cluster.client(), fileSource(path))).state).toBe('applied');
+    expect(Buffer.from(cluster.uploads[0]?.bytes ?? []).equals(archive)).toBe(true);
+  });
+
+  it.each([
+    ['is a directory', () => folder, /is a directory$/],
+    ['is not there', () => join(folder, 'none'), /cannot be read: ENOENT$/],
+  ])('that %s is told in words', async (_, pathOf, words) => {
+    const error = await failure(
+      restoreSnapshot(new ScriptedCluster('leader').client(), fileSource(pathOf())),
+    );
+    expect(error.code).toBe('INVALID_INPUT');
+    expect(error.message).toMatch(words);
+  });
+
+  it('that is empty is no snapshot', async () => {
+    const path = join(folder, 'raft.snap');
+    writeFileSync(path, '');
+    const error = await failure(restoreSnapshot(new ScriptedCluster('leader').client(), fileSource(path)));
+    expect(error.code).toBe('SNAPSHOT_INVALID');
+  });
+});
+
+describe('spool', () => {
+  it('lets a stream that comes once be read twice, from a file without a name', async () => {
+    const stream = new Blob([archive as Uint8Array<ArrayBuffer>]).stream();
+    await using spooled = await spool(stream, { folder });
+    expect(readdirSync(folder)).toEqual([]);
+    expect(spooled.bytes).toBe(archive.length);
+    const cluster = new ScriptedCluster('leader');
+    expect((await restoreSnapshot(cluster.client(), spooled.open)).state).toBe('applied');
+    expect((await bytesOf(spooled.open())).equals(archive)).toBe(true);
+  });
+
+  it('takes pieces out of one buffer that is filled again and again', async () => {
+    await using spooled = await spool(reusing(archive), { folder });
+    expect((await bytesOf(spooled.open())).equals(archive)).toBe(true);
+  });
+
+  it('lets a failure of the stream through, and keeps nothing', async () => {
+    const failing = async function* () {
+      yield archive.subarray(0, 100);
+      throw new Error('the bucket is gone');
+    };
+    await expect(spool(failing(), { folder })).rejects.toThrow('the bucket is gone');
+    expect(readdirSync(folder)).toEqual([]);
+  });
+
+  it('on a full disk says so', async context => {
+    const disk = tinyDisk();
+    if (disk === undefined) return notRun(context, 'the right to mount a tmpfs');
+    const endless = async function* () {
+      for (;;) yield new Uint8Array(100_000);
+    };
+    const error = await failure(spool(endless(), { folder: disk }));
+    expect(error.message).toBe(
+      `spool: the stream could not be put into ${disk}: ENOSPC, the disk is full; free some space or choose another place`,
+    );
+  });
+
+  it('can be called off', async () => {
+    const control = new AbortController();
+    const stopping = async function* () {
+      yield archive;
+      control.abort();
+      yield archive;
+    };
+    expect((await failure(spool(stopping(), { folder, signal: control.signal }))).code).toBe('ABORTED');
+  });
+
+  it('can be called off while the stream stands still', async () => {
+    const control = new AbortController();
+    const stalled = async function* () {
+      yield archive;
+      setTimeout(() => control.abort(), 20);
+      await new Promise(() => {});
+    };
+    const spooling = failure(spool(stalled(), { folder, signal: control.signal }));
+    const late = new Promise(resolve => setTimeout(resolve, 2000, 'it goes on'));
+    expect(await Promise.race([spooling, late])).toMatchObject({ code: 'ABORTED' });
+  });
+
+  it.each([
+    ['bytes', archive],
+    ['nothing', undefined],
+  ])('refuses %s', async (_, source) => {
+    const error = await failure(spool(source as unknown as ReadableStream<Uint8Array>, { folder }));
+    expect(error.message).toBe('source: must be a stream of bytes');
+  });
+});
+
+describe('a folder of backups', () => {
+  const put = async (name: string, bytes: Uint8Array): Promise<SnapshotWriting> => {
+    const writing = await backupFolder(join(folder, 'a', 'b'))
+      .put(name)
+      .open();
+    await writing.write(bytes);
+    return writing;
+  };
+
+  it('is made when it is needed, and lists what is complete', async () => {
+    const store = backupFolder(join(folder, 'a', 'b'));
+    expect(await store.list()).toEqual([]);
+    await store.delete('none.snap');
+    await (await put('one.snap', archive)).commit(facts);
+    const half = await put('two.snap', archive);
+    expect(await store.list()).toEqual(['one.snap']);
+    await half.discard(undefined);
+    expect((await bytesOf(store.read('one.snap'))).equals(archive)).toBe(true);
+    await store.delete('one.snap');
+    await store.delete('one.snap');
+    expect(await store.list()).toEqual([]);
+  });
+
+  it('sweeps what a process that died left behind, when it is old enough', async () => {
+    const store = backupFolder(join(folder, 'a', 'b'));
+    await put('dead.snap', archive);
+    expect(await store.sweep?.(60_000)).toEqual([]);
+    await new Promise(resolve => setTimeout(resolve, 20));
+    expect(await store.sweep?.(10)).toEqual([expect.stringMatching(/^\.dead\.snap\..+\.partial$/)]);
+    expect(readdirSync(join(folder, 'a', 'b'))).toEqual([]);
+  });
+
+  it('takes no name that leads out of it', async () => {
+    const store = backupFolder(folder);
+    for (const name of ['../x', 'a/b', '.hidden', '', 'a\0b']) {
+      expect(() => store.put(name)).toThrow(/is no name of a backup/);
+      expect((await failure(store.delete(name))).code).toBe('INVALID_INPUT');
+    }
+  });
+
+  it('that cannot be made is refused in words', async () => {
+    writeFileSync(join(folder, 'file'), '');
+    const sink = backupFolder(join(folder, 'file', 'sub')).put('x.snap');
+    const error = await failure(sink.open());
+    expect(error.message).toMatch(/^folder: .*file.sub cannot be made: ENOTDIR$/);
+  });
+});

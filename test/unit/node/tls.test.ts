@@ -1,0 +1,266 @@
+import { createPrivateKey } from 'node:crypto';
+import dns from 'node:dns';
+import type { TLSSocket } from 'node:tls';
+import { describe, expect, test, vi } from 'vitest';
+import { Secret } from '../../../src/core/secret.ts';
+import { provablyUnsent, type TlsOptions } from '../../../src/http/transport.ts';
+import { VaultClient } from '../../../src/index.ts';
+import {
+  nodeTransport as makeTransport,
+  type NodeTransportOptions,
+} from '../../../src/node/transport/node-transport.ts';
+import { createCertificateAuthority } from '../../servers/certificate-authority.ts';
+import { failure } from '../../support/failure.ts';
+import { loopback, rawLoopback } from './loopback.ts';
+import { ways } from './transports.ts';
+
+const ca = createCertificateAuthority();
+const stranger = createCertificateAuthority('another CA');
+const { caPem } = ca;
+const server = ca.issue();
+const tls = { cert: server.certificatePem, key: server.keyPem };
+
+describe.each(ways)('over %s', (_way, way) => {
+  const nodeTransport = (options?: NodeTransportOptions) => makeTransport({ ...way, ...options });
+
+  async function read(origin: string, options?: TlsOptions): Promise<string> {
+    const transport = nodeTransport({ tls: options });
+    const response = await transport({ method: 'GET', origin, path: '/v1/x', headers: {}, streams: false });
+    return await response.text();
+  }
+
+  describe('a private CA', () => {
+    test('is trusted when it is given, alone or among others', async () => {
+      const { origin } = await loopback((_request, response) => response.end('ok'), { tls });
+      expect(await read(origin, { ca: caPem })).toBe('ok');
+      expect(await read(origin, { ca: [stranger.caPem, caPem] })).toBe('ok');
+    });
+
+    test('is not trusted when it is not given, and nothing was sent', async () => {
+      let asked = false;
+      const { origin } = await loopback(
+        (_request, response) => {
+          asked = true;
+          response.end();
+        },
+        { tls },
+      );
+      for (const options of [undefined, { ca: stranger.caPem }]) {
+        const error = await read(origin, options).catch((thrown: unknown) => thrown);
+        expect(error).toMatchObject({ code: expect.stringMatching(/CERT|UNABLE_TO_VERIFY/) });
+        expect(provablyUnsent(error)).toBe(true);
+      }
+      expect(asked).toBe(false);
+    });
+
+    test('that is missing is told by the client in words that help, without a repeat', async () => {
+      const { origin, sockets } = await loopback((_request, response) => response.end(), { tls });
+      const vault = new VaultClient({ address: origin, token: 'hvs.CANARY' });
+      await expect(vault.sys.sealStatus()).rejects.toMatchObject({
+        code: 'NETWORK',
+        unsent: true,
+        retryable: false,
+        message: expect.stringContaining('the server\'s certificate is not trusted; pass its CA as "tls.ca"'),
+      });
+      expect(sockets).toHaveLength(1);
+    });
+
+    test('does not excuse a certificate that is over, or of another name', async () => {
+      const past = new Date(Date.now() - 1000);
+      for (const [issued, code] of [
+        [ca.issue({ notAfter: past }), 'CERT_HAS_EXPIRED'],
+        [ca.issue({ ipAddresses: [], dnsNames: ['vault.example'] }), 'ERR_TLS_CERT_ALTNAME_INVALID'],
+      ] as const) {
+        const { origin } = await loopback((_request, response) => response.end(), {
+          tls: { cert: issued.certificatePem, key: issued.keyPem },
+        });
+        await expect(read(origin, { ca: caPem })).rejects.toMatchObject({ code });
+      }
+    });
+
+    test('is not asked for when every check is switched off', async () => {
+      const { origin } = await loopback((_request, response) => response.end('ok'), { tls });
+      expect(await read(origin, { insecureSkipVerify: true })).toBe('ok');
+    });
+
+    test('is asked for whatever the environment says', async () => {
+      const { origin } = await loopback((_request, response) => response.end('ok'), { tls });
+      vi.stubEnv('NODE_TLS_REJECT_UNAUTHORIZED', '0');
+      try {
+        await expect(read(origin)).rejects.toMatchObject({ code: expect.stringMatching(/UNABLE_TO_VERIFY/) });
+        await expect(read(origin, { ca: stranger.caPem })).rejects.toThrow();
+      } finally {
+        vi.unstubAllEnvs();
+      }
+    });
+  });
+
+  test('a handshake that breaks off means that nothing was sent, and the next node is asked', async () => {
+    const { origin } = await rawLoopback(socket => socket.destroy());
+    const broken = origin.replace('http:', 'https:');
+    expect(provablyUnsent(await read(broken).catch((thrown: unknown) => thrown))).toBe(true);
+
+    const { origin: next } = await loopback((_request, response) => response.end('{"sealed":false}'), {
+      tls,
+    });
+    const vault = new VaultClient({ address: broken, nodes: [next], tls: { ca: caPem } });
+    expect(await vault.sys.unseal({ reset: true })).toEqual({ sealed: false });
+  });
+
+  describe('the name in the handshake', () => {
+    const named = ca.issue({ ipAddresses: [], dnsNames: ['vault.example'] });
+    const serverName = { tls: { cert: named.certificatePem, key: named.keyPem } };
+
+    test('is the one that was given, and the certificate is checked against it', async () => {
+      const { origin } = await loopback(
+        (request, response) =>
+          response.end(String((request.socket as TLSSocket & { servername?: string }).servername)),
+        serverName,
+      );
+      expect(await read(origin, { ca: caPem, servername: 'vault.example' })).toBe('vault.example');
+      await expect(read(origin, { ca: caPem, servername: 'other.example' })).rejects.toMatchObject({
+        code: 'ERR_TLS_CERT_ALTNAME_INVALID',
+      });
+    });
+
+    test('is the host of the address, and none when that is a number', async () => {
+      const { origin } = await loopback(
+        (request, response) =>
+          response.end(String((request.socket as TLSSocket & { servername?: string }).servername)),
+        { tls },
+      );
+      expect(await read(origin.replace('127.0.0.1', 'localhost'), { ca: caPem })).toBe('localhost');
+      expect(await read(origin, { ca: caPem })).toBe('false');
+    });
+
+    test('has no dot at its end, which Go refuses, although the address may', async () => {
+      const { origin } = await loopback(
+        (request, response) =>
+          response.end(String((request.socket as TLSSocket & { servername?: string }).servername)),
+        { tls },
+      );
+      const lookup = vi
+        .spyOn(dns, 'lookup')
+        .mockImplementation(((
+          _name: string,
+          _options: object,
+          found: (error: null, addresses: object[]) => void,
+        ) => found(null, [{ address: '127.0.0.1', family: 4 }])) as unknown as typeof dns.lookup);
+      try {
+        expect(await read(origin.replace('127.0.0.1', 'localhost.'), { ca: caPem })).toBe('localhost');
+      } finally {
+        lookup.mockRestore();
+      }
+    });
+  });
+
+  describe('a certificate of the client', () => {
+    const own = ca.issue({ commonName: 'app' });
+    const mutual = { tls: { ...tls, ca: caPem, requestCert: true, rejectUnauthorized: true } };
+
+    test('is shown to a server that wants one', async () => {
+      const { origin } = await loopback(
+        (request, response) => response.end((request.socket as TLSSocket).getPeerCertificate().subject.CN),
+        mutual,
+      );
+      for (const key of [own.keyPem, new Secret(own.keyPem)])
+        expect(await read(origin, { ca: caPem, cert: own.certificatePem, key })).toBe('app');
+    });
+
+    test('that is missing or of another CA is refused by the server', async () => {
+      const { origin } = await loopback((_request, response) => response.end('in'), mutual);
+      const other = stranger.issue();
+      await expect(read(origin, { ca: caPem })).rejects.toThrow();
+      await expect(
+        read(origin, { ca: caPem, cert: other.certificatePem, key: other.keyPem }),
+      ).rejects.toThrow();
+      const vault = new VaultClient({ address: origin, tls: { ca: caPem } });
+      await expect(vault.sys.sealStatus()).rejects.toThrow(
+        'the server asks for a client certificate; set "tls.cert" and "tls.key"',
+      );
+    });
+  });
+
+  describe('connections', () => {
+    test('are kept, and shared by nobody with other settings', async () => {
+      const { origin, sockets } = await loopback((_request, response) => response.end('ok'), { tls });
+      const transport = nodeTransport({ tls: { ca: caPem } });
+      const request = { method: 'GET', origin, path: '/v1/x', headers: {}, streams: false };
+      for (let count = 0; count < 5; count++) await (await transport(request)).text();
+      expect(sockets).toHaveLength(1);
+      await expect(read(origin)).rejects.toThrow();
+    });
+  });
+
+  describe('a certificate that is out of date', () => {
+    const dayMs = 86_400_000;
+    const [yesterday, tomorrow] = [new Date(Date.now() - dayMs), new Date(Date.now() + dayMs)];
+    const inSeconds = (date: Date): string => date.toISOString().replace(/\.\d+Z/, '.000Z');
+
+    test.each([
+      [{ notBefore: new Date(0), notAfter: yesterday }, `has expired on ${inSeconds(yesterday)}`],
+      [{ notBefore: tomorrow }, `is not valid before ${inSeconds(tomorrow)}`],
+    ])("of the server is told by its date, and nobody asks for the server's CA", async (dates, words) => {
+      const issued = ca.issue(dates);
+      const { origin, sockets } = await loopback((_request, response) => response.end(), {
+        tls: { cert: issued.certificatePem, key: issued.keyPem },
+      });
+      const error = await failure(new VaultClient({ address: origin, tls: { ca: caPem } }).sys.sealStatus());
+      expect(error).toMatchObject({ code: 'NETWORK', retryable: false, unsent: true });
+      expect(error.message).toContain(
+        `(the server's certificate ${words}; renew it on the server, or check this machine's clock)`,
+      );
+      expect(sockets).toHaveLength(1);
+    });
+
+    test("of the client is the server's to judge", async () => {
+      const own = ca.issue({ notBefore: new Date(0), notAfter: yesterday });
+      const { origin } = await loopback((_request, response) => response.end('in'), { tls });
+      expect(await read(origin, { ca: caPem, cert: own.certificatePem, key: own.keyPem })).toBe('in');
+    });
+  });
+
+  describe('a CA', () => {
+    test.each([
+      ['with \\n for its line ends', caPem.trim().replaceAll('\n', '\\n')],
+      ['on one line', caPem.replaceAll('\n', ' ')],
+      ['indented', caPem.replaceAll(/^/gm, '    ')],
+      ['joined to another without a line end', stranger.caPem.trim() + caPem],
+      ['after one that cannot be read', caPem.replace(/M[\s\S]{9}/, '') + caPem],
+      ['beside a key', server.keyPem + caPem],
+    ])('%s is read', async (_how, text) => {
+      const { origin } = await loopback((_request, response) => response.end('ok'), { tls });
+      expect(await read(origin, { ca: text })).toBe('ok');
+    });
+  });
+
+  const other = ca.issue();
+  const encrypted = createPrivateKey(server.keyPem).export({
+    type: 'pkcs8',
+    format: 'pem',
+    cipher: 'aes-128-cbc',
+    passphrase: 'CANARY',
+  }) as string;
+  const { certificatePem: cert, keyPem: key } = server;
+
+  test.each<[object, string]>([
+    [{ ca: '/etc/ca.pem' }, 'tls.ca: must be a PEM string, not a path'],
+    [{ ca: [caPem, ''] }, 'tls.ca: has no PEM text of a certificate'],
+    [{ ca: 5 }, 'tls.ca: must be a PEM string'],
+    [{ ca: key }, 'tls.ca: has a private key in place of a certificate'],
+    [{ ca: caPem.slice(0, 200) }, 'tls.ca: was cut off before the end of its certificate'],
+    [{ ca: caPem.replace(/M[\s\S]{9}/, '') }, 'tls.ca: has a certificate that cannot be read'],
+    [{ cert }, 'tls.key: must be set too: tls.cert is, and a client certificate needs both'],
+    [{ key }, 'tls.cert: must be set too: tls.key is, and a client certificate needs both'],
+    [{ cert: 'CANARY', key }, 'tls.cert: must be a PEM string, not a path'],
+    [{ cert: key, key: cert }, 'tls.cert: has a private key in place of a certificate'],
+    [{ cert, key: cert }, 'tls.key: has a certificate in place of a private key'],
+    [{ cert, key: other.keyPem }, 'tls.key: belongs to another certificate than the one in tls.cert'],
+    [{ cert, key: encrypted }, 'tls.key: is a private key with a passphrase; decrypt it with "openssl pkey'],
+    [{ cert, key: key.replace(/M[\s\S]{9}/, '') }, 'tls.key: is a private key that cannot be read'],
+  ])('settings that cannot work are refused when the client is made (%#)', (options, message) => {
+    const make = () => new VaultClient({ address: 'https://127.0.0.1:1', tls: options as TlsOptions });
+    expect(make).toThrow(message);
+    expect(make).not.toThrow(/CANARY|BEGIN [A-Z]/);
+  });
+});

@@ -1,0 +1,17 @@
+import { expect, test } from 'vitest';
+import { VaultClient } from '../../../src/index.ts';
+import { fromEnv } from '../../../src/node/index.ts';
+import { createCertificateAuthority } from '../../servers/certificate-authority.ts';
+import { loopback } from './loopback.ts';
+
+test('useNodeHttp goes together with the CA of the environment', async () => {
+  const { caPem, issue } = createCertificateAuthority();
+  const { certificatePem: cert, keyPem: key } = issue();
+  // Only node:http reads an answer that begins with an empty line.
+  const answer = '\r\nHTTP/1.1 200 OK\r\n\r\n{"sealed":false}';
+  const { origin } = await loopback(({ socket }) => socket.end(answer), { tls: { cert, key } });
+  const environment = { VAULT_ADDR: origin, VAULT_CACERT_BYTES: caPem, VAULT_MAX_RETRIES: '0' };
+  await expect(new VaultClient(fromEnv(environment)).sys.sealStatus()).rejects.toThrow('useNodeHttp');
+  const vault = new VaultClient(fromEnv(environment, { useNodeHttp: true }));
+  expect(await vault.sys.sealStatus()).toEqual({ sealed: false });
+});

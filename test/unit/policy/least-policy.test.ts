@@ -1,0 +1,67 @@
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { VaultClient } from '../../../src/client.ts';
+import { leastPolicy } from '../../../src/policy/index.ts';
+import { createFakeVault } from '../../../src/testing/index.ts';
+import { clientWith, isAllowed, policyOf } from './policy-helpers.ts';
+
+function setUp() {
+  const fake = createFakeVault({ rootToken: 'root' });
+  return { fake, root: new VaultClient({ address: fake.url, transport: fake.transport, token: 'root' }) };
+}
+
+it('writes what the manual shows', async () => {
+  const { fake, root } = setUp();
+  await root.kv('secret').write('shop/config', { mode: 'on' });
+  await root.kv('secret').list('shop');
+  const manual = readFileSync(new URL('../../../docs/policies.md', import.meta.url), 'utf8');
+  expect(leastPolicy(fake.requests.needs())).toBe(/```hcl\n(.*?)```/s.exec(manual)?.[1]);
+});
+
+it('leaves out seeding, open paths and denied requests', async () => {
+  const { fake, root } = setUp();
+  const client = await clientWith(root, policyOf('secret/data/a read'));
+  fake.requests.clear();
+  await client.sys.health();
+  fake.seed({ kv: { 'secret/a': { mode: 'on' } } });
+  expect(await isAllowed(client, 'GET /secret/data/b')).toBe(false);
+  expect(fake.requests.needs()).toEqual([]);
+  await root.sys.policies.write('nothing', leastPolicy([]));
+});
+
+it('names paths from the namespace of the token, and sudo only where it was used', async () => {
+  const { fake, root } = setUp();
+  await root.send({ route: 'POST /sys/namespaces/team' });
+  fake.requests.clear();
+  await root.send({ route: 'GET /sys/mounts', namespace: 'team' });
+  await root.auth.token.create({ policies: ['default'] });
+  await root.auth.token.create({ policies: ['other'] });
+  await root.sys.seal();
+  expect(fake.requests.needs({ method: 'GET' })).toEqual([
+    { path: 'team/sys/mounts', capabilities: ['read'] },
+  ]);
+  expect(fake.requests.needs().slice(1)).toEqual([
+    { path: 'auth/token/create', capabilities: ['update'] },
+    { path: 'auth/token/create', capabilities: ['update', 'sudo'] },
+    { path: 'sys/seal', capabilities: ['update', 'sudo'] },
+  ]);
+});
+
+it.each(['a/*', 'a/+/b', '+', 'a/{{identity.entity.id}}'])(
+  'does not turn the name %s into a pattern',
+  path => {
+    expect(() => leastPolicy({ [path]: ['read'] })).toThrow('as a pattern');
+  },
+);
+
+it.each([
+  [new Map()],
+  [undefined],
+  [[{ path: '/v1/a', method: 'GET' }]],
+  [{ a: 'read' }],
+  [{ a: [] }],
+  [{ a: ['write'] }],
+  [{ '/v1/a': ['read'] }],
+])('refuses the needs %o', needs => {
+  expect(() => leastPolicy(needs as never)).toThrow(expect.objectContaining({ code: 'INVALID_INPUT' }));
+});

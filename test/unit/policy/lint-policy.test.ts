@@ -1,0 +1,113 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { InvalidInputError } from '../../../src/core/errors.ts';
+import { lintPolicy } from '../../../src/policy/index.ts';
+import { policyOf } from './policy-helpers.ts';
+
+const mounts = { secret: 'kv-v2', '/team/kv/': 'kv-v2' };
+
+it('names the line and the path to write, also with a BOM and CRLF', () => {
+  expect(lintPolicy(`\uFEFF# shop\r\n\r\n${policyOf('team/kv/app/* read')}\r\n`, { mounts })).toEqual([
+    {
+      rule: 'kv-prefix',
+      severity: 'error',
+      path: 'team/kv/app/*',
+      line: 3,
+      message:
+        'KV version 2 has no such path; write "team/kv/data/app/*" for secrets and "team/kv/metadata/app/*" for lists',
+    },
+  ]);
+});
+
+it('reads JSON and the old "policy" key', () => {
+  const json = JSON.stringify({ path: { 'sys/audit': { policy: 'read' }, 'sys/seal': { policy: 'sudo' } } });
+  expect(lintPolicy(json)).toMatchObject([{ rule: 'missing-sudo', path: 'sys/audit', line: 0 }]);
+});
+
+it.each([
+  'secret/data/{{identity.entity.id}}/* read',
+  '{{identity.entity.metadata.mount}}/data/app read',
+  'team/+/data/app read',
+  '* deny; secret/data/app/* read',
+  'secret/metadata/ list; secret/config read',
+  'sys/leases/lookup update; sys/leases/* update',
+  'sys/audit read; sys/audit sudo',
+  'sys/policies/acl/team-* update',
+  'auth/+/role/+/secret-id* update; auth/team/ci/role/shop/role-id update; auth/approle/login* update',
+  'auth/token/create/* update; auth/userpass/users/{{identity.entity.name}}/password update',
+  'auth/+/role/* read list',
+])('finds nothing in %s', blocks => {
+  expect(lintPolicy(policyOf(blocks), { mounts })).toEqual([]);
+});
+
+it.each([
+  'auth/approle/role/shop update',
+  'auth/approle/role/shop/* update',
+  'auth/team/eu/ci/role/team-* create',
+  'auth/team/ci/* update',
+  'auth/+/users/{{identity.entity.name}} update',
+  'auth/ldap/groups/+ update',
+  'auth/cert/certs/web update',
+  'auth/github/map/teams/* update',
+  'auth/token/roles/ci create',
+  'identity/entity/id/{{identity.entity.id}} update',
+  'sys/policies/acl/default patch',
+  'identity/entity/merge update',
+])('calls %s an escalation', blocks => {
+  expect(lintPolicy(policyOf(blocks))).toMatchObject([{ rule: 'escalation' }]);
+});
+
+it.each([
+  [
+    '\npath "a" { capabilities = ["write"] }',
+    'policy: line 2: unknown capability "write"; use one of create,',
+  ],
+  ['path "a" {\n capability = ["read"] }', 'line 2: unknown key "capability"'],
+  ['path "a" { policy = "constructor" }', 'unknown policy'],
+  ['path "a/+*" {}', '"+*" is not allowed'],
+  ['path "a/{{identity.entity.id}" {}', 'braces'],
+  ['path "\\400" {}', 'out of range'],
+  ['path = "a"', 'write path'],
+  ['path "a" {', 'policy: At '],
+  [undefined as never, 'must be a string'],
+])('refuses %j', (text, message) => {
+  expect(() => lintPolicy(text)).toThrow(message);
+});
+
+it.each([[Promise.resolve({})], [['secret']], [{ secret: 2 }], [null]])('refuses the mounts %o', wrong => {
+  expect(() => lintPolicy('', { mounts: wrong as never })).toThrow('mounts: must be');
+});
+
+it.each([
+  ['a scan', undefined, ['warning']],
+  ['a scan', 'vault', ['error']],
+  ['a scan', 'openbao', []],
+  ['a scan; b subscribe', undefined, ['error', 'error']],
+  ['a/* list; * deny', undefined, ['warning']],
+  ['a/* list; * deny', 'vault', ['error']],
+] as const)('judges %s for the product %s', (blocks, product, severities) => {
+  expect(lintPolicy(policyOf(blocks), { product }).map(({ severity }) => severity)).toEqual(severities);
+});
+
+it('says who refuses a policy, where, and what to write', () => {
+  const text = '\npath "a" {\n policy = "read"\n policy = "read"\n denied_parameters = ["b"]\n}';
+  expect(lintPolicy(text).map(({ line, message }) => `${line} ${message}`)).toEqual([
+    '2 refused by every server: "denied_parameters" must be an object of lists, such as { name = [] }',
+    expect.stringMatching(/^4 refused by Vault: The argument "policy"/),
+  ]);
+  expect(() => lintPolicy(text, { product: 'bao' as never })).toThrow('product: must be');
+});
+
+it('throws no other error for a damaged policy', () => {
+  const text = policyOf('secret/+/a* deny; secret/data/* read list');
+  fc.assert(
+    fc.property(fc.nat(text.length), fc.nat(9), fc.string({ maxLength: 4 }), (at, cut, added) => {
+      try {
+        return Array.isArray(lintPolicy(text.slice(0, at) + added + text.slice(at + cut), { mounts }));
+      } catch (error) {
+        return error instanceof InvalidInputError;
+      }
+    }),
+    { numRuns: 1000 },
+  );
+});

@@ -1,0 +1,132 @@
+import { constants, deflateRawSync, inflateRawSync } from 'node:zlib';
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { InflateError, inflateRaw } from '../../../../src/raft/archive/inflate.ts';
+import { inPieces, randomNumbers } from './archives.ts';
+
+const trials = Number(process.env['VAULT_LIFECYCLE_TRIALS'] ?? 300);
+
+/** Unpacks in pieces of `length`; what follows the data is in `rest`. */
+function unpack(data: Uint8Array, length: number): { bytes: Buffer; done: boolean; rest: number } {
+  const parts: Uint8Array[] = [];
+  const inflate = inflateRaw(part => parts.push(part.slice()));
+  let used = 0;
+  for (const piece of inPieces(data, length)) {
+    used += inflate.push(piece);
+    if (inflate.done) break;
+  }
+  return { bytes: Buffer.concat(parts), done: inflate.done, rest: data.length - used };
+}
+
+const strategies = [
+  constants.Z_DEFAULT_STRATEGY,
+  constants.Z_FILTERED,
+  constants.Z_HUFFMAN_ONLY,
+  constants.Z_RLE,
+  constants.Z_FIXED,
+];
+
+/** Bytes of many kinds: noise, runs, words, few symbols, and mixtures of them. */
+const contents = fc
+  .array(
+    fc.oneof(
+      fc.uint8Array({ maxLength: 2000 }),
+      fc.tuple(fc.nat(255), fc.nat(3000)).map(([byte, length]) => new Uint8Array(length).fill(byte)),
+      fc.tuple(fc.string({ minLength: 1, maxLength: 40 }), fc.nat(200)).map(([word, times]) => {
+        return new TextEncoder().encode(word.repeat(times));
+      }),
+      fc.array(fc.constantFrom(1, 2, 3, 250), { maxLength: 2000 }).map(list => Uint8Array.from(list)),
+    ),
+    { maxLength: 12 },
+  )
+  .map(parts => Buffer.concat(parts));
+
+describe('inflateRaw', () => {
+  it('unpacks what zlib packs, at any level and strategy, however the bytes are cut', () => {
+    fc.assert(
+      fc.property(
+        contents,
+        fc.integer({ min: 0, max: 9 }),
+        fc.constantFrom(...strategies),
+        fc.integer({ min: 1, max: 9 }),
+        fc.constantFrom(1, 2, 3, 5, 11, 64, 1000, 1 << 20),
+        (bytes, level, strategy, memLevel, length) => {
+          const data = deflateRawSync(bytes, { level, strategy, memLevel });
+          const unpacked = unpack(Buffer.concat([data, Buffer.from('what follows')]), length);
+          expect(unpacked.done).toBe(true);
+          expect(unpacked.bytes.equals(bytes)).toBe(true);
+          expect(unpacked.rest).toBe(12);
+        },
+      ),
+      { numRuns: trials },
+    );
+  });
+
+  it('unpacks megabytes with matches across the whole window', { timeout: 240_000 }, () => {
+    const next = randomNumbers(7);
+    const words = Array.from({ length: 2000 }, () =>
+      Buffer.from(
+        next(2 ** 32)
+          .toString(36)
+          .repeat(1 + next(9)),
+      ),
+    );
+    const bytes = Buffer.concat(Array.from({ length: 200_000 }, () => words[next(2000)] as Buffer));
+    for (const level of [0, 1, 6, 9]) {
+      const data = deflateRawSync(bytes, { level });
+      for (const length of [4096, 65_536, data.length]) {
+        expect(unpack(data, length).bytes.equals(bytes)).toBe(true);
+      }
+    }
+  });
+
+  it('takes and refuses what zlib takes and refuses, when bits are flipped', () => {
+    fc.assert(
+      fc.property(contents, fc.integer({ min: 0, max: 9 }), fc.nat(), fc.nat(), (bytes, level, one, two) => {
+        const data = deflateRawSync(bytes, { level });
+        for (const bit of [one, two]) {
+          const at = bit % (data.length * 8);
+          data[at >> 3] = (data[at >> 3] as number) ^ (1 << (at & 7));
+        }
+        const ours = outcome(() => unpackWhole(data));
+        fc.pre(ours !== strictness);
+        expect(ours).toBe(outcome(() => zlibWhole(data)));
+      }),
+      { numRuns: trials * 3 },
+    );
+  });
+
+  it.each([
+    ['a block of a kind that does not exist', [0x07]],
+    ['the length of a stored block does not match its complement', [0x01, 0x01, 0x00, 0x00, 0x00]],
+    ['padding bits that are not zero', [0x09, 0x00, 0x00, 0xff, 0xff]],
+    ['too many codes in a block header', [0xfd, 0xff, 0xff]],
+    ['a match reaches back before the beginning', [0x03, 0x02, 0x00]],
+    ['code lengths that make no code', [0x05, 0x00, 0x00, 0x00]],
+  ])('says: %s', (message, bytes) => {
+    const inflate = inflateRaw(() => {});
+    const push = (): number => inflate.push(Uint8Array.from([...bytes, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0]));
+    expect(push).toThrow(new InflateError(message));
+  });
+});
+
+/** The one point in which ours is stricter: bits that pad a stored block. */
+const strictness = 'padding bits that are not zero';
+
+function unpackWhole(data: Uint8Array): string {
+  const { bytes, done } = unpack(data, 700);
+  if (!done) throw new Error('truncated');
+  return bytes.toString('base64');
+}
+
+function zlibWhole(data: Uint8Array): string {
+  return inflateRawSync(data).toString('base64');
+}
+
+function outcome(run: () => string): string {
+  try {
+    return run();
+  } catch (error) {
+    return (error as Error).message === strictness ? strictness : 'refused';
+  }
+}

@@ -1,0 +1,32 @@
+import { createHash } from 'node:crypto';
+import { describe, expect, it } from 'vitest';
+import { verifySnapshot } from '../../../../src/raft/archive/index.ts';
+import { fixture, tarHeaderOf } from './archives.ts';
+
+const vault = fixture('vault-1.21');
+
+describe('the memory of verifySnapshot', () => {
+  it.each([
+    ['without a signal', undefined],
+    ['with a signal', new AbortController().signal],
+  ])('stays flat over 256 MiB in fresh pieces, %s', { timeout: 240_000 }, async (_, signal) => {
+    let most = 0;
+    async function* pieces(): AsyncGenerator<Uint8Array> {
+      yield vault.bytes.subarray(0, 10);
+      for (let at = 0; at < 4096; at++) {
+        const stored = new Uint8Array(65_535 + 5);
+        stored.set([0, 0xff, 0xff, 0, 0]);
+        if (at === 0) {
+          stored.set(tarHeaderOf({ name: 'state.bin', data: stored, size: '77777777777\u0000' }), 5);
+        }
+        most = Math.max(most, process.memoryUsage().arrayBuffers);
+        yield stored;
+      }
+    }
+    const before = process.memoryUsage().arrayBuffers;
+    const verdict = await verifySnapshot(pieces(), { signal, hasher: () => createHash('sha256') });
+    expect(verdict.problems).toMatchObject([{ code: 'truncated', member: 'state.bin' }]);
+    expect(verdict.archiveBytes).toBeGreaterThan(256 << 20);
+    expect(most - before).toBeLessThan(80 << 20);
+  });
+});

@@ -1,0 +1,167 @@
+import { gunzipSync } from 'node:zlib';
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import {
+  type SnapshotEntry,
+  type SnapshotFlavor,
+  snapshotEntries,
+  verifySnapshot,
+  type WriteSnapshotOptions,
+  writeSnapshot,
+} from '../../../../src/raft/archive/index.ts';
+import { fixture, fixtures } from './archives.ts';
+
+const flavors: readonly SnapshotFlavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
+
+async function bytesOf(stream: ReadableStream<Uint8Array>): Promise<Buffer> {
+  return Buffer.from(await new Response(stream as ReadableStream<Uint8Array<ArrayBuffer>>).arrayBuffer());
+}
+
+async function entriesOf(bytes: Uint8Array, prefix?: string): Promise<SnapshotEntry[]> {
+  const entries: SnapshotEntry[] = [];
+  for await (const entry of snapshotEntries(bytes, { prefix })) entries.push(entry);
+  return entries;
+}
+
+const unsealKey = new Uint8Array(32).fill(7);
+const plain: WriteSnapshotOptions = {
+  flavor: 'openbao-2.7',
+  meta: {
+    index: 12,
+    term: 2,
+    configurationIndex: 1,
+    servers: [{ id: 'a', address: '127.0.0.1:8201', suffrage: 'nonvoter' }],
+  },
+  entries: [],
+  unsealKey,
+  modifiedAtMs: Date.UTC(2026, 0, 1),
+};
+
+describe.each(fixtures)('an archive of $server, read and written again', fixed => {
+  it('has the same tar, byte for byte', async () => {
+    const { meta } = await verifySnapshot(fixed.bytes);
+    if (meta === undefined) throw new Error('no meta');
+    const { flavor, unsealKey, nonce } = fixed;
+    const written = await bytesOf(
+      writeSnapshot({
+        flavor,
+        meta,
+        entries: await entriesOf(fixed.bytes),
+        unsealKey,
+        nonce,
+        modifiedAtMs: Date.parse(fixed.takenAt),
+      }),
+    );
+    expect(gunzipSync(written).equals(gunzipSync(fixed.bytes))).toBe(true);
+    // the data in Vault's archives is deflated, and two deflaters need not do it alike
+    if (flavor !== 'vault-1.21') expect(written.equals(fixed.bytes)).toBe(true);
+    else expect(written.subarray(0, 10).equals(fixed.bytes.subarray(0, 10))).toBe(true);
+  });
+});
+
+describe('writeSnapshot', () => {
+  it.each(flavors)('writes what reads back, as %s', async flavor => {
+    await fc.assert(
+      fc.asyncProperty(
+        fc.array(
+          fc.record({
+            key: fc.string({ unit: 'grapheme', minLength: 1 }),
+            value: fc.uint8Array({ maxLength: 70_000 }),
+          }),
+          { maxLength: 12 },
+        ),
+        async entries => {
+          const written = await bytesOf(writeSnapshot({ ...plain, flavor, entries }));
+          const verdict = await verifySnapshot(written, { unsealKey });
+          expect(verdict).toMatchObject({ ok: true, sealedSums: 'opened', usualOrder: true });
+          expect(verdict.meta).toMatchObject(plain.meta);
+          expect(await entriesOf(written)).toEqual(entries);
+        },
+      ),
+      { numRuns: 40 },
+    );
+  });
+
+  it('seals with a fresh nonce each time', async () => {
+    const one = await bytesOf(writeSnapshot(plain));
+    const two = await bytesOf(writeSnapshot(plain));
+    expect(one.equals(two)).toBe(false);
+    expect((await verifySnapshot(two, { unsealKey: new Uint8Array(32) })).ok).toBe(false);
+  });
+
+  it('is given only what it can write', () => {
+    expect(() => writeSnapshot({ ...plain, unsealKey: new Uint8Array(33) })).toThrow(
+      /^unsealKey: not an AES key/,
+    );
+    expect(() => writeSnapshot({ ...plain, nonce: new Uint8Array(11) })).toThrow('nonce: not 12 bytes');
+    function* once(): Generator<SnapshotEntry> {}
+    expect(() => writeSnapshot({ ...plain, entries: once() })).toThrow(
+      'entries: can be walked only once; pass a list',
+    );
+  });
+
+  it('fails when the entries are others the second time', async () => {
+    let walks = 0;
+    const entries = {
+      *[Symbol.iterator]() {
+        yield { key: 'a', value: new Uint8Array(walks++) };
+      },
+    };
+    await expect(bytesOf(writeSnapshot({ ...plain, entries }))).rejects.toThrow(
+      'entries: were others the second time; pass a list',
+    );
+  });
+
+  it.each(flavors)('stops walking when nobody reads on, as %s', async flavor => {
+    let given = 0;
+    const entries = {
+      *[Symbol.iterator]() {
+        for (; given < 5000; given++) yield { key: `k${given}`, value: new Uint8Array(10_000) };
+        given = 0;
+        for (; given < 5000; given++) yield { key: `k${given}`, value: new Uint8Array(10_000) };
+      },
+    };
+    const reader = writeSnapshot({ ...plain, flavor, entries }).getReader();
+    await reader.read();
+    await reader.read();
+    await reader.cancel();
+    expect(given).toBeLessThan(5001);
+  });
+});
+
+describe('snapshotEntries', () => {
+  it('gives only the keys under a prefix', async () => {
+    const { bytes } = fixture('vault-1.21');
+    const some = await entriesOf(bytes, 'core/hsm/');
+    expect(some.map(({ key }) => key)).toEqual(['core/hsm/barrier-unseal-keys']);
+    const all = await entriesOf(bytes);
+    expect(all.find(({ key }) => key === 'core/hsm/barrier-unseal-keys')).toEqual(some[0]);
+  });
+
+  it('ends with the verdict', async () => {
+    const walk = snapshotEntries(fixture('openbao-2.6').bytes, { prefix: 'none' });
+    expect(await walk.next()).toMatchObject({ done: true, value: { ok: true } });
+  });
+
+  it('throws at the end of what is not whole', async () => {
+    const { bytes } = fixture('openbao-2.7');
+    const walk = entriesOf(bytes.subarray(0, 60_000));
+    await expect(walk).rejects.toMatchObject({
+      name: 'SnapshotInvalidError',
+      code: 'SNAPSHOT_INVALID',
+      message:
+        'snapshot: the archive ends too early, at byte 60000 in its gzip-data, inside "state.bin"; take the snapshot again',
+      verdict: { ok: false },
+    });
+  });
+
+  it('does not put together a value past the bound', async () => {
+    const written = await bytesOf(
+      writeSnapshot({ ...plain, entries: [{ key: 'a', value: new Uint8Array(2000) }] }),
+    );
+    const walk = snapshotEntries(written, { maxValueBytes: 1999 }).next();
+    await expect(walk).rejects.toMatchObject({
+      message: 'snapshot: state.bin at byte 8: a value past the bound of 1999 bytes',
+    });
+  });
+});

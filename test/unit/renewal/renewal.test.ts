@@ -1,0 +1,738 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import type { RenewalConfig } from '../../../src/renewal/config.ts';
+import type { PlainRenewalEvent, RenewalEffect, RenewalEvent } from '../../../src/renewal/event.ts';
+import { backoffMs, renewalFraction } from '../../../src/renewal/plan.ts';
+import {
+  type Grant,
+  initialRenewal,
+  mayLookUp,
+  type RenewalState,
+  usable,
+} from '../../../src/renewal/state.ts';
+import { step } from '../../../src/renewal/step.ts';
+
+const config: RenewalConfig = {
+  phase: 0.5,
+  incrementMs: undefined,
+  baseDelayMs: 250,
+  maxDelayMs: 30_000,
+  maxDelayWantedMs: 2000,
+  deniedMinMs: 30_000,
+  deniedMaxMs: 300_000,
+  operationMs: 10_000,
+};
+
+type Event = PlainRenewalEvent;
+
+/** A run of the machine at given times; jitter is a half and nobody waits unless said so. */
+class Run {
+  state: RenewalState = initialRenewal;
+  readonly config: RenewalConfig;
+
+  constructor(changes: Partial<RenewalConfig> = {}) {
+    this.config = { ...config, ...changes };
+  }
+
+  at(
+    atMs: number,
+    event: Event,
+    more: { waiting?: boolean; jitter?: number } = {},
+  ): readonly RenewalEffect[] {
+    const full = { waiting: false, jitter: 0.5, ...more, ...event, atMs } as RenewalEvent;
+    const { state, effects } = step(this.state, full, this.config);
+    this.state = state;
+    return effects;
+  }
+
+  /** Opens at 0 and gets this grant at once. */
+  open(grant: Partial<Grant>): readonly RenewalEffect[] {
+    this.at(0, { type: 'open' });
+    return this.at(0, { type: 'loginDone', work: this.state.lastWork, grant: granted(0, grant) });
+  }
+}
+
+function granted(sentMs: number, grant: Partial<Grant> = {}): Grant {
+  return {
+    sentMs,
+    ttlMs: 3_600_000,
+    renewable: true,
+    uses: undefined,
+    batch: false,
+    replaceable: true,
+    ...grant,
+  };
+}
+
+const hour = 3_600_000;
+
+function kinds(effects: readonly RenewalEffect[]): string[] {
+  return effects.map(({ type }) => type);
+}
+
+describe('the renewal state machine', () => {
+  it('renews a renewable token after two thirds of its lifetime', () => {
+    const run = new Run();
+    run.open({});
+    expect(run.state.wakeMs).toBeCloseTo(hour * renewalFraction(0.5));
+    expect(run.state.wakeMs / hour).toBeCloseTo(2 / 3);
+    expect(kinds(run.at(run.state.wakeMs, { type: 'tick' }))).toEqual(['renew']);
+    expect(run.state.condition).toBe('renewing');
+  });
+
+  it('spreads renewals between 60 and 73 percent of the lifetime', () => {
+    expect(renewalFraction(0)).toBe(0.6);
+    expect(renewalFraction(1)).toBeCloseTo(0.7333, 3);
+  });
+
+  it('counts the lifetime from when the login was sent, not from its answer', () => {
+    const run = new Run();
+    run.at(0, { type: 'open' });
+    run.at(4000, { type: 'loginDone', work: 1, grant: granted(0, { ttlMs: 10_000 }) });
+    expect(run.state.token?.expiresMs).toBe(10_000);
+  });
+
+  it('logs in before the token expires when a renewal granted less, and keeps the old token until then', () => {
+    const run = new Run();
+    run.open({});
+    const renewAt = run.state.wakeMs;
+    run.at(renewAt, { type: 'tick' });
+    run.at(renewAt, { type: 'renewDone', work: 2, grant: granted(renewAt, { ttlMs: 1_200_000 }) });
+    expect(run.state.token).toMatchObject({ capped: true, expiresMs: renewAt + 1_200_000 });
+    const loginAt = run.state.wakeMs;
+    expect(loginAt).toBeLessThan(renewAt + 1_200_000);
+    expect(kinds(run.at(loginAt, { type: 'tick' }))).toEqual(['login']);
+    expect(usable(run.state.token, loginAt)).toBe(true);
+    expect(run.at(loginAt + 5, { type: 'loginDone', work: 3, grant: granted(loginAt) })).toEqual([
+      { type: 'adopt', serial: 2, reason: 'expiring' },
+      { type: 'retire', serial: 1, alive: true },
+    ]);
+  });
+
+  it('takes a renewal of 0 seconds for the end, not for a token that never expires', () => {
+    const run = new Run();
+    run.open({});
+    const at = run.state.wakeMs;
+    run.at(at, { type: 'tick' });
+    const effects = run.at(at, { type: 'renewDone', work: 2, grant: granted(at, { ttlMs: 0 }) });
+    expect(kinds(effects)).toEqual(['login']);
+  });
+
+  it('renews a periodic token forever and never logs in again', () => {
+    const run = new Run();
+    run.open({ ttlMs: 60_000 });
+    for (let renewals = 0; renewals < 10_000; renewals++) {
+      const at = run.state.wakeMs;
+      expect(kinds(run.at(at, { type: 'tick' }))).toEqual(['renew']);
+      run.at(at, { type: 'renewDone', work: run.state.lastWork, grant: granted(at, { ttlMs: 60_000 }) });
+    }
+    expect(run.state.lastSerial).toBe(1);
+  });
+
+  it('never renews or looks up a batch token', () => {
+    const run = new Run();
+    run.open({ renewable: false, batch: true });
+    expect(kinds(run.at(run.state.wakeMs, { type: 'tick' }))).toEqual(['login']);
+  });
+
+  it('neither renews nor replaces a token that never expires', () => {
+    const run = new Run();
+    run.open({ ttlMs: 0, renewable: false });
+    expect(run.state.wakeMs).toBe(Number.POSITIVE_INFINITY);
+    expect(run.state.condition).toBe('fresh');
+  });
+
+  it('logs in while a fifth of the uses is left, and never spends the last one', () => {
+    const run = new Run();
+    run.open({ uses: 10 });
+    for (let uses = 9; uses > 2; uses--) {
+      expect(run.at(1, { type: 'spent', serial: 1, uses })).toEqual([]);
+    }
+    expect(run.at(1, { type: 'spent', serial: 1, uses: 2 })).toMatchObject([
+      { type: 'login', reason: 'uses' },
+    ]);
+    expect(usable(run.state.token, 1)).toBe(true);
+    run.at(1, { type: 'spent', serial: 1, uses: 1 });
+    expect(usable(run.state.token, 1)).toBe(false);
+  });
+
+  it.each(['PERMISSION_DENIED', 'INVALID_REQUEST', 'NOT_FOUND'] as const)(
+    'logs in at once when a renewal is refused with %s, and keeps the old token meanwhile',
+    code => {
+      const run = new Run();
+      run.open({});
+      const at = run.state.wakeMs;
+      run.at(at, { type: 'tick' });
+      const failure = { kind: 'refused', code } as const;
+      expect(run.at(at, { type: 'renewFailed', work: 2, failure })).toMatchObject([
+        { type: 'login', reason: 'renewal-refused' },
+      ]);
+      expect(run.state.token?.serial).toBe(1);
+    },
+  );
+
+  it('repeats a renewal with growing delays while the server is away, then alternates between logins and renewals', () => {
+    const run = new Run();
+    run.open({});
+    const failure = { kind: 'transient', code: 'SEALED' } as const;
+    const actions: string[] = [];
+    let at = run.state.wakeMs;
+    const waits: number[] = [];
+    while (at < hour) {
+      const [effect] = run.at(at, { type: 'tick' });
+      actions.push(effect?.type ?? '');
+      const type = effect?.type === 'login' ? 'loginFailed' : 'renewFailed';
+      run.at(at, { type, work: run.state.lastWork, failure });
+      expect(run.state.condition).toBe('degraded');
+      waits.push(run.state.wakeMs - at);
+      at = run.state.wakeMs;
+    }
+    expect(waits.slice(0, 4)).toEqual([125, 250, 500, 1000]);
+    expect(Math.max(...waits)).toBe(15_000);
+    expect(actions[0]).toBe('renew');
+    const byTurns = actions.slice(actions.indexOf('login'));
+    expect(byTurns.length).toBeGreaterThan(20);
+    expect(byTurns).toEqual(byTurns.map((_, index) => (index % 2 === 0 ? 'login' : 'renew')));
+    run.at(hour, { type: 'tick' });
+    expect(run.state.condition).toBe('expired');
+  });
+
+  it.each([6, 60, 120])('logs in before a token of %i seconds expires when its renewals fail', seconds => {
+    const run = new Run();
+    run.open({ ttlMs: seconds * 1000 });
+    const failure = { kind: 'transient', code: 'SERVER_ERROR' } as const;
+    let at = run.state.wakeMs;
+    let [effect] = run.at(at, { type: 'tick' });
+    while (effect?.type === 'renew') {
+      run.at(at, { type: 'renewFailed', work: run.state.lastWork, failure }, { jitter: 0.99 });
+      at = run.state.wakeMs;
+      [effect] = run.at(at, { type: 'tick' });
+    }
+    expect(effect).toMatchObject({ type: 'login', reason: 'renewal-failing' });
+    expect(at / 1000 / seconds).toBeCloseTo(0.85);
+  });
+
+  it('waits at least as long as Retry-After says', () => {
+    const run = new Run();
+    run.open({});
+    const at = run.state.wakeMs;
+    run.at(at, { type: 'tick' });
+    const failure = { kind: 'transient', code: 'RATE_LIMITED', retryAfterMs: 7000 } as const;
+    run.at(at, { type: 'renewFailed', work: 2, failure });
+    expect(run.state.wakeMs).toBe(at + 7000);
+  });
+
+  it('waits 15 minutes at most, whatever Retry-After says', () => {
+    const run = new Run();
+    run.at(0, { type: 'open' });
+    const failure = { kind: 'transient', code: 'RATE_LIMITED', retryAfterMs: 86_400_000 } as const;
+    run.at(0, { type: 'loginFailed', work: 1, failure });
+    expect(run.state.wakeMs).toBe(900_000);
+  });
+
+  it('logs in at once when somebody calls login(), also during the delay after a lockout', () => {
+    const run = new Run();
+    run.at(0, { type: 'open' });
+    run.at(0, { type: 'loginFailed', work: 1, failure: { kind: 'denied', code: 'PERMISSION_DENIED' } });
+    expect(run.at(1, { type: 'wanted' })).toEqual([{ type: 'refuseCallers' }]);
+    expect(run.at(2, { type: 'ask' })).toEqual([{ type: 'login', work: 2, reason: 'asked' }]);
+  });
+
+  it('logs in with a fifth of the uses left, so that no request has to wait', () => {
+    const run = new Run();
+    run.open({ uses: 50 });
+    expect(run.at(1, { type: 'spent', serial: 1, uses: 11 })).toEqual([]);
+    expect(run.at(2, { type: 'spent', serial: 1, uses: 10 })).toEqual([
+      { type: 'login', work: 2, reason: 'uses' },
+    ]);
+  });
+
+  it('looks up and renews a token that somebody else made when the clock jumps past its end, and keeps it', () => {
+    const run = new Run();
+    run.open({ replaceable: false });
+    expect(run.at(1, { type: 'jumped', byMs: 2 * hour })).toEqual([
+      { type: 'probe', serial: 1 },
+      { type: 'renew', serial: 1, work: 2 },
+    ]);
+  });
+
+  it('tries sooner while requests wait, but not before a rate limit ends', () => {
+    const run = new Run();
+    run.at(0, { type: 'open' });
+    const failure = { kind: 'transient', code: 'SEALED' } as const;
+    let at = 0;
+    for (let tries = 0; tries < 20; tries++) {
+      run.at(
+        at,
+        { type: 'loginFailed', work: run.state.lastWork, failure },
+        { waiting: true, jitter: 0.999 },
+      );
+      expect(run.state.wakeMs - at).toBeLessThan(2000);
+      at = run.state.wakeMs;
+      run.at(at, { type: 'tick' });
+    }
+    const limited = { ...failure, retryAfterMs: 60_000 };
+    run.at(at, { type: 'loginFailed', work: run.state.lastWork, failure: limited }, { waiting: true });
+    run.at(at, { type: 'wanted' }, { waiting: true });
+    expect(run.state.wakeMs).toBe(at + 60_000);
+  });
+
+  it('does not log in more often because more requests wait', () => {
+    const run = new Run();
+    run.at(0, { type: 'open' });
+    for (let failures = 0; failures < 12; failures++) {
+      const failure = { kind: 'transient', code: 'SEALED' } as const;
+      const at = run.state.wakeMs === Number.POSITIVE_INFINITY ? 0 : run.state.wakeMs;
+      run.at(at, { type: 'tick' });
+      run.at(at, { type: 'loginFailed', work: run.state.lastWork, failure });
+    }
+    const failedAt = run.state.wakeMs - 15_000;
+    for (let callers = 0; callers < 1000; callers++) {
+      run.at(failedAt, { type: 'wanted' }, { waiting: true, jitter: callers / 1000 });
+    }
+    expect(run.state.wakeMs).toBe(failedAt + 1000);
+  });
+
+  it('rejects requests at once when the credentials are refused, and then only asks their source', () => {
+    const run = new Run();
+    run.at(0, { type: 'open' });
+    const failure = { kind: 'rejected', code: 'CREDENTIALS_REJECTED' } as const;
+    expect(kinds(run.at(0, { type: 'loginFailed', work: 1, failure }))).toEqual(['refuseCallers']);
+    expect(run.state.refused).toBe(true);
+    expect(kinds(run.at(1, { type: 'wanted' }, { waiting: true }))).toEqual(['refuseCallers']);
+  });
+
+  it('plans nothing after fixed credentials were refused, until somebody calls login()', () => {
+    const run = new Run();
+    run.at(0, { type: 'open' });
+    run.at(0, { type: 'loginFailed', work: 1, failure: { kind: 'hopeless', code: 'CREDENTIALS_REJECTED' } });
+    expect(run.state.wakeMs).toBe(Number.POSITIVE_INFINITY);
+    expect(kinds(run.at(5, { type: 'ask' }))).toEqual(['login']);
+  });
+
+  it.each([
+    ['ends', 'tick'],
+    ['is found dead', 'lost'],
+  ] as const)('plans no login after a hopeless failure because the token %s', (_what, type) => {
+    const run = new Run();
+    run.open({ renewable: false });
+    run.at(run.state.wakeMs, { type: 'tick' });
+    const failure = { kind: 'hopeless', code: 'APPROVAL_PENDING' } as const;
+    run.at(hour * 0.7, { type: 'loginFailed', work: 2, failure });
+    expect(run.state.condition).toBe('degraded');
+    expect(kinds(run.at(hour, type === 'tick' ? { type } : { type, serial: 1 }))).not.toContain('login');
+    expect(run.state).toMatchObject({ token: undefined, work: undefined, trouble: failure });
+    expect(run.state.wakeMs).toBe(Number.POSITIVE_INFINITY);
+    expect(kinds(run.at(2 * hour, { type: 'wanted' }, { waiting: true }))).toEqual(['refuseCallers']);
+    expect(kinds(run.at(3 * hour, { type: 'changed' }))).toEqual(['login']);
+  });
+
+  it('goes on renewing a token after a hopeless login, and keeps the reason until somebody calls login()', () => {
+    const run = new Run();
+    run.open({});
+    run.at(1000, { type: 'ask' });
+    const failure = { kind: 'hopeless', code: 'APPROVAL_PENDING' } as const;
+    run.at(1000, { type: 'loginFailed', work: 2, failure });
+    const renewal = run.state.wakeMs;
+    expect(renewal).toBe(hour * renewalFraction(0.5));
+    expect(kinds(run.at(renewal, { type: 'tick' }))).toEqual(['renew']);
+    const sealed = { kind: 'transient', code: 'SEALED' } as const;
+    run.at(renewal, { type: 'renewFailed', work: 3, failure: sealed });
+    expect(run.state.trouble).toBe(failure);
+    // Past the time at which a login would be tried instead.
+    expect(kinds(run.at(hour * 0.95, { type: 'tick' }))).toEqual(['renew']);
+    run.at(hour * 0.95, { type: 'renewDone', work: 4, grant: granted(hour * 0.95, { ttlMs: hour / 2 }) });
+    expect(run.state).toMatchObject({ condition: 'degraded', trouble: failure, refused: true });
+    // The renewal gave less: a login would be next.
+    expect(run.state.wakeMs).toBe(hour * 1.45);
+    expect(kinds(run.at(hour * 1.45, { type: 'tick' }))).toEqual(['retire', 'expired']);
+    expect(kinds(run.at(hour * 2, { type: 'ask' }))).toEqual(['login']);
+    run.at(hour * 2, { type: 'loginDone', work: 5, grant: granted(hour * 2) });
+    expect(run.state).toMatchObject({ condition: 'fresh', refused: false, trouble: undefined });
+  });
+
+  it.each(['transient', 'rejected', 'denied', 'hopeless'] as const)(
+    'goes on renewing a token that works when a login that someone asked for failed as %s',
+    kind => {
+      const run = new Run();
+      run.open({});
+      run.at(1000, { type: 'ask' });
+      run.at(1000, { type: 'loginFailed', work: 2, failure: { kind, code: 'LOGIN_FAILED' } });
+      expect(run.state.wakeMs).toBe(hour * renewalFraction(0.5));
+      expect(kinds(run.at(run.state.wakeMs, { type: 'tick' }))).toEqual(['renew']);
+    },
+  );
+
+  it('requests no renewal of later tokens either once one needs approval', () => {
+    const run = new Run();
+    run.open({});
+    run.at(run.state.wakeMs, { type: 'tick' });
+    const failure = { kind: 'refused', code: 'APPROVAL_PENDING' } as const;
+    expect(kinds(run.at(hour * 0.7, { type: 'renewFailed', work: 2, failure }))).toEqual(['login']);
+    for (let work = 3; work < 10; work++) {
+      const atMs = work * hour;
+      run.at(atMs, { type: 'loginDone', work, grant: granted(atMs) });
+      expect(kinds(run.at(run.state.wakeMs, { type: 'tick' }))).toEqual(['login']);
+    }
+  });
+
+  it('aborts a renewal when somebody calls login()', () => {
+    const run = new Run();
+    run.open({});
+    expect(kinds(run.at(hour * 0.7, { type: 'tick' }))).toEqual(['renew']);
+    const renewal = run.state.lastWork;
+    expect(kinds(run.at(hour * 0.7 + 5, { type: 'ask' }))).toEqual(['abort', 'login']);
+    expect(run.at(hour * 0.7 + 9, { type: 'renewDone', work: renewal, grant: granted(hour * 0.7) })).toEqual(
+      [],
+    );
+    expect(run.state.work?.kind).toBe('login');
+  });
+
+  it('waits half a minute to five minutes after a denied login', () => {
+    const run = new Run();
+    run.at(0, { type: 'open' });
+    let at = 0;
+    const waits: number[] = [];
+    for (let tries = 0; tries < 8; tries++) {
+      const failure = { kind: 'denied', code: 'PERMISSION_DENIED' } as const;
+      run.at(at, { type: 'loginFailed', work: run.state.lastWork, failure }, { waiting: true });
+      run.at(at, { type: 'wanted' }, { waiting: true });
+      waits.push(run.state.wakeMs - at);
+      at = run.state.wakeMs;
+      run.at(at, { type: 'tick' });
+    }
+    expect(waits[0]).toBe(22_500);
+    expect(waits.at(-1)).toBe(225_000);
+  });
+
+  it('logs in at once when a token dies, and with growing delays when the next ones die soon too', () => {
+    const run = new Run();
+    run.open({});
+    let at = 60_000;
+    expect(kinds(run.at(at, { type: 'lost', serial: 1 }))).toEqual(['retire', 'lost', 'login']);
+    const waits: number[] = [];
+    for (let serial = 2; serial < 14; serial++) {
+      run.at(at, { type: 'loginDone', work: run.state.lastWork, grant: granted(at) });
+      run.at(at, { type: 'lost', serial }, { waiting: true });
+      expect(run.state.condition).toBe('revoked');
+      if (run.state.work !== undefined) waits.push(0);
+      else {
+        waits.push(run.state.wakeMs - at);
+        at = run.state.wakeMs;
+        run.at(at, { type: 'tick' });
+      }
+    }
+    expect(waits.slice(0, 4)).toEqual([0, 125, 250, 500]);
+    expect(waits.at(-1)).toBe(15_000);
+  });
+
+  it.each([
+    ['a token that was replaced in time', { renewable: false }],
+    ['a token that was renewed', {}],
+    ['a token that ended', { renewable: false }],
+  ])('logs in at once again when %s lies between two that died soon', (what, grant) => {
+    const run = new Run();
+    const ttlMs = 20_000;
+    run.open({ ttlMs, ...grant });
+    run.at(1000, { type: 'lost', serial: 1 });
+    run.at(1000, { type: 'loginDone', work: run.state.lastWork, grant: granted(1000, { ttlMs, ...grant }) });
+    const atMs = run.state.wakeMs;
+    run.at(atMs, { type: 'tick' });
+    const work = run.state.lastWork;
+    const { kind } = run.state.work ?? {};
+    if (what === 'a token that ended') {
+      run.at(atMs, { type: 'loginFailed', work, failure: { kind: 'transient', code: 'SEALED' } });
+      run.at(40_000, { type: 'tick' });
+      const next = { type: 'loginDone', work: run.state.lastWork, grant: granted(40_000) } as const;
+      run.at(40_000, next);
+    } else {
+      const type = kind === 'renew' ? 'renewDone' : 'loginDone';
+      run.at(atMs, { type, work, grant: granted(atMs, { ttlMs, ...grant }) });
+    }
+    const { lastSerial } = run.state;
+    expect(kinds(run.at(41_000, { type: 'lost', serial: lastSerial }))).toContain('login');
+  });
+
+  it('looks up a refused token once, however many requests were refused', () => {
+    const run = new Run();
+    run.open({});
+    expect(kinds(run.at(1, { type: 'refused', serial: 1 }))).toEqual(['probe']);
+    expect(run.at(1, { type: 'refused', serial: 1 })).toEqual([]);
+    expect(run.at(2, { type: 'probeDone', serial: 1, alive: true, grant: undefined })).toEqual([
+      { type: 'verdict', serial: 1, alive: true },
+    ]);
+    expect(run.state.condition).toBe('fresh');
+  });
+
+  it('ends a lookup when its token was replaced meanwhile', () => {
+    const run = new Run();
+    run.open({});
+    run.at(1, { type: 'refused', serial: 1 });
+    run.at(2, { type: 'ask' });
+    expect(run.at(3, { type: 'loginDone', work: 2, grant: granted(2) })).toEqual([
+      { type: 'verdict', serial: 1, alive: false },
+      { type: 'adopt', serial: 2, reason: 'asked' },
+      { type: 'retire', serial: 1, alive: true },
+    ]);
+    expect(run.at(4, { type: 'probeDone', serial: 1, alive: true, grant: undefined })).toEqual([]);
+  });
+
+  it('assumes that the token has aged when the clock jumped, and lets the lookup correct it', () => {
+    const run = new Run();
+    run.open({});
+    expect(kinds(run.at(1000, { type: 'jumped', byMs: 600_000 }))).toEqual(['probe']);
+    expect(run.state.token?.expiresMs).toBe(hour - 600_000);
+    run.at(1010, { type: 'probeDone', serial: 1, alive: true, grant: { sentMs: 1000, ttlMs: hour - 1000 } });
+    expect(run.state.token?.expiresMs).toBe(hour);
+  });
+
+  it('logs in when the machine slept past the end of the token', () => {
+    const run = new Run();
+    run.open({});
+    expect(kinds(run.at(1000, { type: 'jumped', byMs: 8 * hour }))).toEqual(['retire', 'expired', 'login']);
+  });
+
+  it('aborts a login that never ends and tries again later', () => {
+    const run = new Run();
+    run.at(0, { type: 'open' });
+    expect(run.state.wakeMs).toBe(10_000);
+    expect(kinds(run.at(10_000, { type: 'tick' }))).toEqual(['abort', 'timedOut']);
+    expect(run.state.wakeMs).toBe(10_125);
+    expect(run.at(10_050, { type: 'loginDone', work: 1, grant: granted(0) })).toEqual([{ type: 'discard' }]);
+  });
+
+  it('revokes a token that arrives after the close', () => {
+    const run = new Run();
+    run.at(0, { type: 'open' });
+    expect(run.at(1, { type: 'close' })).toEqual([]);
+    expect(run.at(2, { type: 'loginDone', work: 1, grant: granted(0) })).toEqual([{ type: 'discard' }]);
+    expect(run.at(3, { type: 'close' })).toEqual([]);
+  });
+
+  it('keeps a token that somebody else made until it expires, and asks its source only then', () => {
+    const run = new Run();
+    run.open({ replaceable: false, renewable: false });
+    expect(run.state.wakeMs).toBe(hour);
+    expect(kinds(run.at(hour, { type: 'tick' }))).toEqual(['retire', 'expired', 'login']);
+  });
+
+  it('asks for the given increment, and does not log in early because of it', () => {
+    const run = new Run({ incrementMs: 10 * hour });
+    run.open({});
+    const at = run.state.wakeMs;
+    run.at(at, { type: 'tick' });
+    run.at(at, { type: 'renewDone', work: 2, grant: granted(at, { ttlMs: hour }) });
+    expect(run.state.token?.capped).toBe(false);
+  });
+
+  it('doubles the longest delay, up to the maximum', () => {
+    expect([1, 2, 3, 4, 5].map(failures => backoffMs(failures, 100, 1000, 0.999))).toEqual([
+      99.9, 199.8, 399.6, 799.2, 999,
+    ]);
+    expect(backoffMs(5000, 100, 1000, 0.5)).toBe(500);
+    expect(backoffMs(1, 100, 1000, 0)).toBe(25);
+  });
+});
+
+const trials = Number(process.env['VAULT_LIFECYCLE_TRIALS'] ?? 3000);
+const seed = Number(process.env['VAULT_LIFECYCLE_SEED'] ?? 20_261_125);
+
+/** What the world does next: time passes, work ends well or badly or not at all, tokens die, callers come. */
+const happening = fc.record({
+  afterMs: fc.oneof(
+    { weight: 4, arbitrary: fc.constant(-1) }, // until the machine wants to be woken
+    fc.integer({ min: 0, max: 5000 }),
+    fc.integer({ min: 0, max: 20 * 60_000 }),
+  ),
+  jitter: fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }),
+  waiting: fc.boolean(),
+  what: fc.oneof(
+    { weight: 4, arbitrary: fc.constant('tick' as const) },
+    { weight: 6, arbitrary: fc.constant('workDone' as const) },
+    { weight: 3, arbitrary: fc.constant('workFailed' as const) },
+    fc.constantFrom(
+      'wanted',
+      'refused',
+      'lost',
+      'probeDone',
+      'changed',
+      'ask',
+      'spent',
+      'jumped',
+      'oldWorkDone',
+      'close',
+    ),
+  ),
+  failure: fc.record({
+    kind: fc.constantFrom('transient', 'refused', 'rejected', 'unchanged', 'denied', 'hopeless'),
+    code: fc.constantFrom('SEALED', 'NETWORK', 'PERMISSION_DENIED', 'RATE_LIMITED'),
+    retryAfterMs: fc.option(fc.integer({ min: 0, max: 120_000 }), { nil: undefined, freq: 5 }),
+  }),
+  alive: fc.constantFrom(true, false, undefined),
+  ttlMs: fc.constantFrom(0, 1000, 2000, 20_000, 60_000, 3_600_000, 2_764_800_000, 1e15),
+  renewable: fc.boolean(),
+  uses: fc.option(fc.integer({ min: 1, max: 20 }), { nil: undefined, freq: 4 }),
+  batch: fc.boolean(),
+  replaceable: fc.boolean(),
+  byMs: fc.integer({ min: 2000, max: 3_600_000 }),
+});
+
+type Happening = typeof happening extends fc.Arbitrary<infer Value> ? Value : never;
+
+function eventOf(happened: Happening, state: RenewalState, nowMs: number): Event | undefined {
+  const { what, failure, ttlMs, renewable, uses, batch, replaceable } = happened;
+  const { work, token, probe } = state;
+  const grant = { sentMs: nowMs, ttlMs, renewable: renewable && !batch, uses, batch, replaceable };
+  switch (what) {
+    case 'workDone':
+      return work && { type: work.kind === 'login' ? 'loginDone' : 'renewDone', work: work.id, grant };
+    case 'workFailed':
+      return (
+        work && {
+          type: work.kind === 'login' ? 'loginFailed' : 'renewFailed',
+          work: work.id,
+          failure:
+            work.kind === 'login' && failure.kind === 'refused' ? { ...failure, kind: 'transient' } : failure,
+        }
+      );
+    case 'oldWorkDone':
+      return { type: 'loginDone', work: state.lastWork - 1, grant };
+    case 'refused':
+    case 'lost':
+      return token && { type: what, serial: token.serial };
+    case 'spent':
+      return token?.uses === undefined
+        ? undefined
+        : { type: what, serial: token.serial, uses: token.uses - 1 };
+    case 'probeDone':
+      return (
+        probe && { type: what, serial: probe.serial, alive: happened.alive, grant: { sentMs: nowMs, ttlMs } }
+      );
+    case 'jumped':
+      return { type: what, byMs: happened.byMs };
+    default:
+      return { type: what };
+  }
+}
+
+/** `expect` costs more than the machine: a law is checked some hundred times in each run. */
+function must(holds: boolean, law: string): void {
+  if (!holds) throw new Error(`broken: ${law}`);
+}
+
+describe(`the laws of the renewal state machine, in ${trials} runs`, () => {
+  it('hold for any events in any order', { timeout: 600_000 }, () => {
+    console.log(`renewal laws: ${trials} runs, seed ${seed}`);
+    fc.assert(
+      fc.property(
+        fc.array(happening, { minLength: 1, maxLength: 60 }),
+        fc.double({ min: 0, max: 0.999, noNaN: true }),
+        (history, phase) => {
+          const run = new Run({ phase });
+          let nowMs = 0;
+          let running: 'login' | 'renew' | undefined;
+          let closed = false;
+          let hopeless = false;
+          const take = (effects: readonly RenewalEffect[], before: RenewalState, event: string): void => {
+            for (const effect of effects) {
+              if (closed && event !== 'close') must(effect.type === 'discard', 'no effect after close');
+              if (effect.type === 'abort') running = undefined;
+              if (effect.type === 'login') {
+                must(!hopeless, 'no login by itself after one without hope');
+                must(running === undefined, 'never two logins in flight');
+                must(nowMs >= run.state.notBeforeMs, 'no login before the time that the server named');
+                running = 'login';
+              }
+              if (effect.type === 'renew') {
+                must(running === undefined, 'never a renewal beside a login');
+                must(nowMs < (run.state.token?.expiresMs ?? 0), 'never a renewal after expiry');
+                must(
+                  run.state.token?.renewable === true && mayLookUp(run.state.token),
+                  'no renewal of batch or limited tokens',
+                );
+                running = 'renew';
+              }
+              if (effect.type === 'probe')
+                must(run.state.token?.batch !== true, 'no lookup of a batch token');
+              if (effect.type === 'adopt' && before.token !== undefined && before.token.expiresMs > nowMs) {
+                must(
+                  effects.some(other => other.type === 'retire' && other.serial === before.token?.serial),
+                  'a replaced token is given back',
+                );
+              }
+            }
+          };
+          take(run.at(0, { type: 'open' }), initialRenewal, 'open');
+          for (const happened of history) {
+            // A tick comes when it was asked for: nothing passes the machine's own deadline unseen.
+            const askedMs = Math.min(run.state.wakeMs, nowMs + 1e12);
+            const untilMs = happened.afterMs < 0 ? askedMs : nowMs + happened.afterMs;
+            while (run.state.wakeMs <= untilMs && nowMs <= run.state.wakeMs && !closed) {
+              nowMs = Math.max(nowMs, run.state.wakeMs);
+              const before = run.state;
+              take(run.at(nowMs, { type: 'tick' }, happened), before, 'tick');
+              if (run.state.wakeMs <= nowMs) throw new Error('woken for nothing, again and again');
+            }
+            nowMs = Math.max(nowMs, untilMs);
+            const before = run.state;
+            const event = eventOf(happened, before, nowMs);
+            if (event === undefined) continue;
+            if (
+              ['loginDone', 'loginFailed', 'renewDone', 'renewFailed'].includes(event.type) &&
+              happened.what !== 'oldWorkDone'
+            )
+              running = undefined;
+            if (event.type === 'ask' || event.type === 'changed') hopeless = false;
+            const effects = run.at(nowMs, event, happened);
+            if (event.type === 'loginFailed' && happened.what === 'workFailed')
+              hopeless = event.failure.kind === 'hopeless';
+            if (event.type === 'close') closed = true;
+            take(effects, before, event.type);
+            const { state } = run;
+            if (closed) {
+              must(state.wakeMs === Number.POSITIVE_INFINITY, 'no timer after close');
+              continue;
+            }
+            must(state.work?.kind === running, 'the machine knows what is under way');
+            const { token, plan } = state;
+            if (usable(token, nowMs) && token.expiresMs < Infinity && state.work === undefined) {
+              const can = token.renewable && mayLookUp(token) && !token.capped && !state.unrenewed;
+              const isPlanned =
+                (plan.action === 'renew' && plan.atMs < Infinity) || state.renewAtMs < Infinity;
+              must(
+                !can || isPlanned,
+                'a token that can be renewed is going to be, whatever becomes of logins',
+              );
+            }
+            // A token that works, or a login on the way, or a stated reason why there is none.
+            if (!usable(state.token, nowMs)) {
+              const onTheWay = state.work?.kind === 'login' || state.plan.atMs < Number.POSITIVE_INFINITY;
+              must(onTheWay || state.refused, 'never stuck without a token');
+              must(onTheWay || state.trouble !== undefined, 'no token has a stated reason');
+            }
+            if (event.type === 'loginFailed') {
+              const again = effects.some(({ type }) => type === 'login' || type === 'renew');
+              must(!again, 'never a login at once after one that failed');
+            }
+            if (
+              event.type === 'loginFailed' &&
+              state.plan.atMs < Number.POSITIVE_INFINITY &&
+              // A login that someone asked for is not repeated: what is planned is what the token needs.
+              state.plan.reason !== 'expiring' &&
+              !state.refused
+            ) {
+              const bound = Math.max(
+                run.config.maxDelayMs,
+                state.notBeforeMs - nowMs,
+                happened.waiting ? 0 : run.config.maxDelayMs,
+              );
+              must(state.plan.atMs - nowMs <= bound, 'backoff within bounds');
+              must(state.plan.atMs > nowMs, 'never a retry at once');
+            }
+          }
+        },
+      ),
+      { numRuns: trials, seed },
+    );
+  });
+});

@@ -1,0 +1,101 @@
+import { describe, expect, it } from 'vitest';
+import { concatBytes, fromBase64, toBase64 } from '../../../src/core/bytes.ts';
+import { InvalidInputError } from '../../../src/core/errors.ts';
+import { checkPgpKey } from '../../../src/seal/check-pgp-key.ts';
+import fixtures from './fixtures/pgp-keys.json' with { type: 'json' };
+
+const keys = Object.entries(fixtures.keys) as [string, { ok: boolean; key: string; says?: string }][];
+const nowMs = Date.parse('2026-12-01T00:00:00Z');
+const good = fixtures.keys['ed25519 with a cv25519 subkey'].key;
+
+function problemOf(key: unknown): string | undefined {
+  try {
+    checkPgpKey(key, 'pgp_keys[0]', nowMs);
+    return undefined;
+  } catch (error) {
+    expect(error).toBeInstanceOf(InvalidInputError);
+    return (error as Error).message;
+  }
+}
+
+describe('checkPgpKey', () => {
+  it.each(keys)('knows %s', (_name, { ok, key, says }) => {
+    if (ok) expect(problemOf(key)).toBeUndefined();
+    else expect(problemOf(key)).toContain(`pgp_keys[0]: ${says}`);
+  });
+
+  it('judges an export of several keys by the first, as the server does', () => {
+    const signer = fixtures.keys['rsa that only signs'].key;
+    const join = (...texts: string[]): string => toBase64(concatBytes(texts.map(fromBase64)));
+    expect(problemOf(join(signer, good))).toContain('pgp_keys[0]: cannot encrypt');
+    expect(problemOf(join(good, signer))).toBeUndefined();
+  });
+
+  it('goes by the newest signature of a key, wherever that stands', () => {
+    const packet = (tag: number, ...body: number[]): number[] => [0x80 | (tag << 2), body.length, ...body];
+    const signed = (second: number, flags: number): number[] =>
+      packet(2, 4, 0x13, 1, 8, 0, 9, 5, 2, 0, 0, 0, second, 2, 27, flags);
+    const keyWith = (...signatures: number[][]): string =>
+      toBase64(Uint8Array.from([...packet(6, 4, 0, 0, 0, 0, 1), ...signatures.flat()]));
+    const [signs, encrypts] = [0x03, 0x04];
+    expect(problemOf(keyWith(signed(1, signs), signed(2, encrypts)))).toBeUndefined();
+    expect(problemOf(keyWith(signed(2, encrypts), signed(1, signs)))).toBeUndefined();
+    expect(problemOf(keyWith(signed(2, signs), signed(1, encrypts)))).toContain('cannot encrypt');
+  });
+
+  it('reads a length of five bytes, and no packet of an open length', () => {
+    const withPacket = (...bytes: number[]): string =>
+      toBase64(Uint8Array.from([...fromBase64(good), ...bytes]));
+    expect(problemOf(withPacket(0xcd, 255, 0, 0, 0, 1, 65))).toBeUndefined();
+    expect(problemOf(withPacket(0xcd, 224, 65))).toContain('is not');
+    expect(problemOf(withPacket(0xb7, 65))).toContain('is not');
+  });
+
+  it('refuses a key before its time and after its end', () => {
+    const { key } = fixtures.keys['rsa that has expired'];
+    expect(() => checkPgpKey(key, 'k', Date.parse('2020-07-01T00:00:00Z'))).not.toThrow();
+    expect(() => checkPgpKey(key, 'k', Date.parse('2022-07-01T00:00:00Z'))).toThrow('k: has expired');
+    expect(() => checkPgpKey(key, 'k', Date.parse('2019-07-01T00:00:00Z'))).toThrow(
+      'k: is dated in the future; compare the clocks of this machine and of the one that made it',
+    );
+  });
+
+  it.each([
+    ['nothing', '', 'must be the base64 text of a binary PGP public key'],
+    ['bytes', fromBase64(good), 'must be the base64 text of a binary PGP public key'],
+    ['text that is not base64', '%%%', 'is not base64'],
+    ['a Keybase name', 'keybase:someone', 'is a Keybase name'],
+    ['an armored key', '-----BEGIN PGP PUBLIC KEY BLOCK-----', 'is armored'],
+    [
+      'base64 of something else',
+      toBase64(new TextEncoder().encode('hello, this is no key')),
+      'is not a PGP key, or is cut off',
+    ],
+    [
+      'a signature without a key',
+      toBase64(Uint8Array.of(0x88, 3, 4, 0, 1)),
+      'does not begin with a public key',
+    ],
+    ['a secret key', toBase64(Uint8Array.of(0x94, 3, 4, 0, 0)), 'is a secret key'],
+  ])('refuses %s', (_name, key, problem) => {
+    expect(problemOf(key)).toContain(problem);
+  });
+
+  it('refuses a key that is cut off anywhere, and never throws anything untyped', () => {
+    const bytes = fromBase64(good);
+    for (let length = 1; length < bytes.length; length++) {
+      const problem = problemOf(toBase64(bytes.subarray(0, length)));
+      expect(problem, `cut at ${length}`).toBeDefined();
+    }
+  });
+
+  it('never throws anything untyped for any single changed byte', () => {
+    const bytes = fromBase64(good);
+    const refused = [...bytes.keys()].filter(at => {
+      const changed = bytes.slice();
+      changed[at] = (changed[at] as number) ^ 0xff;
+      return problemOf(toBase64(changed)) !== undefined;
+    });
+    expect(refused.length).toBeGreaterThan(0);
+  });
+});

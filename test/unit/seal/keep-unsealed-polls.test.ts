@@ -1,0 +1,121 @@
+import { describe, expect, it } from 'vitest';
+import { VaultClient } from '../../../src/client.ts';
+import { type KeepUnsealedOptions, keepUnsealed } from '../../../src/seal/keep-unsealed.ts';
+import { answerOf } from '../../support/answer-of.ts';
+import { wrongShare } from '../../support/wrong-share.ts';
+import { openCluster } from './open-cluster.ts';
+
+/**
+ * Plays one word a second, and returns the events with their second. `open`, `sealed` and `partial` (one share was entered)
+ * put the node in that state, `-` leaves it as it is, `ctrl-c` stops the watcher, and any other word fails the poll.
+ */
+async function eventsOf(
+  script: string,
+  options: (keys: readonly string[]) => Partial<KeepUnsealedOptions> = () => ({}),
+): Promise<string> {
+  const words = script.split(' ');
+  const stop = new AbortController();
+  const events: string[] = [];
+  const second = (): number => (fake.clock.now() - startMs) / 1000;
+  let played = -1;
+  const { fake, vault, keys } = openCluster(send => async request => {
+    const word = words[second()];
+    if (played < second()) {
+      played = second();
+      if (word === 'sealed' || word === 'partial') fake.restart('node2');
+      for (const key of keys.slice(0, { open: 3, partial: 1 }[word ?? ''] ?? 0))
+        await operator.sys.unseal({ key });
+    }
+    if (word === undefined) {
+      stop.abort();
+      throw new Error('the script is over');
+    }
+    if (request.path.endsWith('/unseal')) events.push(`${second()}:share`);
+    if (word === 'ctrl-c' && request.onCertificate) stop.abort();
+    if (/^\d+$/.test(word)) return answerOf(Number(word), '');
+    if (word.startsWith('E')) throw Object.assign(new Error(word), { code: word });
+    const response = await send(request);
+    if (word !== 'ctrl-c') return response;
+    return answerOf(200, (await response.text()).replace('"sealed":false', '"sealed":true'));
+  });
+  const operator = new VaultClient({ address: fake.node('node2').url, transport: fake.transport });
+  fake.clock.freeze();
+  const startMs = fake.clock.now();
+  await keepUnsealed(vault.withNode(fake.node('node2').url), {
+    shares: keys,
+    hold: () => false,
+    signal: stop.signal,
+    onEvent: event => events.push(`${second()}:${event.type === 'held' ? event.reason : event.type}`),
+    ...options(keys),
+  });
+  return events.filter((event, at) => !event.endsWith('share') || event !== events[at - 1]).join(' ');
+}
+
+const times = (count: number, word: string): string => Array(count).fill(word).join(' ');
+
+describe('a node whose polls find', () => {
+  it.each([
+    ['a restart', 'open ECONNREFUSED sealed -', '2:share 2:opened'],
+    ['a host that is down', 'open EHOSTDOWN sealed', '2:share 2:opened'],
+    ['a seal', 'open sealed - -', '1:sealed-while-running'],
+    ['a seal and a first share', 'open partial -', '1:sealed-while-running'],
+    ['a seal and then a restart', 'open sealed ECONNREFUSED sealed -', '1:sealed-while-running'],
+    ['a seal and then a reboot', `open sealed ${times(12, 'ETIMEDOUT')} sealed`, '1:sealed-while-running'],
+    [
+      'a seal, an unseal and a restart',
+      'open sealed open ECONNREFUSED sealed',
+      '1:sealed-while-running 4:share 4:opened',
+    ],
+    ['two seals', 'open sealed open sealed', '1:sealed-while-running 3:sealed-while-running'],
+    ['a seal just after it was unsealed', 'sealed sealed -', '0:share 0:opened 1:sealed-while-running'],
+    ['a seal after 9 s of silence', `open ${times(10, 'ETIMEDOUT')} sealed`, '11:sealed-while-running'],
+    ['a seal after 10 s of silence', `open ${times(11, 'ETIMEDOUT')} sealed`, '12:share 12:opened'],
+    [
+      'a seal after two short silences',
+      `open ${times(6, '503')} 429 ${times(6, '503')} sealed`,
+      '14:sealed-while-running',
+    ],
+    ['a seal after errors of the node itself', `open ${times(12, '500')} sealed`, '13:sealed-while-running'],
+    ['only errors', 'ETIMEDOUT 429 ECONNREFUSED 429', ''],
+    ['a seal while the watcher is stopped', 'open ctrl-c', ''],
+  ])('%s', async (_, script, expected) => {
+    expect(await eventsOf(script)).toBe(expected);
+  });
+
+  it.each([true, undefined, null, 0])('it sealed, is held if "hold" returns %s', async value => {
+    expect(await eventsOf('sealed - -', () => ({ hold: () => value as boolean }))).toBe('0:hold');
+  });
+
+  it('it sealed, gets no share if the watcher is stopped while it reads them', async () => {
+    const stop = new AbortController();
+    const stopping = (keys: readonly string[]) => ({
+      signal: stop.signal,
+      shares() {
+        stop.abort();
+        return keys;
+      },
+    });
+    expect(await eventsOf('sealed', stopping)).toBe('');
+  });
+
+  it('it sealed, is unsealed at the next poll if the shares could not be read', async () => {
+    let reads = 0;
+    const flaky = (keys: readonly string[]) => ({
+      shares: () => (++reads === 1 ? Promise.reject(new Error('the store is down')) : keys),
+    });
+    expect(await eventsOf('sealed -', flaky)).toBe('0:failed 1:share 1:opened');
+  });
+
+  it.each([
+    ['ECONNREFUSED sealed', '3'],
+    ['open ECONNREFUSED sealed', '4'],
+    [`open ${times(11, '502')} sealed`, '14'],
+    ['ETIMEDOUT -', undefined],
+  ])('rejected shares and then "%s", gets them again at second %s', async (script, second) => {
+    const wrong = (keys: readonly string[]) => ({
+      shares: [...keys.slice(0, 2), wrongShare(...keys.slice(0, 2))],
+    });
+    const events = await eventsOf(`sealed - ${script}`, wrong);
+    expect(events.match(/\d+(?=:share)/g)).toEqual(second === undefined ? ['0'] : ['0', second]);
+  });
+});

@@ -1,0 +1,117 @@
+import { describe, expect, it } from 'vitest';
+import { keepUnsealed } from '../../../src/seal/keep-unsealed.ts';
+import { storedShares } from '../../../src/seal/stores/stored-shares.ts';
+import { answerOf } from '../../support/answer-of.ts';
+import { failure } from '../../support/failure.ts';
+import { wrongShare } from '../../support/wrong-share.ts';
+import { memoryStore } from './memory-store.ts';
+import { openCluster } from './open-cluster.ts';
+
+it.each([
+  ['EHOSTUNREACH', 2, 'opened'],
+  ['ENOTFOUND', 2, 'opened'],
+  ['ETIMEDOUT', 30, 'opened'],
+  [502, 30, 'opened'],
+  ['ETIMEDOUT', 2, 'held'],
+  [429, 30, 'held'],
+])('a node that is sealed after %s for %i s is %s', async (fault, seconds, expected) => {
+  let backMs: number | undefined;
+  const { fake, vault, keys } = openCluster(send => async request => {
+    if (backMs !== undefined && fake.clock.now() < backMs) {
+      if (typeof fault === 'number') return answerOf(fault, '');
+      throw Object.assign(new Error(fault), { code: fault });
+    }
+    const answer = await send(request);
+    if (backMs === undefined) {
+      fake.restart('node2');
+      backMs = fake.clock.now() + seconds * 1000;
+    }
+    return answer;
+  });
+  fake.clock.freeze();
+  const stop = new AbortController();
+  await keepUnsealed(vault.withNode(fake.node('node2').url), {
+    shares: keys,
+    hold: () => false,
+    signal: stop.signal,
+    onEvent: ({ type }) => stop.abort(type),
+  });
+  expect(stop.signal.reason).toBe(expected);
+});
+
+describe('a node that reports "sealed" and then restarts', () => {
+  /** Returns the events until the second poll after the restart. New connections fail with `code` for three polls. */
+  async function eventsWith(code: string | undefined, hold = false): Promise<string[]> {
+    const stop = new AbortController();
+    const events: string[] = [];
+    let startMs: number | undefined;
+    const { fake, vault, keys } = openCluster(send => async request => {
+      startMs ??= fake.clock.now();
+      const second = (fake.clock.now() - startMs) / 1000;
+      const fail = (reason: string): Error => Object.assign(new Error(reason), { code: reason });
+      if (request.path.endsWith('/unseal')) events.push(`share at ${second} s`);
+      if (second === 1) fake.seal('node2');
+      if (second <= 3 && request.onCertificate && code !== undefined) throw fail(code);
+      if (second === 4) {
+        fake.restart('node2');
+        throw fail('ECONNREFUSED');
+      }
+      if (second === 7) stop.abort();
+      return await send(request);
+    });
+    fake.clock.freeze();
+    await keepUnsealed(vault.withNode(fake.node('node2').url), {
+      shares: keys,
+      hold: () => hold,
+      signal: stop.signal,
+      onEvent: event => events.push(event.type === 'held' ? event.reason : event.type),
+    });
+    return [...new Set(events)];
+  }
+
+  it('is unsealed if its port was closed already, and the old process gets no share', async () => {
+    expect(await eventsWith('ECONNREFUSED')).toEqual(['share at 5 s', 'opened']);
+  });
+
+  it('still obeys "hold"', async () => {
+    expect(await eventsWith('ECONNREFUSED', true)).toEqual(['hold']);
+  });
+
+  it.each([undefined, 'ETIMEDOUT', 'ECONNRESET', 'ENOTFOUND', 'ERR_NOCK_NO_MATCH'])(
+    'is held if the error of a new connection was %s',
+    async code => {
+      expect(await eventsWith(code)).toEqual(['sealed-while-running']);
+    },
+  );
+});
+
+it('refuses shares that would last for one restart only', async () => {
+  const options = { shares: storedShares(memoryStore()), hold: () => false };
+  const error = await failure(keepUnsealed(openCluster().vault, options));
+  expect(error.message).toMatch(/^shares: can be read only once.*pass a function/);
+});
+
+it.each([
+  ['again after five minutes', 0, 6],
+  ['never again while somebody is unsealing', 1, 3],
+])('sends refused shares %s', async (_, entered, expected) => {
+  let sent = 0;
+  const { fake, vault, keys } = openCluster(send => request => {
+    if (request.path.endsWith('/unseal')) sent++;
+    return send(request);
+  });
+  fake.restart('node2');
+  const node = vault.withNode(fake.node('node2').url);
+  let polls = 0;
+  const keeper = keepUnsealed(node, {
+    shares: [...keys.slice(0, 2), wrongShare(...keys.slice(0, 2))],
+    intervalMs: 60_000,
+    async hold() {
+      if (++polls === 2 && entered > 0) await node.sys.unseal({ key: keys[4] ?? '' });
+      if (polls === 8) void keeper.close();
+      return false;
+    },
+  });
+  await keeper;
+  expect(sent - entered).toBe(expected);
+});

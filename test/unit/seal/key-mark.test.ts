@@ -1,0 +1,43 @@
+import { expect, it } from 'vitest';
+import { compareShares, type KeyMark, parseMark } from '../../../src/seal/marks/key-mark.ts';
+import { markOfRecords } from '../../../src/seal/marks/mark-records.ts';
+
+const mark: KeyMark = {
+  clusterId: 'a',
+  seal: 'transit',
+  sealKey: 'v1',
+  shares: 5,
+  threshold: 3,
+  generation: '1-1',
+};
+
+it.each([
+  ['a migration to Shamir', { seal: 'shamir', sealKey: undefined }, 'same'],
+  ['new recovery shares', { generation: '1-2' }, 'different'],
+  ['new unseal shares', { seal: 'shamir', generation: '2-1' }, 'different'],
+  ['a new version of the KMS key', { sealKey: 'v2', generation: '1-2' }, 'unknown'],
+  ['a migration to another KMS', { seal: 'static', generation: '1-2' }, 'unknown'],
+  ['no generation', { generation: undefined }, 'unknown'],
+  ['another threshold', { generation: undefined, threshold: 2 }, 'different'],
+  ['another cluster', { generation: undefined, clusterId: 'b' }, 'different'],
+])('compares shares across %s', (_, change, expected) => {
+  const other = { ...mark, ...change };
+  expect([compareShares(mark, other), compareShares(other, mark)]).toEqual([expected, expected]);
+});
+
+it('takes a damaged mark for an unknown one', () => {
+  for (const value of [null, 'x', { ...mark, shares: '5' }])
+    expect(compareShares(parseMark(value), mark)).toBe('unknown');
+  expect(markOfRecords(new Map())).toBeUndefined();
+});
+
+it('keeps the stored form of a generation', () => {
+  const records = new Map([
+    ['core/seal-config', Buffer.from('{"type":"transit","secret_shares":1,"secret_threshold":1}')],
+    ['core/recovery-config', Buffer.from('{"secret_shares":5,"secret_threshold":3}')],
+    // The end of a blob of OpenBao 2.7.2, and the first SHA-256 example of FIPS 180.
+    ['core/hsm/barrier-unseal-keys', Buffer.from('2a041a027631', 'hex')],
+    ['core/recovery-key', Buffer.from('abc')],
+  ]);
+  expect(markOfRecords(records, 'a')).toEqual({ ...mark, generation: '00000000-ba7816bf' });
+});

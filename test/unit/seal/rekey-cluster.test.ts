@@ -1,0 +1,195 @@
+import { describe, expect, it } from 'vitest';
+import type { VaultClient } from '../../../src/client.ts';
+import { rekeyCluster } from '../../../src/seal/rekey/rekey-cluster.ts';
+import { rehearseShares } from '../../../src/seal/shares/rehearse-shares.ts';
+import type { KeyStore } from '../../../src/seal/stores/key-store.ts';
+import { keyStores } from '../../../src/seal/stores/key-stores.ts';
+import { checkStoreScheme } from '../../../src/seal/stores/store-scheme.ts';
+import { sysKeys } from '../../../src/sys/sys-keys.ts';
+import { createFakeCluster } from '../../../src/testing/index.ts';
+import { failure } from '../../support/failure.ts';
+import { wrongShare } from '../../support/wrong-share.ts';
+import { memoryStore } from './memory-store.ts';
+import { openCluster } from './open-cluster.ts';
+
+const scheme = { secret_shares: 5, secret_threshold: 3 };
+
+const work = async (vault: VaultClient, shares: readonly string[] = []): Promise<boolean> =>
+  (await rehearseShares(vault, shares, { takeOver: true })).proven.length === 5;
+
+/** What a run leaves that is killed when it has stored the new shares. */
+async function leaveWaiting(vault: VaultClient, shares: readonly string[], store: KeyStore): Promise<void> {
+  const sys = sysKeys(vault);
+  const { nonce = '' } = await sys.rotate.root.start({ ...scheme, require_verification: true });
+  for (const key of shares.slice(0, 3)) {
+    const update = await sys.rotate.root.update({ key, nonce });
+    if (update.complete) await store.save({ keys: update.keys });
+  }
+}
+
+it('says to keep a place that it cannot read, which may hold the current shares', async () => {
+  const { vault, keys } = openCluster();
+  const keyStore = Object.assign(memoryStore(), { sealed: true, keys: { keys } });
+  expect(await rekeyCluster(vault, { ...scheme, shares: keys, keyStore })).toMatchObject({
+    valid: 'old',
+    detail: expect.stringContaining('may hold these shares: keep it'),
+  });
+});
+
+it('says that stored shares are of another cluster, also when the source of the old ones is used up', async () => {
+  const { vault } = openCluster();
+  const other = createFakeCluster({ flavor: 'openbao-2.7', seed: 2 }).initAndUnseal();
+  const keyStore = Object.assign(memoryStore(), { keys: { keys: other.keys } });
+  const shares = (async function* (): AsyncGenerator<string> {})();
+  expect(await rekeyCluster(vault, { ...scheme, shares, keyStore })).toMatchObject({
+    valid: 'old',
+    detail: expect.stringContaining('do not open the cluster'),
+  });
+});
+
+it('ends an aborted rekey when no node is left to cancel it at', async () => {
+  const stop = new AbortController();
+  const { fake, vault, keys }: ReturnType<typeof openCluster> = openCluster(send => async request => {
+    const answer = await send(request);
+    if (request.path.endsWith('/update')) {
+      for (const { id } of fake.nodes) fake.restart(id);
+      stop.abort();
+    }
+    return answer;
+  });
+  const plan = { ...scheme, shares: keys, keyStore: memoryStore() };
+  expect((await failure(rekeyCluster(vault, plan, { signal: stop.signal }))).code).toBe('ABORTED');
+});
+
+describe.each(['first', 'resumed'])('an abort of a %s run', run => {
+  it('keeps the old shares when it comes while the new ones are stored', async () => {
+    const { vault, keys } = openCluster();
+    const stop = new AbortController();
+    const store = memoryStore();
+    if (run === 'resumed') await leaveWaiting(vault, keys, store);
+    const keyStore: KeyStore = { ...store, save: made => store.save(made).then(() => stop.abort()) };
+    const rekey = rekeyCluster(vault, { ...scheme, shares: keys, keyStore }, { signal: stop.signal });
+    expect((await failure(rekey)).code).toBe('ABORTED');
+    expect(await work(vault, keys)).toBe(true);
+  });
+
+  it('does not hide that the new shares are valid when the last answer is lost', async () => {
+    const stop = new AbortController();
+    let verified = 0;
+    const { vault, keys } = openCluster(send => async request => {
+      const answer = await send(request);
+      if (request.method !== 'POST' || !request.path.endsWith('/verify') || ++verified !== 3) return answer;
+      stop.abort();
+      throw Object.assign(new Error('socket hang up'), { code: 'ECONNRESET' });
+    });
+    const keyStore = memoryStore();
+    if (run === 'resumed') await leaveWaiting(vault, keys, keyStore);
+    const { valid } = await rekeyCluster(
+      vault,
+      { ...scheme, shares: keys, keyStore },
+      { signal: stop.signal },
+    );
+    expect([valid, stop.signal.aborted]).toEqual(['new', true]);
+    expect(await work(vault, keyStore.keys?.keys)).toBe(true);
+  });
+});
+
+it('finishes an earlier run only when enough stores have the new shares', async () => {
+  const { vault, keys } = openCluster();
+  const [first, second] = [memoryStore(), Object.assign(memoryStore(), { name: 'second' })];
+  await leaveWaiting(vault, keys, first);
+  const plan = { ...scheme, shares: keys, keyStore: keyStores([first, second]) };
+  second.fails = 'before';
+  expect((await failure(rekeyCluster(vault, plan))).code).toBe('KEYS_NOT_HANDED_OVER');
+  second.fails = undefined;
+  expect((await rekeyCluster(vault, plan)).detail).toMatch(/^finished the rekey/);
+  expect(await work(vault, second.keys?.keys)).toBe(true);
+});
+
+describe('a store that is made for one scheme', () => {
+  const store = { ...memoryStore(), name: 'envelopes', init: { ...scheme, secret_threshold: 2 } };
+
+  it('refuses a rekey to another one before anything is sent, also among other stores', async () => {
+    const { vault, keys } = openCluster(() => () => expect.unreachable());
+    for (const keyStore of [keyStores([Promise.resolve(store)]), keyStores([memoryStore(), store]), store]) {
+      const error = await failure(rekeyCluster(vault, { ...scheme, shares: keys, keyStore }));
+      expect(error.message).toMatch(/^secret_threshold: is 3, but .*envelopes needs 2/);
+    }
+  });
+
+  it('cannot be combined with a store for another one', () => {
+    const other = { ...memoryStore(), init: scheme };
+    expect(() => keyStores([store, other])).toThrow('stores[1].init.secret_threshold: is 3');
+  });
+
+  it('is compared with the recovery keys of a KMS seal', () => {
+    checkStoreScheme(store, { recovery_shares: 5, recovery_threshold: 2 }, 'recovery');
+    expect(() => checkStoreScheme(store, store.init, 'recovery')).toThrow('recovery_shares: is missing');
+  });
+});
+
+describe('compromised shares', () => {
+  it.each([false, true])(
+    'are replaced two minutes after the rotation or a later election (election: %s)',
+    async elects => {
+      const { vault, keys, fake } = openCluster();
+      let sinceMs = fake.clock.now();
+      let polls = 0;
+      const onProgress = (): void => {
+        if (!elects || ++polls !== 8) return;
+        fake.stepDown();
+        sinceMs = fake.clock.now();
+      };
+      const onKeys = async (): Promise<void> => {
+        expect((await vault.sys.keyStatus()).term).toBe(2);
+        expect(fake.clock.now() - sinceMs).toBeGreaterThan(120_000);
+      };
+      const report = await rekeyCluster(
+        vault,
+        { ...scheme, shares: keys, onKeys, compromised: true },
+        { onProgress },
+      );
+      expect(report.nextSteps?.join()).toContain('The keyring was rotated first');
+    },
+  );
+
+  it('are proven before the keyring is rotated', async () => {
+    const { vault, keys } = openCluster();
+    const shares = [...keys.slice(0, 2), wrongShare(...keys.slice(0, 2))];
+    const plan = { ...scheme, shares, keyStore: memoryStore(), compromised: true };
+    expect((await failure(rekeyCluster(vault, plan))).code).toBe('SHARES_REJECTED');
+    expect((await vault.sys.keyStatus()).term).toBe(1);
+  });
+
+  it('are not overlooked among the options', async () => {
+    const { vault, keys } = openCluster();
+    const rekey = rekeyCluster(vault, { ...scheme, shares: keys, keyStore: memoryStore() }, {
+      compromised: true,
+    } as object);
+    expect((await failure(rekey)).message).toMatch(/^options.compromised: has no effect/);
+  });
+});
+
+it('says to keep both sets when the last answer is lost and the token has ended', async () => {
+  let verified = 0;
+  const { vault, keys } = openCluster(send => async request => {
+    const answer = await send(request);
+    if (request.method !== 'POST' || !request.path.endsWith('/verify') || ++verified !== 3) return answer;
+    await vault.auth.token.revokeSelf();
+    throw Object.assign(new Error('socket hang up'), { code: 'ECONNRESET' });
+  });
+  const error = await failure(rekeyCluster(vault, { ...scheme, shares: keys, keyStore: memoryStore() }));
+  expect(error.message).toMatch(/the token expired.*keep both/);
+});
+
+it('reports a mark that cannot be saved, and still says that the new shares are valid', async () => {
+  const { vault, keys } = openCluster();
+  const keyStore = { ...memoryStore(), saveMark: () => Promise.reject(new Error('disk full')) };
+  const { valid, nextSteps } = await rekeyCluster(vault, { ...scheme, shares: keys, keyStore });
+  expect([valid, nextSteps?.at(-1)]).toEqual(['new', expect.stringContaining('could not save their mark')]);
+});
+
+it('tries once when nothing is left of a deadline', async () => {
+  const { vault, keys } = openCluster();
+  expect((await rehearseShares(vault, keys, { timeoutMs: -1 })).proven).toHaveLength(5);
+});

@@ -1,0 +1,153 @@
+import { expect, it } from 'vitest';
+import type { VaultClient } from '../../../src/client.ts';
+import { rekeyCluster } from '../../../src/seal/rekey/rekey-cluster.ts';
+import { rekeyRoutes } from '../../../src/seal/rekey/rekey-routes.ts';
+import { rotateKeyring } from '../../../src/seal/rotate-keyring.ts';
+import { rehearseShares } from '../../../src/seal/shares/rehearse-shares.ts';
+import { formatShare } from '../../../src/shamir/share-text.ts';
+import { split } from '../../../src/shamir/split.ts';
+import { answerOf } from '../../support/answer-of.ts';
+import { failure } from '../../support/failure.ts';
+import { wrongShare } from '../../support/wrong-share.ts';
+import { networkError } from '../http/scripted-transport.ts';
+import pgp from './fixtures/pgp-keys.json' with { type: 'json' };
+import { memoryStore } from './memory-store.ts';
+import { openCluster } from './open-cluster.ts';
+
+const scheme = { secret_shares: 5, secret_threshold: 3 };
+
+async function expectValid(vault: VaultClient, shares: readonly string[] = []): Promise<void> {
+  expect((await rehearseShares(vault, shares, { takeOver: true })).proven).toHaveLength(5);
+}
+
+it('stores nothing when the old shares are too few or wrong', async () => {
+  const { vault, keys } = openCluster();
+  const two = keys.slice(0, 2);
+  const plan = { ...scheme, keyStore: memoryStore() };
+  await expect(rekeyCluster(vault, { ...plan, shares: two })).rejects.toThrow('2 given and 3 needed');
+  const error = await failure(rekeyCluster(vault, { ...plan, shares: [...two, wrongShare(...two)] }));
+  expect(error.code).toBe('SHARES_REJECTED');
+  expect(plan.keyStore.keys).toBeUndefined();
+});
+
+it('keeps the old shares when the store loses one of the new ones', async () => {
+  const { vault, keys } = openCluster();
+  const store = memoryStore();
+  const keyStore = { ...store, load: async () => store.keys?.keys && { keys: store.keys.keys.slice(1) } };
+  await expect(rekeyCluster(vault, { ...scheme, shares: keys, keyStore })).rejects.toThrow(
+    'returned other shares',
+  );
+  await expectValid(vault, keys);
+});
+
+it('keeps the old shares and names the holder who brings back a wrong new one', async () => {
+  const { vault, keys } = openCluster();
+  const keyStore = memoryStore();
+  async function* newShares() {
+    const four = keyStore.keys?.keys?.slice(0, 4) ?? [];
+    yield* four;
+    yield { holder: 'erin', share: wrongShare(...four) };
+  }
+  await expect(
+    rekeyCluster(vault, { ...scheme, shares: keys, keyStore, newShares: newShares() }),
+  ).rejects.toThrow('check erin');
+  await expectValid(vault, keys);
+});
+
+it('keeps the old shares when the server refuses the new ones', async () => {
+  let sent = 0;
+  const { vault, keys } = openCluster(
+    send => async request =>
+      request.method === 'POST' && request.path.endsWith('/verify') && ++sent === 3
+        ? answerOf(400, '{"errors":["rekey verification failed; incorrect key shares supplied"]}')
+        : await send(request),
+  );
+  const error = await failure(rekeyCluster(vault, { ...scheme, shares: keys, keyStore: memoryStore() }));
+  expect(error.code).toBe('SHARES_REJECTED');
+  await expectValid(vault, keys);
+});
+
+it('starts the verification again when the answer to its first share is lost', async () => {
+  let sent = 0;
+  const { vault, keys } = openCluster(send => async request => {
+    const answer = await send(request);
+    if (request.method === 'POST' && request.path.endsWith('/verify') && ++sent === 1)
+      throw networkError('ECONNRESET');
+    return answer;
+  });
+  const keyStore = memoryStore();
+  expect((await rekeyCluster(vault, { ...scheme, shares: keys, keyStore })).valid).toBe('new');
+  expect(sent).toBe(4);
+  await expectValid(vault, keyStore.keys?.keys);
+});
+
+it('reports the new shares as valid when their mark cannot be read', async () => {
+  let sent = 0;
+  const { vault, keys } = openCluster(send => async request => {
+    if (request.method === 'POST' && request.path.endsWith('/verify')) sent++;
+    if (sent === 3 && request.path.endsWith('/seal-status')) throw networkError('ECONNRESET');
+    return await send(request);
+  });
+  const report = await rekeyCluster(vault, { ...scheme, shares: keys, keyStore: memoryStore() });
+  expect(report).toMatchObject({ valid: 'new', mark: undefined });
+});
+
+it('does not replace compromised shares while the leader keeps changing', async () => {
+  let term = 0;
+  const { vault, keys } = openCluster(send => async request => {
+    const answer = await send(request);
+    if (!request.path.endsWith('/sys/leader')) return answer;
+    return answerOf(
+      200,
+      JSON.stringify({ ...JSON.parse(await answer.text()), active_time: new Date(term++) }),
+    );
+  });
+  const plan = { ...scheme, shares: keys, keyStore: memoryStore(), compromised: true };
+  await expect(rekeyCluster(vault, plan)).rejects.toThrow('the old encryption key still opens the new one');
+  await expectValid(vault, keys);
+});
+
+it('does not report a rotation of the encryption key that had no effect', async () => {
+  const { vault } = openCluster(
+    send => async request => (request.path.includes('/sys/rotate') ? answerOf(204, '') : await send(request)),
+  );
+  await expect(rotateKeyring(vault, { timeoutMs: 5000 })).rejects.toThrow('still has term 1');
+});
+
+it('refuses a function as "newShares" before it makes any', async () => {
+  const { vault, keys } = openCluster();
+  const plan = { ...scheme, shares: keys, keyStore: memoryStore(), newShares: (() => []) as never };
+  await expect(rekeyCluster(vault, plan)).rejects.toThrow('newShares: must be an array');
+  expect(plan.keyStore.keys).toBeUndefined();
+});
+
+it('refuses PGP keys without "newShares"', async () => {
+  const { vault, keys } = openCluster();
+  const pgp_keys = keys.map(() => pgp.keys['ed25519 with a cv25519 subkey'].key);
+  await expect(rekeyCluster(vault, { ...scheme, shares: keys, pgp_keys, onKeys() {} })).rejects.toThrow(
+    'newShares: is missing',
+  );
+});
+
+it('finishes an interrupted rekey whose store only the holders can read', async () => {
+  const { vault, keys } = openCluster();
+  const { api } = await rekeyRoutes(vault, 'test', {});
+  const { nonce = '' } = await api.start({ ...scheme, require_verification: true });
+  let newShares: readonly string[] = [];
+  for (const key of keys.slice(0, 3)) {
+    const update = await api.update({ key, nonce });
+    if (update.complete) newShares = update.keys;
+  }
+  const keyStore = Object.assign(memoryStore(), { keys: { keys: newShares }, sealed: true });
+  expect((await rekeyCluster(vault, { ...scheme, shares: keys, keyStore, newShares })).valid).toBe('new');
+  await expectValid(vault, newShares);
+});
+
+it('knows stored shares of another threshold for void', async () => {
+  const { vault, keys } = openCluster();
+  const others = split(new Uint8Array(32), { shares: 5, threshold: 2 }).map(share =>
+    formatShare(share, 'hex'),
+  );
+  const keyStore = Object.assign(memoryStore(), { keys: { keys: others } });
+  expect((await rekeyCluster(vault, { ...scheme, shares: keys, keyStore })).valid).toBe('old');
+});

@@ -1,0 +1,71 @@
+import { expect, it } from 'vitest';
+import { VaultClient } from '../../../src/client.ts';
+import { bootstrapCluster } from '../../../src/lifecycle/bootstrap/bootstrap-cluster.ts';
+import { withReusableShares } from '../../../src/seal/shares/reusable-shares.ts';
+import type { KeyShare, ShareSource } from '../../../src/seal/shares/share-source.ts';
+import { createFakeCluster } from '../../../src/testing/index.ts';
+
+/** Counts how often someone is asked for a share, and whether they are told that it is over. */
+function holders(shares: readonly KeyShare[]) {
+  const seen = { asked: 0, closed: false };
+  async function* source(): AsyncGenerator<KeyShare> {
+    try {
+      for (const share of shares) {
+        seen.asked++;
+        yield share;
+      }
+    } finally {
+      seen.closed = true;
+    }
+  }
+  return { seen, source: source() };
+}
+
+async function take(shares: ShareSource | undefined, count: number): Promise<KeyShare[]> {
+  const taken: KeyShare[] = [];
+  for await (const share of shares as AsyncIterable<KeyShare>) {
+    taken.push(share);
+    if (taken.length === count) break;
+  }
+  return taken;
+}
+
+it('a source of shares is asked once for each, however many nodes take them, and closed at the end', async () => {
+  const { seen, source } = holders(['a', 'b', 'c', 'd']);
+  await withReusableShares(source, async shares => {
+    expect(await Promise.all([take(shares, 2), take(shares, 3)])).toEqual([
+      ['a', 'b'],
+      ['a', 'b', 'c'],
+    ]);
+    expect(await withReusableShares(shares, again => take(again, 1))).toEqual(['a']);
+    expect(seen).toEqual({ asked: 3, closed: false });
+  });
+  expect(seen).toEqual({ asked: 3, closed: true });
+});
+
+it('a bootstrap after a power cut asks each holder once', async () => {
+  const cluster = createFakeCluster({ nodes: 3 });
+  const { keys, rootToken } = cluster.initAndUnseal();
+  for (const { id } of cluster.nodes) cluster.restart(id);
+  const hurry = setInterval(() => cluster.clock.advance(500), 5);
+  const nodes = cluster.nodes.map(({ id, url }) => ({
+    id,
+    vault: new VaultClient({ address: url, transport: cluster.transport }),
+  }));
+  const { seen, source } = holders(keys);
+  const plan = { init: { secret_shares: 1, secret_threshold: 1 }, onKeys: () => {}, revokeRootToken: false };
+  const report = await bootstrapCluster(nodes, plan, { shares: source, token: rootToken });
+  clearInterval(hurry);
+  expect(report.nodes).toHaveLength(3);
+  const { t } = (await nodes[0]?.vault.sys.sealStatus()) ?? {};
+  expect(seen).toEqual({ asked: t, closed: true });
+});
+
+it('repeats all shares of a source that has run out', async () => {
+  const { seen, source } = holders(['a', 'b']);
+  const taken = await withReusableShares(source, async shares => [
+    ...(await take(shares, 3)),
+    ...(await take(shares, 3)),
+  ]);
+  expect([taken.join(''), seen.asked]).toEqual(['abab', 2]);
+});

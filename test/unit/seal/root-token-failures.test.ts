@@ -1,0 +1,157 @@
+import { describe, expect, it } from 'vitest';
+import type { Transport } from '../../../src/http/transport.ts';
+import { findRootTokens } from '../../../src/seal/root-token/find-root-tokens.ts';
+import { generateRootToken } from '../../../src/seal/root-token/generate-root-token.ts';
+import { revokeRootToken } from '../../../src/seal/root-token/revoke-root-token.ts';
+import { withRootToken } from '../../../src/seal/root-token/with-root-token.ts';
+import { sysKeys } from '../../../src/sys/sys-keys.ts';
+import { answerOf } from '../../support/answer-of.ts';
+import { failure } from '../../support/failure.ts';
+import { networkError } from '../http/scripted-transport.ts';
+import { openCluster } from './open-cluster.ts';
+
+function failing(end: string, status: number, message: string, times = Number.POSITIVE_INFINITY) {
+  let failed = 0;
+  return (send: Transport): Transport =>
+    async request =>
+      request.path.endsWith(end) && failed++ < times
+        ? answerOf(status, JSON.stringify({ errors: [message] }))
+        : await send(request);
+}
+
+describe('generateRootToken', () => {
+  it('warns of a token that nobody has when the last answer is lost, and makes no second one', async () => {
+    let updates = 0;
+    let cutOff = true;
+    const { vault, keys } = openCluster(send => async request => {
+      const answer = await send(request);
+      if (request.path.endsWith('/update')) updates++;
+      if (cutOff && updates === 3) throw networkError('ECONNRESET');
+      return answer;
+    });
+    expect((await failure(generateRootToken(vault, keys))).message).toContain(
+      'a root token now that nobody has',
+    );
+    cutOff = false;
+    expect(await findRootTokens(vault)).toHaveLength(1);
+  });
+
+  it.each([
+    [403, 'permission denied', 'PERMISSION_DENIED'],
+    [500, 'internal error', 'SERVER_ERROR'],
+  ])('leaves no generation open when every share gets %i', async (status, message, code) => {
+    const { vault, keys } = openCluster(failing('/update', status, message));
+    expect((await failure(generateRootToken(vault, keys))).code).toBe(code);
+    expect((await sysKeys(vault).generateRootToken.status()).started).toBe(false);
+  });
+
+  it('refuses too few shares', async () => {
+    const { vault, keys } = openCluster();
+    await expect(generateRootToken(vault, keys.slice(0, 2))).rejects.toThrow('2 given and 3 needed');
+  });
+
+  it('hands the token over even if the nodes do not confirm it', async () => {
+    const { vault, keys } = openCluster(failing('/lookup-self', 403, 'permission denied'));
+    const root = vault.withToken(await generateRootToken(vault, keys));
+    expect(await root.auth.token.accessors()).toHaveLength(2);
+  });
+});
+
+describe('withRootToken', () => {
+  it('repeats a revocation that fails', async () => {
+    const { vault, keys } = openCluster(failing('/revoke-self', 400, 'not now', 2));
+    expect(await withRootToken(vault, keys, async () => 'done')).toBe('done');
+    expect(await findRootTokens(vault)).toEqual([]);
+  });
+
+  it('accepts that the work has revoked the token', async () => {
+    const { vault, keys } = openCluster();
+    await withRootToken(vault, keys, root => root.auth.token.revokeSelf());
+    expect(await findRootTokens(vault)).toEqual([]);
+  });
+
+  it('names the token that stays valid, and keeps the error of the work', async () => {
+    const { vault, keys } = openCluster(failing('/revoke-self', 400, 'not now'));
+    const cause = new Error('the work failed');
+    const error = await failure(withRootToken(vault, keys, () => Promise.reject(cause)));
+    const [left] = await findRootTokens(vault);
+    expect(error.message).toContain(`(accessor ${left?.accessor}) could not be revoked`);
+    expect(error.cause).toBe(cause);
+  });
+});
+
+describe('findRootTokens', () => {
+  it('lists the oldest first', async () => {
+    const { vault, fake } = openCluster();
+    const made: string[] = [];
+    while (made.length < 5) {
+      made.push((await vault.auth.token.create({ policies: ['root'] })).accessor);
+      fake.clock.advance(2000);
+    }
+    expect((await findRootTokens(vault)).map(token => token.accessor)).toEqual(made);
+  });
+
+  it('skips a token that ended after it was listed', async () => {
+    const { vault } = openCluster(failing('/lookup-accessor', 403, 'invalid accessor'));
+    await vault.auth.token.create({ policies: ['root'] });
+    expect(await findRootTokens(vault)).toEqual([]);
+  });
+
+  it('fails if it may not look at a token', async () => {
+    const { vault } = openCluster(failing('/lookup-accessor', 403, 'permission denied'));
+    await vault.auth.token.create({ policies: ['root'] });
+    expect((await failure(findRootTokens(vault))).code).toBe('PERMISSION_DENIED');
+  });
+});
+
+describe('revokeRootToken', () => {
+  async function withSuccessor(policy: string, wrap?: (send: Transport) => Transport) {
+    const { vault } = openCluster(wrap);
+    const { client_token } = await vault.auth.token.create({ policies: [policy], no_parent: true });
+    return { vault, successor: vault.withToken(client_token) };
+  }
+
+  it('revokes nothing if the successor has no rights, is invalid, or is passed as root', async () => {
+    const { vault, successor } = await withSuccessor('default');
+    await expect(revokeRootToken(vault, { successor })).rejects.toThrow('has no policy but "default"');
+    await expect(revokeRootToken(vault, { successor: vault.withToken('unknown') })).rejects.toThrow(
+      'cannot look up its own token',
+    );
+    await expect(revokeRootToken(successor, { successor: vault })).rejects.toThrow('has no root token');
+    expect(await vault.auth.token.accessors()).toHaveLength(2);
+  });
+
+  it('revokes nothing if the successor cannot be checked', async () => {
+    const { vault, successor } = await withSuccessor(
+      'root',
+      failing('/lookup-accessor', 500, 'internal error'),
+    );
+    expect((await failure(revokeRootToken(vault, { successor }))).code).toBe('SERVER_ERROR');
+    expect(await vault.auth.token.accessors()).toHaveLength(2);
+  });
+
+  it('accepts another root token as successor', async () => {
+    const { vault, successor } = await withSuccessor('root');
+    await revokeRootToken(vault, { successor });
+    expect(await findRootTokens(successor)).toEqual([]);
+  });
+});
+
+it('makes a root token from the right shares though more shares of another key agree', async () => {
+  const { vault, keys } = openCluster();
+  const right = keys.slice(0, 3);
+  const places = ['01', '02', '03', '04', '05', '06', '07', '08', '09'];
+  const free = places.filter(x => !right.some(key => key.endsWith(x)));
+  const others = free.slice(0, 6).map(x => `${'5a'.repeat(32)}${x}`);
+  const root = vault.withToken(await generateRootToken(vault, [...right, ...others]));
+  expect((await root.auth.token.lookupSelf()).policies).toEqual(['root']);
+});
+
+it('does not cancel a generation that somebody else started at the same moment', async () => {
+  const { vault, keys } = openCluster(send => async request => {
+    if (request.method === 'POST' && request.path.endsWith('/attempt')) await send(request);
+    return await send(request);
+  });
+  expect((await failure(generateRootToken(vault, keys))).code).toBe('INVALID_REQUEST');
+  expect((await sysKeys(vault).generateRootToken.status()).started).toBe(true);
+});

@@ -1,0 +1,83 @@
+import { createHash } from 'node:crypto';
+import { expect, it, vi } from 'vitest';
+import { findWorkingShares } from '../../../src/seal/shares/find-working-shares.ts';
+import { ShareIntake } from '../../../src/seal/shares/share-intake.ts';
+import type { KeyShare } from '../../../src/seal/shares/share-source.ts';
+import { formatShare } from '../../../src/shamir/share-text.ts';
+import { split } from '../../../src/shamir/split.ts';
+
+const shares = split(new Uint8Array(32).fill(9), { shares: 5, threshold: 3 }).map(share =>
+  formatShare(share, 'hex'),
+);
+const [one = '', two = ''] = shares;
+
+it.each<[what: string, share: string, threshold: number, problem: RegExp]>([
+  ['a file that was cut off', two.slice(0, 40), 3, /^Ben: has 20 bytes where Anna has 33/],
+  ['a line with a missing digit', two.slice(1), 3, /^Ben: has 65 hex digits, an odd number/],
+  ['the share of somebody else', one, 3, /^Ben: is of the same holder as Anna \(same x\); each counts once$/],
+  [
+    'an older share in the place of another',
+    `${two.slice(0, 64)}${one.slice(64)}`,
+    3,
+    /^Ben: has the x coordinate of Anna/,
+  ],
+  ['no share at all', 'correct horse battery staple', 3, /^Ben: /],
+])('ShareIntake refuses %s and names its holder', (_what, share, threshold, problem) => {
+  const given: KeyShare[] = [
+    { holder: 'Anna', share: one },
+    { holder: 'Ben', share },
+  ];
+  let message = '';
+  try {
+    new ShareIntake(given, { threshold, where: 'test' });
+  } catch (error) {
+    message = (error as Error).message;
+  }
+  expect(message).toMatch(problem);
+  expect(message).not.toContain(share.slice(0, 16));
+});
+
+it('ShareIntake keeps the key of a single-share cluster and the shares of others apart', () => {
+  const take = (share: string, threshold: number) => () =>
+    new ShareIntake([{ holder: 'Anna', share }], { threshold, where: 'test' });
+  expect(take('5a'.repeat(32), 3)).toThrow(
+    /^Anna: has 32 bytes: it is cut short, or the key of a cluster with a single/,
+  );
+  expect(take(one, 1)).toThrow(/^Anna: is one of several shares, and this cluster has a single one/);
+  expect(take('5a'.repeat(32), 1)).not.toThrow();
+});
+
+it('ShareIntake overwrites the shares when it is closed', async () => {
+  const intake = new ShareIntake(shares, { threshold: 3, where: 'test' });
+  const bytes = intake.taken.map(share => share.bytes);
+  await intake.close();
+  expect(bytes).toHaveLength(5);
+  expect(bytes.every(share => share.every(byte => byte === 0))).toBe(true);
+});
+
+it('a bug in a source is thrown, not taken for a mistyped share', async () => {
+  async function* source() {
+    yield {
+      holder: 'Anna',
+      get share(): string {
+        throw new RangeError('a bug');
+      },
+    };
+  }
+  await expect(new ShareIntake(source(), { threshold: 3, where: 'test' }).next()).rejects.toThrow(RangeError);
+});
+
+it('the search for working shares ends after 300 sets', async () => {
+  const unrelated = Array.from(
+    { length: 14 },
+    (_, at) => `${createHash('sha256').update(`${at}`).digest('hex')}${at + 10}`,
+  );
+  const attempt = vi.fn(async () => 'refused' as const);
+  const found = await findWorkingShares(
+    new ShareIntake(unrelated, { threshold: 3, where: 'test' }),
+    3,
+    attempt,
+  );
+  expect(found).toEqual({ ofAnotherKey: false });
+  expect(attempt).toHaveBeenCalledTimes(300);
+});

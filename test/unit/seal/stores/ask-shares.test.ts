@@ -1,0 +1,84 @@
+import { expect, it } from 'vitest';
+import { askShares, type ShareQuestion } from '../../../../src/seal/stores/ask-shares.ts';
+import type { KeyStore } from '../../../../src/seal/stores/key-store.ts';
+import { shareCheck } from '../../../../src/seal/stores/share-check.ts';
+import { storedShares } from '../../../../src/seal/stores/stored-shares.ts';
+import { parseShare } from '../../../../src/shamir/share-text.ts';
+
+const share = (x: number): string => `${'5a'.repeat(32)}0${x}`;
+
+it('asks each holder, again after a mistake, and others first when one is away', async () => {
+  const questions: ShareQuestion[] = [];
+  const answers = [share(1), '', 'no share', share(3), share(2)];
+  const ask = async (question: ShareQuestion): Promise<string | undefined> => {
+    questions.push(question);
+    return answers.shift();
+  };
+  const taken: string[] = [];
+  for await (const held of askShares({ threshold: 2, holders: ['a', 'b', 'c'], ask })) {
+    taken.push(held.holder);
+    expect(`${held.share}`).toBe('[secret]');
+  }
+  expect(taken).toEqual(['a', 'c', 'b']);
+  expect(questions.map(({ holder }) => holder)).toEqual(['a', 'b', 'c', 'c', 'b']);
+  expect(questions.map(({ missing }) => missing)).toEqual([2, 1, 1, 1, 0]);
+  expect(questions.map(({ problem }) => problem !== undefined)).toEqual([false, false, false, true, false]);
+  expect(questions[4]?.answered).toEqual(['a', 'c']);
+  expect(JSON.stringify(questions)).not.toMatch(/5a5a|no share/);
+});
+
+it('finds the share of another holder, and one of another cluster, before anything is sent', async () => {
+  const other = `${'77'.repeat(32)}01`;
+  const checks = {
+    a: await shareCheck(parseShare(share(1))),
+    b: await shareCheck(parseShare(share(2))),
+  };
+  const answers = [share(2), other, share(1).slice(2), share(1), share(2)];
+  const problems: (string | undefined)[] = [];
+  const ask = async ({ problem }: ShareQuestion): Promise<string | undefined> => {
+    problems.push(problem);
+    return answers.shift();
+  };
+  const taken: string[] = [];
+  for await (const { holder } of askShares({ threshold: 2, holders: ['a', 'b'], checks, ask }))
+    taken.push(holder);
+  expect(taken).toEqual(['a', 'b']);
+  expect(problems).toEqual([
+    undefined,
+    'a: this is the share of b',
+    expect.stringContaining(
+      'a: this is not the share that a was given. It is mistyped, from another cluster',
+    ),
+    expect.stringContaining('a: has 32 bytes'),
+    undefined,
+  ]);
+});
+
+it('ends when there is no answer any more', async () => {
+  const taken = [];
+  for await (const held of askShares({ threshold: 2, ask: async () => undefined })) taken.push(held);
+  expect(taken).toEqual([]);
+});
+
+it('reads the shares of a store only when one is needed', async () => {
+  let loads = 0;
+  const load = async () => {
+    loads++;
+    return { keys: [share(1), share(2)] };
+  };
+  const store: KeyStore = { name: 'keys.json', prepare: async () => {}, save: async () => {}, load };
+  const shares = storedShares(store);
+  expect(loads).toBe(0);
+  const first = await shares.next();
+  expect(first.value).toMatchObject({ holder: 'keys.json keys[0]' });
+  const empty = storedShares({ ...store, load: async () => undefined });
+  await expect(empty.next()).rejects.toThrow('keys.json: has no key shares that can be read');
+});
+
+it('asks again when a holder with a check code types something that is no share', async () => {
+  const checks = { a: await shareCheck(parseShare(share(1))) };
+  const ask = async ({ problem }: ShareQuestion) => (problem === undefined ? '???' : share(1));
+  expect((await askShares({ threshold: 2, holders: ['a'], checks, ask }).next()).value).toMatchObject({
+    holder: 'a',
+  });
+});

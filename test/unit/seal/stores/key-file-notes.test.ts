@@ -1,0 +1,100 @@
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { joinPieces } from '../../../../src/seal/stores/init-output/key-text.ts';
+import { parseClusterKeys } from '../../../../src/seal/stores/parse-cluster-keys.ts';
+import outputs from './fixtures/init-output.json' with { type: 'json' };
+
+beforeEach(() => void vi.spyOn(process, 'emitWarning').mockImplementation(() => {}));
+afterEach(() => vi.restoreAllMocks());
+
+const read = (text: string) => parseClusterKeys(text, 'keys');
+const intact = outputs['openbao-2.7.2.plain.table'];
+const token = read(intact).root_token as string;
+const uuid = '8a3c5d1e-1234-4abc-9def-0123456789ab';
+const other = Buffer.from('Another Share Of Another Cluster!').toString('base64');
+/** Laid out as Vault's long tokens are: a signature, and the short token that it signs. */
+const long = `hvs.CAESIJ--${'Qx7_'.repeat(10)}Gh4KH${'Gh2cy5TS'.repeat(4)}jRndG-`;
+const withToken = (value: string): string => intact.replace(token, () => value);
+
+it.each(
+  Object.entries({
+    'two dashes and a final one': long,
+    'a colon': 'my:token',
+    punctuation: 'tok$en!',
+    'the form of a UUID': uuid,
+    'a word': 'hvs.test',
+    'the old prefix': 's.root',
+    capitals: 'hvs.EXAMPLE',
+    'one letter': 's.xxxxxxxx',
+  }),
+)('reads a token with %s as it is', (_, value) => {
+  expect(read(withToken(value)).root_token).toBe(value);
+});
+
+it('joins a long token wherever it is wrapped, and leaves out the note below it', () => {
+  for (let at = 'hvs.C'.length; at <= long.length; at++) {
+    const wrapped = `${long.slice(0, at)}\n${long.slice(at)}`.trim();
+    expect(read(withToken(`${wrapped}\nwJones`)).root_token).toBe(long);
+  }
+});
+
+it.each(
+  Object.entries({
+    'lost its end': long.slice(0, -3),
+    'is wrapped and lost its end': `${long.slice(0, 32)}\n${long.slice(32, 50)}`,
+    'has a foreign character': `${long.slice(0, 40)}…${long.slice(41)}`,
+  }),
+)('rejects a long token that %s', (_, value) => {
+  expect(() => read(withToken(value))).toThrow(/complete token.*\(line \d+\)$/);
+});
+
+it('reads the token, and not the note beside its label', () => {
+  expect(read(intact.replace('Token:', `Token (cluster ${uuid}):`))).toEqual(read(intact));
+});
+
+const notes = Object.entries({
+  'an item': `Initial root token is in vault item ${uuid}`,
+  'an item after a colon': `Initial root token item: ${uuid}`,
+  'a request': `Initial root token revoked, request ${uuid}`,
+  'a holder': 'Unseal Key 2 was given to Alice, PGP 4AEE18F83AFDEB23B3C1D2E4F5A6B7C8D9E0F1A2',
+  'a commit': 'Initial root token revoked in commit 3f786850e387550fdab836ed7e6dc881de23001b',
+  'a date': 'Initial root token revoked 20260101-1200',
+  'a user name': 'Initial root token is in the safe, ask wJones',
+  'another token': `admin token: hvs.${'Ab'.repeat(12)}`,
+});
+
+it.each(notes)('ignores a note with %s, whatever was removed', (_, note) => {
+  for (const removed of [/^$/g, /Initial Root.*\n/g, /Unseal Key 2.*\n/g]) {
+    const text = intact.replaceAll(removed, '');
+    for (const noted of [`${text}\n${note}\n`, `${note}\n${text}`]) expect(read(noted)).toEqual(read(text));
+  }
+});
+
+it.each(['old key before rekey', 'Unseal Key 1 (old)'])('ignores "%s" if no share is missing', label => {
+  const withoutCount = intact.slice(0, intact.indexOf(token) + token.length);
+  for (const text of [intact, withoutCount])
+    expect(read(`${text}\n${label}: ${other}\n`)).toEqual(read(text));
+});
+
+it.each(['AAAA', btoa('share-one'), 'a'.repeat(44)])('reads the placeholder %s as a share', share => {
+  expect(read(`Unseal Key 1: ${share}\nInitial Root Token: root`).keys_base64).toEqual([share]);
+});
+
+it('reads a single key without its padding', () => {
+  const key = Buffer.from(other, 'base64').toString('base64', 0, 32);
+  const text = `Unseal Key 1: ${key.slice(0, -1)}\n\nVault initialized with 1 key shares`;
+  expect(read(text).keys_base64).toEqual([key]);
+});
+
+it.each([
+  ['my:token', 'my:token'],
+  ['revoked on Monday', undefined],
+])('reads "%s" in YAML whole or not at all', (value, expected) => {
+  const text = outputs['openbao-2.7.2.plain.yaml'].replace(/(?<=root_token: ).*/, value);
+  expect(read(text).root_token).toBe(expected);
+});
+
+it('stops joining lines when they are longer than any key', () => {
+  const isWhole = vi.fn(() => false);
+  joinPieces(Array(5000).fill('A'.repeat(64)), isWhole);
+  expect(isWhole.mock.calls.length).toBeLessThan(200);
+});

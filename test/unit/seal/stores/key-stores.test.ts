@@ -1,0 +1,171 @@
+import { expect, it } from 'vitest';
+import { type ClusterKeys, type KeyStore, KeysExistError } from '../../../../src/seal/stores/key-store.ts';
+import { type KeyStoreProblem, keyStores } from '../../../../src/seal/stores/key-stores.ts';
+import { failure } from '../../../support/failure.ts';
+
+const keys = { keys: ['aa', 'bb'], keys_base64: ['qg==', 'uw=='], root_token: 'canary-root' };
+const never = (): Promise<never> => new Promise(() => {});
+
+/** A store in memory; what `broken` names does not work. */
+function memory(
+  name: string,
+  broken: Partial<Pick<KeyStore, 'prepare' | 'save' | 'load'>> = {},
+): KeyStore & { content?: ClusterKeys | undefined } {
+  return {
+    name,
+    async prepare() {
+      if (this.content !== undefined) throw new KeysExistError(name, 'holds keys already');
+    },
+    async save(given) {
+      this.content = given;
+    },
+    async load() {
+      return this.content;
+    },
+    ...broken,
+  };
+}
+
+const refusesWith = (message: string) => async () => {
+  throw new Error(message);
+};
+
+it('stores the keys everywhere, and returns them', async () => {
+  const [a, b, c] = [memory('a'), memory('b'), memory('c')];
+  const store = keyStores([a, b, c]);
+  expect(store.name).toBe('a, b, c');
+  expect(await store.load()).toBeUndefined();
+  await store.prepare();
+  await store.save(keys);
+  expect([a.content, b.content, c.content]).toEqual([keys, keys, keys]);
+  expect(await store.load()).toEqual(keys);
+});
+
+it('succeeds when enough stores have the keys, and reports the others without showing a key', async () => {
+  const problems: KeyStoreProblem[] = [];
+  const broken = memory('c', { save: refusesWith(`could not send {"root_token":"canary-root"}`) });
+  const store = keyStores([memory('a'), memory('b'), broken], {
+    atLeast: 2,
+    onProblem: problem => problems.push(problem),
+  });
+  await store.save(keys);
+  expect(problems).toEqual([{ store: 'c', problem: 'could not send {"root_token":"[not shown]"}' }]);
+});
+
+it('says exactly who has the keys when too few have them, and goes on when called again', async () => {
+  const a = memory('a');
+  const b = memory('b', { save: refusesWith('the disk is full') });
+  const c = memory('c', { save: never });
+  const store = keyStores([a, b, c], { atLeast: 2, timeoutMs: 20 });
+  const error = await failure(store.save(keys));
+  expect(error).toMatchObject({ name: 'KeysNotStoredError', stored: ['a'], unknown: ['c'] });
+  expect(error.message).toBe(
+    'keyStores: only a has the keys, and 2 must: b: the disk is full; c: did not answer in time. ' +
+      'Keep the keys, repair the stores and save the same keys again',
+  );
+  expect(JSON.stringify(error)).not.toContain('canary');
+  expect(a.content).toEqual(keys);
+  Object.assign(b, { save: memory('b').save });
+  await store.save(keys);
+  expect(b.content).toEqual(keys);
+});
+
+it('does not wait for a store that hangs longer than it may take', async () => {
+  const hangs = memory('hangs', { prepare: never, save: never, load: never });
+  const store = keyStores([hangs, memory('a'), memory('b')], { atLeast: 2, timeoutMs: 20 });
+  expect(await store.load()).toBeUndefined();
+  await store.prepare();
+  await store.save(keys);
+  expect(await store.load()).toEqual(keys);
+});
+
+it('is not ready when too few stores can take keys', async () => {
+  const full = memory('b', { prepare: refusesWith('the disk is full') });
+  await keyStores([memory('a'), full], { atLeast: 1 }).prepare();
+  await expect(keyStores([memory('a'), full]).prepare()).rejects.toThrow(
+    'keyStores: 1 of 2 stores can take keys and 2 are needed: b: the disk is full',
+  );
+});
+
+it('is never ready beside keys, even when enough other stores are empty', async () => {
+  const old = Object.assign(memory('old'), { content: keys });
+  const error = await failure(keyStores([memory('a'), memory('b'), old], { atLeast: 2 }).prepare());
+  expect(error).toMatchObject({
+    name: 'KeysExistError',
+    message: expect.stringContaining('old: holds keys'),
+  });
+});
+
+it('returns what enough stores agree on, and reports the one that differs, has less or has none', async () => {
+  const cases = [
+    [{ ...keys, keys: ['aa', 'cc'] }, 'has other key shares'],
+    [{ ...keys, keys: ['bb'] }, 'has only 1 of 2 key shares'],
+    [{ ...keys, root_token: 'other' }, 'has another root token'],
+    [undefined, 'has no keys that can be read'],
+  ] as const;
+  for (const [content, problem] of cases) {
+    const problems: KeyStoreProblem[] = [];
+    const stores = [content, keys, keys].map((held, at) =>
+      Object.assign(memory(`s${at}`), { content: held }),
+    );
+    const store = keyStores(stores, { atLeast: 2, onProblem: one => problems.push(one) });
+    expect(await store.load()).toEqual(keys);
+    expect(problems).toEqual([{ store: 's0', problem }]);
+  }
+});
+
+it('returns keys that one store alone has, and a root token that was taken out elsewhere', async () => {
+  const { root_token, ...shares } = keys;
+  const [a, b, c] = [memory('a'), memory('b'), memory('c')];
+  a.content = shares;
+  expect(await keyStores([a, b, c], { atLeast: 2 }).load()).toEqual(shares);
+  b.content = keys;
+  expect((await keyStores([a, b, c], { atLeast: 2 }).load())?.root_token).toBe(root_token);
+});
+
+it('does not choose between stores that hold different keys', async () => {
+  const [a, b] = [memory('a'), memory('b')];
+  Object.assign(a, { content: keys });
+  Object.assign(b, { content: { ...keys, keys: ['cc', 'dd'] } });
+  for (const atLeast of [1, 2]) {
+    await expect(keyStores([a, b], { atLeast }).load()).rejects.toThrow(
+      'the stores hold different keys. Compared with a: b: has other key shares.',
+    );
+  }
+});
+
+it('does not say that there are no keys when too few stores answered', async () => {
+  const down = (name: string): KeyStore => memory(name, { load: refusesWith('is not mounted') });
+  await expect(keyStores([memory('a'), down('b'), down('c')], { atLeast: 2 }).load()).rejects.toMatchObject({
+    code: 'NOT_CONVERGED',
+    message: expect.stringContaining('b: is not mounted; c: is not mounted'),
+  });
+  expect(await keyStores([memory('a'), memory('b'), down('c')], { atLeast: 2 }).load()).toBeUndefined();
+});
+
+it('goes on without a store that cannot even be opened, and names those that could', async () => {
+  const problems: KeyStoreProblem[] = [];
+  const stores = [
+    Promise.reject(new Error('/media/stick/keys.json cannot be written: ENOENT')),
+    Promise.resolve(memory('b')),
+    memory('c'),
+  ];
+  const store = keyStores(stores, { atLeast: 2, onProblem: one => problems.push(one) });
+  await store.prepare();
+  expect(store.name).toBe('stores[0], b, c');
+  await store.save(keys);
+  expect(await store.load()).toEqual(keys);
+  const problem = '/media/stick/keys.json cannot be written: ENOENT';
+  expect(problems).toEqual(Array(3).fill({ store: 'stores[0]', problem }));
+  const same = keyStores([Promise.resolve(memory('a')), Promise.resolve(memory('a'))]);
+  await expect(same.prepare()).rejects.toThrow('stores[1]: is the same place as stores[0]: a');
+});
+
+it('refuses the same place twice, and a number of stores that cannot be', () => {
+  expect(() => keyStores([memory('a'), memory('a')])).toThrow('stores[1]: is the same place as stores[0]: a');
+  expect(() => keyStores([])).toThrow('stores: must have at least one store');
+  for (const atLeast of [0, 2, 1.5])
+    expect(() => keyStores([memory('a')], { atLeast })).toThrow(
+      'atLeast: must be a whole number from 1 to 1',
+    );
+});

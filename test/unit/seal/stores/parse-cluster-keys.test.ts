@@ -1,0 +1,65 @@
+import { expect, it } from 'vitest';
+import { parseClusterKeys } from '../../../../src/seal/stores/parse-cluster-keys.ts';
+
+const share = (fill: number): Buffer => Buffer.alloc(33, fill);
+const hex = [1, 2, 3].map(fill => share(fill).toString('hex'));
+const base64 = [1, 2, 3].map(fill => share(fill).toString('base64'));
+const keys = { keys: hex, keys_base64: base64, root_token: 'canary-root' };
+const text = JSON.stringify(keys, undefined, 2);
+
+it('reads what init returned', () => {
+  expect(parseClusterKeys(text, 'keys.json')).toEqual(keys);
+  const recovery = { keys: [], keys_base64: [], recovery_keys: hex, recovery_keys_base64: base64 };
+  expect(parseClusterKeys(JSON.stringify(recovery), 'keys.json')).toEqual(recovery);
+});
+
+it('reads what the command line tools print', () => {
+  const printed = {
+    unseal_keys_b64: base64,
+    unseal_keys_hex: hex,
+    unseal_shares: 3,
+    unseal_threshold: 2,
+    recovery_keys_b64: [],
+    recovery_keys_hex: [],
+    root_token: 'canary-root',
+  };
+  expect(parseClusterKeys(JSON.stringify(printed), 'init.json')).toMatchObject(keys);
+});
+
+it('completes a file that has the shares in one form only', () => {
+  expect(parseClusterKeys(JSON.stringify({ keys_base64: base64 }), 'keys.json').keys).toEqual(hex);
+  expect(parseClusterKeys(JSON.stringify({ keys: hex }), 'keys.json').keys_base64).toEqual(base64);
+});
+
+const otherBase64 = [base64[0], base64[1], share(4).toString('base64')];
+it.each([
+  ['', 'is empty'],
+  ['canary', 'is not JSON'],
+  [text.slice(0, -40), 'is cut off: its end is missing'],
+  [text.replace('"root_token"', 'canary'), 'is damaged: it is not valid JSON'],
+  ['[]', 'does not hold the keys of a cluster'],
+  ['{}', 'does not hold the keys of a cluster'],
+  [JSON.stringify({ keys: 'canary' }), 'keys is not a list of key shares'],
+  [JSON.stringify({ ...keys, keys: hex.slice(1) }), 'keys has 2 shares and keys_base64 has 3'],
+  [JSON.stringify({ ...keys, keys: ['canary', ...hex.slice(1)] }), 'keys[0] is damaged'],
+  [JSON.stringify({ keys_base64: ['canary!'] }), 'keys_base64[0] is damaged'],
+  [
+    JSON.stringify({ ...keys, keys_base64: otherBase64 }),
+    'keys[2] and keys_base64[2] are not the same share',
+  ],
+  [JSON.stringify({ keys: [hex[0], hex[1]?.slice(2)] }), 'keys[1] has 32 bytes and keys[0] has 33'],
+  [JSON.stringify({ keys: [hex[0], hex[1], hex[0]] }), 'keys[2] repeats keys[0]'],
+  [JSON.stringify({ ...keys, root_token: '' }), 'root_token is not a token'],
+])('refuses a damaged file with its name and what is wrong, never with its text (%#)', (content, problem) => {
+  let error: unknown;
+  try {
+    parseClusterKeys(content, 'keys.json');
+  } catch (thrown) {
+    error = thrown;
+  }
+  expect(error).toMatchObject({
+    code: 'INVALID_INPUT',
+    message: expect.stringContaining(`keys.json: ${problem}`),
+  });
+  expect(`${error} ${JSON.stringify(error)} ${(error as Error).cause}`).not.toMatch(/canary|0101|AQEB/);
+});

@@ -1,0 +1,262 @@
+import { describe, expect, it, vi } from 'vitest';
+import { VaultClient } from '../../../src/client.ts';
+import type { Transport, TransportRequest } from '../../../src/http/transport.ts';
+import {
+  generateRootToken,
+  keepUnsealed,
+  migrateSeal,
+  readKeyAges,
+  rehearseShares,
+  rekeyCluster,
+} from '../../../src/seal/index.ts';
+import { readClusterMark } from '../../../src/seal/marks/read-cluster-mark.ts';
+import { createFakeCluster } from '../../../src/testing/index.ts';
+import { answerOf } from '../../support/answer-of.ts';
+import { failure } from '../../support/failure.ts';
+import { movingClock } from '../../support/moving-clock.ts';
+import { memoryStore } from './memory-store.ts';
+import { openCluster } from './open-cluster.ts';
+
+type Change = (request: TransportRequest) => object | number | undefined;
+
+/** A cluster whose answers to some requests get other fields. A number refuses the request with that status. */
+function clusterWith(route: RegExp, change: Change) {
+  return openCluster(
+    (send): Transport =>
+      async request => {
+        const fields = route.test(`${request.method} ${request.path}`) ? change(request) : undefined;
+        if (fields === undefined) return await send(request);
+        if (typeof fields === 'number') return answerOf(fields, '{"errors":["refused"]}');
+        const body = JSON.parse(await (await send(request)).text());
+        Object.assign(body.data ?? body, fields);
+        return answerOf(200, JSON.stringify(body));
+      },
+  );
+}
+
+it.each([
+  ['has no recovery keys', /seal-status$|attempt$/, { n: 0, required: 0 }],
+  ['took 3 shares and wants more', /update$/, { complete: false }],
+])('a rehearsal and a root token end when the server %s', async (message, route, fields) => {
+  for (const procedure of [rehearseShares, generateRootToken]) {
+    const { vault, keys } = clusterWith(route, () => fields);
+    await expect(procedure(vault, keys)).rejects.toThrow(message);
+  }
+});
+
+describe('a rekey', () => {
+  const rekey = ({ vault, keys }: ReturnType<typeof openCluster>) =>
+    rekeyCluster(vault, { secret_shares: 3, secret_threshold: 2, shares: keys, keyStore: memoryStore() });
+
+  it('gives up when it is interrupted again and again', async () => {
+    await expect(rekey(clusterWith(/update$/, () => 500))).rejects.toThrow(
+      /interrupted \d+ times.*shares stay valid/,
+    );
+  });
+
+  it('does not blame the old shares for a refusal that it cannot confirm', async () => {
+    let sent = 0;
+    const cluster = clusterWith(/update$|^GET .*init$/, ({ method }) => {
+      if (method === 'GET' && sent !== 3) return undefined;
+      return [3, 4].includes(++sent) ? 400 : undefined;
+    });
+    expect((await rekey(cluster)).valid).toBe('new');
+    expect(sent).toBe(7);
+  });
+
+  it('does not blame the new shares for a refusal that it cannot confirm', async () => {
+    let sent = 0;
+    const cluster = clusterWith(/verify$/, () => ([3, 4].includes(++sent) ? 400 : undefined));
+    expect((await rekey(cluster)).valid).toBe('new');
+  });
+
+  it('finds that the old shares are valid when its verification has gone', async () => {
+    const cluster = clusterWith(/^GET .*verify$/, () => ({ started: false }));
+    expect((await rekey(cluster)).valid).toBe('old');
+    expect((await rehearseShares(cluster.vault, cluster.keys)).proven).toHaveLength(5);
+  });
+
+  it('is refused when the server wants more new shares than their threshold', async () => {
+    const cluster = openCluster(
+      send => async request =>
+        request.method === 'POST' && request.path.endsWith('/verify')
+          ? answerOf(200, '{"data":{"started":true,"nonce":"n"}}')
+          : await send(request),
+    );
+    expect((await failure(rekey(cluster))).code).toBe('SHARES_REJECTED');
+  });
+});
+
+it('a date policy that may not be read is an error, not an unknown date', async () => {
+  const { vault } = clusterWith(/key-shares$/, () => 403);
+  expect((await failure(readKeyAges(vault, { datePolicy: 'key-shares' }))).code).toBe('PERMISSION_DENIED');
+});
+
+it('an aborted snapshot is an error, not an unknown generation', async () => {
+  const stop = new AbortController();
+  const { vault } = clusterWith(/snapshot$/, () => void stop.abort());
+  expect((await failure(readClusterMark(vault, stop.signal))).code).toBe('ABORTED');
+});
+
+it.each([{ initialized: false }, { removed_from_cluster: true }])(
+  'keepUnsealed leaves a node with %j alone',
+  async fields => {
+    const stop = new AbortController();
+    let polls = 0;
+    const { vault, keys } = clusterWith(/seal-status$/, () => {
+      if (++polls === 9) stop.abort();
+      return { sealed: true, ...fields };
+    });
+    const events: unknown[] = [];
+    await keepUnsealed(vault, {
+      shares: keys,
+      hold: () => false,
+      signal: stop.signal,
+      onEvent: event => events.push(event),
+    });
+    expect(events).toEqual([]);
+  },
+);
+
+describe('a seal migration', () => {
+  const migrate = ({ fake, vault, keys }: ReturnType<typeof openCluster>, count = 3, timeoutMs = 120_000) =>
+    migrateSeal(
+      fake.nodes.slice(0, count).map(({ id, url }) => ({ id, vault: vault.withNode(url) })),
+      {
+        from: 'shamir',
+        to: 'transit',
+        shares: keys,
+        restart: ({ id }) => fake.restart(id, { seal: { type: 'transit' } }),
+      },
+      { timeoutMs },
+    );
+
+  it.each<[string, RegExp, Change]>([
+    ['belong to different clusters', /seal-status$/, ({ origin }) => ({ cluster_id: origin })],
+    ['all nodes are sealed', /seal-status$/, () => ({ sealed: true })],
+    ['node1 is not initialized', /seal-status$/, () => ({ initialized: false })],
+    ['does not use integrated storage', /seal-status$/, () => ({ storage_type: 'consul' })],
+    ['has the seal "awskms", but the plan', /seal-status$/, () => ({ type: 'awskms' })],
+    [
+      'needs "update" and "sudo" on sys/step-down',
+      /capabilities-self$/,
+      () => ({ 'sys/step-down': ['update'] }),
+    ],
+    ['/sys/unseal: 403', /unseal$/, () => 403],
+    ['/sys/step-down: 403', /step-down$/, () => 403],
+  ])('stops with "%s"', async (message, route, change) => {
+    await expect(migrate(clusterWith(route, change))).rejects.toThrow(message);
+  });
+
+  it('takes three nodes to the new seal, and says what to keep', async () => {
+    const cluster = openCluster();
+    expect(await migrate(cluster)).toMatchObject({
+      shares: 'recovery',
+      nextSteps: expect.arrayContaining([expect.stringContaining('Never delete the KMS key')]),
+    });
+    for (const { url } of cluster.fake.nodes) {
+      const status = await cluster.vault.withNode(url).sys.sealStatus();
+      expect(status).toMatchObject({ type: 'transit', sealed: false, migration: false });
+    }
+  });
+
+  it('continues with a node that an earlier run left sealed', async () => {
+    const cluster = openCluster();
+    cluster.fake.restart('node2', { seal: { type: 'transit' } });
+    expect((await migrate(cluster)).shares).toBe('recovery');
+  });
+
+  it('describes each node when it has waited in vain', async () => {
+    const cluster: ReturnType<typeof openCluster> = clusterWith(/seal-status$|leader$/, ({ origin }) =>
+      origin === cluster.fake.nodes[0]?.url ? 403 : undefined,
+    );
+    await expect(migrate(cluster, 3, 1000)).rejects.toThrow(
+      /waiting for an active node. node1 does not answer .*node2 is a standby at index \d+ \(shamir\)/,
+    );
+  });
+
+  it('asks a leader that stays to step down only every 15 seconds', async () => {
+    let asked = 0;
+    const cluster = openCluster(send => async request => {
+      if (!request.path.endsWith('/step-down')) return await send(request);
+      asked++;
+      return answerOf(204, '');
+    });
+    await expect(migrate(cluster, 3, 20_000)).rejects.toThrow('another node to take over from node1');
+    expect(asked).toBe(2);
+  });
+
+  it('restarts no node while there is no active one', async () => {
+    let isLost = false;
+    const { fake, vault, keys: shares } = clusterWith(/leader$/, () => (isLost ? 403 : undefined));
+    const nodes = fake.nodes.map(({ id, url }) => ({ id, vault: vault.withNode(url) }));
+    const restart = vi.fn();
+    const onProgress = (): void => {
+      isLost = true;
+    };
+    await expect(
+      migrateSeal(nodes, { from: 'shamir', to: 'transit', shares, restart }, { timeoutMs: 2000, onProgress }),
+    ).rejects.toThrow('all nodes to be unsealed and up to date');
+    expect(restart).not.toHaveBeenCalled();
+  });
+
+  it('restarts no node once it is aborted', async () => {
+    const { fake, vault, keys: shares } = openCluster();
+    const nodes = fake.nodes.map(({ id, url }) => ({ id, vault: vault.withNode(url) }));
+    const stop = new AbortController();
+    const restart = vi.fn();
+    const migration = migrateSeal(
+      nodes,
+      { from: 'shamir', to: 'transit', shares, restart },
+      { signal: stop.signal, onProgress: ({ step }) => void (step === 'restarting' && stop.abort()) },
+    );
+    expect((await failure(migration)).code).toBe('ABORTED');
+    expect(restart).not.toHaveBeenCalled();
+  });
+
+  it('leaves no member behind', async () => {
+    await expect(migrate(openCluster(), 2)).rejects.toThrow('the members are node1, node2, node3');
+  });
+});
+
+it.each(['asks', 'waits'])('keepUnsealed does not swallow a bug while it %s', async when => {
+  const { vault, keys, options } = openCluster();
+  const bug = (): never => {
+    throw new RangeError('a bug');
+  };
+  const node = vault.withNode(vault.nodes[0] ?? '');
+  if (when === 'asks') vi.spyOn(node, 'request').mockImplementation(bug);
+  else vi.spyOn(options.clock, 'schedule').mockImplementation(bug);
+  await expect(keepUnsealed([node], { shares: keys, hold: () => false })).rejects.toThrow(RangeError);
+});
+
+it('keepUnsealed leaves a node sealed when "hold" throws', async () => {
+  const { fake, vault, keys } = openCluster();
+  fake.restart('node2');
+  const node = vault.withNode(fake.nodes[1]?.url ?? '');
+  const stop = new AbortController();
+  let asked = 0;
+  const hold = (): never => {
+    if (++asked === 3) stop.abort();
+    throw new Error('the flag cannot be read');
+  };
+  await keepUnsealed([node], { shares: keys, hold, signal: stop.signal });
+  expect(await node.sys.sealStatus()).toMatchObject({ sealed: true, progress: 0 });
+});
+
+it('a rekey of recovery shares says what the old ones are still worth', async () => {
+  const fake = createFakeCluster({ flavor: 'openbao-2.7', seed: 1, seal: { type: 'transit' } });
+  const { keys: shares, rootToken: token } = fake.initAndUnseal();
+  const [address = '', ...nodes] = fake.nodes.map(node => node.url);
+  const vault = new VaultClient({
+    address,
+    nodes,
+    token,
+    transport: fake.transport,
+    clock: movingClock(fake),
+  });
+  const plan = { secret_shares: 3, secret_threshold: 2, shares, keyStore: memoryStore() };
+  expect((await rekeyCluster(vault, plan)).nextSteps).toContainEqual(
+    expect.stringContaining('Without the KMS key the old recovery shares open no backup'),
+  );
+});

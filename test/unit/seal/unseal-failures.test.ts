@@ -1,0 +1,92 @@
+import { describe, expect, it, vi } from 'vitest';
+import { VaultClient } from '../../../src/client.ts';
+import { keepUnsealed } from '../../../src/seal/keep-unsealed.ts';
+import { checkMigrationPlan } from '../../../src/seal/migration/migration-plan.ts';
+import { withReusableShares } from '../../../src/seal/shares/reusable-shares.ts';
+import { unsealNode } from '../../../src/seal/unseal-node.ts';
+import { failure } from '../../support/failure.ts';
+import { VirtualClock } from '../../support/virtual-clock.ts';
+import { type Step, scriptedTransport } from '../http/scripted-transport.ts';
+
+const share = (x: string): string => `${'5a'.repeat(32)}${x}`;
+const shares = [share('01'), share('02')];
+const sealed = (more = {}) => ({
+  body: { type: 'shamir', initialized: true, sealed: true, t: 2, n: 3, progress: 0, ...more },
+});
+
+function node(...steps: Step[]) {
+  const clock = new VirtualClock();
+  const transport = scriptedTransport(...steps);
+  return {
+    clock,
+    sent: transport.sent,
+    vault: new VaultClient({ address: 'http://127.0.0.1:8200', transport, clock }),
+  };
+}
+
+describe('unsealNode', () => {
+  it.each([
+    ['was removed from its cluster', { removed_from_cluster: true }, shares],
+    ['must be an array or an async iterable', {}, share('01')],
+    ['has 34 bytes', {}, [share('0101')]],
+    ['x coordinate of 0', {}, [share('00')]],
+  ])('sends no share and says "%s"', async (message, status, given) => {
+    const { vault, sent } = node(sealed(status));
+    await expect(unsealNode(vault, given as string[])).rejects.toThrow(message);
+    expect(sent.map(request => request.method)).toEqual(['GET']);
+  });
+
+  it('says that the node counted fewer shares than were sent', async () => {
+    const { vault } = node(sealed(), sealed({ progress: 1 }));
+    await expect(unsealNode(vault, shares)).rejects.toThrow('counts 1 of 2 shares');
+  });
+
+  it('does not blame the shares for another failure', async () => {
+    const { vault } = node(sealed(), { status: 403, body: { errors: ['permission denied'] } });
+    expect((await failure(unsealNode(vault, shares))).code).toBe('PERMISSION_DENIED');
+  });
+
+  it('stops waiting for a node that stays sealed', async () => {
+    const { vault, clock } = node(sealed(), sealed({ progress: 1 }), sealed());
+    const failed = failure(unsealNode(vault, shares, { timeoutMs: 1000 }));
+    await clock.advance(2000);
+    expect((await failed).message).toContain('took the shares and is still sealed');
+  });
+
+  it.each([false, true])(
+    'closes the source once, and succeeds though that fails (reusable: %s)',
+    async reusable => {
+      const { vault } = node(request => sealed({ sealed: request.method === 'GET' }));
+      const typed = shares.values();
+      const close = vi.fn(() => Promise.reject(new Error('the terminal is gone')));
+      const source = { [Symbol.asyncIterator]: () => ({ next: async () => typed.next(), return: close }) };
+      const status = reusable
+        ? withReusableShares(source, (kept = []) => unsealNode(vault, kept))
+        : unsealNode(vault, source);
+      expect((await status).sealed).toBe(false);
+      expect(close).toHaveBeenCalledOnce();
+    },
+  );
+});
+
+it('keepUnsealed needs "hold", and shares that can be read again', async () => {
+  const { vault, sent } = node();
+  async function* once() {
+    yield* shares;
+  }
+  await expect(keepUnsealed([vault], { shares } as never)).rejects.toThrow('hold: must be a function');
+  await expect(keepUnsealed([vault], { shares: once(), hold: () => false } as never)).rejects.toThrow(
+    'can be read only once',
+  );
+  expect(sent).toEqual([]);
+});
+
+it.each([
+  ['from', 'Shamir seal'],
+  ['to', 'shamir'],
+  ['restart', undefined],
+  ['shares', 'one text'],
+])('a seal migration refuses a wrong "%s"', (name, value) => {
+  const plan = { from: 'shamir', to: 'transit', shares, restart() {}, [name]: value };
+  expect(() => checkMigrationPlan(plan)).toThrow(`${name}: must`);
+});

@@ -1,0 +1,93 @@
+import { expect, it, vi } from 'vitest';
+import { VaultClient } from '../../../src/client.ts';
+import { TransportTimeout } from '../../../src/http/transport.ts';
+import { unsealNode } from '../../../src/seal/unseal-node.ts';
+import { createFakeVault } from '../../../src/testing/index.ts';
+
+it('unsealNode overwrites the bytes of the shares, when it ends well and when it refuses them', async () => {
+  const fake = createFakeVault({ state: 'sealed' });
+  const vault = new VaultClient({ address: fake.url, transport: fake.transport });
+  const { unseal } = fake.keys;
+  const fill = vi.spyOn(Uint8Array.prototype, 'fill');
+  /** The arrays that were overwritten with zeros and are as long as a share. */
+  const wiped = (): number =>
+    new Set(
+      fill.mock.contexts.filter(
+        array => (array as Uint8Array).length === 33 && (array as Uint8Array).every(byte => byte === 0),
+      ),
+    ).size;
+  try {
+    await expect(unsealNode(vault, [unseal[0] ?? '', unseal[1] ?? '', unseal[0] ?? ''])).rejects.toThrow(
+      'same holder',
+    );
+    expect(wiped()).toBeGreaterThanOrEqual(3);
+    fill.mockClear();
+    expect((await unsealNode(vault, unseal)).sealed).toBe(false);
+    expect(wiped()).toBeGreaterThanOrEqual(unseal.length);
+  } finally {
+    fill.mockRestore();
+  }
+});
+
+it('unsealNode says which share is none, and with how many more a wrong one is found', async () => {
+  const fake = createFakeVault({ state: 'sealed' });
+  const vault = new VaultClient({ address: fake.url, transport: fake.transport });
+  const [one = '', two = '', three = ''] = fake.keys.unseal;
+  const missing = [one, two, undefined] as unknown as string[];
+  await expect(unsealNode(vault, missing)).rejects.toThrow('shares[2]: must be a string');
+  const mistyped = `${one.startsWith('a') ? 'b' : 'a'}${one.slice(1)}`;
+  const refused = unsealNode(vault, [mistyped, two, three]);
+  await expect(refused).rejects.toThrow(
+    /at least one of the 3 is mistyped, .*; given \d or more, this finds one/,
+  );
+});
+
+it('unsealNode hands nothing in at a node that is open, and needs no shares for it', async () => {
+  const fake = createFakeVault();
+  const vault = new VaultClient({ address: fake.url, transport: fake.transport });
+  expect((await unsealNode(vault, [])).sealed).toBe(false);
+  expect((await unsealNode(vault, fake.keys.unseal)).sealed).toBe(false);
+  expect(fake.requests.match({ path: 'sys/unseal' })).toEqual([]);
+});
+
+it('unsealNode waits for a new member that took its shares before and has no data of the cluster yet', async () => {
+  const words = 'failed to create cipher: crypto/aes: invalid key size 0';
+  const handedIn: string[] = [];
+  let looksUntilOpen = 3;
+  const vault = new VaultClient({
+    address: 'http://10.0.0.2:8200',
+    transport: async ({ method }) => {
+      const refused = method === 'PUT' && handedIn.push(method) === 2;
+      if (handedIn.length === 2 && method === 'GET') looksUntilOpen--;
+      const progress = handedIn.length % 2;
+      const status = { type: 'shamir', initialized: true, sealed: looksUntilOpen > 0, t: 2, n: 3, progress };
+      return {
+        status: refused ? 500 : 200,
+        header: () => 'application/json',
+        text: async () => JSON.stringify(refused ? { errors: [words] } : status),
+        stream: () => new ReadableStream<Uint8Array>(),
+      };
+    },
+  });
+  const shares = ['01', '02'].map(x => `${'ab'.repeat(32)}${x}`);
+  expect(await unsealNode(vault, shares)).toMatchObject({ sealed: false });
+  expect(handedIn).toHaveLength(2);
+});
+
+it('unsealNode gives a node that stands still up within half a minute', async () => {
+  vi.useFakeTimers();
+  try {
+    const vault = new VaultClient({
+      address: 'http://10.0.0.2:8200',
+      transport: ({ timeoutMs }) =>
+        new Promise((_, reject) => {
+          setTimeout(() => reject(new TransportTimeout(Number(timeoutMs))), timeoutMs);
+        }),
+    });
+    const failed = unsealNode(vault, [`${'ab'.repeat(32)}01`]).catch((error: unknown) => error);
+    await vi.advanceTimersByTimeAsync(30_000);
+    expect(await Promise.race([failed, 'still waiting'])).toMatchObject({ code: 'TIMEOUT' });
+  } finally {
+    vi.useRealTimers();
+  }
+});

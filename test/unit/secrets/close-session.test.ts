@@ -1,0 +1,105 @@
+import { describe, expect, it } from 'vitest';
+import { database } from '../../../src/engines/index.ts';
+import { appRole, openSession, type SessionOptions, tokenMethod } from '../../../src/index.ts';
+import { LeaseSet } from '../../../src/secrets/index.ts';
+import { VirtualClock } from '../../support/virtual-clock.ts';
+import { hookedFake } from '../engines/hooked-fake.ts';
+
+const read = 'path "database/creds/app" { capabilities = ["read"] }';
+const revoke = 'path "sys/leases/revoke" { capabilities = ["update"] }';
+
+async function setUp(kind: string, { policy = `${read}\n${revoke}`, options = {} as SessionOptions } = {}) {
+  const clock = new VirtualClock();
+  const paths: string[] = [];
+  const { fake, root, vault } = hookedFake(
+    ({ path }, send) => {
+      paths.push(path);
+      return send();
+    },
+    { clock },
+  );
+  const role = { role_id: 'app', secret_id: 'app', token_policies: ['app'], token_ttl: '1h' };
+  fake.seed({
+    policies: { app: policy },
+    approle: { app: { ...role, token_type: kind === 'batch' ? 'batch' : 'service' } },
+  });
+  await root.sys.mounts.enable('database', { type: 'database' });
+  await database(root).writeConnection('shop', {
+    plugin_name: 'postgresql-database-plugin',
+    connection_url: 'postgresql://db.invalid/shop',
+    allowed_roles: ['app'],
+  });
+  await database(root).writeRole('app', { db_name: 'shop', creation_statements: ['CREATE ROLE "{{name}}"'] });
+  const users = new Set<string>();
+  fake.onDatabaseUser(({ type, username }) => {
+    if (type === 'create') users.add(username);
+    if (type === 'revoke') users.delete(username);
+  });
+  const given = async () => (await root.auth.token.create({ policies: ['app'], ttl: '1h' })).client_token;
+  const method = kind === 'given' ? tokenMethod(given) : appRole({ roleId: 'app', secretId: 'app' });
+  const session = await openSession(vault, method, options);
+  const events: string[] = [];
+  const leases = new LeaseSet(session, {
+    revokeAfterMs: 60_000,
+    onEvent: ({ type, code }) => void (type.startsWith('revoke') && events.push(code ?? type)),
+  });
+  await leases.issue(database(session).leased('app'));
+  return { clock, events, fake, leases, paths, session, users };
+}
+
+describe.each(['batch', 'given'])('closing a session with a %s token', kind => {
+  it('drops the database user, and a replaced one that waits for revokeAfterMs', async () => {
+    const { clock, events, session, users } = await setUp(kind);
+    await session.login();
+    await expect.poll(() => users.size).toBe(2);
+    await clock.settle();
+    const closing = session.close();
+    expect(session.signal.aborted).toBe(true);
+    await closing;
+    expect([users.size, events, clock.timers]).toEqual([0, ['revoked', 'revoked'], 0]);
+  });
+
+  it('drops it when the signal of the session fires', async () => {
+    const controller = new AbortController();
+    const { session, users } = await setUp(kind, { options: { signal: controller.signal } });
+    controller.abort();
+    await session.close();
+    expect(users.size).toBe(0);
+  });
+
+  it('lets a set that is closing finish', async () => {
+    const { leases, session, users } = await setUp(kind);
+    await Promise.all(Array.from({ length: 20 }, () => leases.issue('database/creds/app')));
+    void leases.close();
+    await session.close();
+    expect(users.size).toBe(0);
+  });
+
+  it('keeps it with revoke: false', async () => {
+    const { events, session, users } = await setUp(kind);
+    await session.close({ revoke: false });
+    expect([users.size, events]).toEqual([1, []]);
+  });
+
+  it('reports a policy that denies the revocation', async () => {
+    const { events, session, users } = await setUp(kind, { policy: read });
+    await session.close();
+    expect([users.size, events]).toEqual([1, ['PERMISSION_DENIED']]);
+  });
+
+  it('ends within timeoutMs while the server is sealed', async () => {
+    const { clock, events, fake, session } = await setUp(kind);
+    fake.faults.on({ path: '*' }).respond(503, { errors: ['Vault is sealed'] });
+    const closing = session.close({ timeoutMs: 90 });
+    await clock.advance(90);
+    await closing;
+    expect([events.length, events.includes('revoked'), clock.timers]).toEqual([1, false, 0]);
+  });
+});
+
+it('closing a session with a token of its own revokes only that token', async () => {
+  const { paths, session, users } = await setUp('service');
+  paths.length = 0;
+  await session.close();
+  expect([paths, users.size]).toEqual([['/v1/auth/token/revoke-self'], 0]);
+});

@@ -1,0 +1,90 @@
+import { expect, it, vi } from 'vitest';
+import { z } from 'zod';
+import { VaultError } from '../../../src/core/errors.ts';
+import { loadConfig } from '../../../src/secrets/index.ts';
+import { failure } from '../../support/failure.ts';
+import { slowFake } from './slow-fake.ts';
+
+function setUp(delayMs = 0) {
+  const schema = z.object({ n: z.number() });
+  const options = { from: 'secret/a', schema, fallback: { n: 0 }, onChange: vi.fn(), onError: vi.fn() };
+  return { ...slowFake(delayMs, { attempts: 1 }), options };
+}
+
+it('a service starts in an outage, and changes to its secrets afterwards', async () => {
+  const { clock, fake, options, seal, open } = setUp();
+  seal();
+  const session = await open();
+  const loading = loadConfig(session, { ...options, watch: true });
+  await clock.advance(1000);
+  const config = await loading;
+  expect(config.current).toEqual({ n: 0 });
+  expect(config.health()).toEqual({ ready: true, state: 'degraded', checkedAt: new Date(0) });
+  expect(session.health()).toMatchObject({ ready: false, what: expect.stringContaining('no token yet') });
+  expect(options.onError).toHaveBeenCalledOnce();
+
+  await clock.advance(60_000);
+  fake.faults.clear();
+  await clock.advance(30_000);
+  expect([config.current.n, config.health().state, session.health().ready]).toEqual([1, 'fresh', true]);
+  seal('secret/*');
+  await clock.advance(30_000);
+  expect(options.onChange.mock.calls).toEqual([[{ n: 1 }]]);
+  await session.close();
+  expect(clock.timers).toBe(0);
+});
+
+it.each([900, 1900, 2500])('a service gets its secrets over a link of %i ms', async delayMs => {
+  for (const watch of [false, true]) {
+    const { clock, open, options } = setUp(delayMs);
+    const starting = loadConfig(await open(), { ...options, watch }).then(({ current }) => current);
+    await clock.advance(30_000);
+    expect([await starting, options.onError.mock.calls]).toEqual([{ n: 1 }, []]);
+  }
+});
+
+it('the fallback is used after 5 s of silence, and a late response replaces it, also without watch', async () => {
+  const { clock, vault, options } = setUp(6000);
+  const loading = loadConfig(vault, options);
+  await clock.advance(5000);
+  const config = await loading;
+  expect(config.current.n).toBe(0);
+  await clock.advance(30_000);
+  expect([config.current.n, config.health().state]).toEqual([1, 'fresh']);
+});
+
+it('a fallback hides no answer of the server', async () => {
+  const { vault, options, seal, open } = setUp();
+  expect((await loadConfig(await open(), options)).current.n).toBe(1);
+  const codeOf = async (...args: Parameters<typeof loadConfig>) => (await failure(loadConfig(...args))).code;
+  expect(await codeOf(vault, { ...options, from: 'secret/b' })).toBe('NOT_FOUND');
+  expect(await codeOf(vault, { ...options, schema: z.object({ n: z.literal(0) }) })).toBe('INVALID_INPUT');
+  expect(await codeOf(await open('wrong'), options)).toBe('CREDENTIALS_REJECTED');
+  seal('secret/data/a');
+  expect(await codeOf(await open(), { ...options, from: ['secret/a', 'secret/b'] })).toBe(
+    'PERMISSION_DENIED',
+  );
+});
+
+it.each([
+  ['n must be a number (fallback)', () => ({ n: 'hunter2' })],
+  ['fallback: ', () => JSON.parse('hunter2')],
+])('a bad fallback is reported without its values: %s', async (words, fallback) => {
+  const { vault, options, seal } = setUp();
+  seal();
+  expect((await failure(loadConfig(vault, { ...options, fallback }))).code).toBe('SEALED');
+  expect(String(options.onError.mock.calls)).toContain(words);
+  expect(String(options.onError.mock.calls)).not.toContain('hunter2');
+});
+
+it('reports the error of a fallback that reads from another server', async () => {
+  const { clock, vault, options, seal } = setUp();
+  seal();
+  const denied = new VaultError('PERMISSION_DENIED', 'the other server refuses');
+  const loading = failure(
+    loadConfig(vault, { ...options, watch: true, fallback: () => Promise.reject(denied) }),
+  );
+  await clock.advance(1500);
+  expect((await loading).code).toBe('SEALED');
+  expect(options.onError.mock.calls[0]?.[0].message).toContain('the other server refuses');
+});

@@ -1,0 +1,30 @@
+import { VaultClient } from '../../../src/client.ts';
+import type { Transport } from '../../../src/http/transport.ts';
+import { answerOf } from '../../support/answer-of.ts';
+import { VirtualClock } from '../../support/virtual-clock.ts';
+import { openCluster } from '../seal/open-cluster.ts';
+
+interface KvOnFake {
+  readonly vault: VaultClient;
+  readonly clock: VirtualClock;
+  /** Replaces the fake's answer to a request such as `GET kv/data/app`. */
+  readonly answers: Map<string, readonly [status: number, body: object]>;
+}
+
+/** A fake with `{ a: 1 }` at `kv/app`, and a client whose clock stands still. */
+export async function kvOnFake(version: '1' | '2'): Promise<KvOnFake> {
+  const { vault: root, options } = openCluster();
+  await root.sys.mounts.enable('kv', { type: 'kv', options: { version } });
+  await root.secrets('kv').write('app', { a: 1 });
+  const clock = new VirtualClock();
+  const answers: KvOnFake['answers'] = new Map();
+  const transport: Transport = async request => {
+    const answer = answers.get(`${request.method} ${request.path.replace('/v1/', '')}`);
+    return answer ? answerOf(answer[0], JSON.stringify(answer[1])) : await options.transport(request);
+  };
+  return {
+    clock,
+    answers,
+    vault: new VaultClient({ ...options, address: root.nodes[0] as string, transport, clock }),
+  };
+}

@@ -1,0 +1,433 @@
+import { describe, expect, it } from 'vitest';
+import { type Transport, TransportTimeout } from '../../../src/http/transport.ts';
+import { type Kv2, VaultClient, type VaultClientOptions } from '../../../src/index.ts';
+import { createFakeCluster, createFakeVault } from '../../../src/testing/index.ts';
+import { movingClock } from '../../support/moving-clock.ts';
+import { manualClock } from '../http/manual-clock.ts';
+import { networkError, scriptedTransport } from '../http/scripted-transport.ts';
+
+type Fake = ReturnType<typeof createFakeVault>;
+
+const setUp = (retry?: { attempts: number }) => {
+  const fake = createFakeVault({ seed: 7 });
+  const random = () => 0;
+  const vault = new VaultClient({
+    address: fake.url,
+    transport: fake.transport,
+    token: fake.keys.root,
+    random,
+    retry,
+  });
+  const loseAnswer = (method: string, phase: 'before' | 'after-commit' = 'after-commit') =>
+    fake.faults.on({ method, path: 'secret/data/app' }).reset(phase).times(1);
+  return { fake, vault, kv: vault.kv('secret'), loseAnswer };
+};
+
+/** A fake with frozen time, and clients whose first write is reset. `meanwhile` runs before they notice. */
+function interrupted(phase: 'before' | 'after-commit', meanwhile?: () => Promise<unknown>) {
+  const { fake, kv } = setUp();
+  fake.clock.freeze();
+  const client = (options: Partial<VaultClientOptions> = {}, next: Transport = fake.transport) => {
+    let isFirst = true;
+    const transport: Transport = async request => {
+      if (request.method === 'GET' || !isFirst) return await next(request);
+      isFirst = false;
+      if (phase === 'after-commit') await (await fake.transport(request)).text();
+      await meanwhile?.();
+      throw networkError('ECONNRESET');
+    };
+    const clock = movingClock(fake);
+    return new VaultClient({ address: fake.url, transport, token: fake.keys.root, clock, ...options }).kv(
+      'secret',
+    );
+  };
+  return { fake, kv, client };
+}
+
+describe.each([0, 30, 400, 5000, 3_600_000, -150, -400, -950, -5000, -3_600_000])(
+  "a KV write whose response is lost, when the client's clock is %i ms ahead",
+  aheadMs => {
+    let ticks = 0;
+    const skewed = (fake: Fake) => ({
+      clock: {
+        ...movingClock(fake),
+        nowMs: () => fake.clock.now() + aheadMs,
+        // Like a real clock, it never shows the same time twice.
+        monotonicMs: () => fake.clock.now() + ticks++ / 1000,
+      },
+    });
+    /** The server's clock counts whole seconds, so each case runs at several points within a second. */
+    const phasesMs = [0, 250, 500, 750, 990];
+
+    it('is found', async () => {
+      for (const phaseMs of phasesMs) {
+        const { fake, client } = interrupted('after-commit');
+        fake.clock.advance(1000 - (fake.clock.now() % 1000) + phaseMs);
+        expect(await client(skewed(fake)).write('app', { colour: 'red' })).toMatchObject({ version: 1 });
+      }
+    });
+
+    it.each([
+      [100, 'NETWORK', 'NETWORK'],
+      [900, 'NETWORK', 'NETWORK'],
+      [1100, 2, 'CHECK_AND_SET_FAILED'],
+      [5000, 2, 'CHECK_AND_SET_FAILED'],
+      [3_600_000, 2, 'CHECK_AND_SET_FAILED'],
+    ])('is not the equal data of %i ms before the call', async (ageMs, ...expected) => {
+      for (const phaseMs of phasesMs) {
+        const results = [{}, { cas: 0 }].map(async options => {
+          const { fake, kv, client } = interrupted('before');
+          fake.clock.advance(1000 - (fake.clock.now() % 1000) + phaseMs);
+          await kv.write('app', { colour: 'red' });
+          fake.clock.advance(ageMs);
+          const writing = client(skewed(fake)).write('app', { colour: 'red' }, options);
+          return await writing.then(
+            ({ version }) => version,
+            ({ code }) => code,
+          );
+        });
+        expect(await Promise.all(results)).toEqual(expected);
+      }
+    });
+  },
+);
+
+describe('the age of a version', () => {
+  /** A gateway that sets its own `Date` header, or none, and may block the health of the node. */
+  const gateway =
+    (fake: Fake, aheadMs: number | undefined, blocksHealth: boolean): Transport =>
+    async request => {
+      if (blocksHealth && request.path.includes('health'))
+        return await scriptedTransport({ status: 403 })(request);
+      const response = await fake.transport(request);
+      const date = aheadMs === undefined ? undefined : new Date(fake.clock.now() + aheadMs).toUTCString();
+      const header = (name: string) => (name === 'date' ? date : response.header(name));
+      return {
+        status: response.status,
+        header,
+        text: () => response.text(),
+        stream: () => response.stream(),
+      };
+    };
+
+  it.each([60_000, -60_000, undefined])(
+    'does not depend on a Date header that is %s ms ahead',
+    async aheadMs => {
+      const { fake, client } = interrupted('after-commit');
+      expect(await client({}, gateway(fake, aheadMs, false)).write('app', {})).toMatchObject({ version: 1 });
+    },
+  );
+
+  it.each([
+    [0, 2],
+    [undefined, 'NETWORK'],
+  ])(
+    'comes from the Date header if health is blocked, and is unknown without it (%s)',
+    async (aheadMs, result) => {
+      const { fake, kv, client } = interrupted('before');
+      await kv.write('app', {});
+      fake.clock.advance('5s');
+      const clock = { ...movingClock(fake), nowMs: () => fake.clock.now() - 60_000 };
+      const writing = client({ clock }, gateway(fake, aheadMs, true)).write('app', {});
+      expect(
+        await writing.then(
+          ({ version }) => version,
+          ({ code }) => code,
+        ),
+      ).toBe(result);
+    },
+  );
+
+  it("is not taken from a gateway's Date alone when a newer version hides the write", async () => {
+    for (const options of [{}, { cas: 0 }]) {
+      const { fake, kv, client } = interrupted('after-commit', () => kv.write('app', { colour: 'green' }));
+      const writing = client({}, gateway(fake, 5000, false)).write('app', { colour: 'red' }, options);
+      expect(await writing).toMatchObject({ version: 1 });
+    }
+  });
+
+  it('needs no wait on a clock that a test has frozen', async () => {
+    const { fake, client } = interrupted('after-commit');
+    const writing = client({ clock: fake.clock.forClient, random: () => 0 }).write('app', {});
+    expect(await writing).toMatchObject({ version: 1 });
+  });
+
+  it('is right after the machine slept during the call', async () => {
+    const { fake, client } = interrupted('after-commit', async () => fake.clock.advance('1h'));
+    const clock = { ...movingClock(fake), monotonicMs: () => 0, nowMs: () => fake.clock.now() + 5000 };
+    expect(await client({ clock }).write('app', {})).toMatchObject({ version: 1 });
+  });
+});
+
+describe('a KV write whose answer is lost', () => {
+  it('is found when it was carried out, and makes one version', async () => {
+    const { kv, loseAnswer } = setUp();
+    loseAnswer('POST');
+    expect(
+      await kv.write('app', { colour: 'blue', gone: undefined, list: [1, { b: 2, a: 1 }] }),
+    ).toMatchObject({
+      version: 1,
+    });
+    loseAnswer('POST');
+    expect(await kv.write('app', { colour: 'red' }, { cas: 1 })).toMatchObject({ version: 2 });
+    expect((await kv.readMetadata('app')).current_version).toBe(2);
+  });
+
+  it('is sent again when it was not carried out', async () => {
+    const { kv, loseAnswer } = setUp();
+    await kv.write('app', { colour: 'blue' });
+    loseAnswer('POST', 'before');
+    expect(await kv.write('app', { colour: 'red' }, { cas: 1 })).toMatchObject({ version: 2 });
+    expect((await kv.read('app')).data).toEqual({ colour: 'red' });
+  });
+
+  it('is a lost check-and-set when someone else wrote', async () => {
+    const { kv, loseAnswer } = setUp();
+    await kv.write('app', { colour: 'blue' });
+    await kv.write('app', { colour: 'green' });
+    loseAnswer('POST', 'before');
+    await expect(kv.write('app', { colour: 'red' }, { cas: 1 })).rejects.toMatchObject({
+      code: 'CHECK_AND_SET_FAILED',
+    });
+  });
+
+  it('is found below the newer versions of others, without replacing them', async () => {
+    for (const options of [{}, { cas: 0 }]) {
+      const { kv, client } = interrupted('after-commit', async () => {
+        for (const colour of ['green', 'grey']) await kv.write('app', { colour });
+      });
+      expect(await client().write('app', { colour: 'red' }, options)).toMatchObject({ version: 1 });
+      expect((await kv.get('app')).data).toEqual({ colour: 'grey' });
+    }
+  });
+
+  it.each([
+    ['deleted', (kv: Kv2) => kv.delete('app', { versions: [1] })],
+    ['pruned', (kv: Kv2) => kv.writeConfig({ max_versions: 1 })],
+  ])('has an unknown outcome, and is no conflict, if its version was %s', async (_, remove) => {
+    for (const options of [{}, { cas: 0 }]) {
+      const { kv, client } = interrupted('after-commit', async () => {
+        await remove(kv);
+        await kv.write('app', { colour: 'green' });
+      });
+      const writing = client().write('app', { colour: 'red' }, options);
+      await expect(writing).rejects.toMatchObject({ code: 'NETWORK', unsent: false });
+      expect((await kv.get('app')).metadata.version).toBe(2);
+    }
+  });
+
+  it("is not another client's patch that kept the same fields", async () => {
+    const { kv, fake, client } = interrupted('before', () => kv.patch('app', { size: 2 }));
+    await kv.write('app', { colour: 'red' });
+    fake.clock.advance('5s');
+    expect(await client().patch('app', { colour: 'red' })).toMatchObject({ version: 3 });
+  });
+
+  it('is found although the server dropped a null from a list', async () => {
+    const { kv, client } = interrupted('after-commit');
+    await kv.write('app', {});
+    expect(await client().patch('app', { users: [{ name: 'a', mail: null }] })).toMatchObject({ version: 2 });
+  });
+
+  it('is not the version that the same client wrote a moment ago', async () => {
+    const { fake, kv, loseAnswer } = setUp();
+    fake.clock.freeze();
+    await kv.write('app', { colour: 'blue' });
+    await kv.write('app', { colour: 'red' });
+    loseAnswer('POST', 'before');
+    expect(await kv.write('app', { colour: 'blue' })).toMatchObject({ version: 3 });
+  });
+
+  it('is not the version that another call of the same client wrote meanwhile', async () => {
+    const { kv, loseAnswer } = setUp();
+    loseAnswer('POST', 'before');
+    const claims = await Promise.allSettled([1, 2].map(() => kv.write('app', { taken: true }, { cas: 0 })));
+    expect(claims.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected']);
+  });
+
+  it('is found after the secret was removed and its versions began again', async () => {
+    const { fake, kv, loseAnswer } = setUp();
+    await kv.write('app', { colour: 'blue' });
+    await kv.deleteMetadata('app');
+    fake.clock.advance('1s');
+    loseAnswer('POST');
+    expect(await kv.write('app', { colour: 'blue' })).toMatchObject({ version: 1 });
+  });
+
+  it('is found although the caller has changed its object since', async () => {
+    const data = { count: 1 };
+    const { client } = interrupted('after-commit', async () => data.count++);
+    expect(await client().write('app', data)).toMatchObject({ version: 1 });
+  });
+
+  it.each(['429,307,served', '307,429,307,served'])(
+    'is not looked for after a redirect to a live leader: %s',
+    async steps => {
+      const { fake, kv } = setUp();
+      const [address, leader] = ['http://standby:8200', fake.url];
+      const left = steps.split(',');
+      const transport: Transport = async request => {
+        const step = request.method === 'POST' ? left.shift() : 'read';
+        if (step === 'served') await kv.write('job', { taken: true }, { cas: 0 });
+        if (step === 'served' || step === 'read') return await fake.transport({ ...request, origin: leader });
+        const response = { status: Number(step), headers: { location: leader + request.path } };
+        return await scriptedTransport(response)(request);
+      };
+      const vault = new VaultClient({
+        address,
+        nodes: [leader],
+        transport,
+        token: fake.keys.root,
+        reads: 'any',
+        random: () => 0,
+      });
+      const claim = vault.kv('secret').write('job', { taken: true }, { cas: 0 });
+      await expect(claim).rejects.toMatchObject({ code: 'CHECK_AND_SET_FAILED' });
+    },
+  );
+
+  it('is found by the fields that a patch changed', async () => {
+    const { kv, loseAnswer } = setUp();
+    await kv.write('app', { colour: 'blue', size: { x: 1, y: 2 }, old: 'yes' });
+    loseAnswer('PATCH');
+    expect(await kv.patch('app', { size: { y: 3 }, old: null })).toMatchObject({ version: 2 });
+    expect((await kv.read('app')).data).toEqual({ colour: 'blue', size: { x: 1, y: 3 } });
+    expect((await kv.readMetadata('app')).current_version).toBe(2);
+  });
+
+  it('fails where retries are switched off, or the secret cannot be read', async () => {
+    const { kv, loseAnswer } = setUp({ attempts: 1 });
+    loseAnswer('POST');
+    await expect(kv.write('app', { colour: 'blue' })).rejects.toMatchObject({ code: 'NETWORK' });
+
+    const other = setUp();
+    await other.vault.sys.policies.write(
+      'write',
+      'path "secret/data/app" { capabilities = ["create", "update"] }',
+    );
+    const { client_token } = await other.vault.auth.token.create({
+      policies: ['write'],
+      no_default_policy: true,
+    });
+    other.loseAnswer('POST');
+    const writing = other.vault.withToken(client_token).kv('secret').write('app', { colour: 'blue' });
+    await expect(writing).rejects.toMatchObject({ code: 'NETWORK' });
+  });
+});
+
+describe.each([
+  ['the client', new TransportTimeout(1000)],
+  ['a proxy', { status: 504 }],
+])('a KV write that is still under way when %s stops waiting', (_, timeout) => {
+  /** The first write reaches the server after this many later requests. */
+  function overtakenBy(requests: number) {
+    const { fake, kv } = setUp();
+    let held: Parameters<typeof fake.transport>[0] | undefined;
+    let passed = 0;
+    const arrive = async () => await (await fake.transport(held!)).text();
+    const transport: typeof fake.transport = async request => {
+      if (held === undefined && request.method === 'POST') {
+        held = request;
+        return await scriptedTransport(timeout)(request);
+      }
+      if (held !== undefined && passed++ === requests) await arrive();
+      return await fake.transport(request);
+    };
+    const vault = new VaultClient({ address: fake.url, transport, token: fake.keys.root, random: () => 0 });
+    return { kv: vault.kv('secret'), arrive, versions: async () => (await kv.get('app')).metadata.version };
+  }
+
+  it('is found although a read overtook it', async () => {
+    const { kv, versions } = overtakenBy(1);
+    expect([(await kv.write('app', {})).version, await versions()]).toEqual([1, 1]);
+  });
+
+  it('is not sent again', async () => {
+    const { kv, arrive, versions } = overtakenBy(100);
+    await expect(kv.write('app', {})).rejects.toMatchObject({ unsent: false });
+    await arrive();
+    expect(await versions()).toBe(1);
+  });
+
+  it('is sent again with cas, which lets only one of the two through', async () => {
+    const { kv, arrive, versions } = overtakenBy(100);
+    await kv.write('app', {}, { cas: 0 });
+    await arrive();
+    expect(await versions()).toBe(1);
+  });
+});
+
+describe.each([
+  ['that the client knows', ['http://leader:8200']],
+  ['behind a balancer', []],
+])('a KV write that a standby redirects to a dead leader %s', (_, nodes) => {
+  /** Returns an engine whose next write is redirected, after the standby has forwarded it or not. */
+  async function redirectedOnce({
+    forwarded = false,
+    passes = 0,
+    failedReads = 0,
+    policy = 'path "*" { capabilities = ["read", "update"] }',
+  }) {
+    const { fake, vault: root, kv } = setUp();
+    await root.sys.policies.write('app', policy);
+    const { client_token: token } = await root.auth.token.create({ policies: ['app'] });
+    await kv.write('app', { colour: 'blue' });
+    fake.clock.advance('5s');
+    let redirected = false;
+    const transport: typeof fake.transport = async request => {
+      if (request.origin !== fake.url) throw networkError('ECONNREFUSED', 'connect');
+      if (redirected && request.path.includes('/data/') && request.method === 'GET' && failedReads-- > 0)
+        return await scriptedTransport({ status: 500, body: { errors: ['internal error'] } })(request);
+      if (request.method !== 'POST' || redirected || passes-- > 0) return await fake.transport(request);
+      redirected = true;
+      if (forwarded) await (await fake.transport(request)).text();
+      const headers = { location: `http://leader:8200${request.path}` };
+      return await scriptedTransport({ status: 307, headers })(request);
+    };
+    const clock = manualClock(fake.clock.now());
+    const vault = new VaultClient({ address: fake.url, nodes, transport, token, clock });
+    return vault.kv('secret');
+  }
+
+  it('is not doubled if the leader had stored it', async () => {
+    const kv = await redirectedOnce({ forwarded: true });
+    expect(await kv.write('app', { colour: 'red' })).toMatchObject({ version: 2 });
+    expect((await kv.readMetadata('app')).current_version).toBe(2);
+  });
+
+  it.each(['red', 'blue'])('is sent again if it was not stored, also with the old data: %s', async colour => {
+    const kv = await redirectedOnce({});
+    expect(await kv.write('app', { colour })).toMatchObject({ version: 2 });
+  });
+
+  it('is sent again if the client has just written the same data', async () => {
+    const kv = await redirectedOnce({ passes: 1 });
+    await kv.write('app', { colour: 'red' });
+    expect(await kv.write('app', { colour: 'red' })).toMatchObject({ version: 3 });
+  });
+
+  it('fails, and is not sent again, if the server fails the read', async () => {
+    const kv = await redirectedOnce({ forwarded: true, failedReads: 4 });
+    await expect(kv.write('app', { colour: 'red' })).rejects.toMatchObject({ code: 'NO_ACTIVE_NODE' });
+    expect((await kv.readMetadata('app')).current_version).toBe(2);
+  });
+
+  it('is sent again by a token that may not read', async () => {
+    const kv = await redirectedOnce({ policy: 'path "*" { capabilities = ["update"] }' });
+    expect(await kv.write('app', { colour: 'red' })).toMatchObject({ version: 2 });
+  });
+});
+
+it("a client's first write is found although its only address is a standby that lags", async () => {
+  const cluster = createFakeCluster({ seed: 7 });
+  const { rootToken: token } = cluster.initAndUnseal();
+  cluster.elect('node1');
+  const options = { token, transport: cluster.transport, clock: movingClock(cluster) };
+  const root = new VaultClient({ ...options, address: cluster.node('node1').url });
+  await root.sys.mounts.enable('secret', { type: 'kv', options: { version: '2' } });
+  cluster.clock.advance('5s');
+  cluster.lag('node2', '1m');
+  cluster.faults.on({ method: 'POST', path: 'secret/data/app' }).reset('after-commit').times(1);
+  const vault = new VaultClient({ ...options, address: cluster.node('node2').url });
+  expect(await vault.kv('secret').write('app', { colour: 'red' })).toMatchObject({ version: 1 });
+});

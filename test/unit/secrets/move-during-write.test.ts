@@ -1,0 +1,17 @@
+import { expect, it } from 'vitest';
+import { moveFolder } from '../../../src/secrets/index.ts';
+import { failureOf } from '../../support/failure.ts';
+import { openCluster } from '../seal/open-cluster.ts';
+
+it('does not purge a version that is written just after the original was deleted', async () => {
+  const { vault } = openCluster(send => async request => {
+    const answer = await send(request);
+    if (request.path === '/v1/kv/delete/old/app') await vault.kv('kv').write('old/app', { a: 2 });
+    return answer;
+  });
+  await vault.sys.mounts.enable('kv', { type: 'kv', options: { version: '2' } });
+  await vault.kv('kv').write('old/app', { a: 1 });
+  const move = { from: { mount: 'kv', path: 'old' }, to: { mount: 'kv', path: 'new' }, purge: true };
+  await failureOf(moveFolder(vault, move));
+  expect((await vault.kv('kv').get('old/app')).data).toEqual({ a: 2 });
+});

@@ -1,0 +1,90 @@
+import { expect, it, vi } from 'vitest';
+import { watchSecret } from '../../../src/secrets/index.ts';
+import { tokenMethod } from '../../../src/session/methods/token-method.ts';
+import { openSession } from '../../../src/session/open-session.ts';
+import { VirtualClock } from '../../support/virtual-clock.ts';
+import { hookedFake } from '../engines/hooked-fake.ts';
+
+it('a watch outlasts an outage and a listener that throws, and ends with its session', async () => {
+  const clock = new VirtualClock();
+  const { fake, root, vault } = hookedFake(undefined, { clock, retry: { attempts: 1 } });
+  const session = await openSession(vault, tokenMethod(fake.keys.root));
+  const errors: unknown[] = [];
+  await watchSecret(session, 'secret', 'a', secret => Promise.reject(secret?.data), {
+    onError: error => errors.push(error),
+  });
+  for (const n of [1, 2]) await root.kv('secret').write('a', { n });
+  fake.faults
+    .on({ path: 'secret/*' })
+    .respond(503, { errors: ['Vault is sealed'] })
+    .times(2);
+  await clock.advance(100_000);
+  expect(errors).toMatchObject([{ code: 'SEALED' }, { code: 'SEALED' }, { n: 1 }, { n: 2 }]);
+  await session.close();
+  await clock.settle();
+  expect(clock.timers).toBe(0);
+});
+
+it('a watch reports a version that expires by itself, and nothing after it is closed', async () => {
+  const { fake, root } = hookedFake();
+  const kv = root.kv('secret');
+  await kv.writeMetadata('a', { delete_version_after: '1h' });
+  await kv.write('a', { n: 1 });
+  const seen: unknown[] = [];
+  const watch = await watchSecret(root, 'secret', 'a', secret => {
+    if (seen.push(secret?.data) === 2) watch.close();
+  });
+  await watch.check();
+  fake.clock.advance(3_700_000);
+  await watch.check();
+  for (const n of [2, 3]) await kv.write('a', { n });
+  await watch.check();
+  expect(seen).toEqual([undefined, { n: 2 }]);
+});
+
+it('a watch has events and health, and ends with its block', async () => {
+  const { fake, root, vault } = hookedFake(undefined, { retry: { attempts: 1 } });
+  const types: string[] = [];
+  {
+    await using watch = await watchSecret(
+      vault,
+      { mount: 'secret', path: 'a', onChange: () => types.push('onChange') },
+      { onEvent: ({ type }) => types.push(type) },
+    );
+    await root.kv('secret').write('a', { n: 1 });
+    fake.faults
+      .on({ path: 'secret/*' })
+      .respond(500, { errors: ['broken'] })
+      .times(1);
+    await expect(watch.check()).rejects.toThrow('broken');
+    expect(watch.health().state).toBe('degraded');
+    await watch.check();
+    expect(watch.health().state).toBe('fresh');
+  }
+  expect(types).toEqual(['check-failed', 'changed', 'onChange', 'closed']);
+});
+
+it('a watch of session.vault warns once of an outage that nobody listens for, and ends with the session', async () => {
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  const clock = new VirtualClock();
+  const { fake, vault } = hookedFake(undefined, { clock, retry: { attempts: 1 } });
+  const session = await openSession(vault, tokenMethod(fake.keys.root));
+  const watch = await watchSecret(session.vault, 'secret', 'a', () => {});
+  fake.faults.on({ path: 'secret/*' }).respond(500, { errors: ['broken'] });
+  await clock.advance(100_000);
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('broken')]]);
+  await session.close();
+  expect([watch.health().state, clock.timers]).toEqual(['closed', 0]);
+});
+
+it.each([{ intervalMs: Number.NaN }, { intervalMs: '5s' }, { timeoutMs: Number.NaN }, { wrapTtl: 60 }])(
+  'a watch refuses %o in either argument, and sends nothing',
+  async options => {
+    const { fake, root } = hookedFake();
+    const secret = { mount: 'secret', path: 'a', onChange() {} };
+    const error = { code: 'INVALID_INPUT', where: Object.keys(options)[0] };
+    await expect(watchSecret(root, secret, options as never)).rejects.toMatchObject(error);
+    await expect(watchSecret(root, { ...secret, ...options })).rejects.toMatchObject(error);
+    expect(fake.requests.match({})).toEqual([]);
+  },
+);

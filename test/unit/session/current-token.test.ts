@@ -1,0 +1,38 @@
+import { inspect } from 'node:util';
+import { expect, expectTypeOf, it } from 'vitest';
+import { appRole, openSession, type Session } from '../../../src/index.ts';
+import { failure } from '../../support/failure.ts';
+import { slowFake } from '../secrets/slow-fake.ts';
+
+const login = (secretId = 'right') => appRole({ roleId: 'app', secretId });
+
+it('waits for the login, follows the next one, and outlives a close without revocation', async () => {
+  const { vault } = slowFake(0);
+  const session = await openSession(vault, login(), { openWithinMs: 0 });
+  const first = await session.currentToken();
+  expect(`${first} ${inspect(first)}`).toBe('[secret] [secret]');
+  await session.login();
+  const second = await session.currentToken();
+  expect(second.reveal() === first.reveal()).toBe(false);
+  await session.close({ revoke: false });
+  expect((await vault.withToken(second.reveal()).auth.token.lookupSelf()).policies).toContain('app');
+  expect((await failure(session.currentToken())).code).toBe('SESSION_CLOSED');
+});
+
+it('fails as a request does, and can be aborted', async () => {
+  const { vault, seal } = slowFake(0);
+  await using rejected = await openSession(vault, login('wrong'), { openWithinMs: 0 });
+  expect((await failure(rejected.currentToken())).code).toBe('CREDENTIALS_REJECTED');
+  seal();
+  await using waiting = await openSession(vault, login(), { openWithinMs: 0 });
+  const controller = new AbortController();
+  const token = failure(waiting.currentToken({ signal: controller.signal }));
+  controller.abort();
+  expect((await token).code).toBe('ABORTED');
+});
+
+it('is optional for the types of implementations and mocks', () => {
+  type Earlier = Omit<Session, 'currentToken'>;
+  expectTypeOf<Earlier>().toExtend<Session>();
+  expectTypeOf<Earlier>().toExtend<Awaited<ReturnType<typeof openSession>>>();
+});

@@ -1,0 +1,195 @@
+import { describe, expect, it, vi } from 'vitest';
+import { CredentialsError } from '../../../src/auth/credentials-error.ts';
+import { VaultClient } from '../../../src/client.ts';
+import { reveal } from '../../../src/core/secret.ts';
+import { github } from '../../../src/session/methods/bearer-methods.ts';
+import { firstOf } from '../../../src/session/methods/first-of.ts';
+import { okta } from '../../../src/session/methods/okta-method.ts';
+import { radius, userpass } from '../../../src/session/methods/password-methods.ts';
+import { ProviderUnavailable } from '../../../src/session/methods/provider-unavailable.ts';
+import { wrappedSecretId } from '../../../src/session/methods/wrapped-secret-id.ts';
+import { openSession } from '../../../src/session/open-session.ts';
+import { loginClient } from '../../../src/session/token-requests.ts';
+import { failure } from '../../support/failure.ts';
+import { VirtualClock } from '../../support/virtual-clock.ts';
+import { networkError, type Step, scriptedTransport } from '../http/scripted-transport.ts';
+
+const granted = { body: { auth: { client_token: 'token', lease_duration: 0, renewable: false } } };
+
+function scripted(...steps: Step[]) {
+  const clock = new VirtualClock();
+  const transport = scriptedTransport(...steps);
+  const vault = loginClient(new VaultClient({ address: 'http://127.0.0.1:8200', transport, clock }));
+  const { signal } = new AbortController();
+  return {
+    vault,
+    clock,
+    signal,
+    reason: 'open',
+    refused: false,
+    skipped() {},
+    sent: transport.sent,
+  } as const;
+}
+
+describe('okta', () => {
+  const user = { username: 'alice', password: 'canary' };
+
+  it('asks for the number of the challenge until there is one', async () => {
+    let tap = (): void => {};
+    const tapped = new Promise<void>(resolve => {
+      tap = resolve;
+    });
+    const context = scripted(
+      () => tapped.then(() => granted),
+      { status: 404, body: { errors: [] } },
+      { body: { data: { correct_answer: 42 } } },
+    );
+    const onChallenge = vi.fn(tap);
+    const login = okta({ ...user, onChallenge }).login(context);
+    await context.clock.advance(5000);
+    expect(onChallenge.mock.calls).toEqual([[42]]);
+    expect((await login).client_token).toBe('token');
+    const { nonce } = JSON.parse(String(context.sent[0]?.body));
+    expect(context.sent[2]?.path).toBe(`/v1/auth/okta/verify/${nonce}`);
+  });
+
+  it('stops asking when the login ends without a challenge', async () => {
+    const context = scripted(granted);
+    await okta({ ...user, onChallenge() {} }).login(context);
+    await context.clock.advance(5000);
+    expect(context.sent).toHaveLength(1);
+  });
+});
+
+it('does not send a rejected password again that is a word of the rejection', async () => {
+  const context = scripted({ status: 400, body: { errors: ['invalid username or password'] } });
+  const method = userpass({ username: 'alice', password: 'username' });
+  expect((await failure(method.login(context))).code).toBe('CREDENTIALS_REJECTED');
+  await failure(method.login(context));
+  expect(context.sent).toHaveLength(1);
+});
+
+it('lets a custom method make typed requests', async () => {
+  const { vault } = scripted({ body: { initialized: true } });
+  expect(await vault.request('GET /sys/init')).toEqual({ initialized: true });
+});
+
+describe('firstOf', () => {
+  const failing = (error: Error) => ({ name: 'failing', login: vi.fn(() => Promise.reject(error)) });
+
+  it('asks a person who declined again only on request', async () => {
+    const person = { ...failing(new CredentialsError('declined', { remedy: 'none' })), loginMs: 1000 };
+    const method = firstOf(person, failing(new ProviderUnavailable('TIMEOUT', 'no answer')));
+    expect(await failure(method.login(scripted()))).toMatchObject({ code: 'TIMEOUT', retryable: true });
+    await failure(method.login(scripted()));
+    expect(person.login).toHaveBeenCalledOnce();
+    await failure(method.login({ ...scripted(), reason: 'asked' }));
+    expect(person.login).toHaveBeenCalledTimes(2);
+  });
+
+  it('tries no further method after an abort', async () => {
+    const next = failing(new Error('second'));
+    const login = firstOf(failing(new Error('first')), next).login({
+      ...scripted(),
+      signal: AbortSignal.abort(),
+    });
+    await expect(login).rejects.toThrow('first');
+    expect(next.login).not.toHaveBeenCalled();
+  });
+});
+
+describe('wrappedSecretId', () => {
+  const options = { wrappingToken: 'wrapping', role: 'app' };
+  const lookup = { body: { data: { creation_path: 'auth/approle/role/app/secret-id' } } };
+  const empty = { body: { data: {} } };
+
+  it.each([
+    ['origin', [empty]],
+    ['secret_id', [lookup, empty]],
+  ])('refuses a wrap without %s, and does not send it again', async (_, steps) => {
+    const context = scripted(...steps);
+    const source = wrappedSecretId(options);
+    await expect(source.read(context)).rejects.toMatchObject({ code: 'WRAP_TAMPERED' });
+    await expect(source.read(context)).rejects.toMatchObject({ code: 'WRAPPING_TOKEN_INVALID' });
+    expect(context.sent).toHaveLength(steps.length);
+  });
+
+  it('sends a wrap again that never reached the server', async () => {
+    let isDown = true;
+    const context = scripted(({ path }) => {
+      if (path.endsWith('lookup')) return lookup;
+      return isDown ? networkError('ECONNREFUSED', 'connect') : { body: { data: { secret_id: 'canary' } } };
+    });
+    const source = wrappedSecretId(options);
+    const first = failure(Promise.resolve(source.read(context)));
+    await context.clock.advance(60_000);
+    expect((await first).code).toBe('NETWORK');
+    isDown = false;
+    const opened = await source.read(context);
+    expect(await source.read(context)).toBe(opened);
+    expect(reveal(opened)).toBe('canary');
+  });
+
+  it('looks a wrap up again after an election that may have used it', async () => {
+    const election = { status: 503, body: { errors: ['no active Vault instance found'] } };
+    const context = scripted(lookup, election, lookup, { body: { data: { secret_id: 'canary' } } });
+    const source = wrappedSecretId(options);
+    await expect(source.read(context)).rejects.toMatchObject({ code: 'NO_ACTIVE_NODE', unsent: false });
+    expect(reveal(await source.read(context))).toBe('canary');
+  });
+
+  it('tells the source of the wrap that a login worked, and hears of a new wrap', () => {
+    const stop = vi.fn();
+    const wrappingToken = {
+      read: () => 'wrapping',
+      accepted: vi.fn(),
+      watch: vi.fn((_: () => void) => stop),
+    };
+    const source = wrappedSecretId({ ...options, wrappingToken });
+    const changed = vi.fn();
+    const unwatch = source.watch?.(changed);
+    wrappingToken.watch.mock.calls[0]?.[0]();
+    source.accepted?.();
+    unwatch?.();
+    for (const called of [changed, wrappingToken.accepted, stop]) expect(called).toHaveBeenCalledOnce();
+  });
+
+  it('warns of theft when the wrap was used already', async () => {
+    const errors = ['wrapping token is not valid or does not exist'];
+    const context = scripted({ status: 400, body: { errors } });
+    await expect(wrappedSecretId(options).read(context)).rejects.toThrow('somebody else has the secret_id');
+  });
+
+  it('keeps a refused secret_id until there is a new wrap', async () => {
+    const context = scripted(lookup, { body: { data: { secret_id: 'canary' } } });
+    const source = wrappedSecretId(options);
+    const first = await source.read(context);
+    expect(await source.read({ ...context, refused: true })).toBe(first);
+    expect(context.sent).toHaveLength(2);
+  });
+});
+
+it('names a wrong argument of a login', async () => {
+  expect(() => userpass('alice' as never)).toThrow('takes an object of options');
+  expect(() => userpass({ username: '', password: 'canary' })).toThrow(
+    'username: must be a non-empty string',
+  );
+  expect(() => wrappedSecretId({ wrappingToken: 'wrapping', role: '' })).toThrow('role: must be');
+  const vault = new VaultClient({ address: 'http://127.0.0.1:8200', transport: scriptedTransport() });
+  await expect(openSession(vault, {} as never)).rejects.toThrow('must be a login method');
+});
+
+it.each([
+  ['github', github({ token: 'canary' }), '/v1/auth/github/login', { token: 'canary' }],
+  [
+    'radius',
+    radius({ username: 'alice', password: 'canary' }),
+    '/v1/auth/radius/login/alice',
+    { password: 'canary' },
+  ],
+])('%s logs in at its usual mount', async (_, method, path, body) => {
+  const context = scripted(granted);
+  expect((await method.login(context)).client_token).toBe('token');
+  expect(context.sent.map(sent => [sent.path, JSON.parse(String(sent.body))])).toEqual([[path, body]]);
+});

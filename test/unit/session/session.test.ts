@@ -1,0 +1,1225 @@
+import { inspect } from 'node:util';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import type { VaultClient } from '../../../src/client.ts';
+import { isVaultError } from '../../../src/core/errors.ts';
+import { reveal } from '../../../src/core/secret.ts';
+import { sleep } from '../../../src/core/wait.ts';
+import { ApprovalPendingError } from '../../../src/http/errors/approval-pending.ts';
+import type { Transport } from '../../../src/http/transport.ts';
+import { appRole } from '../../../src/session/methods/approle-method.ts';
+import type { AuthMethod, GrantedToken } from '../../../src/session/methods/auth-method.ts';
+import { firstOf } from '../../../src/session/methods/index.ts';
+import { openSession } from '../../../src/session/open-session.ts';
+import type { Session } from '../../../src/session/session.ts';
+import type { SessionEvent } from '../../../src/session/session-event.ts';
+import type { SessionOptions } from '../../../src/session/session-options.ts';
+import { VirtualClock } from '../../support/virtual-clock.ts';
+import { ScriptedServer } from './scripted-server.ts';
+
+const hour = 3_600_000;
+const day = 24 * hour;
+
+let clock: VirtualClock;
+let server: ScriptedServer;
+let events: SessionEvent[];
+const unhandled: unknown[] = [];
+const onUnhandled = (reason: unknown): void => {
+  unhandled.push(reason);
+};
+
+beforeEach(() => {
+  clock = new VirtualClock();
+  server = new ScriptedServer(clock);
+  events = [];
+  unhandled.length = 0;
+  process.on('unhandledRejection', onUnhandled);
+});
+
+afterEach(async () => {
+  await clock.settle();
+  process.off('unhandledRejection', onUnhandled);
+  expect(unhandled).toEqual([]);
+});
+
+function open(options: SessionOptions = {}, method: AuthMethod = role()): Promise<Session<VaultClient>> {
+  return openSession(server.client(), method, { onEvent: event => events.push(event), ...options });
+}
+
+function role(secretId: Parameters<typeof appRole>[0]['secretId'] = 'canary-secret-id-1'): AuthMethod {
+  return appRole({ roleId: server.roleId, secretId });
+}
+
+function read(session: Session<VaultClient>, path = 'app'): Promise<unknown> {
+  return session.vault.kv('secret').read(path);
+}
+
+function types(): string[] {
+  return events.map(({ type }) => type);
+}
+
+/** What a promise came to, once nothing waits for anything but time. */
+async function outcome(promise: Promise<unknown>, ms = 0): Promise<unknown> {
+  let result: unknown = 'pending';
+  promise.then(
+    () => {
+      result = 'done';
+    },
+    error => {
+      result = error;
+    },
+  );
+  await clock.advance(ms);
+  return result;
+}
+
+describe('a session', () => {
+  it('logs in once and reads with the token', async () => {
+    const session = await open();
+    expect(await read(session)).toMatchObject({ data: { password: 'first' } });
+    expect(session.health()).toMatchObject({ state: 'fresh', ready: true });
+    expect(session.expiresAt).toEqual(new Date(clock.nowMs() + hour));
+    expect(session.identity).toBe('entity-1');
+    expect(types()).toEqual(['login']);
+    await session.close();
+  });
+
+  it('reads every hour for half a year, across renewals and maximum lifetimes, without a failed read', async () => {
+    const session = await open();
+    for (let hours = 0; hours < 180 * 24; hours++) {
+      await clock.advance(hour);
+      await read(session);
+    }
+    const logins = server.count('POST auth/approle/login');
+    // A maximum of four hours; one login comes before the end of each.
+    expect(logins).toBeGreaterThanOrEqual(180 * 6);
+    expect(logins).toBeLessThanOrEqual((180 * 24) / 3);
+    expect(server.log.filter(({ status }) => status === 403)).toEqual([]);
+    expect(server.alive().length).toBe(1);
+    expect(server.revoked.length).toBe(logins - 1);
+    await session.close();
+  }, 60_000);
+
+  it('renews a periodic token for a year and logs in once', async () => {
+    server.role.period = 86_400;
+    const session = await open();
+    for (let days = 0; days < 365; days++) {
+      await clock.advance(day);
+      await read(session);
+    }
+    expect(server.count('POST auth/approle/login')).toBe(1);
+    expect(server.count('POST auth/token/renew-self')).toBeGreaterThan(365);
+    await session.close();
+  });
+
+  it('has at most one timer while no request is running, and none after the close', async () => {
+    const session = await open();
+    await read(session);
+    expect(clock.timers).toBe(1);
+    await clock.advance(10 * hour);
+    expect(clock.timers).toBe(1);
+    await session.close();
+    expect(clock.timers).toBe(0);
+  });
+
+  it('asks for the given increment', async () => {
+    const session = await open({ increment: '30m' });
+    await clock.advance(0.75 * hour);
+    const renewed = events.find(event => event.type === 'renewed');
+    expect(Number(renewed?.expiresAt) - Number(renewed?.at)).toBe(hour / 2);
+    await session.close();
+  });
+
+  it('replaces batch tokens before they expire, and never renews, looks up or revokes them', async () => {
+    Object.assign(server.role, { type: 'batch', renewable: false });
+    const session = await open();
+    for (let hours = 0; hours < 100; hours++) {
+      await clock.advance(hour / 2);
+      await read(session);
+    }
+    await session.close();
+    const asked = new Set(server.log.map(({ what }) => what));
+    expect(asked).toEqual(new Set(['POST auth/approle/login', 'GET secret/data/app']));
+  });
+
+  it("replaces a dead batch token because of the server's message alone, and reports a denied path at once", async () => {
+    Object.assign(server.role, { type: 'batch', renewable: false });
+    const session = await open();
+    await expect(read(session, 'denied')).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
+    expect(server.count('POST auth/approle/login')).toBe(1);
+    server.killTokens();
+    await read(session);
+    expect(server.count('POST auth/approle/login')).toBe(2);
+    expect(server.count('GET auth/token/lookup-self')).toBe(0);
+    await session.close();
+  });
+
+  it('keeps a batch token when a 403 has another reason, whatever its message', async () => {
+    Object.assign(server.role, { type: 'batch', renewable: false });
+    const session = await open();
+    // The refusal says `1 error occurred`, of which the value that was sent is a word: it is not shown.
+    const writing = session.vault.kv('secret').write('denied', { level: 'error' });
+    await expect(writing).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
+    server.fault = what =>
+      what.endsWith('token/lookup') ? { status: 403, errors: ['bad token'] } : undefined;
+    const looking = session.vault.auth.token.lookup('s.of-a-visitor');
+    await expect(looking).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
+    expect(server.count('POST auth/approle/login')).toBe(1);
+    await session.close();
+  });
+
+  it('counts the uses of limited tokens and logs in before the last', async () => {
+    server.role.uses = 10;
+    const session = await open();
+    for (let reads = 0; reads < 100; reads++) await read(session);
+    const calls = await Promise.all(Array.from({ length: 100 }, () => read(session)));
+    expect(calls.length).toBe(100);
+    expect(server.log.filter(({ status }) => status === 403)).toEqual([]);
+    expect(server.count('POST auth/token/renew-self')).toBe(0);
+    expect(server.count('POST auth/approle/login')).toBeLessThanOrEqual(30);
+    await session.close();
+  });
+
+  it('works with tokens that can be used once', async () => {
+    server.role.uses = 1;
+    const session = await open();
+    for (let reads = 0; reads < 5; reads++) await read(session);
+    expect(server.log.filter(({ status }) => status === 403)).toEqual([]);
+    await session.close();
+  });
+
+  it('does not renew a token that never expires, and warns about it', async () => {
+    Object.assign(server.role, { ttl: 0, maxTtl: 0, renewable: false });
+    const session = await open();
+    await clock.advance(1000 * day);
+    await read(session);
+    expect(session.expiresAt).toBeUndefined();
+    expect(events).toMatchObject([{ type: 'login', warning: 'this token never expires' }]);
+    expect(server.count('POST auth/approle/login')).toBe(1);
+    await session.close();
+  });
+
+  it('survives a server whose clock is hours off', async () => {
+    // Lifetimes are spans; no date of the server is ever read.
+    const off = new VirtualClock(Date.UTC(2031, 5, 1));
+    const other = new ScriptedServer(off);
+    const session = await openSession(
+      other.client({ clock }),
+      appRole({ roleId: other.roleId, secretId: 'canary-secret-id-1' }),
+    );
+    expect(session.expiresAt).toEqual(new Date(clock.nowMs() + hour));
+    await session.close();
+  });
+});
+
+describe('a 403', () => {
+  it('of a dead token costs one lookup and one login for 1000 requests, and none of them fails', async () => {
+    const session = await open();
+    server.killTokens();
+    const reads = await Promise.allSettled(Array.from({ length: 1000 }, () => read(session)));
+    expect(reads.filter(({ status }) => status === 'rejected')).toEqual([]);
+    expect(server.count('POST auth/approle/login')).toBe(2);
+    expect(server.count('GET auth/token/lookup-self')).toBe(1);
+    expect(types()).toEqual(['login', 'token-lost', 'login']);
+    await session.close();
+  });
+
+  it('never comes for an expired token: 1000 requests wait for one login', async () => {
+    server.role.renewable = false;
+    const session = await open();
+    server.fault = what => (what.includes('login') ? { code: 'ECONNREFUSED' } : undefined);
+    await clock.advance(2 * hour);
+    expect(session.health()).toMatchObject({ state: 'expired', ready: false });
+    server.fault = () => undefined;
+    const logins = server.log.filter(({ what, status }) => what.includes('login') && status === 200).length;
+    const reads = Promise.allSettled(Array.from({ length: 1000 }, () => read(session)));
+    await clock.advance(2000);
+    expect((await reads).filter(({ status }) => status === 'rejected')).toEqual([]);
+    const after = server.log.filter(({ what, status }) => what.includes('login') && status === 200).length;
+    expect(after - logins).toBe(1);
+    expect(server.log.filter(({ status }) => status === 403)).toEqual([]);
+    await session.close();
+  });
+
+  it('of a denied path is thrown at once, without a login', async () => {
+    const session = await open();
+    await expect(read(session, 'denied')).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
+    expect(server.count('POST auth/approle/login')).toBe(1);
+    expect(server.count('GET auth/token/lookup-self')).toBe(1);
+    expect(session.health().state).toBe('fresh');
+    await session.close();
+  });
+
+  it('that arrives after the token was replaced is retried without a lookup', async () => {
+    let comes = (): void => {};
+    const late = new Promise<void>(resolve => {
+      comes = resolve;
+    });
+    let reads = 0;
+    const transport: Transport = async request => {
+      const answer = await server.transport(request);
+      if (request.path.includes('/data/') && ++reads === 1) await late;
+      return answer;
+    };
+    const session = await openSession(server.client({ transport }), role());
+    server.killTokens();
+    const first = read(session);
+    await read(session);
+    comes();
+    await first;
+    expect(server.count('POST auth/approle/login')).toBe(2);
+    await session.close();
+  });
+
+  it('is not taken for a dead token when a policy denies the lookup too', async () => {
+    const session = await open();
+    const denial = '1 error occurred:\n\t* permission denied\n\n';
+    server.fault = what => (what.includes('lookup-self') ? { status: 403, errors: [denial] } : undefined);
+    await expect(read(session, 'denied')).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
+    expect(server.count('POST auth/approle/login')).toBe(1);
+    await session.close();
+  });
+
+  it('is thrown when the lookup gets no answer', async () => {
+    const session = await open();
+    server.fault = what => (what.includes('lookup-self') ? 'hang' : undefined);
+    const failed = outcome(read(session, 'denied'), 11_000);
+    expect(await failed).toMatchObject({ code: 'PERMISSION_DENIED' });
+    expect(server.count('POST auth/approle/login')).toBe(1);
+    await session.close();
+  });
+
+  it('is retried when its token is replaced before the lookup has an answer', async () => {
+    const session = await open();
+    server.fault = what => (what.endsWith('lookup-self') ? 'hang' : undefined);
+    const reading = read(session, 'denied').catch((error: unknown) => error);
+    await clock.settle();
+    expect(server.count('GET auth/token/lookup-self')).toBe(1);
+    await session.login();
+    expect(await Promise.race([reading, clock.advance(20_000)])).toMatchObject({ code: 'PERMISSION_DENIED' });
+    expect(server.count('GET secret/data/denied')).toBe(2);
+    await session.close();
+  });
+
+  it('that arrives during an older lookup leads to another lookup', async () => {
+    const session = await open();
+    let release: () => void = () => {};
+    const transport = server.transport;
+    const slow = server.client({
+      transport: async request => {
+        const answer = await transport(request);
+        if (request.path.includes('lookup-self')) await new Promise<void>(resolve => (release = resolve));
+        return answer;
+      },
+    });
+    await session.close();
+    const other = await openSession(slow, role());
+    const denied = read(other, 'denied').catch((error: unknown) => error);
+    await clock.settle(); // its lookup has seen the token alive, the answer is on the way
+    server.killTokens();
+    const second = read(other);
+    await clock.settle();
+    release();
+    await clock.settle();
+    release();
+    expect(await second).toMatchObject({ data: { password: 'first' } });
+    release();
+    expect(await outcome(denied)).not.toBe('pending');
+    await other.close();
+  });
+
+  it('leads to fewer and fewer logins when every new token is dead', async () => {
+    const session = await open();
+    const transportFault = (what: string) =>
+      what.includes('secret') || what.includes('lookup')
+        ? ({ status: 403, errors: ['permission denied'] } as const)
+        : undefined;
+    server.fault = transportFault;
+    for (let seconds = 0; seconds < 600; seconds++) {
+      read(session).catch(() => {});
+      await clock.advance(1000);
+    }
+    // Full jitter of a half here: 0, 0.1, 0.25 ... 15 s apart.
+    expect(server.count('POST auth/approle/login')).toBeLessThan(60);
+    expect(session.health().ready).toBe(false);
+    await session.close();
+  });
+});
+
+describe('while the server is away', () => {
+  it.each([
+    ['sealed', { status: 503, errors: ['Vault is sealed'] }],
+    [
+      'without a leader',
+      { status: 500, errors: ['local node not active but active cluster node not found'] },
+    ],
+    ['unreachable', { code: 'ECONNREFUSED' }],
+    ['failing', { status: 500, errors: ['internal error'] }],
+    ['silent', 'hang'],
+  ] as const)('%s, the token is kept, the state is degraded, and all is well after', async (_how, fault) => {
+    const session = await open();
+    server.fault = what => (what.includes('auth/') ? fault : undefined);
+    await clock.advance(0.8 * hour);
+    expect(session.health()).toMatchObject({ state: 'degraded', ready: true });
+    await read(session);
+    expect(server.count('POST auth/approle/login')).toBe(1);
+    server.fault = () => undefined;
+    await clock.advance(60_000);
+    expect(session.health().state).toBe('fresh');
+    expect(types().filter(type => type === 'renewal-failed').length).toBeGreaterThan(3);
+    await session.close();
+  });
+
+  it('obeys Retry-After', async () => {
+    const session = await open();
+    const headers = { 'retry-after': '120' };
+    server.fault = what =>
+      what.includes('renew') ? { status: 429, errors: ['rate limit quota exceeded'], headers } : undefined;
+    await clock.advance(0.68 * hour);
+    expect(server.count('POST auth/token/renew-self')).toBe(1);
+    await clock.advance(130_000);
+    expect(server.count('POST auth/token/renew-self')).toBe(2);
+    await session.close();
+  });
+
+  it('answers within two seconds after the server is back', async () => {
+    const session = await openSession(server.client({ random: Math.random }), role());
+    server.fault = () => ({ status: 503, errors: ['Vault is sealed'] });
+    await clock.advance(6 * hour);
+    server.fault = () => undefined;
+    const reading = read(session);
+    expect(await outcome(reading, 2000)).toBe('done');
+    await session.close();
+  });
+
+  it('a request without a token waits for waitMs, then says why', async () => {
+    const session = await open({ waitMs: 5000 });
+    server.fault = () => ({ status: 503, errors: ['Vault is sealed'] });
+    await clock.advance(6 * hour);
+    const error = await outcome(read(session), 5000);
+    expect(error).toMatchObject({ code: 'SESSION_EXPIRED', retryable: true });
+    expect((error as Error).message).toBe(
+      'session (approle): no token yet, still trying: POST /auth/approle/login: 503 Vault is sealed (unseal this node, or ask another)',
+    );
+    await session.close();
+  });
+
+  it('a request without a token can be aborted', async () => {
+    const session = await open();
+    server.fault = () => ({ code: 'ECONNREFUSED' });
+    await clock.advance(6 * hour);
+    const controller = new AbortController();
+    const reading = session.vault.kv('secret').read('app', { signal: controller.signal });
+    reading.catch(() => {});
+    await clock.settle();
+    controller.abort();
+    expect(await outcome(reading)).toMatchObject({ code: 'ABORTED' });
+    await session.close();
+  });
+
+  it('a login that never answers is aborted and repeated', async () => {
+    const session = await open();
+    server.killTokens();
+    server.fault = what => (what.includes('login') ? 'hang' : undefined);
+    const reading = read(session);
+    reading.catch(() => {});
+    await clock.advance(9000);
+    server.fault = () => undefined;
+    expect(await outcome(reading, 3000)).toBe('done');
+    expect(events).toContainEqual(expect.objectContaining({ type: 'login-failed', code: 'TIMEOUT' }));
+    await session.close();
+  });
+
+  it('processes with different identities renew at different times', async () => {
+    const moments = new Set<number>();
+    for (let pod = 0; pod < 20; pod++) {
+      const session = await open({ identity: `pod-${pod}` });
+      moments.add(Math.round((session.health() as { nextAt: Date }).nextAt.getTime() / 1000));
+      await session.close();
+    }
+    expect(moments.size).toBeGreaterThan(17);
+  });
+
+  it('a hundred processes whose server was away return at different times, each with one login', async () => {
+    server.role.ttl = 60;
+    server.role.maxTtl = 60;
+    let state = 7;
+    const random = (): number => {
+      state = (state * 48_271) % (2 ** 31 - 1); // Lehmer's
+      return state / (2 ** 31 - 1);
+    };
+    const sessions = await Promise.all(
+      Array.from({ length: 100 }, (_, number) =>
+        openSession(server.client({ random }), role(), { identity: `host-${number}` }),
+      ),
+    );
+    server.fault = () => ({ status: 503, errors: ['Vault is sealed'] });
+    await clock.advance(300_000);
+    server.fault = () => undefined;
+    const backMs = clock.monotonicMs();
+    await clock.advance(30_000);
+    const logins = server.log.filter(
+      ({ what, atMs }) => what === 'POST auth/approle/login' && atMs >= backMs,
+    );
+    expect(logins.length).toBe(100);
+    const perSecond = new Map<number, number>();
+    for (const { atMs } of logins) {
+      const second = Math.floor((atMs - backMs) / 1000);
+      perSecond.set(second, (perSecond.get(second) ?? 0) + 1);
+    }
+    expect(Math.max(...perSecond.values())).toBeLessThanOrEqual(20);
+    // While it was away, each knocked ever less often.
+    const knocks = server.log.filter(({ what, atMs }) => what === 'POST auth/approle/login' && atMs < backMs);
+    expect(knocks.length).toBeLessThan(100 * 30);
+    await Promise.all(sessions.map(session => session.close()));
+  });
+});
+
+describe('the clocks', () => {
+  it('show that the token expired while the machine slept, and the next request waits for a login', async () => {
+    const session = await open();
+    clock.sleepMachine(8 * hour);
+    server.killTokens();
+    await read(session);
+    expect(types()).toEqual(['login', 'clock-jumped', 'token-expired', 'login']);
+    expect(server.log.filter(({ status }) => status === 403)).toEqual([]);
+    await session.close();
+  });
+
+  it('show a short sleep, and a lookup returns the remaining lifetime', async () => {
+    const session = await open();
+    clock.sleepMachine(600_000);
+    await read(session);
+    await clock.settle();
+    expect(server.count('GET auth/token/lookup-self')).toBe(1);
+    // The script's own clock did not sleep: the lookup puts right what was supposed.
+    expect(session.expiresAt?.getTime()).toBe(clock.nowMs() + hour);
+    await session.close();
+  });
+
+  it('may go backwards', async () => {
+    const session = await open();
+    clock.sleepMachine(-5 * hour);
+    await read(session);
+    await clock.advance(hour / 2);
+    expect(types()).toEqual(['login']);
+    expect(session.health().state).toBe('fresh');
+    await session.close();
+  });
+});
+
+describe('a refused login', () => {
+  it('fails the opening at once and is not repeated', async () => {
+    const opening = open({}, role('canary-wrong'));
+    await expect(opening).rejects.toMatchObject({ code: 'CREDENTIALS_REJECTED' });
+    expect(server.count('POST auth/approle/login')).toBe(1);
+    expect(clock.timers).toBe(0);
+  });
+
+  it('is never repeated with the same secret_id, and the source is asked until it returns another one', async () => {
+    let asked = 0;
+    let secretId = 'canary-secret-id-1';
+    const method = role(({ refused }) => {
+      if (refused) asked++;
+      return secretId;
+    });
+    const session = await open({}, method);
+    server.secretIds.clear();
+    server.killTokens();
+    expect(await outcome(read(session))).toMatchObject({ code: 'CREDENTIALS_REJECTED' });
+    await clock.advance(hour);
+    expect(server.count('POST auth/approle/login')).toBe(2);
+    expect(asked).toBeGreaterThan(50);
+    expect(await outcome(read(session))).toMatchObject({ code: 'CREDENTIALS_REJECTED' });
+    expect(session.health()).toMatchObject({
+      state: 'revoked',
+      reason: { code: 'CREDENTIALS_REJECTED', message: expect.stringContaining('still returns the same') },
+    });
+    secretId = 'canary-secret-id-2';
+    server.secretIds.add(secretId);
+    await clock.advance(30_000);
+    await read(session);
+    expect(session.health().state).toBe('fresh');
+    await session.close();
+  });
+
+  it('is not repeated with a fixed secret_id, says so, and login() still works', async () => {
+    const session = await open();
+    server.secretIds.clear();
+    server.killTokens();
+    const error = await outcome(read(session));
+    expect(error).toMatchObject({ code: 'CREDENTIALS_REJECTED', retryable: false });
+    await clock.advance(30 * day);
+    expect(server.count('POST auth/approle/login')).toBe(2);
+    expect(clock.timers).toBe(0);
+    server.secretIds.add('canary-secret-id-1');
+    await session.login();
+    await read(session);
+    await session.close();
+  });
+
+  it('does not mention a lockout if there can be none', async () => {
+    server.fault = () => ({ status: 400, errors: ['error validating token: token is expired'] });
+    const error = await outcome(open());
+    expect(error).toMatchObject({
+      code: 'LOGIN_FAILED',
+      message: expect.stringContaining('expired; the next'),
+    });
+  });
+
+  it('that may be a lockout says so, and is repeated after it', async () => {
+    const session = await open();
+    server.killTokens();
+    let locked = true;
+    server.fault = what =>
+      locked && what === 'POST auth/approle/login'
+        ? { status: 403, errors: ['permission denied'] }
+        : undefined;
+    const error = (await outcome(read(session))) as Error;
+    expect(error).toMatchObject({ code: 'LOGIN_FAILED', retryable: true });
+    expect(error.message).toContain('five rejected logins lock the role for 15 minutes');
+    await clock.advance(15 * 60_000);
+    expect(server.count('POST auth/approle/login')).toBeLessThan(9);
+    locked = false;
+    await clock.advance(300_000);
+    await read(session);
+    await session.close();
+  });
+
+  describe('that people have to approve', () => {
+    let asked: number;
+
+    beforeEach(() => {
+      asked = 0;
+    });
+
+    function holdBack(route = 'POST auth/approle/login'): void {
+      server.fault = what => (what === route ? { held: ++asked } : undefined);
+    }
+
+    it('is requested once, even after the token expired and for months, and every request throws its error', async () => {
+      server.role.renewable = false;
+      const session = await open();
+      holdBack();
+      await clock.advance(60 * day);
+      expect(asked).toBe(1);
+      const failed = events.filter(({ type }) => type === 'login-failed');
+      expect(failed).toMatchObject([
+        {
+          code: 'APPROVAL_PENDING',
+          refused: true,
+          nextAt: undefined,
+          approval: { accessor: 'approval-1', ttlSeconds: 600 },
+        },
+      ]);
+      expect(inspect(events, { depth: 9 })).not.toContain('canary-wrapping');
+      expect(session.health()).toMatchObject({ state: 'expired', reason: { code: 'APPROVAL_PENDING' } });
+      for (let reads = 0; reads < 3; reads++) {
+        const error = await outcome(read(session));
+        expect(error).toBeInstanceOf(ApprovalPendingError);
+        const { accessor, token } = error as ApprovalPendingError;
+        expect([accessor, reveal(token)]).toEqual(['approval-1', 's.canary-wrapping-token-1']);
+      }
+      expect(asked).toBe(1);
+      await expect(session.login()).rejects.toMatchObject({ accessor: 'approval-2' });
+      server.fault = () => undefined;
+      await session.login();
+      await read(session);
+      await session.close();
+    });
+
+    it('of the opening is the error of openSession', async () => {
+      holdBack();
+      await expect(open()).rejects.toMatchObject({ code: 'APPROVAL_PENDING', accessor: 'approval-1' });
+      expect([asked, clock.timers]).toEqual([1, 0]);
+    });
+
+    it('is still reported after renewals of the old token failed and succeeded, and the token died', async () => {
+      const session = await open();
+      holdBack();
+      await expect(session.login()).rejects.toBeInstanceOf(ApprovalPendingError);
+      server.fault = what =>
+        what.endsWith('renew-self') ? { status: 503, errors: ['Vault is sealed'] } : undefined;
+      await clock.advance(0.8 * hour);
+      expect(types()).toContain('renewal-failed');
+      expect(session.health()).toMatchObject({ state: 'degraded', reason: { code: 'APPROVAL_PENDING' } });
+      server.fault = () => undefined;
+      await clock.advance(hour);
+      await read(session);
+      expect(types()).toContain('renewed');
+      expect(session.health()).toMatchObject({
+        state: 'degraded',
+        reason: { code: 'APPROVAL_PENDING', message: expect.stringContaining('until it is approved') },
+      });
+      server.killTokens();
+      expect(await outcome(read(session))).toMatchObject({ accessor: 'approval-1' });
+      expect(server.count('POST auth/approle/login')).toBe(2);
+      await session.close();
+    });
+
+    it('is requested again when there are other credentials', async () => {
+      let changed = (): void => {};
+      const source = {
+        read: () => 'canary-secret-id-1',
+        watch: (change: () => void) => {
+          changed = change;
+          return () => {};
+        },
+      };
+      server.role.renewable = false;
+      const session = await open({}, role(source));
+      holdBack();
+      await clock.advance(2 * hour);
+      changed();
+      await clock.advance(2 * hour);
+      expect(asked).toBe(2);
+      await session.close();
+    });
+
+    it('is not skipped by firstOf, which would request it again and again', async () => {
+      holdBack();
+      const next: AuthMethod = { name: 'next', login: () => Promise.reject(new Error('not asked')) };
+      const opening = open({}, firstOf(role(), next));
+      await expect(opening).rejects.toMatchObject({ accessor: 'approval-1' });
+      expect([asked, types()]).toEqual([1, ['login-failed', 'closed']]);
+    });
+
+    it('concerns renewals too: later tokens are not renewed once a renewal needs approval', async () => {
+      const session = await open();
+      holdBack('POST auth/token/renew-self');
+      await clock.advance(10 * hour);
+      await read(session);
+      expect(asked).toBe(1);
+      expect(server.count('POST auth/approle/login')).toBeGreaterThan(10);
+      await session.close();
+    });
+  });
+
+  it('lets requests use the old token as long as it is valid', async () => {
+    server.role.renewable = false;
+    const session = await open();
+    server.secretIds.clear();
+    await clock.advance(0.8 * hour);
+    await read(session);
+    expect(session.health()).toMatchObject({ state: 'degraded', ready: true });
+    expect(events).toContainEqual(
+      expect.objectContaining({ type: 'login-failed', refused: true, reason: 'expiring' }),
+    );
+    await session.close();
+  });
+
+  it('waits during the opening while the server is away', async () => {
+    server.fault = () => ({ status: 503, errors: ['Vault is sealed'] });
+    const opening = open();
+    opening.catch(() => {});
+    await clock.advance(20_000);
+    server.fault = () => undefined;
+    await clock.advance(2000);
+    await (await opening).close();
+  });
+
+  it('ends the opening after openWithinMs, with the reason', async () => {
+    server.fault = () => ({ status: 503, errors: ['Vault is sealed'] });
+    const opening = open({ openWithinMs: 4000 });
+    const error = await outcome(opening, 5000);
+    expect(error).toMatchObject({ code: 'LOGIN_FAILED', cause: { code: 'SEALED' } });
+    expect(clock.timers).toBe(0);
+  });
+
+  it('ends the opening when its signal fires', async () => {
+    server.fault = () => 'hang';
+    const controller = new AbortController();
+    const opening = open({ signal: controller.signal });
+    opening.catch(() => {});
+    await clock.settle();
+    controller.abort();
+    expect(await outcome(opening, 3500)).toMatchObject({ code: 'ABORTED' });
+    expect(clock.timers).toBe(0);
+  });
+});
+
+describe('what a login method returns', () => {
+  const answering = (answer: unknown): AuthMethod => ({
+    name: 'odd',
+    login: async () => answer as GrantedToken,
+  });
+
+  it.each([
+    ['nothing', undefined, 'returned no token'],
+    ['an empty object', {}, 'returned no token'],
+    ['an empty token', { client_token: '', lease_duration: 60, renewable: true }, 'returned no token'],
+    ['a token with a line end', { client_token: 's.x\n', lease_duration: 60, renewable: true }, 'header'],
+    ['a negative lifetime', { client_token: 's.x', lease_duration: -1, renewable: true }, 'lease_duration'],
+    [
+      'a lifetime that is none',
+      { client_token: 's.x', lease_duration: 'soon', renewable: true },
+      'lease_duration',
+    ],
+  ])('must be a token, not %s', async (_what, answer, words) => {
+    const error = await outcome(open({}, answering(answer)));
+    expect(error).toMatchObject({ code: 'PROTOCOL' });
+    expect((error as Error).message).toContain(words);
+  });
+
+  it('may live longer than any timer, and is still renewed in time', async () => {
+    const lease = 2 ** 31; // seconds: 68 years
+    server.role.ttl = lease;
+    server.role.maxTtl = 0;
+    const session = await open();
+    await clock.advance(40 * 365 * day);
+    expect(server.count('POST auth/token/renew-self')).toBe(0);
+    await clock.advance(10 * 365 * day);
+    expect(server.count('POST auth/token/renew-self')).toBe(1);
+    await session.close();
+  });
+
+  it('may be nonsense at a renewal: the token is used until it expires, and replaced as soon as a login works', async () => {
+    const session = await open();
+    server.fault = what => (what.startsWith('POST auth/') ? { status: 200, errors: [] } : undefined);
+    await clock.advance(0.9 * hour);
+    expect(events.filter(({ type }) => type === 'renewal-failed')).not.toEqual([]);
+    for (const event of events) if (event.type === 'renewal-failed') expect(event.code).toBe('PROTOCOL');
+    expect(session.health()).toMatchObject({ state: 'degraded', ready: true });
+    await read(session);
+    await clock.advance(0.2 * hour);
+    expect(session.health()).toMatchObject({ state: 'expired', reason: { code: 'PROTOCOL' } });
+    server.fault = () => undefined;
+    await clock.advance(60_000);
+    await read(session);
+    await session.close();
+  });
+
+  it('may be longer than any timer at a renewal too', async () => {
+    server.role.maxTtl = 0;
+    const session = await open();
+    server.role.ttl = 2 ** 40; // seconds: 34 865 years
+    await clock.advance(hour);
+    expect(events.filter(({ type }) => type === 'renewed').length).toBe(1);
+    await clock.advance(100 * 365 * day);
+    await read(session);
+    expect(server.count('POST auth/token/renew-self')).toBe(1);
+    expect(server.count('POST auth/approle/login')).toBe(1);
+    await session.close();
+  });
+
+  it('may arrive late: a token that is no longer needed is revoked', async () => {
+    let give: (token: GrantedToken) => void = () => {};
+    const method: AuthMethod = { name: 'late', login: () => new Promise(resolve => (give = resolve)) };
+    const opening = open({ openWithinMs: 2000 }, method);
+    opening.catch(() => {});
+    await clock.advance(2500);
+    const granted = await server
+      .client()
+      .auth.approle()
+      .login({ role_id: server.roleId, secret_id: 'canary-secret-id-1' });
+    give(granted);
+    await clock.settle();
+    expect(server.revoked).toEqual([granted.accessor]);
+  });
+
+  it.each([
+    ['throws', () => Promise.reject(new Error('canary-secret-id-1 is in here'))],
+    [
+      'throws at once',
+      () => {
+        throw new Error('canary-secret-id-1 is in here');
+      },
+    ],
+    ['hangs', () => new Promise<never>(() => {})],
+  ])(
+    'may not come at all when a callback %s: the session goes on trying and shows nothing of it',
+    async (_how, secretId) => {
+      let broken = true;
+      const session = await open(
+        {},
+        role(() => (broken && events.length > 0 ? secretId() : 'canary-secret-id-1')),
+      );
+      server.killTokens();
+      const error = await outcome(read(session), 16_000);
+      expect(error).toMatchObject({ code: 'SESSION_EXPIRED' });
+      expect((error as Error).message).not.toContain('canary');
+      expect(inspect(events, { depth: 9 })).not.toContain('canary');
+      broken = false;
+      await clock.advance(15_000);
+      await read(session);
+      await session.close();
+    },
+  );
+});
+
+describe('login()', () => {
+  it('logs in although the token works, and replaces it', async () => {
+    const session = await open();
+    await session.login();
+    await clock.settle();
+    expect(server.count('POST auth/approle/login')).toBe(2);
+    expect(server.revoked).toEqual(['accessor-1']);
+    await session.close();
+  });
+
+  it('throws the error of the login method, also when that throws synchronously', async () => {
+    let broken = false;
+    const good = role();
+    const method: AuthMethod = {
+      name: 'abrupt',
+      login(context) {
+        if (broken) throw new Error('at once');
+        return good.login(context);
+      },
+    };
+    const session = await open({}, method);
+    broken = true;
+    expect(await outcome(session.login())).toMatchObject({ code: 'SESSION_EXPIRED', retryable: true });
+    await read(session);
+    await session.close();
+  });
+
+  it.each([
+    ['turned away', { status: 403, errors: ['permission denied'] }],
+    ['not answered', { status: 503, errors: ['Vault is sealed'] }],
+  ])('mentions no missing token and no next attempt when it is %s', async (_how, fault) => {
+    Object.assign(server.role, { ttl: 0, maxTtl: 0 });
+    const session = await open();
+    server.fault = what => (what.endsWith('login') ? fault : undefined);
+    const { message } = (await outcome(session.login())) as Error;
+    expect(message).toContain(fault.errors[0]);
+    expect(message).not.toMatch(/no token yet|still trying|next attempt|undefined/);
+    await session.close();
+  });
+});
+
+describe('the end of a session', () => {
+  it('revokes the token, and closing it several times is the same as once', async () => {
+    const session = await open();
+    await Promise.all([session.close(), session.close(), session[Symbol.asyncDispose]()]);
+    expect(server.revoked).toEqual(['accessor-1']);
+    expect(types()).toEqual(['login', 'token-revoked', 'closed']);
+    expect(session.health()).toMatchObject({ state: 'closed', ready: false });
+    expect(session.signal.aborted).toBe(true);
+  });
+
+  it('refuses later requests', async () => {
+    const session = await open();
+    await session.close();
+    await expect(read(session)).rejects.toMatchObject({ code: 'SESSION_CLOSED' });
+    await expect(session.login()).rejects.toMatchObject({ code: 'SESSION_CLOSED' });
+  });
+
+  it('does not revoke the token with revoke: false', async () => {
+    const session = await open();
+    await session.close({ revoke: false });
+    expect(server.revoked).toEqual([]);
+    expect(server.alive().length).toBe(1);
+  });
+
+  it('waits for running requests before it revokes the token', async () => {
+    const session = await open();
+    let answer: () => void = () => {};
+    const transport = server.transport;
+    const slow = await openSession(
+      server.client({
+        transport: async request => {
+          if (request.path.includes('secret')) await new Promise<void>(resolve => (answer = resolve));
+          return await transport(request);
+        },
+      }),
+      role(),
+    );
+    const reading = read(slow);
+    await clock.settle();
+    const closing = slow.close();
+    await clock.settle();
+    expect(server.revoked).toEqual([]);
+    answer();
+    expect(await reading).toMatchObject({ data: { password: 'first' } });
+    await closing;
+    expect(server.revoked).toEqual(['accessor-2']);
+    await session.close();
+  });
+
+  it('does not wait forever, neither for requests nor for a server that is away', async () => {
+    const session = await open();
+    server.fault = () => 'hang';
+    const reading = read(session);
+    reading.catch(() => {});
+    await clock.settle();
+    const closing = session.close({ timeoutMs: 3000 });
+    expect(await outcome(closing, 3000)).toBe('done');
+  });
+
+  it('aborts a running login and rejects the requests that wait for it', async () => {
+    const session = await open();
+    server.killTokens();
+    server.fault = what => (what.includes('login') ? 'hang' : undefined);
+    const reading = read(session);
+    reading.catch(() => {});
+    await clock.settle();
+    const closing = session.close();
+    expect(await outcome(reading)).toMatchObject({ code: 'SESSION_CLOSED' });
+    expect(await outcome(closing, 3500)).toBe('done');
+    expect(clock.timers).toBe(0);
+  });
+
+  it.each(['the opening', 'login()'])(
+    'gives back the token that the server makes in the middle of %s',
+    async when => {
+      let answerMs = 0;
+      const slow = server.client({
+        transport: async request => {
+          const answer = await server.transport(request);
+          if (request.path.endsWith('login')) await sleep(clock, answerMs, { signal: request.signal });
+          return answer;
+        },
+      });
+      const controller = new AbortController();
+      const { signal } = controller;
+      if (when === 'the opening') answerMs = 1000;
+      const opening = openSession(slow, role(), { signal });
+      if (when === 'login()') {
+        await clock.advance(1);
+        answerMs = 1000;
+        void outcome((await opening).login());
+      }
+      void outcome(opening);
+      await clock.advance(500);
+      controller.abort();
+      await clock.advance(600);
+      expect(server.alive()).toEqual([]);
+      expect(server.revoked).toHaveLength(when === 'login()' ? 2 : 1);
+      expect(clock.timers).toBe(0);
+    },
+  );
+
+  it('comes when the signal of openSession fires', async () => {
+    const controller = new AbortController();
+    const session = await open({ signal: controller.signal });
+    controller.abort();
+    await clock.settle();
+    expect(session.health().state).toBe('closed');
+    expect(server.revoked).toEqual(['accessor-1']);
+  });
+
+  it('may be requested by a listener during any event', async () => {
+    const session = await open();
+    session.onEvent(event => {
+      if (event.type === 'token-lost') void session.close();
+    });
+    server.killTokens();
+    expect(await outcome(read(session))).toMatchObject({
+      code: expect.stringMatching(/SESSION_CLOSED|PERMISSION/),
+    });
+    await clock.settle();
+    expect(session.health().state).toBe('closed');
+    expect(clock.timers).toBe(0);
+  });
+
+  it('may be requested again by a listener of the end itself', async () => {
+    const session = await open();
+    session.signal.addEventListener('abort', () => void session.close());
+    expect(await outcome(session.close())).toBe('done');
+    expect(types()).toEqual(['login', 'token-revoked', 'closed']);
+  });
+
+  it('aborts a revocation that takes too long, and says so', async () => {
+    const session = await open();
+    server.fault = what => (what.includes('revoke') ? 'hang' : undefined);
+    expect(await outcome(session.close({ timeoutMs: 3000 }), 1000)).toBe('done');
+    expect(events.at(-2)).toMatchObject({ type: 'revoke-failed', code: 'TIMEOUT', accessor: 'accessor-1' });
+    expect(types().at(-1)).toBe('closed');
+    expect(clock.timers).toBe(0);
+  });
+
+  it('counts a token that is dead already as revoked', async () => {
+    const session = await open();
+    server.killTokens();
+    await session.close();
+    expect(types()).toEqual(['login', 'token-revoked', 'closed']);
+  });
+
+  it('comes although the login method throws when it should stop watching', async () => {
+    const broken: AuthMethod = {
+      ...role(),
+      watch: () => () => {
+        throw new Error('a fault of the method');
+      },
+    };
+    const session = await open({}, broken);
+    await session.close();
+    expect(server.revoked).toEqual(['accessor-1']);
+  });
+
+  it('reports an event when the token cannot be revoked', async () => {
+    const session = await open();
+    server.fault = what =>
+      what.includes('revoke') ? { status: 503, errors: ['Vault is sealed'] } : undefined;
+    await session.close();
+    expect(types()).toEqual(['login', 'revoke-failed', 'closed']);
+  });
+});
+
+describe('a token that is replaced', () => {
+  it('is revoked only when its requests have ended', async () => {
+    server.role.renewable = false;
+    let answer: () => void = () => {};
+    const transport = server.transport;
+    const session = await openSession(
+      server.client({
+        transport: async request => {
+          if (request.path.includes('slow')) await new Promise<void>(resolve => (answer = resolve));
+          return await transport(request);
+        },
+      }),
+      role(),
+    );
+    server.secrets.set('slow', { version: 1, data: {} });
+    const reading = read(session, 'slow');
+    await clock.advance(0.8 * hour);
+    expect(server.count('POST auth/approle/login')).toBe(2);
+    expect(server.revoked).toEqual([]);
+    answer();
+    await reading;
+    await clock.settle();
+    expect(server.revoked).toEqual(['accessor-1']);
+    await session.close();
+  });
+
+  it('is kept while somebody holds it', async () => {
+    server.role.renewable = false;
+    const session = await open();
+    const release = session.hold();
+    await clock.advance(0.8 * hour);
+    expect(server.revoked).toEqual([]);
+    release();
+    release();
+    await clock.settle();
+    expect(server.revoked).toEqual(['accessor-1']);
+    await session.close();
+  });
+
+  it('is not revoked with revokeReplaced: false', async () => {
+    server.role.renewable = false;
+    const session = await open({ revokeReplaced: false });
+    await clock.advance(0.8 * hour);
+    expect(server.count('POST auth/approle/login')).toBe(2);
+    await session.close();
+    expect(server.revoked).toEqual(['accessor-2']);
+  });
+});
+
+describe('events', () => {
+  it('can be read in a loop that ends with the session', async () => {
+    const session = await open();
+    const seen: string[] = [];
+    const loop = (async () => {
+      for await (const event of session.events) seen.push(event.type);
+    })();
+    await clock.advance(hour);
+    await session.close();
+    await loop;
+    expect(seen).toEqual(['renewed', 'token-revoked', 'closed']);
+  });
+
+  it.each([
+    [
+      'throws',
+      () => {
+        throw new Error('a fault of the listener');
+      },
+    ],
+    ['fails later', async () => await Promise.reject(new Error('a fault of the listener'))],
+  ])('survive a listener that %s', async (_how, onEvent) => {
+    const session = await open({ onEvent });
+    await clock.advance(hour);
+    await read(session);
+    await session.close();
+  });
+
+  it('contain no secret, nor do errors, health or the session itself', async () => {
+    const session = await open();
+    server.killTokens();
+    server.secretIds.clear();
+    const error = await outcome(read(session));
+    const shown = [events, error, session.health(), session, session.vault]
+      .map(thing => inspect(thing, { depth: 12, showHidden: true, getters: true }) + JSON.stringify(thing))
+      .join('\n');
+    expect(shown).not.toContain('canary-');
+    expect(isVaultError(error)).toBe(true);
+    await session.close();
+  });
+});
+
+describe('a session that is closed', () => {
+  it('refuses a time limit that is no number, and stays open', async () => {
+    const session = await open();
+    await expect(session.close({ timeoutMs: Number.NaN })).rejects.toThrow('timeoutMs: must be a number');
+    expect(server.alive()).toHaveLength(1);
+    await session.close();
+  });
+
+  it('does not log in when its credentials change afterwards', async () => {
+    let change = (): void => {};
+    const watch = (changed: () => void) => {
+      change = changed;
+      return () => {};
+    };
+    await (await open({}, { ...role(), watch })).close();
+    change();
+    await clock.settle();
+    expect(events.at(-1)?.type).toBe('closed');
+    expect(server.count('POST auth/approle/login')).toBe(1);
+  });
+
+  it('passes on the refusal of a running request, and does not look its token up', async () => {
+    const session = await open();
+    let closing: Promise<void> | undefined;
+    server.fault = () => {
+      closing ??= Promise.resolve().then(() => session.close());
+      return undefined;
+    };
+    await expect(session.vault.send({ route: 'GET /secret/data/denied' })).rejects.toMatchObject({
+      code: 'PERMISSION_DENIED',
+    });
+    await closing;
+    expect(server.count('GET auth/token/lookup-self')).toBe(0);
+  });
+
+  it('reports no renewal whose answer comes afterwards', async () => {
+    const session = await open();
+    server.fault = what => {
+      if (what === 'POST auth/token/renew-self') void session.close();
+      return undefined;
+    };
+    await clock.advance(hour);
+    expect(server.count('POST auth/token/renew-self')).toBe(1);
+    expect(events.map(({ type }) => type)).not.toContain('renewed');
+  });
+
+  it('does not send a renewal that was due in the same moment', async () => {
+    const session = await open();
+    clock.onMove = () => {
+      clock.onMove = () => {};
+      queueMicrotask(() => void session.close());
+    };
+    await clock.advance(hour);
+    expect(server.count('POST auth/token/renew-self')).toBe(0);
+    expect(server.alive()).toEqual([]);
+  });
+
+  it('revokes the token of a login that was asked for just before', async () => {
+    const session = await open();
+    const login = session.login();
+    await Promise.allSettled([login, session.close()]);
+    expect(server.alive()).toEqual([]);
+    expect(server.revoked).toHaveLength(2);
+  });
+});
+
+it('tries the first login again when a login method throws an error of its own', async () => {
+  const method = role();
+  let tries = 0;
+  const login: AuthMethod['login'] = context =>
+    tries++ === 0 ? Promise.reject(new RangeError('not yet')) : method.login(context);
+  const opening = open({}, { ...method, login });
+  await clock.advance(10_000);
+  await (await opening).close();
+  expect(tries).toBe(2);
+});

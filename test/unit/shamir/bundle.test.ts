@@ -1,0 +1,42 @@
+import { fileURLToPath } from 'node:url';
+import { buildSync } from 'esbuild';
+import { describe, expect, it } from 'vitest';
+
+const entry = fileURLToPath(new URL('../../../src/shamir/index.ts', import.meta.url));
+
+describe('what ./shamir brings along', () => {
+  const build = (minify: boolean) =>
+    buildSync({
+      entryPoints: [entry],
+      bundle: true,
+      format: 'esm',
+      target: 'es2022',
+      write: false,
+      minify,
+      metafile: true,
+    });
+
+  it('is its own room, the errors and the check of numbers, nothing else', () => {
+    const inputs = Object.keys(build(false).metafile!.inputs);
+    expect(inputs.filter(path => !path.includes('src/shamir/'))).toEqual([
+      'src/core/errors.ts',
+      'src/core/check-number.ts',
+    ]);
+  });
+
+  it('knows no Node and no network', () => {
+    const code = build(true).outputFiles[0]!.text;
+    for (const word of [
+      'node:',
+      'require',
+      'process',
+      'Buffer',
+      'fetch',
+      'http',
+      'WebAssembly',
+      'Math.random',
+    ]) {
+      expect(code).not.toContain(word);
+    }
+  });
+});

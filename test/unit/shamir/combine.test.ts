@@ -1,0 +1,172 @@
+import { describe, expect, it } from 'vitest';
+import { combine, parseShare, ShamirError, split } from '../../../src/shamir/index.ts';
+import { valueAt } from './textbook.ts';
+
+// Computed by hand from the definition: secret "test", coefficients [11 22] [33 44] [00 01] [ff 00] (hex).
+const byHand = ['4712728b01', 'de08779102', 'ed7f766e03', 'c8fa0217c8', '92246067ff'].map(parseShare);
+const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
+
+const fives = split(
+  Uint8Array.from({ length: 32 }, (_, at) => at),
+  { shares: 5, threshold: 3 },
+);
+const changed = (share: Uint8Array, at: number, by: number): Uint8Array =>
+  share.map((byte, index) => (index === (at < 0 ? share.length + at : at) ? byte ^ by : byte));
+
+describe('combine', () => {
+  it('combines shares computed by hand, in any order and with surplus ones', () => {
+    expect(text(combine([byHand[4]!, byHand[0]!, byHand[3]!]))).toBe('test');
+    expect(text(combine(byHand))).toBe('test');
+    expect(text(combine(byHand, { threshold: 3 }))).toBe('test');
+  });
+
+  it('gives, without a threshold, what the server gives for too few shares: another secret', () => {
+    expect(combine(byHand.slice(0, 2))).toEqual(Uint8Array.of(0x30, 0xed, 0x71, 0x74));
+  });
+
+  it('gives, without a surplus share, what the textbook gives for a wrong share', () => {
+    const wrong = [changed(fives[0]!, 4, 0x20), fives[1]!, fives[2]!];
+    expect(combine(wrong, { threshold: 3 })).toEqual(valueAt(wrong, 0));
+  });
+
+  it('refuses a surplus share that does not fit, whichever share is wrong and wherever', () => {
+    for (let index = 0; index < 5; index++) {
+      for (const at of [0, 13, 31]) {
+        const shares = fives.map((share, other) => (other === index ? changed(share, at, 1) : share));
+        expect(() => combine(shares, { threshold: 3 })).toThrow(
+          expect.objectContaining({ name: 'ShamirError', code: 'SHARES_INCONSISTENT' }),
+        );
+      }
+    }
+  });
+
+  it('refuses shares that need a higher threshold than the one given', () => {
+    expect(() => combine(fives, { threshold: 2 })).toThrow(
+      'shares: the 5 given do not fit one secret with a threshold of 2; a share is wrong, or the threshold; diagnose tells which share',
+    );
+  });
+
+  it.each<[string, unknown[], number | undefined, string, string, number[] | undefined]>([
+    ['no shares', [], undefined, 'SHARES_INVALID', 'shares: 0 given, 2 needed', []],
+    ['one share', [fives[0]], undefined, 'SHARES_INVALID', 'shares: 1 given, 2 needed', []],
+    ['too few', fives.slice(0, 2), 3, 'SHARES_INVALID', 'shares: 2 given, 3 needed', []],
+    [
+      'a share of one byte',
+      [fives[0], Uint8Array.of(9)],
+      2,
+      'SHARES_INVALID',
+      'shares[1]: has 1 bytes, a share has at least 2',
+      [1],
+    ],
+    [
+      'an empty share',
+      [new Uint8Array(0), fives[0]],
+      2,
+      'SHARES_INVALID',
+      'shares[0]: has 0 bytes, a share has at least 2',
+      [0],
+    ],
+    [
+      'unequal lengths',
+      [fives[0], fives[1], fives[2]!.slice(1)],
+      3,
+      'SHARES_INVALID',
+      'shares[2]: has 32 bytes and shares[0] has 33; shares of one secret are equally long, so one is cut or of another secret',
+      [0, 2],
+    ],
+    [
+      'an x coordinate of 0',
+      [fives[0], changed(fives[1]!, -1, fives[1]![32]!), fives[2]],
+      3,
+      'SHARES_INVALID',
+      'shares[1]: x coordinate (the last byte) is 0, which no share has; read it in again',
+      [1],
+    ],
+    [
+      'the same share twice',
+      [fives[0], fives[3], fives[0]],
+      3,
+      'SHARES_INVALID',
+      'shares[0] and shares[2]: same x coordinate (the last byte), so it is one share twice or one is misread; leave one out',
+      [0, 2],
+    ],
+    [
+      'the same x with other bytes',
+      [fives[0], changed(fives[0]!, 0, 1)],
+      undefined,
+      'SHARES_INVALID',
+      'shares[0] and shares[1]: same x coordinate (the last byte), so it is one share twice or one is misread; leave one out',
+      [0, 1],
+    ],
+    [
+      'text among the shares',
+      [fives[0], 'aabb'],
+      2,
+      'INVALID_INPUT',
+      'shares[1]: must be a Uint8Array; parseShare makes one from hex or base64 text',
+      undefined,
+    ],
+    [
+      'a hole in the list',
+      [fives[0], undefined, fives[1]],
+      2,
+      'INVALID_INPUT',
+      'shares[1]: must be a Uint8Array; parseShare makes one from hex or base64 text',
+      undefined,
+    ],
+    [
+      'a threshold of 256',
+      fives,
+      256,
+      'INVALID_INPUT',
+      'threshold: must be a whole number from 1 to 255',
+      undefined,
+    ],
+    [
+      'half a threshold',
+      fives,
+      2.5,
+      'INVALID_INPUT',
+      'threshold: must be a whole number from 1 to 255',
+      undefined,
+    ],
+    [
+      'several shares with a threshold of 1',
+      fives,
+      1,
+      'SHARES_INVALID',
+      'shares: 5 given, but a threshold of 1 goes with exactly one share; what is the threshold?',
+      [],
+    ],
+    [
+      'an empty only share',
+      [new Uint8Array(0)],
+      1,
+      'INVALID_INPUT',
+      'shares: must be an array of one Uint8Array, not empty',
+      undefined,
+    ],
+  ])('refuses %s', (_, shares, threshold, code, message, positions) => {
+    const options = threshold === undefined ? {} : { threshold };
+    const attempt = (): Uint8Array => combine(shares as Uint8Array[], options);
+    expect(attempt).toThrow(expect.objectContaining({ code, message }));
+    if (positions !== undefined) expect(attempt).toThrow(expect.objectContaining({ positions }));
+  });
+
+  it('refuses a single share in place of a list', () => {
+    expect(() => combine(fives[0] as unknown as Uint8Array[])).toThrow(
+      'shares: must be an array of Uint8Array',
+    );
+  });
+
+  it('never shows bytes of a share in an error', () => {
+    const error = new ShamirError('SHARES_INVALID', 'shares[1]: is short', [1]);
+    expect(JSON.parse(JSON.stringify(error))).toEqual({
+      name: 'ShamirError',
+      code: 'SHARES_INVALID',
+      message: 'shares[1]: is short',
+      retryable: false,
+      positions: [1],
+    });
+  });
+});

@@ -1,0 +1,169 @@
+import { beforeEach, describe, expect, it } from 'vitest';
+import { Dice } from './accidents.ts';
+import { instrument, loadRoom, roomCode } from './observed-module.ts';
+
+type Bytes = Uint8Array | Int32Array | Uint16Array;
+
+// Functions of x coordinates or of argument positions, which are public: these need not be overwritten.
+const publicPlaces = new Set(['makeTables/exp', 'makeTables/log', '/denominators']);
+
+let made: { array: Bytes; where: string }[] = [];
+const room = loadRoom(instrument(roomCode()), 'wiping-room.js', {
+  index: () => {},
+  made: (array, where) => made.push({ array, where }),
+});
+
+/** The arrays that still hold something and are neither public nor among `returned`. */
+function leftOver(returned: readonly unknown[]): string[] {
+  return made
+    .filter(
+      ({ array, where }) =>
+        !publicPlaces.has(where) && !returned.includes(array) && array.some(value => value !== 0),
+    )
+    .map(({ where }) => where);
+}
+
+const dice = new Dice(5);
+const secret = dice.bytes(100).map(byte => byte | 1);
+const shares = room.split(secret, { shares: 9, threshold: 4 });
+const wrong = (count: number): Uint8Array[] =>
+  shares.map((share, index) => (index < count ? Uint8Array.from([...dice.bytes(100), share[100]!]) : share));
+const mistyped = shares.map((share, index) =>
+  index === 3 ? share.map((byte, at) => (at === 8 ? byte ^ 1 : byte)) : share,
+);
+
+const kernel = made.filter(({ where }) => where === '/words' || where === '/bytes');
+
+describe('what the library made and does not hand over is overwritten', () => {
+  beforeEach(() => {
+    made = [...kernel];
+  });
+
+  it('sees the words of the kernel', () => {
+    expect(kernel.map(({ where, array }) => [where, array.length])).toEqual([
+      ['/words', 16_384],
+      ['/bytes', 65_536],
+    ]);
+  });
+
+  it('after split, for short secrets and for long ones that are cut into pieces', () => {
+    for (const length of [1, 32, 33, 1_000, 70_001]) {
+      const result = room.split(new Uint8Array(length).fill(0x77), { shares: 6, threshold: 4 });
+      expect(made.map(({ where }) => where)).toContain('split/entropy');
+      expect(leftOver(result)).toEqual([]);
+      made = [...kernel];
+    }
+  });
+
+  it('after split into so many shares that it uses tables', () => {
+    expect(leftOver(room.split(secret, { shares: 60, threshold: 4 }))).toEqual([]);
+  });
+
+  it('after split, when the source of randomness throws after it filled some bytes', () => {
+    const random = (bytes: Uint8Array): void => {
+      bytes.fill(9);
+      throw new Error('no entropy');
+    };
+    expect(() => room.split(secret, { shares: 3, threshold: 2 }, { random })).toThrow('no entropy');
+    expect(leftOver([])).toEqual([]);
+  });
+
+  it('after split, when the source of randomness repeats itself until it is given up', () => {
+    const random = (bytes: Uint8Array): void => void bytes.fill(0xff);
+    expect(() => room.split(secret, { shares: 3, threshold: 2 }, { random })).toThrow('repeats itself');
+    expect(leftOver([])).toEqual([]);
+  });
+
+  it('after split, when memory for the shares runs out halfway', () => {
+    let arrays = 0;
+    const failing = loadRoom(instrument(roomCode()), 'failing-room.js', {
+      index: () => {},
+      made: (array, where) => {
+        made.push({ array, where });
+        if (where === 'split/share' && ++arrays === 3) throw new RangeError('Array buffer allocation failed');
+      },
+    });
+    made = [...kernel];
+    expect(() => failing.split(secret, { shares: 5, threshold: 4 })).toThrow(
+      'Array buffer allocation failed',
+    );
+    expect(arrays).toBe(3);
+    expect(leftOver([])).toEqual([]);
+  });
+
+  it('after combine, with and without surplus, and when the surplus does not fit', () => {
+    const results = [room.combine(shares), room.combine(shares, { threshold: 4 })];
+    expect(results).toEqual([secret, secret]);
+    expect(() => room.combine(mistyped, { threshold: 4 })).toThrow();
+    expect(made.map(({ where }) => where)).toContain('syndromes/checks');
+    expect(leftOver(results)).toEqual([]);
+  });
+
+  it('after reissue, also when the shares do not fit', () => {
+    const result = room.reissue(shares, { threshold: 4, x: 77 });
+    expect(() => room.reissue(mistyped, { threshold: 4, x: 77 })).toThrow();
+    expect(leftOver([result])).toEqual([]);
+  });
+
+  it.each([
+    ['consistent', () => shares],
+    ['unique', () => wrong(2)],
+    ['probable', () => wrong(4)],
+    ['undecided', () => wrong(5)],
+    ['unique', () => mistyped],
+  ] as const)('after recover and diagnose that say %s', (status, given) => {
+    const list = given();
+    const recovered = room.recover(list, { threshold: 4 });
+    const diagnosed = room.diagnose(list, { threshold: 4 });
+    expect([recovered.status, diagnosed.status]).toEqual([status, status]);
+    expect(leftOver([recovered.secret])).toEqual([]);
+  });
+
+  it('after parseShare, also of a wrong text; what it returns is its only copy in bytes', () => {
+    const hex = room.formatShare(shares[0]!, 'hex');
+    const result = room.parseShare(hex);
+    expect(() => room.parseShare(`${hex}0`)).toThrow();
+    expect(() => room.parseShare(hex.replace(/.$/, '!'))).toThrow();
+    expect(() => room.parseShare('zzzzzzz=')).toThrow();
+    expect(made.map(({ where }) => where)).toContain('parseShare/codes');
+    expect(leftOver([result])).toEqual([]);
+  });
+});
+
+describe('the secret', () => {
+  it('is never formed by diagnose or reissue: no array holds it at any step', { timeout: 240_000 }, () => {
+    const small = dice.bytes(16);
+    const given = room.split(small, { shares: 7, threshold: 3 });
+    const damaged = given.map((share, index) =>
+      index < 2 ? Uint8Array.from([...dice.bytes(16), share[16]!]) : share,
+    );
+    const holders = new Set<string>();
+    const arrays: { array: Bytes; where: string }[] = [];
+    let steps = 0;
+    const look = (): void => {
+      for (const { array, where } of arrays) if (indexOfRun(array, small) >= 0) holders.add(where);
+    };
+    const watched = loadRoom(instrument(roomCode()), 'watched-room.js', {
+      index: (_, where) => {
+        if (where.startsWith('store/') && ++steps % 4 === 0) look();
+      },
+      made: (array, where) => {
+        if (where !== '/words')
+          arrays.push({ array: where === '/bytes' ? array.subarray(0, 512) : array, where });
+      },
+    });
+    watched.diagnose(damaged, { threshold: 3 });
+    watched.reissue(given, { threshold: 3, x: 77 });
+    expect([steps > 1_000, [...holders]]).toEqual([true, []]);
+    watched.combine(given, { threshold: 3 });
+    look();
+    expect([...holders]).toContain('combine/secret');
+  });
+});
+
+function indexOfRun(array: Bytes, run: Uint8Array): number {
+  for (let from = 0; from + run.length <= array.length; from++) {
+    if (run.every((byte, at) => array[from + at] === byte)) return from;
+  }
+  return -1;
+}

@@ -1,0 +1,150 @@
+import { describe, expect, test } from 'vitest';
+import { VaultClient } from '../../../src/index.ts';
+import { type Step, scriptedTransport } from '../http/scripted-transport.ts';
+
+function open(...steps: readonly Step[]) {
+  const transport = scriptedTransport(...steps);
+  const retry = { attempts: 1 };
+  return {
+    vault: new VaultClient({ address: 'http://node1:8200', token: 't', transport, retry }),
+    transport,
+  };
+}
+
+const state = { initialized: true, sealed: false, standby: false, version: '2.7.2' };
+
+describe('health', () => {
+  test.each([
+    [200, 'active'],
+    [429, 'standby'],
+    [472, 'dr-secondary'],
+    [473, 'performance-standby'],
+    [474, 'standby-without-active'],
+    [501, 'uninitialized'],
+    [503, 'sealed'],
+    [530, 'removed'],
+    [299, 'unknown'],
+    [404, 'unknown'],
+  ] as const)('of status %i is an answer: %s', async (status, name) => {
+    const { vault } = open({ status, body: state });
+    expect(await vault.sys.health()).toMatchObject({ status, state: name, version: '2.7.2' });
+  });
+
+  test.each([
+    [{ ...state, initialized: false, sealed: true }, 'uninitialized'],
+    [{ ...state, removed_from_cluster: true, sealed: true }, 'removed'],
+    [{ ...state, sealed: true, standby: true }, 'sealed'],
+    [state, 'active'],
+    [{ ...state, standby: true, ha_connection_healthy: false }, 'standby-without-active'],
+    [{ ...state, standby: true }, 'standby'],
+    [{ ...state, standby: true, performance_standby: true }, 'performance-standby'],
+    [{ ...state, replication_dr_mode: 'secondary' }, 'dr-secondary'],
+    [{ ...state, standby: undefined }, 'unknown'],
+  ])('with codes of its own is read from the body: %j', async (body, name) => {
+    const { vault, transport } = open({ status: 200, body });
+    expect((await vault.sys.health({ query: { standbyok: true } })).state).toBe(name);
+    expect(transport.sent[0]?.path).toBe('/v1/sys/health?standbyok=true');
+  });
+
+  test.each([
+    [{ status: 503, body: '' }, 'answered 503; is there another service'],
+    [{ status: 200, body: { status: 'ok' } }, 'answered 200; is there another service'],
+    [{ status: 429, body: { errors: ['rate limit'] } }, 'answered 429; is there another service'],
+    [{ status: 200, body: '<html>' }, "which is not Vault's JSON"],
+  ] as const)('is not taken from what is not Vault: %j', async (answer, message) => {
+    await expect(open(answer).vault.sys.health()).rejects.toMatchObject({ code: 'PROTOCOL' });
+    await expect(open(answer).vault.sys.health()).rejects.toThrow(message);
+  });
+
+  test('refuses a code that no client takes for an answer', async () => {
+    const { vault, transport } = open({ status: 200, body: state });
+    await expect(vault.sys.health({ query: { activecode: 301 } })).rejects.toThrow(
+      'query.activecode: must be a status from 200 to 299 or from 400 to 599',
+    );
+    expect(transport.sent).toHaveLength(0);
+  });
+
+  test.each([502, 504, 400])('is not taken from a %i', async status => {
+    await expect(open({ status, body: { errors: [] } }).vault.sys.health()).rejects.toMatchObject({ status });
+  });
+});
+
+describe('init', () => {
+  const scheme = { secret_shares: 1, secret_threshold: 1 };
+
+  test('gives everything that came, whatever is missing', async () => {
+    for (const body of [{ keys: ['a'] }, { root_token: 't' }, { recovery_keys: ['a'], keys: [] }]) {
+      expect(await open({ body }).vault.sys.init(scheme)).toEqual(body);
+    }
+  });
+
+  test('that is answered without any key is PROTOCOL', async () => {
+    for (const answer of [{ status: 204 }, { body: {} }, { body: { ok: true } }]) {
+      await expect(open(answer).vault.sys.init(scheme)).rejects.toMatchObject({ code: 'PROTOCOL' });
+    }
+  });
+
+  test('is sent once, whatever happens', async () => {
+    for (const failure of [
+      Object.assign(new Error('x'), { code: 'ECONNREFUSED' }),
+      { status: 500, body: {} },
+    ]) {
+      const transport = scriptedTransport(failure);
+      const vault = new VaultClient({ address: 'http://a', nodes: ['http://b'], transport });
+      await expect(vault.sys.init(scheme)).rejects.toThrow();
+      expect(transport.sent).toHaveLength(1);
+    }
+  });
+
+  test('is waited for five minutes, also by a caller that hands on a time it was not given', async () => {
+    const { vault, transport } = open({ body: { keys: ['a'] } }, { body: { keys: ['a'] } });
+    await vault.sys.init(scheme, { timeoutMs: undefined });
+    await vault.sys.init(scheme, { timeoutMs: 5 });
+    expect(transport.sent.map(({ timeoutMs }) => timeoutMs)).toEqual([300_000, 5]);
+  });
+
+  test('that cannot work is not sent', async () => {
+    const { vault, transport } = open({ body: {} });
+    await expect(vault.sys.init({ secret_shares: 1, secret_threshold: 2 })).rejects.toThrow(
+      'secret_threshold',
+    );
+    expect(transport.sent).toEqual([]);
+  });
+});
+
+test.each(['', '  ', undefined, 5, null])('unseal refuses %j as a key share and sends nothing', async key => {
+  const { vault, transport } = open({ body: state });
+  await expect(vault.sys.unseal({ key } as never)).rejects.toThrow('key: must be a key share');
+  expect(transport.sent).toEqual([]);
+});
+
+test('a 200 of another shape is PROTOCOL, in every method that reads an answer', async () => {
+  const shapes = [{}, { data: null }, { data: 'x' }, { sealed: null }];
+  for (const body of shapes) {
+    const { vault } = open({ body });
+    const { sys } = vault;
+    const calls: Readonly<Record<string, () => Promise<unknown>>> = {
+      initialized: () => sys.initialized(),
+      sealStatus: () => sys.sealStatus(),
+      unseal: () => sys.unseal({ key: 'aa' }),
+      health: () => sys.health(),
+      leader: () => sys.leader(),
+      haStatus: () => sys.haStatus(),
+      'policies.list': () => sys.policies.list(),
+      'raft.configuration': () => vault.raft.configuration(),
+      'raft.join': () => vault.raft.join({ leader_api_addr: 'http://node1:8200' }),
+      'token.renewSelf': () => vault.auth.token.renewSelf(),
+      'token.create': () => vault.auth.token.create(),
+      'approle.login': () => vault.auth.approle().login({ role_id: 'role', secret_id: 'secret' }),
+      'approle.readRoleId': () => vault.auth.approle().readRoleId('ci'),
+      'approle.createSecretId': () => vault.auth.approle().createSecretId('ci'),
+      'auth.list': () => vault.auth.approle().listRoles(),
+      'wrapping.wrap': () => sys.wrapping.wrap({ a: 1 }, { ttl: '5m' }),
+    };
+    for (const [name, call] of Object.entries(calls)) {
+      await expect(call(), `${name} with ${JSON.stringify(body)}`).rejects.toMatchObject({
+        code: 'PROTOCOL',
+      });
+    }
+  }
+});

@@ -1,0 +1,164 @@
+import { describe, expect, test } from 'vitest';
+import { files, imports, tell } from '../../support/source-imports.ts';
+
+/**
+ * The folders of the fake from the ground up, each with those it may import from, types included. A row names only
+ * folders above it, so there is no circle.
+ */
+const arrows: Readonly<Record<string, readonly string[]>> = {
+  wire: [],
+  x509: [],
+  controls: ['wire'],
+  storage: ['wire', 'controls'],
+  records: ['wire'],
+  policy: ['wire'],
+  endpoint: ['wire', 'controls', 'storage', 'records', 'policy'],
+  audit: ['wire', 'records', 'policy', 'endpoint'],
+  server: ['wire', 'controls', 'storage', 'records', 'policy', 'endpoint', 'audit'],
+  cluster: ['wire', 'controls', 'storage', 'records', 'endpoint', 'server'],
+  'engine-parts': ['wire', 'x509', 'controls', 'endpoint'],
+  engines: ['wire', 'storage', 'records', 'endpoint', 'server'],
+  'engines/token': ['wire', 'storage', 'records', 'policy', 'endpoint', 'server', 'engines'],
+  'engines/approle': ['wire', 'storage', 'records', 'endpoint', 'server', 'engines'],
+  'engines/userpass': ['wire', 'storage', 'records', 'endpoint', 'server', 'engines'],
+  'engines/jwt': ['wire', 'storage', 'records', 'endpoint', 'engines', 'engine-parts'],
+  'engines/kv': ['wire', 'storage', 'policy', 'endpoint', 'audit', 'engines'],
+  'engines/transit': ['wire', 'controls', 'storage', 'endpoint', 'engines', 'engine-parts'],
+  'engines/identity': ['wire', 'records', 'endpoint', 'server', 'engines'],
+  pgp: ['wire', 'controls', 'endpoint'],
+  'password-policy': ['wire', 'controls'],
+  'sys/plugins': ['wire', 'endpoint', 'server'],
+  'sys/mounts': ['wire', 'records', 'endpoint', 'server', 'cluster'],
+  'sys/raft': ['wire', 'controls', 'storage', 'endpoint', 'cluster'],
+  'sys/status': ['wire', 'storage', 'records', 'endpoint', 'audit', 'server', 'cluster'],
+  'sys/keys': ['wire', 'storage', 'endpoint', 'server', 'cluster', 'pgp', 'sys/status'],
+  'sys/namespaces': ['wire', 'storage', 'endpoint', 'server', 'cluster', 'sys/keys'],
+  sys: [
+    'wire',
+    'records',
+    'policy',
+    'endpoint',
+    'server',
+    'cluster',
+    'password-policy',
+    'sys/plugins',
+    'sys/mounts',
+    'sys/raft',
+    'sys/status',
+    'sys/keys',
+    'sys/namespaces',
+  ],
+  'front/help': ['wire', 'records', 'endpoint', 'sys'],
+  'engines/cert': ['wire', 'endpoint', 'engines', 'x509', 'engine-parts'],
+  'engines/database': [
+    'wire',
+    'controls',
+    'endpoint',
+    'server',
+    'cluster',
+    'engines',
+    'engine-parts',
+    'password-policy',
+  ],
+  'engines/directory': ['wire', 'storage', 'endpoint', 'engines'],
+  'engines/github': ['wire', 'endpoint', 'engines', 'engines/directory'],
+  'engines/kubernetes': ['wire', 'storage', 'endpoint', 'engines', 'engine-parts'],
+  'engines/ldap': ['wire', 'storage', 'endpoint', 'server', 'engines', 'engines/directory', 'engine-parts'],
+  'engines/oidc': ['endpoint', 'engines/jwt'],
+  'engines/okta': ['wire', 'endpoint', 'server', 'engines', 'engines/directory'],
+  'engines/pki': ['wire', 'storage', 'endpoint', 'engines', 'x509', 'engine-parts'],
+  'engines/radius': ['wire', 'endpoint', 'server', 'engines', 'engines/directory'],
+  'engines/ssh': ['wire', 'endpoint', 'engines', 'engine-parts'],
+  'engines/cloud': ['wire', 'storage', 'endpoint', 'engines', 'engines/directory', 'engine-parts'],
+  front: [
+    'wire',
+    'controls',
+    'storage',
+    'records',
+    'policy',
+    'endpoint',
+    'server',
+    'cluster',
+    'engines',
+    'engines/token',
+    'engines/approle',
+    'audit',
+    'engines/userpass',
+    'engines/jwt',
+    'engines/kv',
+    'engines/transit',
+    'engines/identity',
+    'pgp',
+    'sys/mounts',
+    'sys/raft',
+    'sys/status',
+    'sys/keys',
+    'sys',
+    'front/help',
+    'engines/cloud',
+    'engines/cert',
+    'engines/database',
+    'engines/github',
+    'engines/kubernetes',
+    'engines/ldap',
+    'engines/oidc',
+    'engines/okta',
+    'engines/pki',
+    'engines/radius',
+    'engines/ssh',
+  ],
+  http1: ['wire'],
+  doors: ['wire', 'controls', 'cluster', 'x509', 'front', 'http1'],
+  faces: [
+    'wire',
+    'controls',
+    'records',
+    'policy',
+    'endpoint',
+    'server',
+    'cluster',
+    'sys/keys',
+    'sys',
+    'engines/directory',
+    'front',
+    'doors',
+  ],
+  '.': ['wire', 'controls', 'cluster', 'front', 'doors', 'faces'],
+  msw: ['doors'],
+  'server-config': ['wire', 'cluster'],
+  launcher: ['wire', 'cluster', 'doors', 'faces', 'server-config'],
+};
+
+const below = 'testing/';
+const folderOf = (file: string): string => file.slice(below.length, file.lastIndexOf('/')) || '.';
+
+describe('a folder of the fake', () => {
+  const found = imports
+    .filter(({ from, to }) => from.startsWith(below) && to.startsWith(below))
+    .map(each => ({ ...each, folder: folderOf(each.from), target: folderOf(each.to) }))
+    .filter(({ folder, target }) => folder !== target);
+
+  test('has a row', () => {
+    const folders = new Set(files.filter(file => file.startsWith(below)).map(folderOf));
+    expect([...folders].sort()).toEqual(Object.keys(arrows).sort());
+  });
+
+  test('imports only from the folders of its row', () => {
+    const wrong = found.filter(({ folder, target }) => !arrows[folder]?.includes(target));
+    expect(wrong.map(tell)).toEqual([]);
+  });
+
+  test('has a row that names only folders above it, and only those it needs', () => {
+    const rows = Object.keys(arrows);
+    const wrong = Object.entries(arrows).flatMap(([folder, targets], index) =>
+      targets
+        .filter(
+          target =>
+            !rows.slice(0, index).includes(target) ||
+            !found.some(each => each.folder === folder && each.target === target),
+        )
+        .map(target => `${folder} -> ${target}`),
+    );
+    expect(wrong).toEqual([]);
+  });
+});

@@ -1,0 +1,39 @@
+import type { Fake } from '../../../src/testing/index.ts';
+import type { FakeFlavor } from '../../../src/testing/wire/flavor.ts';
+
+export interface Asked {
+  readonly status: number;
+  readonly headers: Headers;
+  readonly text: string;
+  /** The body's members; none when it is no JSON. */
+  readonly body: {
+    readonly data?: Readonly<Record<string, unknown>> | null;
+    readonly auth?: { readonly client_token: string; readonly lease_duration: number } | null;
+    readonly lease_id?: string;
+    readonly lease_duration?: number;
+    readonly renewable?: boolean;
+    readonly warnings?: readonly string[] | null;
+    readonly wrap_info?: { readonly token: string } | null;
+    readonly errors?: readonly string[];
+    readonly [name: string]: unknown;
+  };
+}
+
+/** One request to a fake as the root token, or as whom `options` names. */
+export async function ask(
+  fake: Fake<FakeFlavor> & { readonly fetch: typeof globalThis.fetch },
+  what: string,
+  body?: unknown,
+  options: { readonly token?: string; readonly headers?: Readonly<Record<string, string>> } = {},
+): Promise<Asked> {
+  const [method = 'GET', path = ''] = what.split(' ');
+  const { token = 'root' } = options;
+  const response = await fake.fetch(`/v1/${path}`, {
+    method,
+    headers: { ...(token !== '' && { 'X-Vault-Token': token }), ...options.headers },
+    ...(body !== undefined && { body: JSON.stringify(body) }),
+  });
+  const text = await response.text();
+  const isJson = response.headers.get('content-type') === 'application/json' && text !== '';
+  return { status: response.status, headers: response.headers, text, body: isJson ? JSON.parse(text) : {} };
+}

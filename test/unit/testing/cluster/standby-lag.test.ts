@@ -1,0 +1,227 @@
+import { describe, expect, it } from 'vitest';
+import { createFakeCluster, type FakeClusterOptions } from '../../../../src/testing/index.ts';
+
+interface Reply {
+  readonly status: number;
+  readonly headers: Headers;
+  readonly body: { readonly data?: Record<string, unknown>; readonly errors?: readonly string[] };
+}
+
+/** A cluster whose time stands still. `node1` is the active node. */
+function cluster(options: FakeClusterOptions = {}) {
+  const fake = createFakeCluster({ seed: 5, ...options });
+  const { rootToken } = fake.initAndUnseal();
+  fake.seed({ mounts: { kv: 'kv', kv2: 'kv-v2' }, kv: { 'kv/a': { n: 0 } } });
+  fake.clock.advance('10s');
+  fake.clock.freeze();
+  const ask = async (
+    node: string,
+    request: string,
+    body?: unknown,
+    headers: Record<string, string> = {},
+  ): Promise<Reply> => {
+    const [method = '', path] = request.split(' ');
+    const response = await fake.node(node).fetch(`/v1/${path}`, {
+      method,
+      headers: { 'X-Vault-Token': rootToken, 'Content-Type': 'application/json', ...headers },
+      ...(body !== undefined && { body: JSON.stringify(body) }),
+    });
+    const text = await response.text();
+    return {
+      status: response.status,
+      headers: response.headers,
+      body: text === '' ? {} : (JSON.parse(text) as Reply['body']),
+    };
+  };
+  const readAt = async (node: string): Promise<unknown> => (await ask(node, 'GET kv/a')).body.data?.['n'];
+  const write = async (n: number): Promise<Reply> => await ask('node1', 'PUT kv/a', { n });
+  return { fake, ask, readAt, write };
+}
+
+describe('the newest write', () => {
+  it('stays with the node that made it when it steps down', async () => {
+    const { fake, readAt, write } = cluster();
+    await write(1);
+    fake.stepDown();
+    expect([await readAt('node1'), await readAt('node2')]).toEqual([1, 0]);
+  });
+
+  it('reaches a standby of OpenBao 100 ms later', async () => {
+    for (const flavor of ['openbao-2.7', 'openbao-2.6'] as const) {
+      const { fake, readAt, write } = cluster({ flavor });
+      await write(1);
+      expect(await readAt('node1')).toBe(1);
+      expect(await readAt('node2')).toBe(0);
+      fake.clock.advance(99);
+      expect(await readAt('node2')).toBe(0);
+      fake.clock.advance(1);
+      expect(await readAt('node2')).toBe(1);
+    }
+  });
+
+  it('reaches a standby with the next write while the clock is frozen', async () => {
+    const { readAt, write } = cluster();
+    for (const n of [1, 2, 3]) {
+      await write(n);
+      expect(await readAt('node2')).toBe(n - 1);
+    }
+  });
+
+  it('is known at once on Vault, with standby reads disabled, and with a lag of 0', async () => {
+    for (const options of [
+      { flavor: 'vault-1.21' },
+      { disableStandbyReads: true },
+      { timing: { standbyLagMs: 0 } },
+    ] as const) {
+      const { readAt, write } = cluster(options);
+      await write(1);
+      expect(await readAt('node2')).toBe(1);
+    }
+  });
+
+  it('is not lost when the leader dies', async () => {
+    const { fake, readAt, write } = cluster();
+    await write(1);
+    fake.kill('node1');
+    fake.clock.advanceUntil(() => fake.leader() !== undefined, '1m');
+    expect([await readAt('node2'), await readAt('node3')]).toEqual([1, 1]);
+  });
+
+  it('is gone from every node after a reset', async () => {
+    const { fake, readAt, write } = cluster();
+    const mark = fake.mark();
+    await write(1);
+    fake.clock.advance('1s');
+    expect(await readAt('node2')).toBe(1);
+    fake.reset(mark);
+    expect([await readAt('node1'), await readAt('node2')]).toEqual([0, 0]);
+  });
+});
+
+describe('a standby that is late', () => {
+  it('refuses check-and-set with the version that was just written', async () => {
+    const { fake, ask } = cluster();
+    const first = await ask('node1', 'POST kv2/data/a', { data: { n: 1 } });
+    const second = { data: { n: 2 }, options: { cas: first.body.data?.['version'] } };
+    const refused = await ask('node2', 'POST kv2/data/a', second);
+    expect([refused.status, refused.body.errors]).toEqual([
+      400,
+      ['check-and-set parameter did not match the current version'],
+    ]);
+    fake.clock.advance(100);
+    expect((await ask('node2', 'POST kv2/data/a', second)).status).toBe(200);
+  });
+
+  it('does not know a new role or a new mount, or what to delete', async () => {
+    const { ask } = cluster();
+    await ask('node1', 'POST sys/auth/approle', { type: 'approle' });
+    await ask('node1', 'POST auth/approle/role/app', { token_policies: 'default' });
+    expect((await ask('node2', 'POST auth/approle/role/app/secret-id')).body.errors).toEqual([
+      'role "app" does not exist',
+    ]);
+    await ask('node1', 'POST sys/mounts/new', { type: 'kv' });
+    expect((await ask('node2', 'POST new/a', { n: 1 })).body.errors).toEqual([
+      'no handler for route "new/a". route entry not found.',
+    ]);
+    await ask('node1', 'POST kv2/data/b', { data: { n: 1 } });
+    expect((await ask('node2', 'DELETE kv2/data/b')).status).toBe(204);
+    expect((await ask('node1', 'GET kv2/data/b')).status).toBe(200);
+  });
+
+  it('knows a new token, and forwards what needs a write', async () => {
+    const { ask } = cluster();
+    const made = (await ask('node1', 'POST auth/token/create', { ttl: '1h' })).body as {
+      auth?: { client_token: string };
+    };
+    const token = { 'X-Vault-Token': made.auth?.client_token ?? '' };
+    expect((await ask('node2', 'GET auth/token/lookup-self', undefined, token)).status).toBe(200);
+    expect((await ask('node2', 'POST kv/b', { n: 1 }, token)).status).toBe(204);
+    expect((await ask('node2', 'POST auth/token/revoke-self', undefined, token)).status).toBe(204);
+    expect((await ask('node1', 'GET auth/token/lookup-self', undefined, token)).status).toBe(403);
+  });
+
+  it('counts failed logins by itself, and keeps the count after a successful login', async () => {
+    const { fake, ask } = cluster();
+    await ask('node1', 'POST sys/auth/approle', { type: 'approle' });
+    await ask('node1', 'POST auth/approle/role/app', { token_policies: 'default' });
+    const role_id = (await ask('node1', 'GET auth/approle/role/app/role-id')).body.data?.['role_id'];
+    const login = async (node: string, secret_id: unknown): Promise<number> => {
+      return (await ask(node, 'POST auth/approle/login', { role_id, secret_id })).status;
+    };
+    for (let failures = 0; failures < 5; failures++) {
+      const made = await ask('node1', 'POST auth/approle/role/app/secret-id');
+      const secretId = made.body.data?.['secret_id'];
+      expect(await login('node2', secretId)).toBe(400);
+      fake.clock.advance(100);
+      expect(await login('node2', secretId)).toBe(failures < 4 ? 200 : 403);
+      expect(await login('node3', secretId)).toBe(200);
+    }
+  });
+});
+
+describe('X-Vault-Index', () => {
+  const index = (reply: Reply): Record<string, string> => {
+    return { 'X-Vault-Index': reply.headers.get('x-vault-index') ?? '' };
+  };
+  const forward = { 'X-Vault-Inconsistent': 'forward-active-node' };
+
+  it('on OpenBao 2.7 leads to 429 until the standby has the write, or to an answer from the active node', async () => {
+    const { fake, ask, write } = cluster();
+    const written = index(await write(1));
+    const early = await ask('node2', 'GET kv/a', undefined, written);
+    expect([early.status, early.headers.get('retry-after'), early.body]).toEqual([429, '1', { errors: [] }]);
+    const passedOn = await ask('node2', 'GET kv/a', undefined, { ...written, ...forward });
+    expect(passedOn.body.data).toEqual({ n: 1 });
+    expect((await ask('node2', 'GET kv/a', undefined, forward)).body.data).toEqual({ n: 0 });
+    fake.clock.advance(100);
+    expect((await ask('node2', 'GET kv/a', undefined, written)).body.data).toEqual({ n: 1 });
+  });
+
+  it('is refused if it cannot be read, and ignored if it is from another cluster', async () => {
+    const { ask } = cluster();
+    const encoded = (value: unknown): Record<string, string> => {
+      return { 'X-Vault-Index': Buffer.from(JSON.stringify(value)).toString('base64') };
+    };
+    for (const wrong of [{ 'X-Vault-Index': 'zz!' }, encoded('text'), encoded({ cluster: 'a', value: 5 })]) {
+      const refused = await ask('node2', 'GET sys/health', undefined, wrong);
+      expect([refused.status, refused.body.errors]).toEqual([400, ['failed to decode "X-Vault-Index"']]);
+    }
+    const ofAnother = encoded({ cluster: 'another', value: '99999' });
+    expect((await ask('node2', 'GET kv/a', undefined, ofAnother)).status).toBe(200);
+    const unknown = await ask('node1', 'GET kv/a', undefined, { 'X-Vault-Inconsistent': 'x' });
+    expect(unknown.body.errors).toEqual(['unknown value for "X-Vault-Inconsistent" header']);
+  });
+
+  it('is ignored by OpenBao 2.6 and Vault', async () => {
+    for (const flavor of ['openbao-2.6', 'vault-1.21'] as const) {
+      const { ask } = cluster({ flavor });
+      const answered = await ask('node2', 'GET kv/a', undefined, { 'X-Vault-Index': 'zz!', ...forward });
+      expect([answered.status, answered.headers.get('x-vault-index')]).toEqual([200, null]);
+    }
+  });
+});
+
+describe('lag', () => {
+  it('makes a standby late by a time', async () => {
+    const { fake, readAt, write } = cluster();
+    fake.lag('node2', '2s');
+    for (const n of [1, 2, 3]) {
+      await write(n);
+      fake.clock.advance('1s');
+    }
+    expect([await readAt('node2'), await readAt('node3')]).toEqual([2, 3]);
+  });
+
+  it('stops a standby until the test releases it', async () => {
+    for (const release of ['heal', 'lag'] as const) {
+      const { fake, readAt, write } = cluster();
+      fake.lag('node2', Number.POSITIVE_INFINITY);
+      for (let n = 1; n <= 700; n++) await write(n);
+      fake.clock.advance('1h');
+      expect([await readAt('node2'), await readAt('node3')]).toEqual([0, 700]);
+      if (release === 'heal') fake.heal();
+      else fake.lag('node2', 0);
+      expect(await readAt('node2')).toBe(700);
+    }
+  });
+});

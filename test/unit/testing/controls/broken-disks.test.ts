@@ -1,0 +1,223 @@
+import { describe, expect, it } from 'vitest';
+import { createFakeCluster, createFakeVault, type FakeVault } from '../../../../src/testing/index.ts';
+
+interface Asked {
+  readonly status: number;
+  readonly errors?: readonly string[];
+  readonly data?: Readonly<Record<string, unknown>>;
+  readonly auth?: { readonly client_token: string; readonly accessor: string };
+}
+
+const flavors = ['openbao-2.7', 'vault-1.21'] as const;
+
+const noLeader = { status: 500, errors: ['local node not active but active cluster node not found'] };
+
+function noLog(why: string): string {
+  return `unable to store logs within log store, err: "write /vault/data/raft/raft.db: ${why}"`;
+}
+
+async function health(vault: FakeVault): Promise<number> {
+  return (await vault.fetch('/v1/sys/health')).status;
+}
+
+function asker(vault: FakeVault): (method: string, path: string, body?: unknown) => Promise<Asked> {
+  return async (method, path, body) => {
+    const response = await vault.fetch(`/v1/${path}`, {
+      method,
+      headers: { 'X-Vault-Token': vault.keys.root },
+      ...(body !== undefined && { body: JSON.stringify(body) }),
+    });
+    const text = await response.text();
+    return { status: response.status, ...(text !== '' && JSON.parse(text)) };
+  };
+}
+
+describe.each(flavors)('a disk in a cluster (%s)', flavor => {
+  function setUp() {
+    const cluster = createFakeCluster({ flavor, nodes: 3, seed: 3 });
+    cluster.clock.freeze();
+    const { rootToken } = cluster.initAndUnseal();
+    cluster.seed({ mounts: { kv: 'kv' }, kv: { 'kv/a': { n: 1 } } });
+    const ask = async (node: string, method: string, path: string, body?: unknown): Promise<Asked> => {
+      const response = await cluster.node(node).fetch(`/v1/${path}`, {
+        method,
+        headers: { 'X-Vault-Token': rootToken },
+        redirect: 'manual',
+        ...(body !== undefined && { body: JSON.stringify(body) }),
+      });
+      const text = await response.text();
+      return { status: response.status, ...(text !== '' && JSON.parse(text)) };
+    };
+    const write = (node: string): Promise<Asked> => ask(node, 'POST', 'kv/new', { n: 2 });
+    /** Until another serves; at most so many rounds of elections. */
+    const nextLeader = (): string => {
+      cluster.clock.advanceUntil(() => cluster.leader() !== undefined, '10m');
+      return cluster.leader()?.id ?? '';
+    };
+    return { cluster, ask, write, nextLeader };
+  }
+
+  it('costs the active node the leadership if it is full, and a server with a working disk takes over', async () => {
+    const { cluster, ask, write, nextLeader } = setUp();
+    const fault = cluster.faults.storage('full', { node: 'node1' });
+    expect(await write('node1')).toEqual({
+      status: 500,
+      errors: [`1 error occurred:\n\t* failed to write: ${noLog('no space left on device')}\n\n`],
+    });
+    expect(cluster.leader()).toBeUndefined();
+    expect(await write('node1')).toEqual(noLeader);
+    expect((await write('node2')).status).toBe(307);
+    const read = await ask('node2', 'GET', 'kv/a');
+    expect(read.status).toBe(flavor === 'openbao-2.7' ? 200 : 307);
+    const leader = nextLeader();
+    expect(['node2', 'node3']).toContain(leader);
+    expect((await ask(leader, 'GET', 'kv/new')).status).toBe(404);
+    expect((await write(leader)).status).toBe(204);
+    expect(await write('node1')).toEqual(noLeader);
+    fault.remove();
+    expect((await write('node1')).status).toBe(204);
+    expect((await ask('node1', 'GET', 'kv/new')).status).toBe(200);
+  });
+
+  it('ends the process of the active node at its next election if it is read-only', async () => {
+    const { cluster, write, nextLeader } = setUp();
+    cluster.faults.storage('read-only', { node: 'node1' });
+    expect((await write('node1')).status).toBe(500);
+    cluster.clock.advance('4s');
+    expect(cluster.node('node1').alive).toBe(true);
+    const leader = nextLeader();
+    expect(cluster.node('node1').alive).toBe(false);
+    expect((await write(leader)).status).toBe(204);
+  });
+
+  it('goes unnoticed on a standby, except by its readers', async () => {
+    const { cluster, ask, write } = setUp();
+    const fault = cluster.faults.storage('full', { node: 'node2' });
+    expect((await write('node1')).status).toBe(204);
+    expect((await write('node2')).status).toBe(204);
+    const read = (await ask('node2', 'GET', 'kv/new')).status;
+    expect(read).toBe(flavor === 'openbao-2.7' ? 404 : 200);
+    cluster.clock.advance('1m');
+    const { data } = await ask('node1', 'GET', 'sys/storage/raft/autopilot/state');
+    expect(data).toMatchObject({ healthy: true, failure_tolerance: 1 });
+    fault.remove();
+    expect((await ask('node2', 'GET', 'kv/new')).status).toBe(200);
+    expect(fault.struck).toBe(0);
+  });
+
+  it('leaves no active node if it is full on every server, until there is space', async () => {
+    const { cluster, write, nextLeader } = setUp();
+    const fault = cluster.faults.storage('full');
+    expect((await write('node1')).status).toBe(500);
+    cluster.clock.advance('10m');
+    expect(cluster.leader()).toBeUndefined();
+    fault.remove();
+    expect((await write(nextLeader())).status).toBe(204);
+  });
+
+  it('throws when too few standbys can write for a quorum', async () => {
+    const { cluster, write } = setUp();
+    cluster.faults.storage('full', { node: 'node2' });
+    cluster.faults.storage('read-only', { node: 'node3' });
+    await expect(write('node1')).rejects.toThrow('without a quorum of working disks');
+  });
+
+  it('delays answers only on the active node if it is slow', async () => {
+    const { cluster, write } = setUp();
+    const standby = cluster.faults.storage('slow', { node: 'node2', by: '1h' });
+    expect((await write('node1')).status).toBe(204);
+    expect(standby.struck).toBe(0);
+    const active = cluster.faults.storage('slow', { node: 'node1', by: '3s' });
+    const pending = write('node2');
+    await new Promise(resolve => setImmediate(resolve));
+    cluster.clock.advance('3s');
+    expect((await pending).status).toBe(204);
+    expect(active.struck).toBe(1);
+  });
+});
+
+describe('a disk with files', () => {
+  function setUp() {
+    const vault = createFakeVault({ flavor: 'openbao-2.6', storage: 'file', seed: 5, rootToken: 'root' });
+    vault.seed({
+      mounts: { kv: 'kv', transit: 'transit' },
+      kv: { 'kv/a': { n: 1 }, 'secret/a': { n: 1 } },
+      policies: { old: 'path "a" { capabilities = ["read"] }' },
+    });
+    return { vault, ask: asker(vault) };
+  }
+
+  it('refuses each write if it is full, still deletes, and leaves the server active', async () => {
+    const { vault, ask } = setUp();
+    const fault = vault.faults.storage('full');
+    const full = (before: string): RegExp =>
+      new RegExp(
+        `${before}write /vault/data/[a-z]+(/[a-z0-9-]+)?/_[a-z0-9]+\\.temp: no space left on device`,
+      );
+    const text = async (method: string, path: string, body: unknown): Promise<unknown> => {
+      const { status, errors } = await ask(method, path, body);
+      return `${status} ${errors?.[0]}`;
+    };
+    expect(await text('POST', 'kv/b', { n: 1 })).toMatch(
+      full('^500 1 error occurred:\n\t\\* failed to write: '),
+    );
+    expect(await text('POST', 'secret/data/a', { data: {} })).toMatch(full('^500 1 error occurred:\n\t\\* '));
+    expect(await text('POST', 'transit/keys/k', {})).toMatch(full('^500 1 error occurred:\n\t\\* '));
+    expect(
+      await text('POST', 'sys/policies/acl/p', { policy: 'path "a" { capabilities = ["read"] }' }),
+    ).toMatch(full('^400 failed to persist policy: '));
+    expect(await text('POST', 'sys/mounts/more', { type: 'kv' })).toBe('400 failed to update mount table');
+    expect(await text('POST', 'auth/token/create', {})).toMatch(
+      full('^400 failed to persist accessor index entry: '),
+    );
+    expect(fault.struck).toBe(6);
+    expect((await ask('DELETE', 'sys/mounts/kv')).errors).toEqual([
+      'failed to taint entry in mounts table: write /vault/data/core/_mounts.temp: no space left on device',
+    ]);
+    expect((await ask('DELETE', 'kv/a')).status).toBe(204);
+    expect((await ask('DELETE', 'sys/policies/acl/old')).status).toBe(204);
+    expect((await ask('GET', 'secret/data/a')).status).toBe(200);
+    expect(await health(vault)).toBe(200);
+    fault.remove();
+    expect((await ask('POST', 'kv/b', { n: 1 })).status).toBe(204);
+  });
+
+  it('also refuses deletes if it is read-only', async () => {
+    const { vault, ask } = setUp();
+    vault.faults.storage('read-only');
+    expect((await ask('POST', 'kv/b', { n: 1 })).errors?.[0]).toMatch(
+      /failed to write: open .*\.temp: read-only file system/,
+    );
+    expect((await ask('POST', 'cubbyhole/c', { n: 1 })).errors?.[0]).toMatch(
+      /failed to write: mkdir .*: read-only file system/,
+    );
+    expect((await ask('DELETE', 'kv/a')).errors?.[0]).toMatch(
+      /failed to remove "(.*)": remove \1: read-only file system/,
+    );
+    expect((await ask('DELETE', 'sys/mounts/kv')).errors).toEqual([
+      'failed to taint entry in mounts table: open /vault/data/core/_mounts.temp: read-only file system',
+    ]);
+    expect(await health(vault)).toBe(200);
+    expect((await ask('GET', 'kv/a')).status).toBe(200);
+  });
+
+  it('never shows a token in an error', async () => {
+    const { vault, ask } = setUp();
+    const { auth } = await ask('POST', 'auth/token/create', { ttl: '1h' });
+    const { client_token: token = '', accessor = '' } = auth ?? {};
+    expect(token.length).toBeGreaterThan(20);
+    vault.faults.storage('full');
+    for (const path of ['auth/token/renew', 'auth/token/revoke']) {
+      const { errors } = await ask('POST', path, { token });
+      expect(JSON.stringify(errors ?? [])).not.toContain(token.slice(2));
+      expect(JSON.stringify(errors ?? [])).not.toContain(accessor);
+    }
+  });
+
+  it('is refused for OpenBao 2.7 and Vault', () => {
+    for (const flavor of flavors) {
+      const { faults } = createFakeVault({ flavor, storage: 'file' });
+      expect(() => faults.storage('full')).toThrow('file storage of OpenBao 2.6');
+    }
+  });
+});

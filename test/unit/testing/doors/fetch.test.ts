@@ -1,0 +1,156 @@
+import { describe, expect, it } from 'vitest';
+import { createFakeCluster, createFakeVault } from '../../../../src/testing/index.ts';
+
+describe("the fake's fetch", () => {
+  it('accepts what the platform accepts: strings, URLs, requests, bytes, streams', async () => {
+    const vault = createFakeVault();
+    const headers = { 'X-Vault-Token': vault.keys.root };
+    const url = `${vault.url}/v1/secret/data/a`;
+    const bodies: BodyInit[] = [
+      '{"data":{"n":1}}',
+      new TextEncoder().encode('{"data":{"n":2}}'),
+      new Blob(['{"data":{"n":3}}']),
+      new Blob(['{"data":{"n":4}}']).stream(),
+    ];
+    for (const body of bodies) {
+      const init = { method: 'POST', headers, body, duplex: 'half' } as RequestInit;
+      expect((await vault.fetch(new URL(url), init)).status).toBe(200);
+    }
+    const request = new Request(url, { headers });
+    const read = (await (await vault.fetch(request)).json()) as {
+      data: { data: unknown; metadata: { version: number } };
+    };
+    expect([read.data.data, read.data.metadata.version]).toEqual([{ n: 4 }, 4]);
+  });
+
+  it('sends LIST, which node:http servers refuse', async () => {
+    const vault = createFakeVault();
+    vault.seed({ kv: { 'secret/a': { n: 1 } } });
+    const headers = { 'X-Vault-Token': vault.keys.root };
+    const listed = (await (await vault.fetch('/v1/secret/metadata', { method: 'LIST', headers })).json()) as {
+      data: unknown;
+    };
+    const query = (await (await vault.fetch('/v1/secret/metadata?list=true', { headers })).json()) as {
+      data: unknown;
+    };
+    expect(listed.data).toEqual({ keys: ['a'] });
+    expect(query.data).toEqual(listed.data);
+  });
+
+  it("returns a server's headers and bodies", async () => {
+    const vault = createFakeVault();
+    const response = await vault.fetch('/v1/sys/seal-status');
+    const text = await response.text();
+    expect(text.endsWith('}\n')).toBe(true);
+    expect(response.headers.get('content-length')).toBe(String(text.length));
+    expect(response.headers.get('cache-control')).toBe('no-store');
+    expect(response.headers.get('strict-transport-security')).toBe('max-age=31536000; includeSubDomains');
+    const head = await vault.fetch('/v1/sys/health', { method: 'HEAD' });
+    expect([head.status, await head.text()]).toEqual([200, '']);
+    const none = await vault.fetch('/v1/secret/data/x', {
+      method: 'DELETE',
+      headers: { 'X-Vault-Token': vault.keys.root },
+    });
+    expect([none.status, none.body]).toEqual([204, null]);
+  });
+
+  it('redirects dot segments to the clean path first', async () => {
+    const vault = createFakeVault({ state: 'sealed' });
+    const { transport, url } = vault;
+    const answer = await transport({
+      method: 'POST',
+      origin: url,
+      path: '/v1/secret/../sys//seal?x=1',
+      headers: {},
+    });
+    expect([answer.status, answer.header('location')]).toEqual([307, '/v1/sys/seal?x=1']);
+  });
+
+  it('follows, returns or refuses a redirect, as requested', async () => {
+    const cluster = createFakeCluster({ flavor: 'vault-1.21' });
+    const { rootToken } = cluster.initAndUnseal();
+    const standby = cluster.node('node2');
+    const init = { headers: { 'X-Vault-Token': rootToken, 'X-Vault-No-Request-Forwarding': '1' } };
+    const shown = await standby.fetch('/v1/sys/mounts', { ...init, redirect: 'manual' });
+    expect([shown.status, shown.headers.get('location')]).toEqual([
+      307,
+      `${cluster.node('node1').url}/v1/sys/mounts`,
+    ]);
+    const followed = await standby.fetch('/v1/sys/mounts', init);
+    expect([followed.status, followed.redirected, followed.url]).toEqual([
+      200,
+      true,
+      `${cluster.node('node1').url}/v1/sys/mounts`,
+    ]);
+    await expect(standby.fetch('/v1/sys/mounts', { ...init, redirect: 'error' })).rejects.toThrow(
+      'fetch failed',
+    );
+  });
+
+  it('reaches only its own nodes', async () => {
+    const vault = createFakeVault();
+    await expect(vault.fetch('https://example.com/v1/sys/health')).rejects.toMatchObject({
+      message: 'fetch failed',
+      cause: { code: 'ECONNREFUSED' },
+    });
+  });
+
+  it('does not treat an object that is not a request as a path', async () => {
+    const vault = createFakeVault();
+    // as one of another package is to the platform's fetch
+    const foreign = { url: `${vault.url}/v1/sys/health`, method: 'GET' } as Request;
+    await expect(vault.fetch(foreign)).rejects.toThrow(TypeError);
+    expect(vault.requests.all()).toEqual([]);
+  });
+
+  it("follows the platform's rules for methods, bodies and signals", async () => {
+    const vault = createFakeVault();
+    await expect(vault.fetch('/v1/sys/health', { body: 'x' })).rejects.toThrow(
+      'Request with GET/HEAD method cannot have body.',
+    );
+    await expect(vault.fetch('/v1/sys/health', { method: 'TRACE' })).rejects.toThrow('unsupported');
+    await expect(vault.fetch('/v1/sys/health', { headers: { bad: 'a\nb' } })).rejects.toThrow(TypeError);
+    await expect(vault.fetch('/v1/sys/health', { signal: AbortSignal.abort() })).rejects.toMatchObject({
+      name: 'AbortError',
+    });
+  });
+
+  it('leaves nothing open that keeps a process alive', async () => {
+    const before = process.getActiveResourcesInfo().length;
+    const vault = createFakeVault();
+    await (await vault.fetch('/v1/sys/health')).text();
+    expect(process.getActiveResourcesInfo().length).toBe(before);
+  });
+});
+
+describe("the fake's transport", () => {
+  it('gives up after its time limit', async () => {
+    const vault = createFakeVault();
+    vault.faults.on({}).hang();
+    const asked = vault.transport({
+      method: 'GET',
+      origin: vault.url,
+      path: '/v1/sys/health',
+      headers: {},
+      timeoutMs: 5,
+    });
+    await expect(asked).rejects.toMatchObject({
+      code: 'TRANSPORT_TIMEOUT',
+      message: 'no answer within 5 ms',
+    });
+  });
+
+  it('breaks a stream where the fault says', async () => {
+    const vault = createFakeVault();
+    vault.faults.on({}).reset({ midBody: 4 });
+    const answer = await vault.transport({
+      method: 'GET',
+      origin: vault.url,
+      path: '/v1/sys/health',
+      headers: {},
+    });
+    const reader = answer.stream().getReader();
+    expect((await reader.read()).value).toHaveLength(4);
+    await expect(reader.read()).rejects.toMatchObject({ code: 'ECONNRESET' });
+  });
+});

@@ -1,0 +1,125 @@
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { build } from 'esbuild';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+
+const root = fileURLToPath(new URL('../../../..', import.meta.url));
+const folder = mkdtempSync(join(tmpdir(), 'vault-lifecycle-'));
+beforeAll(() =>
+  build({
+    absWorkingDir: root,
+    entryPoints: { testing: 'src/testing/index.ts' },
+    outdir: folder,
+    outExtension: { '.js': '.mjs' },
+    bundle: true,
+    splitting: true,
+    format: 'esm',
+    platform: 'node',
+    target: 'node20',
+    logLevel: 'silent',
+  }),
+);
+afterAll(() => rmSync(folder, { recursive: true }));
+
+/** Runs a program in a process of its own, with the fake as `fake`, and gives what it prints. */
+function run(program: string): string {
+  const file = join(folder, 'program.mjs');
+  writeFileSync(file, program);
+  return execFileSync(process.execPath, [file], { encoding: 'utf8', timeout: 120_000 }).trim();
+}
+
+describe('a process that uses the fake', () => {
+  test('has no open timer or handle, and ends by itself', () => {
+    const printed = run(`
+      import { createFakeVault, createFakeCluster } from './testing.mjs';
+      import { request } from 'node:http';
+      const vault = createFakeVault({ rootToken: 'root' });
+      const cluster = createFakeCluster();
+      cluster.initAndUnseal();
+      await vault.fetch('/v1/sys/health');
+      await cluster.lb()('/v1/sys/health');
+      vault.mark(); vault.reset(); vault.clock.advance('1h');
+      const agent = vault.agent({ keepAlive: true });
+      await new Promise(resolve => request(vault.url + '/v1/sys/health', { agent }, answer => answer.resume().on('end', resolve)).end());
+      await new Promise(resolve => setImmediate(resolve));
+      console.log(process.getActiveResourcesInfo().filter(name => name !== 'PipeWrap').join());
+    `);
+    expect(printed).toBe('');
+  });
+
+  test('does not end while a request waits that a signal will abort', () => {
+    const printed = run(`
+      import { createFakeVault } from './testing.mjs';
+      const vault = createFakeVault();
+      vault.faults.on({ path: 'sys/*' }).hang();
+      const answer = vault.fetch('/v1/sys/health', { signal: AbortSignal.timeout(50) });
+      await answer.catch(error => console.log(error.name));
+    `);
+    expect(printed).toBe('TimeoutError');
+  });
+
+  test("is not kept alive by a client's timers on the fake's clock", () => {
+    const printed = run(`
+      import { createFakeVault } from './testing.mjs';
+      createFakeVault().clock.forClient.schedule(3_600_000, () => {});
+      await new Promise(resolve => setTimeout(resolve, 20));
+      console.log(process.getActiveResourcesInfo().filter(name => name === 'Timeout').length);
+      process.exit();
+    `);
+    expect(printed).toBe('0');
+  });
+
+  test('ends while an agent keeps an idle connection', () => {
+    const printed = run(`
+      import { createFakeVault } from './testing.mjs';
+      import { request } from 'node:http';
+      const vault = createFakeVault();
+      const agent = vault.agent({ keepAlive: true, timeout: 60_000 });
+      await new Promise(resolve => request(vault.url + '/v1/sys/health', { agent }, answer => answer.resume().on('end', resolve)).end());
+      await new Promise(resolve => setImmediate(resolve));
+      console.log(process.getActiveResourcesInfo().filter(name => name === 'Timeout').length);
+      process.exit();
+    `);
+    expect(printed).toBe('0');
+  });
+
+  test("keeps nothing of a test's own engine after its fake was dropped or reset", () => {
+    const printed = run(`
+      import { createFakeVault } from './testing.mjs';
+      import { setFlagsFromString } from 'node:v8';
+      import { runInNewContext } from 'node:vm';
+      setFlagsFromString('--expose-gc');
+      const gc = runInNewContext('gc');
+      const ofEngine = async vault => {
+        const data = {};
+        vault.stubEngine('database', () => ({ data }));
+        await vault.fetch('/v1/database/creds', { headers: { 'X-Vault-Token': 'root' } });
+        return new WeakRef(data);
+      };
+      const vault = createFakeVault({ rootToken: 'root' });
+      const seen = [await ofEngine(createFakeVault({ rootToken: 'root' })), await ofEngine(vault)];
+      vault.reset();
+      await new Promise(resolve => setTimeout(resolve, 10));
+      gc();
+      console.log(seen.map(data => data.deref() === undefined).join(), vault.sealed);
+    `);
+    expect(printed).toBe('true,true false');
+  });
+
+  test('has open ports after listen, and ends after close', () => {
+    const printed = run(`
+      import { createFakeCluster } from './testing.mjs';
+      const opened = await createFakeCluster().listen();
+      await Promise.all(opened.urls.map(url => fetch(url + '/v1/sys/health').then(answer => answer.text())));
+      const ports = process.getActiveResourcesInfo().filter(name => name === 'TCPServerWrap').length;
+      await opened.close();
+      await new Promise(resolve => setTimeout(resolve, 20));
+      const left = process.getActiveResourcesInfo().filter(name => name === 'TCPServerWrap').length;
+      console.log(ports, left);
+    `);
+    expect(printed).toBe('3 0');
+  });
+});

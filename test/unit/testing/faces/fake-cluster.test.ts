@@ -1,0 +1,457 @@
+import { inspect } from 'node:util';
+import { describe, expect, it } from 'vitest';
+import { createFakeCluster, type FakeCluster, type Flavor } from '../../../../src/testing/index.ts';
+
+const flavors: readonly Flavor[] = ['openbao-2.7', 'vault-1.21'];
+
+interface Asked {
+  readonly status: number;
+  readonly location: string | null;
+  readonly body: {
+    readonly [name: string]: unknown;
+    readonly errors?: string[];
+    readonly data?: Record<string, unknown>;
+  };
+}
+
+class Rig {
+  readonly cluster: FakeCluster;
+  readonly root: string;
+  readonly keys: readonly string[];
+
+  constructor(flavor: Flavor, nodes = 3) {
+    this.cluster = createFakeCluster({ flavor, nodes, seed: 1 });
+    this.cluster.clock.freeze();
+    const init = this.cluster.initAndUnseal({ shares: 3, threshold: 2 });
+    this.root = init.rootToken;
+    this.keys = init.keys;
+  }
+
+  async ask(node: string, method: string, path: string, body?: unknown): Promise<Asked> {
+    const response = await this.cluster.node(node).fetch(`/v1/${path}`, {
+      method,
+      redirect: 'manual',
+      headers: { 'X-Vault-Token': this.root },
+      ...(body !== undefined && { body: JSON.stringify(body) }),
+    });
+    const text = await response.text();
+    return {
+      status: response.status,
+      location: response.headers.get('location'),
+      body: text === '' ? {} : JSON.parse(text),
+    };
+  }
+
+  async unseal(node: string): Promise<void> {
+    for (const key of this.keys.slice(0, 2)) await this.ask(node, 'PUT', 'sys/unseal', { key });
+  }
+
+  get leader(): string | undefined {
+    return this.cluster.leader()?.id;
+  }
+}
+
+describe.each(flavors)('a fake cluster of %s', flavor => {
+  it('starts in one step: one leader, all voters', async () => {
+    const rig = new Rig(flavor);
+    expect(rig.cluster.nodes.map(({ active, voter, sealed }) => [active, voter, sealed])).toEqual([
+      [true, true, false],
+      [false, true, false],
+      [false, true, false],
+    ]);
+    const { body } = await rig.ask('node2', 'GET', 'sys/storage/raft/autopilot/state');
+    expect(body.data).toMatchObject({ healthy: true, failure_tolerance: 1, leader: 'node1' });
+  });
+
+  it('can be started with requests alone', async () => {
+    const cluster = createFakeCluster({ flavor, nodes: 2 });
+    cluster.clock.freeze();
+    const rig = Object.assign(Object.create(Rig.prototype) as Rig, { cluster, root: '' });
+    const init = (await rig.ask('node1', 'PUT', 'sys/init', { secret_shares: 3, secret_threshold: 2 })).body;
+    Object.assign(rig, { root: init['root_token'], keys: init['keys'] });
+    await rig.unseal('node1');
+    expect(rig.leader).toBeUndefined();
+    cluster.clock.advance(100);
+    expect(rig.leader).toBe('node1');
+    expect(
+      (
+        await rig.ask('node2', 'POST', 'sys/storage/raft/join', {
+          leader_api_addr: cluster.node('node1').url,
+        })
+      ).body,
+    ).toEqual({ joined: true });
+    await rig.unseal('node2');
+    expect(cluster.node('node2').sealed).toBe(true);
+    cluster.clock.advance('1s');
+    expect([cluster.node('node2').sealed, cluster.node('node2').voter]).toEqual([false, false]);
+    cluster.clock.advance('9s');
+    expect(cluster.node('node2').voter).toBe(false);
+    cluster.clock.advance('15s');
+    expect(cluster.node('node2').voter).toBe(true);
+  });
+
+  it('redirects clients to a dead leader until another one is elected, 5 to 10 seconds later', async () => {
+    const rig = new Rig(flavor);
+    rig.cluster.kill('node1');
+    await expect(rig.ask('node1', 'GET', 'sys/health')).rejects.toMatchObject({
+      cause: { code: 'ECONNREFUSED' },
+    });
+    const write = await rig.ask('node2', 'PUT', 'sys/policies/acl/p', {
+      policy: 'path "x" { capabilities = ["read"] }',
+    });
+    expect([write.status, write.location]).toEqual([307, 'http://127.0.0.1:8200/v1/sys/policies/acl/p']);
+    rig.cluster.clock.advance(4900);
+    expect(rig.leader).toBeUndefined();
+    rig.cluster.clock.advance(5200);
+    expect(['node2', 'node3']).toContain(rig.leader);
+    const standby = rig.leader === 'node2' ? 'node3' : 'node2';
+    expect(
+      (
+        await rig.ask(standby, 'PUT', 'sys/policies/acl/p', {
+          policy: 'path "x" { capabilities = ["read"] }',
+        })
+      ).status,
+    ).toBe(204);
+  });
+
+  it('has no leader without a quorum, and one again when the quorum is back', async () => {
+    const rig = new Rig(flavor);
+    rig.cluster.kill('node2');
+    rig.cluster.kill('node3');
+    expect((await rig.ask('node1', 'GET', 'sys/key-status')).status).toBe(200);
+    rig.cluster.clock.advance(2600);
+    expect(rig.leader).toBeUndefined();
+    const refused = await rig.ask('node1', 'PUT', 'sys/rotate');
+    expect([refused.status, refused.body.errors]).toEqual([
+      500,
+      ['local node not active but active cluster node not found'],
+    ]);
+    rig.cluster.clock.advance('10m');
+    expect(rig.leader).toBeUndefined();
+    rig.cluster.restart('node2');
+    await rig.unseal('node2');
+    rig.cluster.clock.advance('11s');
+    expect(rig.leader).toBeDefined();
+  });
+
+  it('holds up writes on a leader that lost its quorum, and then refuses them', async () => {
+    const rig = new Rig(flavor);
+    rig.cluster.partition(['node1'], ['node2', 'node3']);
+    let answered: Asked | undefined;
+    const pending = rig.ask('node1', 'PUT', 'sys/rotate').then(answer => {
+      answered = answer;
+    });
+    await new Promise(resolve => setImmediate(resolve));
+    expect(answered).toBeUndefined();
+    rig.cluster.clock.advance('3s');
+    await pending;
+    expect(answered?.status).toBe(500);
+    rig.cluster.clock.advance('8s');
+    expect(['node2', 'node3']).toContain(rig.leader);
+    rig.cluster.heal();
+    expect((await rig.ask('node1', 'PUT', 'sys/rotate')).status).toBe(204);
+  });
+
+  it('steps down at once, and the old leader does not stand for a while', async () => {
+    const rig = new Rig(flavor);
+    expect((await rig.ask('node2', 'PUT', 'sys/step-down')).status).toBe(204);
+    expect((await rig.ask('node1', 'GET', 'sys/health')).status).toBe(429);
+    rig.cluster.clock.advance(100);
+    const next = rig.leader;
+    expect(['node2', 'node3']).toContain(next);
+    rig.cluster.elect('node1');
+    expect(rig.leader).toBe('node1');
+  });
+
+  it('reports its followers as unhealthy after an election, until each has reported', async () => {
+    const rig = new Rig(flavor);
+    rig.cluster.kill('node1');
+    rig.cluster.clock.advanceUntil(() => rig.leader !== undefined, '11s');
+    const leader = rig.leader as string;
+    const [follower] = ['node2', 'node3'].filter(id => id !== leader) as [string];
+    const servers = async () => {
+      const { body } = await rig.ask(leader, 'GET', 'sys/storage/raft/autopilot/state');
+      return body.data?.['servers'] as Record<string, { healthy: boolean; last_term: number }>;
+    };
+    const unreported = { healthy: false, last_index: 0, last_term: 0 };
+    expect(await servers()).toMatchObject({
+      [leader]: { healthy: true },
+      [follower]: unreported,
+      node1: unreported,
+    });
+    rig.cluster.clock.advance('10s');
+    expect(await servers()).toMatchObject({ [follower]: { healthy: true }, node1: unreported });
+  });
+
+  it('reports a wiped node as killed and restarted', () => {
+    const rig = new Rig(flavor);
+    const before = rig.cluster.trace().length;
+    rig.cluster.wipe('node3');
+    expect(
+      rig.cluster
+        .trace()
+        .slice(before)
+        .map(({ kind, node }) => [kind, node]),
+    ).toEqual([
+      ['killed', 'node3'],
+      ['restarted', 'node3'],
+    ]);
+  });
+
+  it('does not answer while a node is paused, and continues afterwards', async () => {
+    const rig = new Rig(flavor);
+    rig.cluster.pause('node1');
+    let answered = false;
+    const pending = rig.ask('node1', 'GET', 'sys/health').then(({ status }) => {
+      answered = true;
+      return status;
+    });
+    await new Promise(resolve => setImmediate(resolve));
+    expect(answered).toBe(false);
+    rig.cluster.resume('node1');
+    expect(await pending).toBe(200);
+    expect(rig.leader).toBe('node1');
+  });
+
+  it('delays forwarded requests while connections are clogged', async () => {
+    const rig = new Rig(flavor);
+    rig.cluster.clog('node2', '2s');
+    let status: number | undefined;
+    const pending = rig.ask('node2', 'PUT', 'sys/rotate').then(answer => {
+      status = answer.status;
+    });
+    await new Promise(resolve => setImmediate(resolve));
+    expect(status).toBeUndefined();
+    rig.cluster.clock.advance('2s');
+    await pending;
+    expect(status).toBe(204);
+    expect(rig.leader).toBe('node1');
+  });
+
+  it('keeps its data when all nodes die', async () => {
+    const rig = new Rig(flavor);
+    rig.cluster.seed({ mounts: { kv: 'kv' }, kv: { 'kv/a': { n: 1 } } });
+    for (const { id } of rig.cluster.nodes) rig.cluster.kill(id);
+    for (const { id } of rig.cluster.nodes) {
+      rig.cluster.restart(id);
+      await rig.unseal(id);
+    }
+    rig.cluster.clock.advance('11s');
+    expect((await rig.ask('node3', 'GET', 'kv/a')).body.data).toEqual({ n: 1 });
+  });
+
+  it('returns to a mark with leader, seals and data', async () => {
+    const rig = new Rig(flavor);
+    const mark = rig.cluster.mark();
+    rig.cluster.seed({ mounts: { kv: 'kv' } });
+    rig.cluster.kill('node1');
+    rig.cluster.seal('node2');
+    rig.cluster.clock.advance('1m');
+    expect(rig.leader).toBeUndefined();
+    rig.cluster.reset(mark);
+    expect(rig.leader).toBe('node1');
+    expect((await rig.ask('node2', 'GET', 'kv/a')).status).toBe(404);
+    expect(rig.cluster.node('node2').sealed).toBe(false);
+  });
+
+  it('never has two leaders, and never loses a confirmed write, whatever happens to the nodes', async () => {
+    for (let seed = 1; seed <= 15; seed++) {
+      const rig = new Rig(flavor, 5);
+      const chance = mulberry(seed);
+      const pick = (): string => `node${1 + Math.floor(chance() * 5)}`;
+      rig.cluster.seed({ mounts: { kv: 'kv' } });
+      let confirmed = 0;
+      for (let step = 0; step < 40; step++) {
+        const what = Math.floor(chance() * 7);
+        const id = pick();
+        if (what === 0) rig.cluster.kill(id);
+        else if (what === 1) rig.cluster.partition([id, pick()]);
+        else if (what === 2) rig.cluster.heal();
+        else if (what === 3) rig.cluster.stepDown();
+        else if (what === 4 && !rig.cluster.node(id).alive) rig.cluster.restart(id);
+        for (const node of rig.cluster.nodes) if (node.alive && node.sealed) await rig.unseal(node.id);
+        rig.cluster.clock.advance(Math.floor(chance() * 8000));
+        expect(rig.cluster.nodes.filter(node => node.active).length, `seed ${seed}`).toBeLessThanOrEqual(1);
+        const leader = rig.leader;
+        if (leader === undefined) continue;
+        const response = await Promise.race([
+          rig.ask(leader, 'PUT', 'kv/count', { n: step + 1 }),
+          new Promise<undefined>(resolve => setImmediate(() => setImmediate(() => resolve(undefined)))),
+        ]);
+        if (response?.status === 204) confirmed = step + 1;
+      }
+      rig.cluster.heal();
+      for (const node of rig.cluster.nodes) {
+        if (!node.alive) rig.cluster.restart(node.id);
+        if (node.sealed) await rig.unseal(node.id);
+      }
+      rig.cluster.clock.advance('1m');
+      expect(rig.leader, `seed ${seed}`).toBeDefined();
+      const { body } = await rig.ask('node3', 'GET', 'kv/count');
+      expect(body.data?.['n'] ?? 0, `seed ${seed}`).toBeGreaterThanOrEqual(confirmed);
+    }
+  });
+});
+
+describe('what differs between the products', () => {
+  it('on a standby: OpenBao reads there, late if it lags; Vault asks the leader', async () => {
+    const rig = new Rig('openbao-2.7');
+    rig.cluster.seed({ mounts: { kv: 'kv' }, kv: { 'kv/a': { n: 1 } } });
+    rig.cluster.lag('node2', 3);
+    expect((await rig.ask('node2', 'GET', 'kv/a')).body.data).toEqual({ n: 1 });
+    for (const n of [2, 3]) await rig.ask('node1', 'PUT', 'kv/a', { n });
+    expect((await rig.ask('node2', 'GET', 'kv/a')).body.data).toEqual({ n: 1 });
+    for (const n of [4, 5, 6]) await rig.ask('node1', 'PUT', 'kv/a', { n });
+    expect((await rig.ask('node2', 'GET', 'kv/a')).body.data).toEqual({ n: 3 });
+    rig.cluster.heal();
+    expect((await rig.ask('node2', 'GET', 'kv/a')).body.data).toEqual({ n: 6 });
+  });
+
+  it('on a standby that is cut off: OpenBao reads its old data, and new data once it is back', async () => {
+    const rig = new Rig('openbao-2.7');
+    rig.cluster.seed({ mounts: { kv: 'kv' }, kv: { 'kv/a': { n: 1 } } });
+    rig.cluster.partition(['node3']);
+    expect((await rig.ask('node1', 'PUT', 'kv/a', { n: 2 })).status).toBe(204);
+    rig.cluster.clock.advance(100);
+    expect((await rig.ask('node2', 'GET', 'kv/a')).body.data).toEqual({ n: 2 });
+    expect((await rig.ask('node3', 'GET', 'kv/a')).body.data).toEqual({ n: 1 });
+    rig.cluster.heal();
+    expect((await rig.ask('node3', 'GET', 'kv/a')).body.data).toEqual({ n: 2 });
+  });
+
+  it('on a standby that becomes late: it never returns to older data', async () => {
+    const rig = new Rig('openbao-2.7');
+    rig.cluster.seed({ mounts: { kv: 'kv' } });
+    rig.cluster.lag('node3', 1);
+    for (const n of [1, 2, 3]) await rig.ask('node1', 'PUT', 'kv/a', { n });
+    rig.cluster.clock.advance(100);
+    expect((await rig.ask('node2', 'GET', 'kv/a')).body.data).toEqual({ n: 3 });
+    rig.cluster.lag('node2', 3);
+    expect((await rig.ask('node2', 'GET', 'kv/a')).body.data).toEqual({ n: 3 });
+  });
+
+  it('after its removal: a node of Vault seals itself, one of OpenBao notices nothing', async () => {
+    for (const [flavor, status] of [
+      ['vault-1.21', 530],
+      ['openbao-2.7', 429],
+    ] as const) {
+      const rig = new Rig(flavor);
+      expect(
+        (await rig.ask('node1', 'POST', 'sys/storage/raft/remove-peer', { server_id: 'node3' })).status,
+      ).toBe(204);
+      rig.cluster.clock.advance('2s');
+      expect((await rig.ask('node3', 'GET', 'sys/health')).status).toBe(status);
+      rig.cluster.wipe('node3');
+      await rig.ask('node3', 'POST', 'sys/storage/raft/join', { leader_api_addr: 'http://127.0.0.1:8200' });
+      await rig.unseal('node3');
+      rig.cluster.clock.advance('30s');
+      expect(rig.cluster.node('node3').voter).toBe(true);
+    }
+  });
+
+  it('on a cut off standby of Vault: its health reports it after six seconds', async () => {
+    const rig = new Rig('vault-1.21');
+    rig.cluster.partition(['node3']);
+    expect((await rig.ask('node3', 'GET', 'sys/health')).status).toBe(429);
+    rig.cluster.clock.advance('6s');
+    expect((await rig.ask('node3', 'GET', 'sys/health')).status).toBe(474);
+  });
+});
+
+describe('buggify', () => {
+  const answers = async (seed: number): Promise<string> => {
+    const cluster = createFakeCluster({ seed, buggify: true, now: () => 0 });
+    cluster.clock.freeze();
+    cluster.initAndUnseal();
+    let text = '';
+    for (let turn = 0; turn < 40; turn++) {
+      const asked = cluster.node('node1').fetch('/v1/sys/seal-status');
+      const hurry = setInterval(() => cluster.clock.advance('2s'), 0);
+      text += await asked.then(response => response.text()).catch((error: Error) => `${error.message};`);
+      clearInterval(hurry);
+    }
+    return text;
+  };
+
+  it('breaks connections in some fakes only, and in the same places for the same seed', async () => {
+    const [first, again] = [await answers(3), await answers(3)];
+    expect(again).toBe(first);
+    const broken = await Promise.all([1, 2, 3, 4, 5, 6, 7, 8].map(seed => answers(seed)));
+    expect(broken.some(text => text.includes('fetch failed'))).toBe(true);
+    expect(broken.some(text => !text.includes('fetch failed') && !text.includes('terminated'))).toBe(true);
+  });
+
+  it('names its seed in the errors it causes, and when the fake is printed', async () => {
+    // one that resets connections and cuts bodies, and is never late
+    const cluster = createFakeCluster({ seed: 'k', buggify: true });
+    expect(inspect({ cluster })).toContain('fake of openbao-2.7 (buggify is on, seed "k")');
+    expect(String(createFakeCluster({ seed: 7 }))).toBe('fake of openbao-2.7 (seed 7)');
+    const shown = new Set<string>();
+    for (let turn = 0; turn < 60; turn++) {
+      const asked = cluster.node('node1').fetch('/v1/sys/init');
+      const error: unknown = await asked
+        .then(answer => answer.text())
+        .then(
+          () => undefined,
+          (one: unknown) => one,
+        );
+      if (!(error instanceof TypeError)) continue;
+      expect(error.cause).toMatchObject({ code: 'ECONNRESET' });
+      expect(inspect(error)).toContain('{ buggify: true, seed: "k" }');
+      shown.add(error.message);
+    }
+    expect([...shown].sort()).toEqual(['fetch failed', 'terminated']);
+    cluster.faults.clear();
+    cluster.faults.on({ path: 'sys/*' }).reset('before');
+    const asked = await cluster.node('node1').fetch('/v1/sys/init').catch(inspect);
+    expect(asked).toContain('ECONNRESET');
+    expect(asked).not.toContain('seed');
+  });
+
+  it('ends when the faults are cleared', async () => {
+    for (let seed = 1; seed <= 8; seed++) {
+      const cluster = createFakeCluster({ seed, buggify: true });
+      cluster.faults.clear();
+      for (let turn = 0; turn < 20; turn++)
+        expect((await cluster.node('node1').fetch('/v1/sys/seal-status')).status).toBe(200);
+    }
+  });
+});
+
+describe('a load balancer in front of the cluster', () => {
+  it('finds the active node by health, or takes turns', async () => {
+    const rig = new Rig('vault-1.21');
+    rig.cluster.kill('node1');
+    rig.cluster.clock.advance('11s');
+    expect((await rig.cluster.lb('health')('/v1/sys/health')).status).toBe(200);
+    const turns = rig.cluster.lb('round-robin');
+    const statuses = [await turns('/v1/sys/health'), await turns('/v1/sys/health')].map(
+      ({ status }) => status,
+    );
+    expect(statuses.sort()).toEqual([200, 429]);
+  });
+
+  it('accepts any address except those of the nodes', async () => {
+    const { cluster } = new Rig('openbao-2.7');
+    const balanced = cluster.lb('round-robin');
+    const url = 'https://vault.internal/v1/sys/health';
+    const statuses: number[] = [];
+    for (let turn = 0; turn < 3; turn++) statuses.push((await balanced(url)).status);
+    expect(statuses.sort()).toEqual([200, 429, 429]);
+    const standby = cluster.nodes.find(node => node.id !== cluster.leader()?.id);
+    for (let turn = 0; turn < 3; turn++)
+      expect((await balanced(`${standby?.url}/v1/sys/health`)).status).toBe(429);
+    await expect(cluster.node('node1').fetch(url)).rejects.toThrow('fetch failed');
+  });
+});
+
+/** A small generator of numbers in [0, 1), for scripts that a seed repeats. */
+function mulberry(seed: number): () => number {
+  let state = seed;
+  return () => {
+    state = (state + 0x6d2b79f5) | 0;
+    let mixed = Math.imul(state ^ (state >>> 15), 1 | state);
+    mixed = (mixed + Math.imul(mixed ^ (mixed >>> 7), 61 | mixed)) ^ mixed;
+    return ((mixed ^ (mixed >>> 14)) >>> 0) / 4294967296;
+  };
+}

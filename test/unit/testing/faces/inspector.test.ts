@@ -1,0 +1,72 @@
+import { describe, expect, it } from 'vitest';
+import { createFakeVault, type Flavor } from '../../../../src/testing/index.ts';
+import { ask } from '../ask.ts';
+
+const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
+
+describe.each(flavors)('what a token may do on %s', flavor => {
+  it('matches the explanation, including sudo and paths without a token', async () => {
+    const vault = createFakeVault({ flavor, rootToken: 'root', storage: 'raft' });
+    const plain = 'capabilities = ["read", "update", "list"]';
+    vault.seed({
+      auth: { userpass: 'userpass' },
+      policies: {
+        plain: `path "sys/*" { ${plain} } path "secret/*" { ${plain} }`,
+        sudo: 'path "sys/audit" { capabilities = ["read", "sudo"] }',
+      },
+      tokens: { plain: { policies: ['plain'] }, sudo: { policies: ['plain', 'sudo'] }, none: {} },
+    });
+    const asked = [
+      ['GET', 'read', 'sys/audit'],
+      ['GET', 'read', 'sys/mounts'],
+      ['GET', 'read', 'sys/health'],
+      ['POST', 'update', 'sys/step-down'],
+      ['POST', 'update', 'sys/seal'],
+      ['POST', 'update', 'auth/userpass/login/nobody'],
+      ['LIST', 'list', 'secret/metadata'],
+    ] as const;
+    const mark = vault.mark();
+    for (const token of ['root', 'plain', 'sudo', 'none']) {
+      for (const [method, operation, path] of asked) {
+        const { allowed } = vault.inspect.explain(token, operation, path);
+        const { status } = await ask(vault, `${method} ${path}`, undefined, { token });
+        expect([token, path, allowed]).toEqual([token, path, status !== 403]);
+        vault.reset(mark);
+      }
+    }
+    expect(vault.inspect.explain('plain', 'read', 'sys/audit').reason).toBe(
+      'path "sys/*" of plain grants read, but not sudo',
+    );
+  });
+});
+
+it('is nothing while its entity is disabled, and explain says so', async () => {
+  const vault = createFakeVault({ rootToken: 'root' });
+  vault.seed({ auth: { userpass: 'userpass' } });
+  await ask(vault, 'POST auth/userpass/users/ann', { password: 'p', token_policies: 'default' });
+  const { auth } = (await ask(vault, 'POST auth/userpass/login/ann', { password: 'p' })).body;
+  const token = auth?.client_token ?? '';
+  const self = 'auth/token/lookup-self';
+  expect(vault.inspect.explain(token, 'read', self).allowed).toBe(true);
+  const { data } = (await ask(vault, 'LIST identity/entity/id')).body;
+  const [id] = (data?.['keys'] ?? []) as string[];
+  await ask(vault, `POST identity/entity/id/${id}`, { disabled: true });
+  expect((await ask(vault, `GET ${self}`, undefined, { token })).status).toBe(403);
+  expect(vault.inspect.explain(token, 'read', self)).toMatchObject({
+    allowed: false,
+    reason: 'the entity behind the token is disabled',
+  });
+});
+
+// Seen on OpenBao 2.7.2: 403 from the second on in which the policy ends.
+it('ends when a policy expires, even for a token that was just used', async () => {
+  const vault = createFakeVault({ rootToken: 'root' });
+  const policy = 'path "secret/*" { capabilities = ["list"] }';
+  await ask(vault, 'POST sys/policies/acl/soon', { policy, ttl: '1h' });
+  vault.seed({ tokens: { app: { policies: ['soon'] } }, kv: { 'secret/a': { n: 1 } } });
+  const list = async (): Promise<number> =>
+    (await ask(vault, 'LIST secret/metadata', undefined, { token: 'app' })).status;
+  expect(await list()).toBe(200);
+  vault.clock.advance('2h');
+  expect(await list()).toBe(403);
+});

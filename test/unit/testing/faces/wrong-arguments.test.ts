@@ -1,0 +1,366 @@
+import { describe, expect, it } from 'vitest';
+import { isVaultError } from '../../../../src/core/errors.ts';
+import {
+  createFakeCluster,
+  createFakeVault,
+  type FakeCluster,
+  type FakeVault,
+} from '../../../../src/testing/index.ts';
+
+/** The message of the typed error that a call ends with. */
+async function refusal(call: () => unknown): Promise<string> {
+  try {
+    await call();
+  } catch (error) {
+    if (isVaultError(error, 'INVALID_INPUT')) return error.message;
+    throw error;
+  }
+  return 'taken';
+}
+
+/** As plain JavaScript calls it. */
+const wrong = (value: unknown): never => value as never;
+
+const steps = 'must be a number of milliseconds, 0 or more, or a string such as "30s" or "1h30m", not ';
+
+describe('a fault with wrong arguments', () => {
+  const rows: readonly (readonly [string, (vault: FakeVault) => unknown])[] = [
+    [
+      'faults.respond status: must be a whole number from 200 to 599, not 99',
+      v => v.faults.on({}).respond(99),
+    ],
+    [
+      'faults.respond status: must be a whole number from 200 to 599, not 100',
+      v => v.faults.on({}).respond(100),
+    ],
+    [
+      'faults.respond status: must be a whole number from 200 to 599, not 600',
+      v => v.faults.on({}).respond(600),
+    ],
+    [
+      'faults.respond status: must be a whole number from 200 to 599, not 200.5',
+      v => v.faults.on({}).respond(200.5),
+    ],
+    [
+      'faults.respond status: must be a whole number from 200 to 599, not this string',
+      v => v.faults.on({}).respond(wrong('503')),
+    ],
+    [
+      'faults.respond body: must be a string, bytes, or a value that JSON can represent, not 1n',
+      v => v.faults.on({}).respond(500, 1n),
+    ],
+    [
+      'faults.respond body: must be a string, bytes, or a value that JSON can represent, not a function',
+      v => v.faults.on({}).respond(500, () => 1),
+    ],
+    [
+      'faults.respond headers: must be an object of header names and strings without line breaks, not this object',
+      v => v.faults.on({}).respond(500, '', { 'a b': 'c' }),
+    ],
+    [
+      'faults.respond headers: must be an object of header names and strings without line breaks, not this object',
+      v => v.faults.on({}).respond(500, '', { a: 'b\nc' }),
+    ],
+    [`faults.delay by: ${steps}-1`, v => v.faults.on({}).delay(-1)],
+    [`faults.delay by: ${steps}this string`, v => v.faults.on({}).delay('soon')],
+    [`faults.delay by: ${steps}this string`, v => v.faults.on({}).delay('-1s')],
+    [`faults.delay jitter: ${steps}NaN`, v => v.faults.on({}).delay(1, Number.NaN)],
+    [
+      'faults.reset: must be one of "before", "after-commit", or { midBody: a number of bytes }, not this string',
+      v => v.faults.on({}).reset(wrong('x')),
+    ],
+    [
+      'faults.reset: must be one of "before", "after-commit", or { midBody: a number of bytes }, not this object',
+      v => v.faults.on({}).reset({ midBody: -1 }),
+    ],
+    [
+      'faults.reset: must be one of "before", "after-commit", or { midBody: a number of bytes }, not undefined',
+      v => v.faults.on({}).reset(wrong(undefined)),
+    ],
+    ['faults.corrupt: must be a function, not undefined', v => v.faults.on({}).corrupt(wrong(undefined))],
+    [
+      'faults.on: unknown option "url"; options are: method, path, node',
+      v => v.faults.on(wrong({ url: '/v1' })),
+    ],
+    ['faults.on: must be an object, not null', v => v.faults.on(wrong(null))],
+    [
+      'faults.on.path: must be a non-empty string, or a regular expression, not 5',
+      v => v.faults.on(wrong({ path: 5 })),
+    ],
+    ['faults.on.node: unknown node; nodes are: node1', v => v.faults.on({ node: 'node2' })],
+    [
+      'faults.auditFailure: no audit device of this name is enabled (enabled: file/); enable it first, or use "all"',
+      v => v.faults.auditFailure('fiel'),
+    ],
+    [
+      'faults.auditFailure phase: must be one of "request", "response", not this string',
+      v => v.faults.auditFailure('all', wrong('x')),
+    ],
+    [
+      'faults.storage mode: must be one of "read-only", "full", "slow", not this string',
+      v => v.faults.storage(wrong('x')),
+    ],
+    [`faults.storage by: ${steps}-1`, v => v.faults.storage('slow', -1)],
+    [`faults.storage.by: ${steps}-1`, v => v.faults.storage('slow', { by: -1 })],
+    ['faults.storage.node: unknown node; nodes are: node1', v => v.faults.storage('slow', { node: 'n' })],
+    [
+      'faults.storage: unknown option "on"; options are: by, node',
+      v => v.faults.storage('slow', wrong({ on: 'node1' })),
+    ],
+    [
+      'faults.rateLimit perSecond: must be a number greater than 0, not Infinity',
+      v => v.faults.rateLimit(Number.POSITIVE_INFINITY),
+    ],
+  ];
+
+  it.each(rows)('is refused: %s', async (message, set) => {
+    const vault = createFakeVault({ audit: [{ type: 'file', path: 'file', options: { file_path: '/a' } }] });
+    expect(await refusal(() => set(vault))).toBe(message);
+    expect((await vault.fetch('/v1/sys/health')).status).toBe(200);
+  });
+
+  it.each([
+    ['fault.times: must be a whole number of 0 or more, not NaN', 'times', Number.NaN],
+    ['fault.times: must be a whole number of 0 or more, not -1', 'times', -1],
+    ['fault.times: must be a whole number of 0 or more, not 1.5', 'times', 1.5],
+    ['fault.skip: must be a whole number of 0 or more, not -1', 'skip', -1],
+    ['fault.probability: must be a number from 0 to 1, not 2', 'probability', 2],
+    ['fault.probability: must be a number from 0 to 1, not NaN', 'probability', Number.NaN],
+    [`fault.until: ${steps}-5`, 'until', -5],
+    [`fault.until: ${steps}Infinity`, 'until', Number.POSITIVE_INFINITY],
+  ] as const)('keeps its earlier setting: %s', async (message, name, value) => {
+    const vault = createFakeVault();
+    const fault = vault.faults.on({}).respond(503).times(1);
+    expect(await refusal(() => fault[name](value))).toBe(message);
+    const statuses = [
+      (await vault.fetch('/v1/sys/health')).status,
+      (await vault.fetch('/v1/sys/health')).status,
+    ];
+    expect(statuses).toEqual([503, 200]);
+  });
+
+  it('accepts names of declared and enabled audit devices', async () => {
+    const declared = createFakeVault({ state: 'uninitialized', audit: [{ type: 'file', path: 'file/' }] });
+    expect(declared.faults.auditFailure('file').struck).toBe(0);
+    const vault = createFakeVault({ flavor: 'vault-1.21' });
+    expect(await refusal(() => vault.faults.auditFailure('own'))).toContain('(none is enabled)');
+    const fault = vault.faults.auditFailure('all');
+    const enabled = await vault.fetch('/v1/sys/audit/own', {
+      method: 'PUT',
+      headers: { 'X-Vault-Token': vault.keys.root },
+      body: '{"type":"file","options":{"file_path":"/a"}}',
+    });
+    expect(enabled.status).toBe(500);
+    expect(fault.struck).toBeGreaterThan(0);
+    fault.remove();
+    vault.faults.auditFailure('own');
+    expect(
+      (await vault.fetch('/v1/sys/mounts', { headers: { 'X-Vault-Token': vault.keys.root } })).status,
+    ).toBe(500);
+  });
+
+  it('accepts names of existing nodes, including added ones', async () => {
+    const cluster = createFakeCluster();
+    expect(await refusal(() => cluster.faults.on({ node: 'node4' }))).toContain('node1, node2, node3');
+    cluster.add();
+    cluster.faults.on({ node: 'node4' }).respond(418);
+    expect((await cluster.node('node4').fetch('/v1/sys/health')).status).toBe(418);
+  });
+});
+
+describe('a clock', () => {
+  it.each([
+    ['clock.advance', -5],
+    ['clock.advance', Number.NaN],
+    ['clock.advance', 'x'],
+    ['clock.advance', '-5s'],
+    ['clock.advanceUntil max', undefined],
+  ] as const)('does not move: %s by %s', async (where, step) => {
+    const vault = createFakeVault();
+    vault.clock.freeze();
+    const before = vault.clock.now();
+    const move = (): void =>
+      where === 'clock.advance' ? vault.clock.advance(step) : vault.clock.advanceUntil(() => false, -1);
+    expect(await refusal(move)).toContain(`${where}: ${steps}`);
+    expect(vault.clock.now()).toBe(before);
+  });
+});
+
+describe('a single fake', () => {
+  it.each([
+    [
+      'createFakeVault.storage: must be one of "inmem", "inmem_transactional", "file", "raft", not this string',
+      { storage: 'xx' },
+    ],
+    [
+      'createFakeVault.state: must be one of "dev", "uninitialized", "sealed", not this string',
+      { state: 'xx' },
+    ],
+    [
+      'createFakeVault.flavor: must be one of "openbao-2.7", "openbao-2.6", "vault-2.0", "vault-1.21", not this string',
+      { flavor: 'xx' },
+    ],
+    ['createFakeVault.url: must be a URL such as "http://127.0.0.1:8200", not this string', { url: 'xx' }],
+    [
+      'createFakeVault.url: must be a URL such as "http://127.0.0.1:8200", not this string',
+      { url: 'ftp://a' },
+    ],
+    ['createFakeVault.rootToken: must be a non-empty string, not an empty string', { rootToken: '' }],
+    [
+      'createFakeVault.rootToken: only a fake with state "dev" accepts a root token',
+      { rootToken: 'root', state: 'sealed' },
+    ],
+    ['createFakeVault.shares: must be a whole number from 1 to 255, not 0', { shares: 0 }],
+    [
+      'createFakeVault: threshold cannot be larger than shares; give both shares and threshold',
+      { state: 'sealed', shares: 2 },
+    ],
+    ['createFakeVault.timing.leaseMs: must be a number of 0 or more, not -1', { timing: { leaseMs: -1 } }],
+    [
+      'createFakeVault.diagnostics: unknown option "pprof"; options are: prometheus, openMetrics, introspection, rawStorage',
+      { diagnostics: { pprof: true } },
+    ],
+    [
+      'createFakeVault.audit[0].path: must be a non-empty string, not 5',
+      { audit: [{ type: 'file', path: 5 }] },
+    ],
+    ['createFakeVault.now: must be a function, not 5', { now: 5 }],
+    ['createFakeVault.seed: must be a number, or a non-empty string, not NaN', { seed: Number.NaN }],
+    [
+      'createFakeVault.defaultLeaseTtl: must be a number of seconds, 0 or more, or a string such as "768h", not this string',
+      { defaultLeaseTtl: 'long' },
+    ],
+    [
+      'createFakeVault.unsupported: must be one of "throw", "respond-501", not this string',
+      { unsupported: 'ignore' },
+    ],
+    ['createFakeVault.buggify: must be true or false, not this string', { buggify: 'yes' }],
+  ])('is not created: %s', async (message, options) => {
+    expect(await refusal(() => createFakeVault(wrong(options)))).toBe(message);
+  });
+
+  it('is not created with an unknown option', async () => {
+    expect(await refusal(() => createFakeVault(wrong({ storge: 'raft' })))).toMatch(
+      /^createFakeVault: unknown option "storge"; options are: flavor, seed, .*, storage, nodeId, url$/,
+    );
+    expect(await refusal(() => createFakeVault(wrong(null)))).toBe(
+      'createFakeVault: must be an object, not null',
+    );
+  });
+
+  it('treats an option that is undefined as left out', () => {
+    expect(createFakeVault(wrong({ storage: undefined, seed: undefined })).flavor).toBe('openbao-2.7');
+  });
+
+  it('refuses a misspelt match, which would match everything', async () => {
+    const vault = createFakeVault();
+    await vault.fetch('/v1/sys/health', { headers: { 'X-Token': 'a secret' } });
+    const misspelt = wrong({ pth: 'sys/unseal' });
+    const problem = 'unknown option "pth"; options are: method, path, node';
+    expect(await refusal(() => vault.requests.match(misspelt))).toBe(`requests.match: ${problem}`);
+    expect(await refusal(() => vault.requests.assertNeverSent('a secret', misspelt))).toBe(
+      `assertNeverSent: ${problem}`,
+    );
+  });
+
+  it('returns only to its own marks', async () => {
+    const vault = createFakeVault();
+    const foreign = createFakeVault().mark();
+    for (const mark of [foreign, {}, null, 5]) {
+      expect(await refusal(() => vault.reset(wrong(mark)))).toBe(
+        'reset: this mark is not from this fake; pass what its mark() returned',
+      );
+    }
+    vault.reset(vault.mark());
+  });
+
+  it('seeds nothing at all if one field is unknown', async () => {
+    const vault = createFakeVault();
+    const state = { mounts: { kv: 'kv' }, secrets: {} };
+    expect(await refusal(() => vault.seed(state))).toMatch(
+      /^seed: unknown option "secrets"; options are: mounts, /,
+    );
+    const response = await vault.fetch('/v1/sys/mounts/kv', {
+      headers: { 'X-Vault-Token': vault.keys.root },
+    });
+    expect(response.status).toBe(400);
+  });
+
+  it('accepts a handler, or an object that has one, as an engine', async () => {
+    const vault = createFakeVault();
+    expect(await refusal(() => vault.stubEngine('db', wrong({})))).toBe(
+      'stubEngine engine: must be a function, or an object with a function "handle", not this object',
+    );
+  });
+
+  it('refuses to listen with wrong options', async () => {
+    const vault = createFakeVault();
+    expect(await refusal(() => vault.listen(wrong({ prot: 1 })))).toContain('listen: unknown option "prot"');
+    expect(await refusal(() => vault.listen({ port: -1 }))).toContain(
+      'listen.port: must be a whole number from 0',
+    );
+    expect(await refusal(() => vault.listen({ tls: wrong('yes') }))).toContain(
+      'listen.tls: must be true or false',
+    );
+    const cluster = createFakeCluster();
+    expect(await refusal(() => cluster.listen({ port: 65_530 }))).toBe(
+      'listen: the last port: must be a whole number from 1 to 65535, not 65550',
+    );
+  });
+});
+
+describe('a fake cluster', () => {
+  it.each([
+    ['createFakeCluster.nodes: must be a whole number from 1 to 99, not 0', { nodes: 0 }],
+    ['createFakeCluster.nodes: must be a whole number from 1 to 99, not 2.5', { nodes: 2.5 }],
+    [
+      'basePort plus 10 for each node: must be a whole number from 1 to 65534, not 65540',
+      { basePort: 65_520 },
+    ],
+    ['createFakeCluster: unknown option "storage"; options are: ', { storage: 'raft' }],
+  ])('is not created: %s', async (message, options) => {
+    expect(await refusal(() => createFakeCluster(wrong(options)))).toContain(message);
+  });
+
+  const unknown = (where: string, id: string): string =>
+    `${where}: unknown node ${id}; nodes are: node1, node2, node3`;
+  const rows: readonly (readonly [string, (cluster: FakeCluster) => unknown])[] = [
+    [unknown('kill', '"node4"'), c => c.kill('node4')],
+    [unknown('restart', '"node0"'), c => c.restart('node0')],
+    [unknown('seal', '7'), c => c.seal(wrong(7))],
+    [unknown('wipe', '""'), c => c.wipe('')],
+    [unknown('pause', '"x"'), c => c.pause('x')],
+    [unknown('resume', '"x"'), c => c.resume('x')],
+    [unknown('elect', '"x"'), c => c.elect('x')],
+    [unknown('partition', '"node9"'), c => c.partition(['node1'], ['node9'])],
+    ['partition: node1 is in two groups; name it once', c => c.partition(['node1'], ['node1', 'node2'])],
+    ['partition[0]: must be an array, not this string', c => c.partition(wrong('node1'))],
+    [unknown('clog', '"x"'), c => c.clog('x')],
+    [`clog step: ${steps}-1`, c => c.clog('node1', -1)],
+    [unknown('lag', '"x"'), c => c.lag('x', 1)],
+    [
+      'lag behind: must be a whole number of writes, 0 or more, a time such as "2s", or Infinity, not -1',
+      c => c.lag('node2', -1),
+    ],
+    [unknown('node', '"x"'), c => c.node('x')],
+    ['lb: must be one of "round-robin", "health", "sticky", not this string', c => c.lb(wrong('random'))],
+    [
+      'initAndUnseal: unknown option "keys"; options are: shares, threshold',
+      c => c.initAndUnseal(wrong({ keys: 1 })),
+    ],
+    [
+      'initAndUnseal: threshold must be greater than one for multiple shares; give both shares and threshold',
+      c => c.initAndUnseal({ shares: 5, threshold: 1 }),
+    ],
+  ];
+
+  it.each(rows)('is unchanged: %s', async (message, change) => {
+    const cluster = createFakeCluster();
+    cluster.clock.freeze();
+    const { keys } = cluster.initAndUnseal();
+    expect(keys).toHaveLength(5);
+    const before = JSON.stringify([cluster.trace(), cluster.nodes]);
+    expect(await refusal(() => change(cluster))).toBe(message);
+    expect(JSON.stringify([cluster.trace(), cluster.nodes])).toBe(before);
+  });
+});

@@ -1,0 +1,212 @@
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { ByteQueue, type ReadStep, RequestReader } from '../../../../src/testing/http1/index.ts';
+import { noteFigure } from '../../../fidelity/figures.ts';
+
+const limits = { headBytes: 4096, bodyBytes: () => 10_000 };
+const trials = Number(process.env['VAULT_LIFECYCLE_TRIALS'] ?? 2000);
+const seed = Number(process.env['VAULT_LIFECYCLE_SEED'] ?? 7);
+
+/** Every step of a reader that is given these pieces and then the end. More than `most` steps is a loop. */
+function stepsOf(pieces: readonly Uint8Array[]): ReadStep[] {
+  const reader = new RequestReader(limits);
+  const steps: ReadStep[] = [];
+  const most = pieces.reduce((sum, piece) => sum + piece.length, 0) + pieces.length + 2;
+  const drain = (): void => {
+    for (let step = reader.next(); step !== undefined; step = reader.next()) {
+      steps.push(step);
+      if (steps.length > most) throw new Error('the reader does not stop');
+    }
+  };
+  for (const piece of pieces) {
+    reader.push(piece);
+    drain();
+  }
+  const last = reader.end();
+  if (last !== undefined) steps.push(last);
+  return steps;
+}
+
+/** Comparable: what the steps say. */
+function told(steps: readonly ReadStep[]): unknown[] {
+  return steps.map(step => {
+    switch (step?.kind) {
+      case 'request':
+        return [
+          step.request.head.method,
+          step.request.head.target,
+          Buffer.from(step.request.body).toString('latin1'),
+        ];
+      case 'refused':
+        return [step.refusal.status, step.refusal.detail];
+      case 'broken':
+        return [step.text];
+      default:
+        return [step?.kind];
+    }
+  });
+}
+
+function cut(bytes: Buffer, places: readonly number[]): Buffer[] {
+  const at = [...new Set(places.map(place => place % (bytes.length + 1)))].sort((a, b) => a - b);
+  return [0, ...at].map((start, index) => bytes.subarray(start, at[index] ?? bytes.length));
+}
+
+const noise = fc.oneof(
+  fc.constantFrom(
+    '\r\n',
+    '\n',
+    '\r',
+    ' ',
+    '\t',
+    ':',
+    '\0',
+    '\u00ff',
+    '',
+    '%zz',
+    'a'.repeat(500),
+    'HTTP/1.1',
+    '{}',
+  ),
+  fc.string({ unit: 'binary', maxLength: 8 }),
+);
+const mostly = (...good: string[]): fc.Arbitrary<string> =>
+  fc.oneof({ weight: 9, arbitrary: fc.constantFrom(...good) }, noise);
+const startLines = fc
+  .tuple(
+    mostly('GET ', 'PUT ', 'LIST ', 'SCAN ', 'HEAD ', 'OPTIONS ', 'PRI ', 'CONNECT '),
+    mostly('/v1/sys/leader', '*', '/v1/%41?a=b', 'http://x/v1/y', 'x:1'),
+    mostly(' HTTP/1.1\r\n', ' HTTP/1.1\n', ' HTTP/1.0\r\n', ' HTTP/2.0\r\n'),
+  )
+  .map(parts => parts.join(''));
+const headerLines = fc.array(
+  fc
+    .tuple(
+      mostly(
+        'X-A: b',
+        'X-A : b',
+        ' more',
+        'Content-Length: 2',
+        'Content-Length: 20000',
+        'Content-Length: -1',
+        'Transfer-Encoding: chunked',
+        'Transfer-Encoding: gzip',
+        'Expect: 100-continue',
+        'Connection: close',
+        'Host: x',
+      ),
+      mostly('\r\n', '\n'),
+    )
+    .map(parts => parts.join('')),
+  { maxLength: 6, size: 'max' },
+);
+const bodies = fc.array(
+  mostly(
+    '{}',
+    '2\r\n{}\r\n',
+    '2;x=y\r\n{}\r\n',
+    '0\r\n\r\n',
+    '0\r\nX: y\r\n\r\n',
+    'fffffffffffffff\r\n',
+    '1',
+    'aa',
+  ),
+  { maxLength: 6, size: 'max' },
+);
+/** Requests, and what is nearly one, one behind the other. */
+const streams = fc
+  .array(
+    fc.tuple(startLines, fc.constantFrom('Host: x\r\n', ''), headerLines, mostly('\r\n', '\n'), bodies),
+    {
+      minLength: 1,
+      maxLength: 3,
+      size: 'max',
+    },
+  )
+  .map(requests => Buffer.from(requests.flat(2).join(''), 'latin1'));
+
+describe('a reader of requests', () => {
+  test('gives the same result wherever the bytes are split', () => {
+    fc.assert(
+      fc.property(streams, fc.array(fc.nat(), { maxLength: 6 }), (bytes, places) => {
+        expect(told(stepsOf(cut(bytes, places)))).toEqual(told(stepsOf([bytes])));
+      }),
+      { numRuns: Math.min(trials, 20_000), seed },
+    );
+  });
+
+  test('never throws and never loops, whatever it gets', { timeout: 3_600_000 }, () => {
+    const seen: Record<string, number> = {};
+    fc.assert(
+      fc.property(streams, bytes => {
+        const steps = stepsOf([bytes]);
+        for (const step of steps) seen[step?.kind ?? ''] = (seen[step?.kind ?? ''] ?? 0) + 1;
+        // after the first thing that is wrong nothing more is read
+        const bad = steps.findIndex(step => step?.kind === 'refused' || step?.kind === 'broken');
+        return bad === -1 || bad === steps.length - 1;
+      }),
+      { numRuns: trials, seed },
+    );
+    // the texts get everywhere
+    expect(Object.keys(seen).sort()).toEqual(['broken', 'continue', 'refused', 'request']);
+    noteFigure(
+      'fuzz inputs of the HTTP parser',
+      `${trials.toLocaleString('en')}, seed ${seed}`,
+      trials >= 1_000_000,
+      `VAULT_LIFECYCLE_TRIALS=${trials} npx vitest run --project unit test/unit/testing/http1/request-reader.test.ts`,
+    );
+  });
+
+  test('does no more work for single bytes than for all at once', () => {
+    const bytes = Buffer.from(
+      `PUT /v1/x HTTP/1.1\r\nHost: x\r\nX: ${'a'.repeat(4000)}\r\nContent-Length: 9000\r\n\r\n${'b'.repeat(9000)}`,
+    );
+    const steps = stepsOf([...bytes].map(byte => Uint8Array.of(byte)));
+    expect(told(steps)).toEqual([['PUT', '/v1/x', 'b'.repeat(9000)]]);
+  });
+
+  test('returns a body that reaches the limit, and reads nothing after it', () => {
+    const steps = stepsOf([
+      Buffer.from(`PUT /v1/x HTTP/1.1\r\nHost: x\r\nContent-Length: 30000\r\n\r\n${'b'.repeat(30_000)}`),
+    ]);
+    expect(steps).toHaveLength(1);
+    expect(steps[0]).toMatchObject({ kind: 'request', request: { complete: false } });
+  });
+
+  test('asks for the body once if the client waits for that', () => {
+    const head = 'PUT /v1/x HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\nContent-Length: 2\r\n\r\n';
+    expect(told(stepsOf([Buffer.from(head), Buffer.from('{}')]))).toEqual([
+      ['continue'],
+      ['PUT', '/v1/x', '{}'],
+    ]);
+  });
+
+  test('refuses chunks that consist mostly of framing', () => {
+    const chunk = `1;${'x'.repeat(2000)}\r\na\r\n`;
+    const head = 'PUT /v1/x HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n';
+    expect(told(stepsOf([Buffer.from(head + chunk.repeat(20))]))).toEqual([
+      ['chunked encoding contains too much non-data'],
+    ]);
+  });
+});
+
+describe('a byte queue', () => {
+  test('returns what was added, in any portions', () => {
+    fc.assert(
+      fc.property(fc.array(fc.uint8Array({ maxLength: 40 })), fc.array(fc.nat(50)), (chunks, takes) => {
+        const queue = new ByteQueue();
+        const out: Buffer[] = [];
+        const wanted = Buffer.concat(chunks);
+        for (const [index, chunk] of chunks.entries()) {
+          queue.push(chunk);
+          // views that were handed out must not change later
+          out.push(queue.take(takes[index] ?? 0));
+        }
+        out.push(queue.take(queue.length));
+        expect(Buffer.concat(out)).toEqual(wanted);
+        expect(queue.length).toBe(0);
+      }),
+      { numRuns: 500, seed },
+    );
+  });
+});

@@ -1,0 +1,26 @@
+import { expect, it } from 'vitest';
+import { createFakeVault } from '../../../../src/testing/index.ts';
+import { followFake } from '../../../../src/testing/launcher/follow-fake.ts';
+import { ServerLog } from '../../../../src/testing/launcher/log-line.ts';
+import { ask } from '../ask.ts';
+
+it('writes audit lines and keeps no requests, so that a server can run for days', async () => {
+  const vault = createFakeVault({ flavor: 'vault-1.21', rootToken: 'root' });
+  let written = '';
+  const out = (text: string): void => {
+    written += text;
+  };
+  const signal = () => new Promise<never>(() => {});
+  followFake(vault, new ServerLog(out, 'error', false), {
+    env: {},
+    input: async () => '',
+    out,
+    err: out,
+    signal,
+  });
+  await ask(vault, 'POST sys/audit/file', { type: 'file', options: { file_path: 'stdout' } });
+  await ask(vault, 'GET sys/mounts');
+  expect(written.match(/"path":"sys\/mounts"/g)).toHaveLength(2);
+  expect(vault.requests.all()).toEqual([]);
+  expect(vault.audit.lines()).toEqual([]);
+});

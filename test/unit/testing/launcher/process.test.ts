@@ -1,0 +1,72 @@
+import { execFile, spawn } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { launcherCommand, linkLauncher } from '../../../interop/suites/server-under-test.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'vault-lifecycle-'));
+let bin = '';
+beforeAll(async () => {
+  bin = await linkLauncher(folder);
+});
+afterAll(() => rmSync(folder, { recursive: true }));
+
+/** Starts a server, waits for its line, sends a signal, and gives the exit code. */
+function endedBy(signal: 'SIGINT' | 'SIGTERM', ...args: string[]): Promise<number | null> {
+  const [node, script] = launcherCommand(bin, 'bao');
+  const child = spawn(node, [script, 'server', ...args], { env: { ...process.env, HOME: folder } });
+  child.stdout.on('data', part => {
+    if (String(part).includes('server started!')) child.kill(signal);
+  });
+  return new Promise(resolve => child.once('exit', resolve));
+}
+
+describe('as a process', () => {
+  test.each([
+    ['bao', /^OpenBao v2\.7\.2 /],
+    ['vault', /^Vault v1\.21\.0, built /],
+  ] as const)('runs as the product whose name it has: %s', async (name, line) => {
+    const [node, script] = launcherCommand(bin, name);
+    expect((await promisify(execFile)(node, [script, 'version'])).stdout).toMatch(line);
+  });
+
+  test.each(['SIGINT', 'SIGTERM'] as const)('%s ends it with 0', async signal => {
+    expect(await endedBy(signal, '-dev', '-dev-listen-address=127.0.0.1:0')).toBe(0);
+  });
+
+  test.skipIf(process.platform === 'win32').each(['SIGUSR1', 'SIGUSR2'] as const)(
+    '%s neither ends it nor opens a debugger',
+    async signal => {
+      const [node, script] = launcherCommand(bin, 'bao');
+      const child = spawn(node, [script, 'server', '-dev', '-dev-listen-address=127.0.0.1:0'], {
+        env: { ...process.env, HOME: folder },
+      });
+      let said = '';
+      const hears = (text: string): Promise<void> =>
+        new Promise(resolve => {
+          const look = (part?: unknown): void => {
+            said += part === undefined ? '' : String(part);
+            if (said.includes(text)) resolve();
+          };
+          child.stdout.on('data', look);
+          child.stderr.on('data', look);
+          look();
+        });
+      await hears('server started!');
+      child.kill(signal);
+      await hears('dump');
+      expect(said).not.toContain('Debugger listening');
+      const ended = new Promise(resolve => child.once('exit', resolve));
+      child.kill('SIGTERM');
+      expect(await ended).toBe(0);
+    },
+  );
+
+  test('it also runs without listeners', async () => {
+    const config = join(folder, 'none.hcl');
+    writeFileSync(config, 'storage "inmem" {}');
+    expect(await endedBy('SIGTERM', `-config=${config}`)).toBe(0);
+  });
+});

@@ -1,0 +1,50 @@
+import { describe, expect, it } from 'vitest';
+import { createFakeVault, type FakeVault } from '../../../../src/testing/index.ts';
+import { ask } from '../sys/ask.ts';
+
+const policy = `path "secret/*" {
+  capabilities = ["read", "list"]
+  control_group = {
+    ttl = "4h"
+    factor "ops" {
+      controlled_capabilities = ["read"]
+      identity { group_names = ["ops"] approvals = 1 }
+    }
+  }
+}`;
+
+async function holder(vault: FakeVault): Promise<string> {
+  const { root } = vault.keys;
+  await ask(vault.fetch, root, 'POST', 'secret/data/a', { data: { a: 1 } });
+  await ask(vault.fetch, root, 'POST', 'sys/policies/acl/p', { policy });
+  const made = await ask(vault.fetch, root, 'POST', 'auth/token/create', { policies: ['p'] });
+  return (made.body['auth'] as { client_token: string }).client_token;
+}
+
+describe('a policy with a control group', () => {
+  it('throws on openbao-2.7 for what needs an approval', async () => {
+    const vault = createFakeVault({ flavor: 'openbao-2.7' });
+    const token = await holder(vault);
+    await expect(ask(vault.fetch, token, 'GET', 'secret/data/a')).rejects.toMatchObject({
+      code: 'UNSUPPORTED_BY_FAKE',
+    });
+    // what it does not control is granted
+    expect((await ask(vault.fetch, token, 'LIST', 'secret/metadata')).status).toBe(200);
+    const asked = await ask(vault.fetch, token, 'POST', 'sys/capabilities-self', { path: 'secret/data/a' });
+    expect(asked.data['capabilities']).toEqual(['list', 'read']);
+  });
+
+  it('is ignored by vault-1.21, whose Enterprise edition has control groups', async () => {
+    const vault = createFakeVault({ flavor: 'vault-1.21' });
+    const token = await holder(vault);
+    expect((await ask(vault.fetch, token, 'GET', 'secret/data/a')).data['data']).toEqual({ a: 1 });
+  });
+
+  it('is invalid on openbao-2.6', async () => {
+    const vault = createFakeVault({ flavor: 'openbao-2.6' });
+    const made = await ask(vault.fetch, vault.keys.root, 'POST', 'sys/policies/acl/p', { policy });
+    expect(made.errors).toEqual([
+      'failed to parse policy: 1 error occurred:\n\t* path "secret/*": invalid key "control_group" on line 3\n\n',
+    ]);
+  });
+});

@@ -1,0 +1,28 @@
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { PolicyError, parsePolicyText } from '../../../../src/testing/policy/parse-policy.ts';
+import type { Flavor } from '../../../../src/testing/wire/flavor.ts';
+
+// Recorded on real servers; the file's own `provenance` member says which and when.
+const vectors = JSON.parse(readFileSync(new URL('./vectors/parse-errors.json', import.meta.url), 'utf8')) as {
+  cases: [policy: string, answer: string | null | Record<Flavor, string | null>][];
+};
+
+function answerOf(policy: string, flavor: Flavor): string | null {
+  if (policy === '') return "'policy' parameter not supplied or empty"; // said by the endpoint
+  const text = /^[A-Za-z0-9+/]+=*$/.test(policy) ? atob(policy) : policy; // decoded by the endpoint
+  try {
+    parsePolicyText(text, flavor);
+    return null;
+  } catch (error) {
+    if (error instanceof PolicyError) return error.message;
+    throw error;
+  }
+}
+
+describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('parsePolicyText as %s', flavor => {
+  it.each(vectors.cases)('answers %j as the server does', (policy, answer) => {
+    const expected = typeof answer === 'object' && answer !== null ? answer[flavor] : answer;
+    expect(answerOf(policy, flavor)).toBe(expected);
+  });
+});

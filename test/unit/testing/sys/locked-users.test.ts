@@ -1,0 +1,45 @@
+import { describe, expect, it } from 'vitest';
+import { createFakeVault, type Flavor } from '../../../../src/testing/index.ts';
+import { ask } from './ask.ts';
+
+const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
+
+describe.each(flavors)('the locked users of %s', flavor => {
+  const setUp = async () => {
+    const vault = createFakeVault({ flavor });
+    const send = (method: string, path: string, body?: unknown) =>
+      ask(vault.fetch, vault.keys.root, method, path, body);
+    await send('POST', 'sys/auth/userpass', { type: 'userpass' });
+    await send('POST', 'auth/userpass/users/ann', { password: 'right' });
+    const accessor = (await send('GET', 'sys/auth/userpass')).data['accessor'] as string;
+    const login = async (password: string): Promise<number> =>
+      (await ask(vault.fetch, '', 'POST', 'auth/userpass/login/ann', { password })).status;
+    for (let tries = 0; tries < 5; tries++) await login('wrong');
+    return { vault, send, accessor, login };
+  };
+
+  it('are those who failed five times, and an unlocked one can log in at once', async () => {
+    const { send, accessor, login } = await setUp();
+    expect(await login('right')).toBe(403);
+    expect((await send('GET', 'sys/locked-users')).data).toEqual({
+      by_namespace: [
+        {
+          namespace_id: 'root',
+          namespace_path: '',
+          counts: 1,
+          mount_accessors: [{ mount_accessor: accessor, counts: 1, alias_identifiers: ['ann'] }],
+        },
+      ],
+      total: 1,
+    });
+    expect((await send('POST', `sys/locked-users/${accessor}/unlock/ann`, {})).status).toBe(204);
+    expect(await login('right')).toBe(200);
+    expect((await send('GET', 'sys/locked-users')).data['total']).toBe(0);
+  });
+
+  it('can log in again after fifteen minutes', async () => {
+    const { vault, send } = await setUp();
+    vault.clock.advance('15m');
+    expect((await send('GET', 'sys/locked-users')).data['total']).toBe(0);
+  });
+});

@@ -1,0 +1,57 @@
+import { describe, expect, it } from 'vitest';
+import { createFakeVault, type Flavor } from '../../../../src/testing/index.ts';
+import { ask } from './ask.ts';
+
+const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
+
+describe.each(flavors)('the keyring of %s', flavor => {
+  it('gets a new term with each rotation, and a restore can still read older data', async () => {
+    const vault = createFakeVault({ flavor, storage: 'raft' });
+    const send = (method: string, path: string, body?: unknown) =>
+      ask(vault.fetch, vault.keys.root, method, path, body);
+    await send('POST', 'secret/data/old', { data: { when: 'before' } });
+    const before = await send('GET', 'sys/key-status');
+    expect((await send('POST', 'sys/rotate')).status).toBe(204);
+    const after = await send('GET', 'sys/key-status');
+    expect(after.data['term']).toBe((before.data['term'] as number) + 1);
+    expect(after.data['encryptions']).toBeLessThan(before.data['encryptions'] as number);
+    await send('POST', 'secret/data/new', { data: { when: 'after' } });
+
+    const headers = { 'X-Vault-Token': vault.keys.root };
+    const file = await (await vault.fetch('/v1/sys/storage/raft/snapshot', { headers })).arrayBuffer();
+    await send('DELETE', 'secret/metadata/old');
+    await vault.fetch('/v1/sys/storage/raft/snapshot', { method: 'POST', headers, body: file });
+    vault.clock.advance('10s');
+    expect((await send('GET', 'secret/data/old')).data).toMatchObject({ data: { when: 'before' } });
+    expect((await send('GET', 'secret/data/new')).data).toMatchObject({ data: { when: 'after' } });
+    expect((await send('GET', 'sys/key-status')).data['term']).toBe(after.data['term']);
+  });
+
+  it('keeps its rotation settings after a restart', async () => {
+    const vault = createFakeVault({ flavor });
+    const send = (method: string, path: string, body?: unknown) =>
+      ask(vault.fetch, vault.keys.root, method, path, body);
+    expect((await send('POST', 'sys/rotate/config', { interval: '1h' })).errors).toEqual([
+      'interval must be greater or equal to 24h0m0s',
+    ]);
+    await send('POST', 'sys/rotate/config', { interval: '36h', enabled: false });
+    vault.restart();
+    await ask(vault.fetch, '', 'POST', 'sys/unseal', { key: vault.keys.unseal[0] });
+    expect((await send('GET', 'sys/rotate/config')).data).toEqual({
+      enabled: false,
+      interval: '36h0m0s',
+      max_operations: 3865470566,
+    });
+  });
+});
+
+describe.each(['openbao-2.7', 'openbao-2.6'] as const)('rotate/root of %s without shares', flavor => {
+  it('changes the root key and keeps the shares valid', async () => {
+    const vault = createFakeVault({ flavor });
+    expect((await ask(vault.fetch, vault.keys.root, 'POST', 'sys/rotate/root')).status).toBe(204);
+    vault.restart();
+    const opened = await ask(vault.fetch, '', 'POST', 'sys/unseal', { key: vault.keys.unseal[0] });
+    expect(opened.body['sealed']).toBe(false);
+    expect((await ask(vault.fetch, vault.keys.root, 'GET', 'sys/mounts')).status).toBe(200);
+  });
+});
