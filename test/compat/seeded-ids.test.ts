@@ -14,7 +14,7 @@ it.each(['openbao-2.7', 'vault-1.21'] as const)(
     const vault = node.withToken(root_token);
 
     await new Response(await vault.raft.snapshot()).arrayBuffer();
-    // What commit 31feabf gave for the same requests.
+    // What 0.2.0 gave for the same requests.
     expect((await vault.auth.token.create()).accessor.slice(-6)).toBe('dGfVcS');
   },
 );

@@ -1,5 +1,3 @@
-import { readFileSync } from 'node:fs';
-import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
 import {
@@ -11,12 +9,11 @@ import {
   scenarios,
   violations,
 } from '../../unit/http/failure-sequences.ts';
+import { lastRelease, readKept } from '../releases.ts';
 
-const recorded: Readonly<Record<string, readonly Run[]>> = JSON.parse(
-  gunzipSync(readFileSync(new URL('a1ebe7e/failures.json.gz', import.meta.url))).toString(),
-);
+const recorded: Readonly<Record<string, readonly Run[]>> = readKept(lastRelease, 'failures');
 
-/** The caller's own requests, each with its node, and the result. */
+/** The caller's own requests, each with its node, and the result. An error counts by its code, not its message. */
 const outcomeOf = ({ requests, result }: Run): string =>
   `${requests.filter(request => request.includes(':'))} -> ${result}`;
 
@@ -27,7 +24,7 @@ function wasRight(scenario: Scenario, run: Run): boolean {
 }
 
 describe.each(scenarios.map(scenario => [nameOf(scenario), scenario] as const))('%s', (name, scenario) => {
-  it('every sequence of up to three failures has a true result, which is that of a1ebe7e if that was true', async () => {
+  it(`every sequence of up to three failures has a true result, which is that of ${lastRelease} if that was true`, async () => {
     const runs = await playAll(VaultClient, scenario, 3);
     const wrong = runs.flatMap(run => violations(scenario, run).map(what => `${run.faults}: ${what}`));
     expect(wrong).toEqual([]);

@@ -1,5 +1,3 @@
-import { readFileSync } from 'node:fs';
-import { gunzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import * as engines from '../../../src/engines/index.ts';
 import * as client from '../../../src/index.ts';
@@ -7,12 +5,11 @@ import * as lifecycle from '../../../src/lifecycle/index.ts';
 import * as secrets from '../../../src/secrets/index.ts';
 import { allMethods } from '../../package/conventions/methods.ts';
 import { scriptedTransport } from '../../unit/http/scripted-transport.ts';
+import { lastRelease, readKept } from '../releases.ts';
 import { argumentsOf, callMethod, type RecordedCall } from './method-calls.ts';
 
 const build = { ...client, ...engines, ...lifecycle, ...secrets };
-const recorded: readonly RecordedCall[] = JSON.parse(
-  gunzipSync(readFileSync(new URL('a1ebe7e/methods.json.gz', import.meta.url))).toString(),
-);
+const recorded: readonly RecordedCall[] = readKept(lastRelease, 'methods');
 
 /** Add a method here if it is newer than the recording. */
 const unreleased: readonly string[] = [];
@@ -22,7 +19,8 @@ it('the recording has every public method', () => {
   expect(allMethods.map(({ name }) => name).filter(name => !names.has(name))).toEqual(unreleased);
 });
 
-it.each(recorded)('$name sends and returns what it did in a1ebe7e (%#)', async expected => {
+// Every recorded call succeeds, so the only sentences that are compared are those of the replayed responses.
+it.each(recorded)(`$name sends and returns what it did in ${lastRelease} (%#)`, async expected => {
   const transport = scriptedTransport(...expected.exchanges.map(({ response }) => response));
   const { call } = await callMethod(build, { ...expected, transport }, expected.name, argumentsOf(expected));
   expect(call).toEqual(expected);

@@ -1,6 +1,6 @@
 /**
  * Runs the examples of each release, unchanged, against the built package. For the projects that need a large install:
- * `npm run starters -- --release NAME`.
+ * `npm run starters -- --release VERSION`.
  */
 import { execFile } from 'node:child_process';
 import {
@@ -83,7 +83,7 @@ describe.each(readdirSync(kept))('the examples of %s', release => {
     const output = await node(['01-bootstrap.ts', 'keys.json', ...(await listeningCluster())]);
     expect(output).toContain('3 of 3 vote');
     // A change in CHANGELOG.md: without an `admin` in the plan, the root token is no longer revoked.
-    expect(output).toContain(`revoke-root ${release === 'ab35d8f' ? 'skipped' : 'done'}`);
+    expect(output).toContain(`revoke-root ${release === '0.1.0' ? 'skipped' : 'done'}`);
     expect(sharesIn('keys.json')).toHaveLength(5);
   });
 

@@ -7,7 +7,7 @@
  *     --otelcol FILE       also send the OpenTelemetry example's data to this collector binary
  *     --kubeconform FILE   also check the manifests with this binary
  *     --schemas PATTERN    its -schema-location, for machines without internet
- *     --release NAME       run the projects of test/compat/examples/NAME
+ *     --release VERSION    run the projects of test/compat/examples/VERSION
  *     --keep               keep the copies
  */
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,0 +1,34 @@
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { gunzipSync, gzipSync } from 'node:zlib';
+
+export const root: string = join(import.meta.dirname, '../..');
+
+/** The versions that have a folder here, oldest first. */
+export const releases: readonly string[] = readdirSync(import.meta.dirname)
+  .filter(name => /^\d+\.\d+\.\d+$/.test(name))
+  .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+
+export const lastRelease: string = releases.at(-1)!;
+
+export const keptPath = (version: string, ...path: string[]): string =>
+  join(import.meta.dirname, version, ...path);
+
+export function readKept<T>(version: string, name: string): T {
+  return JSON.parse(gunzipSync(readFileSync(keptPath(version, `${name}.json.gz`))).toString());
+}
+
+export function writeKept(version: string, name: string, value: unknown): void {
+  mkdirSync(keptPath(version), { recursive: true });
+  writeFileSync(keptPath(version, `${name}.json.gz`), gzipSync(JSON.stringify(value), { level: 9 }));
+}
+
+/** The text of each file by its relative path. */
+export type Files = Readonly<Record<string, string>>;
+
+export function writeFiles(folder: string, files: Files): void {
+  for (const [path, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, path)), { recursive: true });
+    writeFileSync(join(folder, path), text);
+  }
+}
