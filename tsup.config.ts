@@ -71,12 +71,23 @@ const wholeRooms: Plugin = {
   },
 };
 
+/** The sources import package.json for its version. esbuild would copy the whole file into `dist/`. */
+const versionOnly: Plugin = {
+  name: 'version-only',
+  setup({ onLoad }) {
+    onLoad({ filter: /\bpackage\.json$/ }, async ({ path }) => {
+      const { version } = JSON.parse(await readFile(path, 'utf8'));
+      return { contents: JSON.stringify({ version }), loader: 'json' };
+    });
+  },
+};
+
 const config: ReturnType<typeof defineConfig> = defineConfig({
   entry: Object.keys(entries),
   format: 'esm',
   platform: 'neutral',
   external: ['#platform', /^node:/],
-  esbuildPlugins: [wholeRooms],
+  esbuildPlugins: [wholeRooms, versionOnly],
   // Below `await using`, so that it is written out for Node 20.
   target: 'node20',
   // Classes that two subpaths share exist once, in a file of their own; `instanceof` holds across subpaths.

@@ -32,6 +32,8 @@ function importsOf(file: string, source: ts.SourceFile): Import[] {
   const add = (node: ts.Expression | undefined, typeOnly: boolean): void => {
     if (node === undefined || !ts.isStringLiteral(node)) return;
     const specifier = node.text;
+    // The build replaces package.json by the version in it.
+    if (join(dirname(file), specifier) === join('..', 'package.json')) return;
     const to = specifier.startsWith('.') ? join(dirname(file), specifier).split(sep).join('/') : specifier;
     found.push({ from: file, specifier, to, typeOnly });
   };
