@@ -1,0 +1,10 @@
+import { expect, test } from 'vitest';
+import './backups.ts';
+import './fake.ts';
+import './keys.ts';
+import './operations.ts';
+import { kinds } from './samples.ts';
+
+test('each kind of sample has a test, and each test has a sample', () => {
+  expect(kinds.tested).toEqual(kinds.stored);
+});
