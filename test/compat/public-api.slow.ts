@@ -1,22 +1,24 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { describe, expect, test } from 'vitest';
-import { brokenNames, type Subpaths, subpathsOf, type Values, valuesOf } from './public-api.ts';
-
-const root = fileURLToPath(new URL('../..', import.meta.url));
-const here = fileURLToPath(new URL('.', import.meta.url));
-const releases = readdirSync(here, { withFileTypes: true }).filter(({ name }) => /^\d+\./.test(name));
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { brokenNames, type Declarations, subpathsOf, valuesOf } from './public-api.ts';
+import { type Files, readKept, releases, root, writeFiles } from './releases.ts';
 
 const today = { folder: join(root, 'dist'), subpaths: subpathsOf(join(root, 'package.json')) };
 
-describe.for(releases.map(({ name }) => name))('%s', version => {
-  const folder = join(here, version, 'types');
-  const subpaths: Subpaths = JSON.parse(readFileSync(join(folder, 'subpaths.json'), 'utf8'));
-  const values: Values = JSON.parse(readFileSync(join(folder, 'values.json'), 'utf8'));
+/** The folder is inside the project, so that its files are read as ES modules and find Node's types. */
+function folderWith(files: Files): string {
+  const folder = mkdtempSync(join(root, 'node_modules', '.declarations-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeFiles(folder, files);
+  return folder;
+}
+
+describe.for(releases)('%s', version => {
+  const { subpaths, values, files } = readKept<Declarations>(version, 'declarations');
 
   test('a program written against it still compiles', () => {
-    const { asked, broken } = brokenNames(root, { folder, subpaths, values }, today);
+    const { asked, broken } = brokenNames(root, { folder: folderWith(files), subpaths, values }, today);
     expect(broken).toEqual([]);
     expect(asked).toBeGreaterThan(400);
   });
@@ -28,35 +30,31 @@ describe.for(releases.map(({ name }) => name))('%s', version => {
   });
 });
 
-test('a function that is gone, an option that became required, and a field that is missing are found', () => {
-  // Inside the project, so that both versions are read as ES modules.
-  const folder = mkdtempSync(join(root, 'node_modules', '.declarations-'));
-  try {
-    const declare = (name: string, text: string): void => writeFileSync(join(folder, name), text);
-    declare(
-      'old.d.ts',
-      `export interface Options { readonly waitMs?: number }
-       export interface Report { readonly done: boolean; readonly name: string }
-       export declare function work(options: Options): Report;
-       export declare function leave(): void;`,
-    );
-    declare(
-      'new.d.ts',
-      `export interface Options { readonly waitMs: number; readonly more?: string }
-       export interface Report { readonly done: boolean; readonly more: string }
-       export declare function work(options: Options): Report;`,
-    );
-    const version = (file: string) => ({
-      folder,
-      subpaths: { '.': file },
-      values: { '.': ['work', 'leave'] },
-    });
-    const names = brokenNames(root, version('old.d.ts'), version('new.d.ts')).broken.map(
-      line => line.split(':')[0],
-    );
-    expect([...new Set(names)].sort()).toEqual(['. Options', '. Report', '. leave', '. work']);
-    expect(brokenNames(root, version('old.d.ts'), version('old.d.ts')).broken).toEqual([]);
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+test('each kind of break is found, and growth is none', () => {
+  const broken = {
+    removed: ['declare function removed(): void;', 'declare function other(): void;'],
+    Required: ['interface Required { a?: 1 }', 'interface Required { a: 1 }'],
+    LostOption: ['interface LostOption { a?: 1; b?: 1 }', 'interface LostOption { a?: 1 }'],
+    LostField: ['interface LostField { a: 1; b: 1 }', 'interface LostField { a: 1 }'],
+    Widened: ["type Widened = 'a';", "type Widened = 'a' | 'b';"],
+    narrowed: ['declare function narrowed(a: 1 | 2): void;', 'declare function narrowed(a: 1): void;'],
+    LostMethod: ['declare class LostMethod { a(): 1; b(): 1 }', 'declare class LostMethod { a(): 1 }'],
+    Narrowed: ['declare class Narrowed { a(b: 1 | 2): 1 }', 'declare class Narrowed { a(b: 1): 1 }'],
+    Hidden: ['interface Hidden { client: Grown; a?: 1 }', 'interface Hidden { client: Grown; a: 1 }'],
+  };
+  const intact = [
+    ['declare class Grown { a(): 1 }', 'declare class Grown { a(): 1; b(): 1 }'],
+    ['interface Report { a: 1 }', 'interface Report { a: 1; b: 1 }'],
+    ['declare function work(a: Grown): Report;', 'declare function work(a: Grown | 1, b?: 1): Report;'],
+    Array(2).fill('declare function take(a: Required, b: LostOption, c: Hidden): void;'),
+  ];
+  const version = (side: number) => ({
+    folder: folderWith({
+      'index.d.ts': [...Object.values(broken), ...intact].map(pair => `export ${pair[side]}`).join('\n'),
+    }),
+    subpaths: { '.': 'index.d.ts' },
+    values: { '.': ['removed', 'narrowed', 'LostMethod', 'Narrowed', 'Grown', 'work'] },
+  });
+  const names = brokenNames(root, version(0), version(1)).broken.map(line => /\w+/.exec(line)?.[0]);
+  expect(new Set(names)).toEqual(new Set(Object.keys(broken)));
 });

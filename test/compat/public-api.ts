@@ -1,7 +1,9 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import ts from 'typescript';
+import { comparable, importable, type ReleasedClass, withTodaysClasses } from './comparable.ts';
+import type { Files } from './releases.ts';
 
 const options: ts.CompilerOptions = {
   target: ts.ScriptTarget.ES2023,
@@ -12,8 +14,6 @@ const options: ts.CompilerOptions = {
   noEmit: true,
   skipLibCheck: true,
   strict: true,
-  // A class that has grown still fits where the released one was an argument.
-  strictFunctionTypes: false,
 };
 
 /** The declaration file of each subpath, relative to a folder. */
@@ -22,9 +22,16 @@ export type Subpaths = Readonly<Record<string, string>>;
 /** What each subpath exports at run time. */
 export type Values = Readonly<Record<string, readonly string[]>>;
 
+/** What is kept of the types of a release. */
+export interface Declarations {
+  readonly subpaths: Subpaths;
+  readonly values: Values;
+  readonly files: Files;
+}
+
 /**
  * Compares the declarations of a released version with those of today and returns a line for each public name that a
- * program written against the release could stumble over. Answers may have grown; arguments may be taken more widely.
+ * program written against the release could stumble over. Results may have grown; arguments may be accepted more widely.
  */
 export function brokenNames(
   root: string,
@@ -45,30 +52,51 @@ export function brokenNames(
   const lines: string[] = [];
   const ask = (about: string, line: string): void => void questions.set(lines.push(line) - 1, about);
 
+  const classes: ReleasedClass[] = [];
+  const exported = subpaths.map(subpath => surface.exportsOf(moduleOf(released, subpath)));
   subpaths.forEach((subpath, at) => {
     lines.push(`import * as Old${at} from ${importable(moduleOf(released, subpath))};`);
     lines.push(`import * as New${at} from ${importable(moduleOf(today, subpath))};`);
-    for (const { name, symbol } of surface.exportsOf(moduleOf(released, subpath))) {
+    for (const { name, symbol } of exported[at]!) {
       const about = `${subpath} ${name}`;
-      const generic = surface.typeArguments(symbol);
-      const [before, now] = [`Old${at}.${name}${generic}`, `New${at}.${name}${generic}`];
+      const declaration = symbol.declarations?.find(ts.isClassDeclaration);
+      let [before, now] = [`Old${at}.${name}`, `New${at}.${name}`];
+      if (declaration !== undefined) {
+        const { fileName: file } = declaration.getSourceFile();
+        classes.push({ file, declared: symbol.name, name, today: moduleOf(today, subpath) });
+        before = `Class${classes.length}`;
+        lines.push(`import { Released${symbol.name} as ${before} } from ${importable(file)};`);
+      }
       // Declarations may call a class a value though only its type is exported.
-      if (released.values[subpath]?.includes(name))
-        ask(about, `{ const same: typeof Old${at}.${name} = New${at}.${name}; }`);
+      if (released.values[subpath]?.includes(name)) ask(about, `{ const same: typeof ${before} = ${now}; }`);
       if (!(symbol.flags & (ts.SymbolFlags.Interface | ts.SymbolFlags.TypeAlias | ts.SymbolFlags.Class)))
         continue;
-      const taken = surface.isPassedIn(symbol) && !(symbol.flags & ts.SymbolFlags.Class);
+      before += surface.typeArguments(symbol);
+      now += surface.typeArguments(symbol);
+      const taken = surface.isPassedIn(symbol) && declaration === undefined;
       ask(about, taken ? `{ (it: ${before}): ${now} => it; }` : `{ (it: ${now}): ${before} => it; }`);
+      // Types fit each other without an optional field, but a program that names the field does not compile.
+      if (surface.hasFields(symbol)) ask(about, `{ (it: keyof ${before}): keyof ${now} => it; }`);
     }
   });
 
-  const { program, file } = compile(root, lines.join('\n'));
+  const { program, file } = compile(root, lines.join('\n'), (name, text) =>
+    [released.folder, today.folder].some(folder => name.startsWith(folder))
+      ? withTodaysClasses(
+          comparable(text),
+          classes.filter(({ file }) => file === name),
+        )
+      : text,
+  );
   const source = program.getSourceFile(file);
   for (const { messageText, start = 0 } of program.getSemanticDiagnostics(source)) {
     const about = questions.get(source?.getLineAndCharacterOfPosition(start).line ?? -1);
     const reason = withDeclaredNames(program, innermost(messageText));
-    if (!surface.isGrownClass(reason)) broken.push(`${about ?? 'the questions themselves'}: ${reason}`);
+    broken.push(`${about ?? 'the questions themselves'}: ${reason}`);
   }
+  // What a rewritten file fails to declare would count as `any`, and fit everything.
+  for (const { file, messageText } of program.getSyntacticDiagnostics())
+    broken.push(`${file.fileName}: ${innermost(messageText)}`);
   return { asked: questions.size, broken };
 }
 
@@ -79,7 +107,6 @@ class Surface {
   readonly #folder: string;
   readonly #passedIn = new Set<ts.Symbol>();
   readonly #seen = new Set<ts.Type>();
-  readonly #classes = new Set<string>();
 
   constructor(program: ts.Program, folder: string) {
     this.#program = program;
@@ -95,12 +122,11 @@ class Surface {
       name: symbol.name,
       symbol: symbol.flags & ts.SymbolFlags.Alias ? this.#checker.getAliasedSymbol(symbol) : symbol,
     }));
-    for (const { name, symbol } of names) {
+    for (const { symbol } of names) {
       this.#passConstraints(symbol);
       if (!(symbol.flags & ts.SymbolFlags.Value)) continue;
       this.#passArguments(this.#checker.getTypeOfSymbol(symbol));
       if (!(symbol.flags & ts.SymbolFlags.Class)) continue;
-      this.#classes.add(name);
       const instance = this.#checker.getDeclaredTypeOfSymbol(symbol);
       for (const member of this.#checker.getPropertiesOfType(instance))
         this.#passArguments(this.#checker.getTypeOfSymbol(member));
@@ -118,13 +144,8 @@ class Surface {
     return count === 0 ? '' : `<${Array.from({ length: count }, () => 'any').join(', ')}>`;
   }
 
-  /** Programs get classes from the library and make none of their own, so a new member breaks nobody. */
-  isGrownClass(reason: string): boolean {
-    const grown =
-      /is missing in type '(\w+)[^']*' but required in type '\1|Type '(\w+)[^']*' is missing the following properties from type '\2/.exec(
-        reason.replaceAll(/\b(?:Old|New)\d+\./g, ''),
-      );
-    return this.#classes.has(grown?.[1] ?? grown?.[2] ?? '');
+  hasFields(symbol: ts.Symbol): boolean {
+    return !this.#checker.getDeclaredTypeOfSymbol(symbol).isUnion();
   }
 
   #passArguments(type: ts.Type): void {
@@ -167,18 +188,20 @@ class Surface {
   }
 }
 
-/** Private fields make two declarations of one class strangers to each other; no program can see them. */
-function compile(root: string, text: string): { readonly program: ts.Program; readonly file: string } {
+function compile(
+  root: string,
+  text: string,
+  edit = (_name: string, text: string): string => text,
+): { readonly program: ts.Program; readonly file: string } {
   const file = join(root, 'released-names.ts');
   const host = ts.createCompilerHost(options);
   const { readFile, fileExists } = host;
-  host.readFile = name =>
-    name === file ? text : readFile(name)?.replaceAll(/^\s+(?:#private;|private .*;)$|\bprotected /gm, '');
+  host.readFile = name => (name === file ? text : readFile(name));
   host.fileExists = name => name === file || fileExists(name);
   host.getCurrentDirectory = () => root;
   host.getSourceFile = (name, version) => {
     const source = host.readFile(name);
-    return source === undefined ? undefined : ts.createSourceFile(name, source, version);
+    return source === undefined ? undefined : ts.createSourceFile(name, edit(name, source), version);
   };
   return { program: ts.createProgram([file], options, host), file };
 }
@@ -194,8 +217,6 @@ function withDeclaredNames(program: ts.Program, reason: string): string {
     return (symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol).name;
   });
 }
-
-const importable = (file: string): string => JSON.stringify(file.replace(/\.d\.ts$/, '.js'));
 
 function innermost(text: string | ts.DiagnosticMessageChain): string {
   if (typeof text === 'string') return text;
@@ -221,4 +242,18 @@ export async function valuesOf(subpaths: Subpaths, folder: string): Promise<Valu
     return [subpath, Object.keys(module)] as const;
   });
   return Object.fromEntries(await Promise.all(names));
+}
+
+/** The declaration files in a folder, without their comments. */
+export function declarationsIn(folder: string): Files {
+  const printer = ts.createPrinter({ removeComments: true });
+  const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter(name =>
+    name.endsWith('.d.ts'),
+  );
+  return Object.fromEntries(
+    names.sort().map(name => {
+      const text = readFileSync(join(folder, name), 'utf8');
+      return [name, printer.printFile(ts.createSourceFile(name, text, ts.ScriptTarget.Latest))];
+    }),
+  );
 }
