@@ -1,30 +1,37 @@
 /**
- * Keeps what a release promises: `npm run build && npx tsx test/compat/keep-release.ts` writes the declarations of
- * `dist/` to `test/compat/VERSION/types`, and the examples to `test/compat/examples/VERSION`.
- * CONTRIBUTING.md says what to store beside them.
+ * Keeps what a release promises: `npm run build && npx tsx test/compat/keep-release.ts` writes its declarations, its
+ * contract tests and recordings of its behaviour to `test/compat/VERSION`, and its examples to
+ * `test/compat/examples/VERSION`. CONTRIBUTING.md says what to store beside them.
  */
-import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { subpathsOf, valuesOf } from './public-api.ts';
+import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { recordBehaviour } from './behaviour/record.ts';
+import { collectContractTests } from './contract/collect.ts';
+import { type Declarations, declarationsIn, subpathsOf, valuesOf } from './public-api.ts';
+import { keptPath, lastRelease, root, writeFiles, writeKept } from './releases.ts';
 
-const root = fileURLToPath(new URL('../..', import.meta.url));
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string };
-const folder = join(root, 'test/compat', version, 'types');
+if (existsSync(keptPath(version)))
+  throw new Error(`test/compat/${version} exists; raise the version in package.json, or delete that folder`);
 
-const declarations = readdirSync(join(root, 'dist'), { recursive: true, encoding: 'utf8' }).filter(file =>
-  file.endsWith('.d.ts'),
-);
-for (const file of declarations) {
-  mkdirSync(dirname(join(folder, file)), { recursive: true });
-  writeFileSync(join(folder, file), readFileSync(join(root, 'dist', file)), { flag: 'wx' });
-}
+const dist = join(root, 'dist');
 const subpaths = subpathsOf(join(root, 'package.json'));
-writeFileSync(join(folder, 'subpaths.json'), `${JSON.stringify(subpaths, undefined, 2)}\n`);
-const values = await valuesOf(subpaths, join(root, 'dist'));
-writeFileSync(join(folder, 'values.json'), `${JSON.stringify(values, undefined, 2)}\n`);
+const declarations: Declarations = {
+  subpaths,
+  values: await valuesOf(subpaths, dist),
+  files: declarationsIn(dist),
+};
+const ofLastReleaseOnly = {
+  contract: await collectContractTests(root, subpaths),
+  ...(await recordBehaviour(dist)),
+};
+
+for (const [name, value] of Object.entries({ declarations, ...ofLastReleaseOnly }))
+  writeKept(version, name, value);
+for (const name of Object.keys(ofLastReleaseOnly)) rmSync(keptPath(lastRelease, `${name}.json.gz`));
+writeFiles(keptPath(version), { 'stored/expected.json': '{}\n' });
 cpSync(join(root, 'examples'), join(root, 'test/compat/examples', version), {
   recursive: true,
   filter: path => !/(?:node_modules|\.next|README\.md|vitest\.config\.ts)$/.test(path),
 });
-console.log(`kept ${declarations.length} declaration files of ${version}`);
+console.log(`kept ${version}; add samples of its new file formats to test/compat/${version}/stored`);
