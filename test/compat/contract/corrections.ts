@@ -22,38 +22,53 @@ export const replacements: readonly {
   readonly reason: string;
 }[] = [
   {
-    file: 'login.contract.ts',
+    file: 'contract/login.contract.ts',
     from: /await refusal\('PERMISSION_DENIED', (approle.listSecretIdAccessors\('app'\))\)/,
     to: `await $1.then(all => expect(new Set(all).size).toBe(4), ({ code }) => expect(code).toBe('PERMISSION_DENIED'))`,
     reason:
       'A corrected result that depends on chance: the list is complete if the random accessors allow paging.',
   },
   {
-    file: 'requests.contract.ts',
+    file: 'contract/requests.contract.ts',
     from: /JSON.stringify\(\[error, events\]\)/,
     to: `JSON.stringify([{ ...error, message: '' }, events])`,
     reason: 'The message names the path. The other fields of the error and the events still must not.',
   },
   {
-    file: 'bootstrap-plan.contract.ts',
+    file: 'contract/bootstrap-plan.contract.ts',
     from: /expect\(writes\).toHaveLength\([^;]*'refused'[^;]*;/,
     to: `expect(writes.length).toBeGreaterThanOrEqual(planOnly ? 0 : changes.length);
          expect(writes.length).toBeLessThanOrEqual(planOnly ? 0 : changes.length + nextSteps.length);`,
     reason: 'It counts rejected writes by a word in the next steps.',
   },
   {
-    file: 'open-snapshot.contract.ts',
+    file: 'contract/open-snapshot.contract.ts',
     from: /import \{ accessOf [^\n]*(.*?)await accessOf\(.*?\.text;\s+\}\);/s,
     to: `$1(await (await open()).secrets(mount).get('n')).data;`,
     reason: 'It reads the stored text through internal functions, so the parsed data is compared instead.',
+  },
+  {
+    file: 'contract/oidc-login.contract.ts',
+    from: /\.toMatch\(\/\^Not found.*/,
+    to: '.toMatch(/^\\S.*\\n\\S.*\\n\\S/);',
+    reason: 'It waits for the wording of three pages. They must still have a text.',
+  },
+  {
+    file: 'raft/archive/archives.ts',
+    from: /export const fixtures.*?\n\}\)\);/s,
+    to: '',
+    reason: 'It loads snapshots that no contract test uses, so the archive does not have them.',
   },
 ];
 
 /** Assertions on wording that name none of its fields, because a helper or a variable holds the text. */
 export const indirectWording: Readonly<Record<string, RegExp>> = {
   'bootstrap-plan.contract.ts': /stepsOf\(/,
-  'generations.contract.ts': /bootstrap\(/,
+  'generations.contract.ts': /bootstrap\(|bootstrapCluster\(/,
+  'pki.contract.ts': /\((?:warnings|outcome)\)/,
   'procedures.contract.ts': /refused\(|\(weak\)/,
   'rekey.contract.ts': /refused\(/,
   'rekey-mishaps.contract.ts': /inspect\(error/,
+  'standby.contract.ts': /\(own\)/,
+  'transit.contract.ts': /\(failed\)/,
 };

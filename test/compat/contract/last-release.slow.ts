@@ -49,7 +49,7 @@ test(`the contract tests of ${lastRelease} pass, except for the corrected result
 function install(project: string): void {
   const kept = { ...readKept<Files>(lastRelease, 'contract') };
   for (const { file, from, to } of replacements) {
-    const path = `test/contract/${file}`;
+    const path = `test/${file}`;
     expect(from.test(kept[path] ?? ''), `${file} has ${from}`).toBe(true);
     kept[path] = kept[path]!.replace(from, to);
   }
@@ -69,7 +69,7 @@ function install(project: string): void {
 function withoutWording(path: string, text: string): string {
   if (!/^test\/.*\.ts$/.test(path)) return text;
   const fields = wordingFields.join('|');
-  const direct = new RegExp(`\\.(?:${fields}|toThrow)\\b|\\b(?:${fields})(?:[:)[]|\\?\\.)`);
+  const direct = new RegExp(`\\.(?:${fields}|toThrow)\\b|\\b(?:${fields})\\b(?!\\.\\w)`);
   const callees: ts.Node[] = [];
   const visit = (node: ts.Node): void => {
     if (ts.isCallExpression(node) && /^expect(?:\.soft)?$/.test(node.expression.getText())) {

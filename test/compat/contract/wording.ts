@@ -7,7 +7,14 @@
  */
 import { type Assertion, expect } from 'vitest';
 
-export const wordingFields: readonly string[] = ['message', 'nextSteps', 'missing', 'problem', 'table'];
+export const wordingFields: readonly string[] = [
+  'message',
+  'nextSteps',
+  'missing',
+  'problem',
+  'refusals',
+  'table',
+];
 
 /** Stands in for `expect` in assertions that mention wording. */
 export const expectWording = (actual: unknown, note?: string): Assertion =>
