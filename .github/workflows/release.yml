@@ -34,7 +34,10 @@ jobs:
   test:
     needs: pack
     uses: ./.github/workflows/test.yml
-    with: { long: true }
+
+  nightly:
+    needs: pack
+    uses: ./.github/workflows/nightly.yml
 
   install:
     needs: pack
@@ -56,7 +59,7 @@ jobs:
 
   # Publishes the tarball that was tested. npm trusts this workflow, so there is no token; no dependency runs here.
   publish:
-    needs: [test, install, more-servers]
+    needs: [test, nightly, install, more-servers]
     runs-on: ubuntu-24.04
     environment: npm
     permissions:

@@ -1,32 +1,34 @@
+# The stages of .ci/run, as parallel jobs.
 name: Test
 
 on:
   pull_request:
   workflow_call:
-    inputs:
-      long:
-        description: Also run the tests that take many minutes
-        type: boolean
-        default: false
 
 permissions:
   contents: read
 
 jobs:
-  test:
+  stage:
+    name: ${{ matrix.stage }} on Node ${{ matrix.node }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 180
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [unit, package, compat, contract, cluster, site]
+        node: [20]
+        include:
+          - { stage: unit, node: 22 }
+          - { stage: unit, node: 24 }
     steps:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }
       - uses: actions/setup-node@v5
-        with: { node-version: 20 }
+        with:
+          node-version: ${{ matrix.node }}
       - uses: actions/setup-go@v6
         with: { go-version: stable, cache: false }
       - uses: mamba-org/setup-micromamba@v2
-      # As root, the script installs the tools that tests compare with.
-      - run: sudo env "PATH=$PATH" CI=true bash .ci/run
-      - if: inputs.long
-        run: sudo env "PATH=$PATH" CI=true npm run test:long
-      - if: inputs.long
-        run: sudo env "PATH=$PATH" CI=true npm run test:live -- --project live:openbao-2.6.2 --project live:vault-1.21.4
+      # The script runs as root, so that it can install the programs that the tests use.
+      - run: sudo env "PATH=$PATH" .ci/run ${{ matrix.stage }}

@@ -1,0 +1,40 @@
+# The stages of .ci/nightly, as parallel jobs.
+name: Nightly
+
+on:
+  schedule:
+    - cron: "43 1 * * *"
+  workflow_dispatch:
+  workflow_call:
+
+permissions:
+  contents: read
+
+jobs:
+  stage:
+    name: ${{ matrix.stage }} ${{ matrix.servers }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { stage: long, servers: openbao-2.7.2 }
+          - { stage: long, servers: vault-2.0.1 }
+          - { stage: previous }
+          - { stage: interop }
+          - { stage: slow }
+          - { stage: soak }
+          - { stage: install }
+    steps:
+      - uses: actions/checkout@v5
+        with: { persist-credentials: false }
+      - uses: actions/setup-node@v5
+        with: { node-version: 20 }
+      - uses: actions/setup-go@v6
+        with: { go-version: stable, cache: false }
+      - uses: mamba-org/setup-micromamba@v2
+      # The script runs as root, so that it can install the programs that the tests use.
+      - run: sudo env "PATH=$PATH" ${SERVERS:+"VAULT_LIFECYCLE_SERVERS=$SERVERS"} .ci/nightly ${{ matrix.stage }}
+        env:
+          SERVERS: ${{ matrix.servers }}
