@@ -7,21 +7,25 @@ import type { Kv2 } from '../../secrets/kv/kv2.ts';
 import type { SecretData } from '../../secrets/routes.ts';
 import { expectRequestError } from './store-errors.ts';
 
-/** Where runners agree on who takes the next backup: a secret in a KV engine of version 2. */
+/** The lease that decides which process takes the next backup. It is stored as a secret in a KV v2 engine. */
 export interface BackupLeasePlan {
   readonly mount: string;
   readonly path: string;
-  /** A runner that has not renewed for so long is taken for dead. Default 60 000. */
+  /** How long the lease lasts without a renewal before another process may take it over. Default 60 000. */
   readonly ttlMs?: number | undefined;
 }
 
-/** The lease, held. */
+/** A lease that this process holds. */
 export interface HeldLease {
-  /** One more than that of the holder before. */
+  /** The fencing token, which is one higher than that of the previous holder. */
   readonly fence: number;
-  /** Fires when another runner has it, or it could not be renewed in time. */
+  /** Aborts when another process has taken the lease, or when it could not be renewed in time. */
   readonly lost: AbortSignal;
-  /** Renews it now. @throws {@link VaultError} when it is lost. */
+  /**
+   * Renews the lease immediately.
+   *
+   * @throws {@link VaultError} if the lease is lost.
+   */
   confirm(): Promise<void>;
   release(): Promise<void>;
 }
@@ -31,14 +35,14 @@ interface LeaseRecord extends SecretData {
   readonly fence: number;
   readonly state: 'held' | 'free';
   readonly ttlMs: number;
-  /** For people; runners do not trust each other's clocks. */
+  /** Informational only, because processes do not trust each other's clocks. */
   readonly expiresAt: string;
 }
 
 /**
- * One runner's view of the lease. It is taken by check-and-set, so only one can have it. One that its holder does
- * not renew is taken over when this runner has watched it stand still for the whole of its time: no clock of
- * another machine is believed.
+ * One process's view of the backup lease. The lease is acquired with check-and-set, so it has at most one
+ * holder. Another process takes it over only after seeing it unchanged for a full TTL on its own clock, so
+ * clock skew between machines does not matter.
  */
 export class BackupLease {
   readonly #vault: VaultClient;
@@ -54,7 +58,7 @@ export class BackupLease {
     this.#owner = owner;
   }
 
-  /** Takes the lease, or returns `undefined` while another runner holds it. */
+  /** Acquires the lease, or returns `undefined` while another process holds it. */
   async take(signal: AbortSignal | undefined): Promise<HeldLease | undefined> {
     const { version, record } = await this.#read(signal);
     const free = record === undefined || record.state === 'free' || record.owner === this.#owner;
@@ -91,7 +95,7 @@ export class BackupLease {
       const askedMs = clock.monotonicMs();
       let renewed = await this.#write('held', fence, version, ended.signal);
       if (renewed === undefined) {
-        // Perhaps our own write, whose answer was lost.
+        // The conflict may be with our own earlier write, whose response was lost.
         const now = await this.#read(ended.signal);
         const ours = now.record?.owner === this.#owner && now.record.fence === fence;
         renewed = ours ? await this.#write('held', fence, now.version, ended.signal) : undefined;
@@ -100,7 +104,7 @@ export class BackupLease {
       version = renewed;
       renewedMs = askedMs;
     };
-    // One after the other: each needs the version that the one before made.
+    // Writes are serialized, because each one needs the version that the previous one created.
     const inTurn = (work: () => Promise<void>): Promise<void> => {
       const done = turn.then(work);
       turn = done.catch(() => {});
@@ -113,7 +117,7 @@ export class BackupLease {
           await inTurn(renew);
         } catch (error) {
           expectRequestError(error);
-          // Out of reach for a while is no loss; others take it when it has stood still for all of its time.
+          // A short outage does not lose the lease, because others wait a full TTL before they take it over.
           if (clock.monotonicMs() - renewedMs > ttlMs * 0.75) lose();
         }
       }
@@ -139,8 +143,8 @@ export class BackupLease {
   }
 
   /**
-   * The secret at the node that leads now. A standby of OpenBao answers from a copy that is up to 600 ms old, and refuses
-   * a check-and-set by it: a runner would lose the lease to itself.
+   * Returns the KV engine on the current leader. An OpenBao standby serves data that is up to 600 ms old, and
+   * evaluates check-and-set against that data, so a holder would lose the lease to its own earlier write.
    */
   async #atLeader(signal: AbortSignal | undefined): Promise<Kv2> {
     const leader = await leaderAmong(this.#vault.withReads('leader'), {
@@ -150,7 +154,7 @@ export class BackupLease {
     return leader.kv(this.#plan.mount);
   }
 
-  /** How long one request, or an election, may take: the lease outlasts it. */
+  /** The time limit for one request or one election. It is short enough for the lease to outlast it. */
   get #patienceMs(): number {
     return Math.max(this.#plan.ttlMs / 4, 1000);
   }
@@ -169,7 +173,7 @@ export class BackupLease {
     }
   }
 
-  /** The version it made, or `undefined` when another was quicker. */
+  /** Writes the lease and returns its new version, or `undefined` if another write came first. */
   async #write(
     state: LeaseRecord['state'],
     fence: number,

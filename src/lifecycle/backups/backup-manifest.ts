@@ -2,23 +2,30 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { parseMark } from '../../seal/marks/key-mark.ts';
 import type { SnapshotFacts } from '../snapshots/snapshot-sink.ts';
 
-/** What is written beside a snapshot when it was verified. A snapshot without one does not count. */
+/**
+ * The metadata that is stored next to a verified snapshot. A snapshot without a manifest does not count as a
+ * backup.
+ */
 export interface BackupManifest extends SnapshotFacts {
   readonly format: 1;
-  /** Name of the snapshot in its store. */
+  /** The name of the snapshot in its store. */
   readonly snapshot: string;
-  /** When it was asked for, ISO 8601 in UTC. */
+  /** When the snapshot was requested, as an ISO 8601 time in UTC. */
   readonly takenAt: string;
-  /** Counts the holders of the lease, when there was one: of two with the same time the higher is the later. */
+  /**
+   * The fencing token of the backup lease, if one was used. It increases with each holder, so it orders two
+   * backups that have the same time.
+   */
   readonly fence?: number;
 }
 
 const snapshotName = /^([a-z0-9][a-z0-9-]*)-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)(\.\d{3})?Z\.snap$/;
 
 /**
- * `vault-20260314T015900Z.snap`, or with milliseconds when that name is taken: `vault-20260314T015900.412Z.snap`.
+ * Returns an unused name such as `vault-20260314T015900Z.snap`. If that name is taken, milliseconds are
+ * added: `vault-20260314T015900.412Z.snap`.
  *
- * @param names - of all that is in the store or on its way there.
+ * @param names - The names that are in the store or are being written to it.
  */
 export function backupName(prefix: string, takenAtMs: number, names: ReadonlySet<string>): string {
   const isTaken = (name: string): boolean => names.has(name) || names.has(manifestName(name));
@@ -28,7 +35,10 @@ export function backupName(prefix: string, takenAtMs: number, names: ReadonlySet
   return name;
 }
 
-/** When a snapshot of that name was taken, in milliseconds since 1970; `undefined` for a name that is not ours. */
+/**
+ * Returns the time in a snapshot's name, in milliseconds since 1970, or `undefined` for a name of another
+ * form.
+ */
 export function timeInName(name: string): number | undefined {
   const found = snapshotName.exec(name);
   if (found === null) return undefined;
@@ -68,10 +78,10 @@ export function newestFirst(manifests: readonly BackupManifest[]): BackupManifes
   );
 }
 
-/** More than clocks of two machines differ. */
+/** The tolerance for clock skew between two machines. */
 const aheadMs = 3_600_000;
 
-/** Whether a clock that was wrong then has dated a backup into the future. It says nothing of how new it is. */
+/** Returns whether a wrong clock dated the backup in the future, in which case its real age is unknown. */
 export function datedAhead({ takenAt }: BackupManifest, nowMs: number): boolean {
   return Date.parse(takenAt) > nowMs + aheadMs;
 }
@@ -80,7 +90,7 @@ export function manifestName(snapshot: string): string {
   return `${snapshot}.json`;
 }
 
-/** The snapshot that a manifest of this name belongs to. */
+/** Returns the name of the snapshot that a manifest of this name belongs to. */
 export function snapshotOfManifest(name: string): string | undefined {
   const snapshot = name.endsWith('.json') ? name.slice(0, -'.json'.length) : '';
   return timeInName(snapshot) === undefined ? undefined : snapshot;
@@ -90,7 +100,10 @@ export function formatManifest(manifest: BackupManifest): Uint8Array {
   return new TextEncoder().encode(`${JSON.stringify(manifest, undefined, 2)}\n`);
 }
 
-/** Reads a manifest; `undefined` for what is none. Nothing in it is believed that is not of the right kind. */
+/**
+ * Parses a backup manifest and validates the type of each field. Returns `undefined` if it is not a valid
+ * manifest.
+ */
 export function parseManifest(bytes: Uint8Array): BackupManifest | undefined {
   let value: Partial<Record<keyof BackupManifest, unknown>>;
   try {

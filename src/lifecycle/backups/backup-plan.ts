@@ -7,13 +7,20 @@ import type { BackupTimes } from './backup-times.ts';
 
 export type BackupPlan = BackupTimes & {
   readonly store: BackupStore;
-  /** Each backup is put off by up to so much, by chance, so that many clusters do not begin at once. Default 0. */
+  /**
+   * The maximum random delay of each backup, so that many clusters do not start at the same time. Default 0.
+   */
   readonly jitterMs?: number | undefined;
-  /** Which backups are kept. Default: all. */
+  /** The retention policy. By default, all backups are kept. */
   readonly keep?: BackupRetention | undefined;
-  /** Needed as soon as more than one process runs this schedule: only one of them takes each backup. */
+  /**
+   * Ensures that only one process takes each backup. Required if more than one process runs this schedule.
+   */
   readonly lease?: BackupLeasePlan | undefined;
-  /** Names begin with it. The schedule counts and prunes only backups with this prefix. Default `vault`. */
+  /**
+   * The prefix of the backup names. The schedule counts and prunes only backups with this prefix. Default
+   * `vault`.
+   */
   readonly prefix?: string | undefined;
   /** Reads each snapshot back from the store before it counts as a backup. Default true. */
   readonly readBack?: boolean | undefined;
@@ -27,43 +34,51 @@ export interface BackupScheduleOptions {
 
 export type BackupEvent = { readonly at?: Date } & (
   | { readonly type: 'planned'; readonly atMs: number }
-  /** `overdueMs`: how long after it was due; large after a downtime. */
+  /** A backup has started. `overdueMs` is the time since it was due, which can be long after a downtime. */
   | { readonly type: 'started'; readonly overdueMs: number }
   | { readonly type: 'saved'; readonly manifest: BackupManifest }
-  /** The result of a pruning. `names` is empty when there is only `leftAlone` to report. */
+  /** Old backups were pruned. `names` is empty if there is only `leftAlone` to report. */
   | {
       readonly type: 'removed';
       readonly names: readonly string[];
       /**
-       * Files that stay because nothing proves that they are backups of this source: those without a valid manifest, and
-       * backups of a restored copy under the same prefix. A schedule reports each name once.
+       * Files that were kept because nothing proves that they are backups of this cluster: files without a
+       * valid manifest, and backups of a restored copy under the same prefix. A schedule reports each name
+       * once.
        */
       readonly leftAlone?: readonly string[];
     }
-  /** Another runner holds the lease. */
+  /** Another process holds the lease. */
   | { readonly type: 'left-to-another'; readonly retryInMs: number }
   | {
       readonly type: 'failed';
       readonly code: string;
       readonly message: string;
       readonly retryInMs: number;
-      /** Of the newest verified backup; `undefined` when there is none. */
+      /** The age of the newest verified backup, or `undefined` if there is none. */
       readonly ageMs: number | undefined;
     }
 );
 
-/** A schedule that runs. Ends with `close`, `await using`, or its signal. */
+/** A running backup schedule. Stop it with `close()`, `await using`, or its signal. */
 export interface BackupSchedule extends AsyncDisposable {
-  /** What happens from now on. */
+  /** The events of the schedule, from the time that you start to iterate. */
   readonly events: AsyncIterable<BackupEvent>;
-  /** The newest verified backup of this cluster that is known. */
+  /** The newest known verified backup of this cluster. */
   readonly newest: BackupManifest | undefined;
-  /** Age of {@link newest}; give it to `watchCluster` as `snapshotAgeMs`. `undefined` until there is one. */
+  /**
+   * Returns the age of {@link newest}, or `undefined` until there is a backup. Pass it to `watchCluster` as
+   * `snapshotAgeMs`.
+   */
   ageMs(): number | undefined;
-  /** Takes a backup now, or after the one that is running. @throws what failed; `SNAPSHOT_NOT_TAKEN` when another runner holds the lease. */
+  /**
+   * Takes a backup immediately, or as soon as a running one has finished.
+   *
+   * @throws the error that made the backup fail, or `SNAPSHOT_NOT_TAKEN` if another process holds the lease.
+   */
   runNow(): Promise<BackupManifest>;
-  /** Stops the schedule: aborts a backup that is running, leaves nothing half-done, and releases the lease. */
+  /** Stops the schedule. It aborts a running backup, removes its partial files, and releases the lease. */
   close?(): Promise<void>;
-  /** The same as `close`. */
+  /** An alias of `close`. */
   stop(): Promise<void>;
 }

@@ -4,11 +4,12 @@ import { type BackupManifest, newestFirst } from './backup-manifest.ts';
 import { bySource, continues } from './backup-sources.ts';
 
 /**
- * How many verified backups are kept. Each rule keeps the newest of so many of the latest hours, days, weeks
- * (from Monday) or months in which there is one at all, by UTC; what any rule keeps is kept.
+ * A retention policy for verified backups. `hourly`, `daily`, `weekly` and `monthly` each keep the newest
+ * backup of that many periods, counting only the most recent periods that have a backup. Periods are in UTC,
+ * and weeks start on Monday. A backup is kept if any rule keeps it.
  */
 export interface BackupRetention {
-  /** The newest so many. */
+  /** The number of most recent backups to keep. */
   readonly last?: number | undefined;
   readonly hourly?: number | undefined;
   readonly daily?: number | undefined;
@@ -37,10 +38,13 @@ const periodOf: Readonly<Record<Rule, (ms: number, place: number) => number>> = 
 const rules = Object.keys(periodOf) as Rule[];
 
 /**
- * Chooses which backups to keep. Pure. Each cluster, prefix and restored copy is judged apart, and any rule keeps the
- * newest of each, so that there is always one.
+ * Applies a retention policy to a list of backups, and returns which to keep and which to remove. It performs
+ * no I/O.
  *
- * @throws {@link InvalidInputError} when a count is none, or no rule is given.
+ * Each cluster, prefix and restored copy is evaluated separately. Every rule keeps the newest backup of each,
+ * so at least one always remains.
+ *
+ * @throws {@link InvalidInputError} if a count is not a non-negative integer, or if no rule keeps anything.
  */
 export function chooseBackups(
   manifests: readonly BackupManifest[],
@@ -68,7 +72,7 @@ export function chooseBackups(
   };
 }
 
-/** Refuses a rule that is no count, and rules that keep nothing. */
+/** Rejects unknown rules, invalid counts, and a policy that keeps nothing. */
 export function checkRetention(retention: BackupRetention): void {
   for (const rule of Object.keys(retention) as Rule[]) {
     const count = retention[rule];
@@ -83,8 +87,9 @@ export function checkRetention(retention: BackupRetention): void {
 }
 
 /**
- * When nodes are replaced one by one, an old backup and a new one have no member in common. A backup between them is kept
- * as the link. Without it the old one would count as that of a copy, and never expire.
+ * Keeps the backups that connect an old backup to a newer one. When nodes are replaced one by one, the two
+ * may have no member in common. Without a backup between them, the old one would be attributed to a restored
+ * copy and would never expire.
  */
 function keepLinks(source: readonly BackupManifest[], keep: Set<BackupManifest>): void {
   let older: BackupManifest | undefined;

@@ -9,14 +9,16 @@ import { checkTimes } from './backup-times.ts';
 import { RunningSchedule } from './running-schedule.ts';
 
 /**
- * Takes a verified backup whenever one is due, until it is closed. A backup that fails is tried again soon, and one that was
- * missed during a downtime is taken at once. The manifests in the store say when the last one was taken, so the schedule
- * survives a restart of the process. It keeps the process alive.
+ * Starts a schedule that takes a verified backup whenever one is due, until it is closed. A failed backup is
+ * retried with backoff, and one that was missed during a downtime is taken immediately. The time of the last
+ * backup is read from the manifests in the store, so the schedule survives a restart of the process. It keeps
+ * the process alive.
  *
- * Wire: as {@link saveSnapshot}, and the lease in a KV engine of version 2. Token: read on the snapshot; create, read
+ * Wire: as {@link saveSnapshot}, and the lease in a KV v2 engine. Token: read on the snapshot; create, read
  * and update on the lease. Retried: yes, as a new backup.
  *
- * @throws {@link InvalidInputError} for a plan that cannot be; never for what fails later, see `onEvent`.
+ * @throws {@link InvalidInputError} if the plan is invalid. Later failures are not thrown, but reported to
+ *   `onEvent`.
  *
  * @example
  * ```ts

@@ -1,12 +1,17 @@
 import { type BackupManifest, newestFirst, prefixOf } from './backup-manifest.ts';
 
-/** Runs that begin this close together can reach the leader in either order. */
+/** Backups that start this close together can reach the leader in either order. */
 const concurrentMs = 60_000;
 
-/** Kept beside the manifests, because `members` also tells which release wrote one. */
+/**
+ * Recovered members are kept outside the manifests, because a missing `members` identifies an older release.
+ */
 const recoveredMembers = new WeakMap<BackupManifest, readonly string[]>();
 
-/** Returns a copy of a manifest without `members` that is compared as if it had these. */
+/**
+ * Returns a copy of a manifest that lacks `members`. Comparisons treat the copy as if it had the given
+ * members.
+ */
 export function withMembers(manifest: BackupManifest, members: readonly string[]): BackupManifest {
   const copy = { ...manifest };
   recoveredMembers.set(copy, members);
@@ -19,8 +24,8 @@ export function membersOf(manifest: BackupManifest): readonly string[] | undefin
 }
 
 /**
- * Groups backups by their source, each group the newest first. A source is one running cluster under one prefix. The
- * cluster id alone does not identify it, because a restored copy has the id of the original.
+ * Groups backups by their source, newest first within each group. A source is one running cluster under one
+ * prefix. The cluster id alone does not identify it, because a restored copy has the id of the original.
  */
 export function bySource(manifests: readonly BackupManifest[]): BackupManifest[][] {
   const sources: [BackupManifest, ...BackupManifest[]][] = [];
@@ -40,7 +45,8 @@ export function continues(later: BackupManifest, earlier: BackupManifest): boole
   if (later.clusterId !== earlier.clusterId || prefixOf(later.snapshot) !== prefixOf(earlier.snapshot))
     return false;
   const [laterMembers, earlierMembers] = [membersOf(later), membersOf(earlier)];
-  // Earlier releases recorded no members, and kept their backups as one series. Only the leader links it to a newer one.
+  // Earlier releases recorded no members, and treated all their backups as one series. Only an equal leader
+  // address links such a backup to one that has members.
   if (laterMembers === undefined || earlierMembers === undefined)
     return (later.members === undefined && earlier.members === undefined) || later.leader === earlier.leader;
   // A restore keeps the raft members of its target, and never lowers the target's term or index.

@@ -2,24 +2,29 @@ import { InvalidInputError } from '../../core/errors.ts';
 import type { SnapshotSink } from '../snapshots/snapshot-sink.ts';
 
 /**
- * Where backups are kept: `backupFolder` or `backupBucket` of `./node`, or your own. Names hold letters, digits, dots
- * and dashes only. Everything else that this package needs of a storage is in these few calls.
+ * The storage for backups. Use `backupFolder` or `backupBucket` from `./node`, or implement these methods for
+ * other storage. Names consist only of letters, digits, dots and dashes.
  */
 export interface BackupStore {
-  /** The names of all that is complete. */
+  /** Returns the names of all completely written files. */
   list(): Promise<readonly string[]>;
   /**
-   * A sink for one name. What it receives must not be listed before `commit`, never be listed after `discard`, and
-   * never take the place of something that is there.
+   * Returns a sink that writes one file. The file must not be listed before `commit` or after `discard`, and
+   * must never overwrite an existing file.
    */
   put(name: string): SnapshotSink;
-  /** The bytes under a name, from the beginning. */
+  /** Streams the content of a file from its beginning. */
   read(name: string): AsyncIterable<Uint8Array>;
-  /** Removes a name; one that is not there is no error. */
+  /** Deletes a file. A file that does not exist is not an error. */
   delete(name: string): Promise<void>;
-  /** Removes what puts that never ended have left behind, when it is that old. Gives their names. */
+  /**
+   * Deletes the leftovers of unfinished writes that are older than `olderThanMs`, and returns their names.
+   */
   sweep?(olderThanMs: number): Promise<readonly string[]>;
-  /** Returns whether the storage forbids deleting a name now, as Object Lock does. `pruneBackups` leaves it for later. */
+  /**
+   * Returns whether the storage currently forbids deleting a file, as S3 Object Lock does. `pruneBackups`
+   * leaves such a file for a later run.
+   */
   isRetained?(name: string): Promise<boolean>;
 }
 
@@ -27,7 +32,7 @@ export function isStoredName(name: string): boolean {
   return typeof name === 'string' && /^[A-Za-z0-9][A-Za-z0-9.-]*$/.test(name);
 }
 
-/** Returns a name, after checking that it cannot lead out of its store. */
+/** Returns the name, after checking that it cannot be used for path traversal. */
 export function checkStoredName(name: string): string {
   if (!isStoredName(name)) throw new InvalidInputError('name', `"${name}" is no name of a backup`);
   return name;

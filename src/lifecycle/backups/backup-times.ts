@@ -1,7 +1,7 @@
 import { checkNumber } from '../../core/check-number.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 
-/** When backups are due: so long after the last one, or at times of the day. */
+/** When backups are due: at an interval after the last backup, or at fixed times of day. */
 export type BackupTimes =
   | { readonly everyMs: number; readonly at?: undefined }
   /** `HH:MM` in UTC, such as `['02:30', '14:30']`. */
@@ -9,7 +9,9 @@ export type BackupTimes =
 
 const dayMs = 86_400_000;
 
-/** @throws {@link InvalidInputError} for what is no time. */
+/**
+ * @throws {@link InvalidInputError} unless there is either a valid interval or a list of valid times of day.
+ */
 export function checkTimes({ everyMs, at }: BackupTimes): void {
   if ((everyMs === undefined) === (at === undefined)) {
     throw new InvalidInputError('plan', 'needs one of "everyMs" and "at"');
@@ -26,8 +28,8 @@ export function checkTimes({ everyMs, at }: BackupTimes): void {
 }
 
 /**
- * When the next backup is due, given when the last one was taken. In the past when one was missed: after a long
- * downtime there is one to catch up on, not one for each that was missed. Pure.
+ * Returns when the next backup is due, given the time of the last one. The result is in the past if a backup
+ * was missed, so a long downtime causes a single catch-up backup.
  */
 export function nextDueMs(times: BackupTimes, lastMs: number | undefined): number {
   if (lastMs === undefined) return Number.NEGATIVE_INFINITY;

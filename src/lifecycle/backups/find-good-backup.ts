@@ -22,8 +22,8 @@ export interface FoundBackup {
   /** Newer snapshots that were not chosen, and why. */
   readonly passedOver: readonly { readonly snapshot: string; readonly problem: string }[];
   /**
-   * What to check before you restore it. Only there when something newer was passed over, or when the backup may be of
-   * another cluster, prefix or restored copy than you want.
+   * What to check before you restore the backup. It is present only if a newer snapshot was skipped, or if
+   * the backup may belong to a different cluster, prefix or restored copy than you intend.
    */
   readonly nextSteps?: readonly string[];
 }
@@ -31,18 +31,21 @@ export interface FoundBackup {
 type PassedOver = FoundBackup['passedOver'][number];
 
 /**
- * The newest backup that is still good: each is read and verified, the newest first, until one is. Those that a wrong
- * clock has dated into the future come last. Do not restore it unseen if the result has `nextSteps`.
+ * Finds the newest intact backup in a store. It reads and verifies the backups, newest first, until one
+ * passes. Backups that a wrong clock dated in the future are tried last. If the result has `nextSteps`,
+ * review them before you restore it.
  *
- * @throws the error of the store during an outage, and when no backup is good but one could not be read.
- * @throws {@link VaultError} `SNAPSHOT_INVALID` when there is none, with what is wrong with each.
- * @throws {@link InvalidInputError} without `clusterId`, when the newest may be of an empty cluster that replaced another.
+ * @throws the store's error during an outage, or if no backup is intact and one could not be read.
+ * @throws {@link VaultError} `SNAPSHOT_INVALID` if no backup is intact. The message says what is wrong with
+ *   each.
+ * @throws {@link InvalidInputError} if `clusterId` is missing and the newest backup may be of an empty
+ *   cluster that replaced another.
  */
 export async function findGoodBackup(
   store: BackupStore,
   options: VerifyBackupOptions & {
     readonly clusterId?: string | undefined;
-    /** Only backups with this prefix count. Default: those with any. */
+    /** Considers only backups with this prefix. By default, all prefixes are considered. */
     readonly prefix?: string | undefined;
   } = {},
 ): Promise<FoundBackup> {
@@ -81,7 +84,8 @@ export async function findGoodBackup(
     const related = backups.filter(
       one => one.clusterId === manifest.clusterId && ahead.includes(one) === ahead.includes(manifest),
     );
-    // A key that opens the snapshot has chosen the cluster. It opens those of a restored copy too.
+    // An unseal key that verifies the snapshot already identifies the cluster. It does not rule out a
+    // restored copy, which has the same key.
     const nextSteps = [
       ...(options.unsealKey === undefined ? checkOtherClusters(manifest, backups) : []),
       ...checkOtherSources(
@@ -100,7 +104,7 @@ export async function findGoodBackup(
       );
     return { manifest, passedOver, ...(nextSteps.length > 0 && { nextSteps }) };
   }
-  // A backup that could not be read may well be good.
+  // A backup that could not be read may be intact, so the read error is reported instead of "no backup".
   if (readErrors.length > 0) throw readErrors[0];
   const summary = backups.length === 0 ? describeEmpty(inventory, prefix) : 'no backup is good';
   const problems = describe([...rejected, ...unusable]);
@@ -114,7 +118,10 @@ function describeEmpty({ backups }: Inventory, prefix: string | undefined): stri
   return `${summary} with the prefix "${prefix}"; it has "${[...prefixes].join('", "')}"`;
 }
 
-/** Returns the snapshots that cannot be verified against a manifest, the newest first. Most are of an unknown cluster. */
+/**
+ * Returns the snapshots that cannot be verified against a manifest, newest first. For most of them, the
+ * cluster is unknown.
+ */
 function unusableSnapshots(inventory: Inventory, clusterId: string | undefined): PassedOver[] {
   const { names, unverified, broken, orphans, unreadable } = inventory;
   const because = (problem: string, snapshots: readonly string[]): PassedOver[] =>
@@ -138,7 +145,7 @@ function unusableSnapshots(inventory: Inventory, clusterId: string | undefined):
   ].sort((one, other) => timeOf(other.snapshot) - timeOf(one.snapshot));
 }
 
-/** What `upgradeCluster` puts before the name of its backup. */
+/** Matches the prefix that `upgradeCluster` adds to the name of its backup. */
 const ofUpgrade = /^before-.+\.(?=vault-)/;
 
 function timeOf(snapshot: string): number {

@@ -11,35 +11,50 @@ import {
 import type { BackupStore } from './backup-store.ts';
 import { expectFileError } from './store-errors.ts';
 
-/** What there is in a store. Names that are not of backups are left out. */
+/** The backups in a store. Files whose names are not backup names are omitted. */
 export interface BackupList {
-  /** Verified backups that are there, the newest first. */
+  /** The verified backups whose snapshot exists, newest first. */
   readonly backups: readonly BackupManifest[];
-  /** Snapshots without a manifest: of another tool, of a killed run, or on their way. They do not count, and are never pruned. */
+  /**
+   * Snapshots without a manifest, which another tool, a killed run or a run in progress has written. They do
+   * not count as backups, and are never pruned.
+   */
   readonly unverified: readonly string[];
-  /** Manifests that say nothing here (damaged, or of a later version), or whose snapshot is gone. For a person to judge. */
+  /**
+   * Manifests that are damaged, were written by a later release, or whose snapshot is missing. Review them
+   * manually.
+   */
   readonly broken: readonly string[];
 }
 
-/** All that a store has, for all clusters. */
+/** The full contents of a store, for all clusters. */
 export interface Inventory extends BackupList {
   readonly names: readonly string[];
-  /** The valid manifests among `broken`: their snapshot is gone. */
+  /** The manifests in `broken` that are valid, but whose snapshot is missing. */
   readonly orphans: readonly BackupManifest[];
   readonly unreadable: readonly UnreadableBackup[];
 }
 
-/** A backup whose manifest the store does not return, as when its KMS key is gone. Its cluster is unknown. */
+/**
+ * A backup whose manifest the store fails to return, for example because its KMS key was deleted. Its cluster
+ * is unknown.
+ */
 export interface UnreadableBackup {
   readonly snapshot: string;
   readonly error: unknown;
-  /** The store no longer lists it: another runner has pruned it, or a network folder was unmounted. */
+  /**
+   * Whether the store no longer lists it, because another process pruned it or a network folder was
+   * unmounted.
+   */
   readonly vanished: boolean;
 }
 
 const mostManifestBytes = 64 << 10;
 
-/** Lists the verified backups in a store, by their manifests. Errors of the store pass through. */
+/**
+ * Lists the verified backups in a store by reading their manifests. Errors from the store are thrown
+ * unchanged.
+ */
 export async function listBackups(
   store: BackupStore,
   options: { readonly clusterId?: string | undefined } = {},

@@ -3,11 +3,12 @@ import { type BackupManifest, prefixOf } from './backup-manifest.ts';
 import { bySource } from './backup-sources.ts';
 
 /**
- * Returns what to tell a caller who named no cluster, when the store has backups of several.
+ * Returns a warning for a caller who named no cluster, if the store has backups of several.
  *
- * @param backups - the newest first.
- * @throws {@link InvalidInputError} when `chosen` may be of the empty cluster that was made for a restore. A schedule that
- * still runs backs that one up at once. Without a key, all that shows is that it came later and has less.
+ * @param backups - Sorted newest first.
+ * @throws {@link InvalidInputError} if `chosen` may be of an empty cluster that was initialized as the target
+ *   of a restore. A schedule that is still running backs such a cluster up immediately. Without a key, the
+ *   only signs are that the cluster appeared later and has less data.
  */
 export function checkOtherClusters(chosen: BackupManifest, backups: readonly BackupManifest[]): string[] {
   const clusters = [...new Set(backups.flatMap(({ clusterId }) => clusterId ?? []))].map(id => {
@@ -33,9 +34,9 @@ export function checkOtherClusters(chosen: BackupManifest, backups: readonly Bac
 }
 
 /**
- * Returns what to tell a caller when the id of the chosen cluster also appears under another prefix, or on other nodes.
+ * Returns a warning if the id of the chosen cluster also appears under another prefix, or on other nodes.
  *
- * @param backups - those with the cluster id of `chosen`.
+ * @param backups - The backups with the cluster id of `chosen`.
  */
 export function checkOtherSources(chosen: BackupManifest, backups: readonly BackupManifest[]): string[] {
   const others = bySource(backups)

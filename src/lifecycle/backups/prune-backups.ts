@@ -11,29 +11,33 @@ import { recoverMembers } from './recover-members.ts';
 import { verifyBackup } from './verify-backup.ts';
 
 export interface PruneOptions {
-  /** Only backups of this cluster are removed. Default: of all, each cluster judged apart. */
+  /** Prunes only the backups of this cluster. By default, every cluster is pruned, each one separately. */
   readonly clusterId?: string | undefined;
-  /** Only backups with this prefix are removed. Default: with any, each prefix judged apart. */
+  /** Prunes only the backups with this prefix. By default, every prefix is pruned, each one separately. */
   readonly prefix?: string | undefined;
-  /** Now, in milliseconds since 1970. */
+  /** The current time, in milliseconds since 1970. */
   readonly nowMs: number;
-  /** Unfinished writes of other runs are left alone until they are this old. Default one day. */
+  /** The age at which unfinished writes of other runs are deleted. Default one day. */
   readonly unfinishedMs?: number | undefined;
-  /** A dry run: deletes nothing, and returns the names that a run would delete, apart from unfinished writes. */
+  /**
+   * Performs a dry run, which deletes nothing. It returns the names that would be deleted, except for
+   * unfinished writes.
+   */
   readonly planOnly?: boolean | undefined;
   /** Called once with the names of the files that no valid manifest accounts for, if there are any. */
   readonly onLeftAlone?: ((names: readonly string[]) => void) | undefined;
 }
 
 /**
- * Removes the backups that no rule keeps, and unfinished writes of killed runs. Returns the names of what was removed.
+ * Deletes the backups that the retention policy does not keep, and the unfinished writes of killed runs.
+ * Returns the names of the deleted files.
  *
- * Only a valid manifest proves that this package wrote a snapshot, so every other file stays. Each cluster, prefix and
- * restored copy is judged apart. Its newest backup is verified before an older one is deleted, and the newest good one
- * always stays. A backup that is dated into the future stays and takes no other's place. A locked one stays until a later
- * call.
+ * Only a valid manifest proves that this package wrote a snapshot, so all other files are kept. Each cluster,
+ * prefix and restored copy is evaluated separately. Its newest backup is verified before an older one is
+ * deleted, and its newest intact backup is always kept. A backup that is dated in the future is kept, and
+ * does not count towards the policy. A locked backup is left for a later call.
  *
- * @throws the error of the store if it cannot return a manifest, or the snapshot that is to be verified.
+ * @throws the store's error if it cannot return a manifest, or the snapshot that has to be verified.
  */
 export async function pruneBackups(
   store: BackupStore,
@@ -50,7 +54,7 @@ export async function pruneBackups(
   return await pruneStore(store, retention, options, undefined);
 }
 
-/** @param taken - a backup that was just taken and verified. Only its source is pruned then. */
+/** @param taken - A backup that was just taken and verified. If it is given, only its source is pruned. */
 export async function pruneStore(
   store: BackupStore,
   retention: BackupRetention | undefined,
@@ -74,19 +78,21 @@ export async function pruneStore(
   const removed: string[] = [];
   const remove = async (...names: readonly string[]): Promise<void> => {
     for (const name of names) if (await store.isRetained?.(name)) return;
-    // The manifest goes last: if this run is killed, it proves to the next one that the rest is ours.
+    // The manifest is deleted last. If this run is killed, it proves to the next run that the snapshot is
+    // ours.
     if (!planOnly) for (const name of [...names].reverse()) await store.delete(name);
     removed.unshift(...names);
   };
   const isGood = async (manifest: BackupManifest): Promise<boolean> =>
     isTaken(manifest) || (await verifyBackup(store, manifest)).ok;
   if (retention !== undefined) {
-    // A manifest without its snapshot is what a killed pruning leaves, but only where the rules would have removed it.
+    // An interrupted pruning leaves a manifest without its snapshot. That can only be the cause if the policy
+    // would have removed the backup, so any other such manifest is kept.
     for (const orphan of inventory.orphans.filter(isCandidate)) {
       if (own.some(source => wouldExpire(orphan, source, retention)))
         await remove(manifestName(orphan.snapshot));
     }
-    // The oldest go first, so that a lock on a newer backup does not hold them up.
+    // The oldest backups are deleted first, so that a lock on a newer one does not block them.
     for (const source of own)
       for (const manifest of [...(await expiredOf(source, retention, isGood))].reverse())
         await remove(...namesOf(manifest));
@@ -95,13 +101,16 @@ export async function pruneStore(
   return removed;
 }
 
-/** Returns whether the rules would remove the backup of a manifest whose snapshot is gone, as one of this source. */
+/**
+ * Returns whether the policy would remove a backup whose snapshot is missing, if it belonged to this source.
+ */
 function wouldExpire(
   orphan: BackupManifest,
   source: readonly BackupManifest[],
   retention: BackupRetention,
 ): boolean {
-  // The members of an old backup went with its snapshot. No data is left to lose, so it is taken for one of this source.
+  // An older manifest has no members, and without the snapshot they cannot be recovered. No data is left to
+  // lose, so the backup is assumed to belong to this source.
   const members = source
     .map(membersOf)
     .filter(known => known !== undefined)
@@ -111,7 +120,7 @@ function wouldExpire(
   return chooseBackups([...source, judged], retention).remove.includes(judged);
 }
 
-/** Returns the backups of one source that no rule keeps, except for the newest good one. */
+/** Returns the backups of one source that no rule keeps, except for the newest intact one. */
 async function expiredOf(
   source: readonly BackupManifest[],
   retention: BackupRetention,
@@ -119,7 +128,8 @@ async function expiredOf(
 ): Promise<readonly BackupManifest[]> {
   const { remove } = chooseBackups(source, retention);
   if (remove.length === 0) return [];
-  // The clocks of two runners can differ, so raft tells which data is newest. Older releases mixed restored clusters in.
+  // The clocks of two processes can differ, so the raft position decides which data is newest. That does not
+  // work for manifests without members, where older releases mixed in the backups of restored clusters.
   const byRaft = source.every(({ members }) => members !== undefined)
     ? [...source].sort((one, other) => other.term - one.term || other.index - one.index)
     : source;

@@ -11,14 +11,18 @@ interface ReadOptions {
   readonly where: string;
 }
 
-/** meta.json is the first file of a snapshot, so an archive that has not shown it by then is not worth downloading. */
+/**
+ * meta.json is the first file of a snapshot, so the download stops if it has not appeared within this many
+ * bytes.
+ */
 const mostHeadBytes = 64 << 10;
 
 /**
- * Returns the backups with the raft members of those that an earlier release wrote without them. Their
- * `leader` is no substitute: it is an API address as the client knew it, and members have cluster addresses.
+ * Returns the backups, and reads the raft members from the snapshot where an earlier release did not record
+ * them. The manifest's `leader` is no substitute: it is an API address as the client knew it, whereas members
+ * have cluster addresses.
  *
- * @throws the error of the store during an outage.
+ * @throws the store's error during an outage.
  */
 export async function recoverMembers(
   store: BackupStore,
@@ -37,7 +41,8 @@ export async function recoverMembers(
     recovered.set(manifest, members).set(originOf(manifest), members);
   }
   return backups.map(manifest => {
-    // A damaged snapshot counts with another from the same leader, so that it does not link two sources.
+    // A damaged snapshot gets the members of another one from the same leader. Without members, it could link
+    // two different sources.
     const members = recovered.get(manifest) ?? recovered.get(originOf(manifest));
     return manifest.members === undefined && members !== undefined
       ? withMembers(manifest, members)

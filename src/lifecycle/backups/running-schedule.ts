@@ -18,7 +18,7 @@ import { readInventory } from './list-backups.ts';
 import { pruneStore } from './prune-backups.ts';
 import { takeBackup } from './take-backup.ts';
 
-/** Longest sleep before the wall clock is looked at again: it may have jumped. */
+/** The longest sleep before the wall clock is read again, since it may have jumped. */
 const longestSleepMs = 60_000;
 
 const firstRetryMs = 5000;
@@ -35,7 +35,7 @@ export class RunningSchedule implements BackupSchedule {
   readonly #ended = new AbortController();
   readonly #running: Promise<void>;
   #turn: Promise<unknown> = Promise.resolve();
-  /** The id of the cluster, once a node has told it. */
+  /** The id of the cluster, once a node has reported it. */
   #cluster: string | undefined;
   /** The last backup that this process took, which is certainly of this source. */
   #taken: BackupManifest | undefined;
@@ -113,19 +113,22 @@ export class RunningSchedule implements BackupSchedule {
     }
   }
 
-  /** Waits in steps until a backup is due, by what is in the store. */
+  /** Waits until a backup is due according to the manifests in the store. */
   async #untilDue(): Promise<void> {
     const { clock } = this.#vault;
     let dueMs = await this.#putOffMs();
     if (dueMs > clock.nowMs()) this.#publish({ type: 'planned', atMs: dueMs });
     for (let left = dueMs - clock.nowMs(); left > 0; left = dueMs - clock.nowMs()) {
       await sleep(clock, Math.min(left, longestSleepMs), { signal: this.#ended.signal, where: 'backup' });
-      // Sealed nodes do not tell their cluster: the backups that were counted may be those of another one.
+      // Sealed nodes do not report their cluster id, so the due time may be based on another cluster's
+      // backups.
       if (this.#cluster === undefined) dueMs = await this.#putOffMs();
     }
   }
 
-  /** When the next one begins. Put off by chance once: one that failed then is tried again without more of it. */
+  /**
+   * Returns when the next backup starts. Jitter is drawn once per due time, so a retry is not delayed again.
+   */
   async #putOffMs(): Promise<number> {
     const dueMs = await this.#dueMs();
     if (this.#chance.dueMs !== dueMs) {
@@ -142,7 +145,8 @@ export class RunningSchedule implements BackupSchedule {
     const listing = readInventory(this.#plan.store);
     const { backups, unreadable } = await waitFor(listing, { signal: this.#ended.signal, where: 'backup' });
     const nowMs = this.#vault.clock.nowMs();
-    // Or a store that returns no manifest at all would get one backup after another. Pruning reports the error.
+    // The newest known backup counts even if its manifest is unreadable. Otherwise, a store that returns no
+    // manifests would cause one backup after another. Pruning reports the read error.
     const known = unreadable.flatMap(({ snapshot }) =>
       snapshot === this.newest?.snapshot ? this.newest : [],
     );
@@ -153,7 +157,10 @@ export class RunningSchedule implements BackupSchedule {
     return nextDueMs(this.#plan, this.newest && Date.parse(this.newest.takenAt));
   }
 
-  /** A restored copy has the same cluster id. If its backups counted, this cluster might never get one. */
+  /**
+   * Returns the newest backup of this cluster. A restored copy has the same cluster id, and if its backups
+   * counted, this cluster might never be backed up.
+   */
   async #newestOwn(backups: readonly BackupManifest[]): Promise<BackupManifest | undefined> {
     const own = bySource(backups).find(source => source.some(one => one.snapshot === this.#taken?.snapshot));
     if (own !== undefined) return own[0];
@@ -167,7 +174,10 @@ export class RunningSchedule implements BackupSchedule {
     return this.#plan.prefix ?? 'vault';
   }
 
-  /** Another runner may have been quicker; what is in the store under the lease decides. */
+  /**
+   * Acquires the lease and checks the store again, because another process may have taken the backup
+   * meanwhile.
+   */
   async #whenStillDue(): Promise<void> {
     const lease = await this.#lease?.take(this.#ended.signal);
     if (this.#lease !== undefined && lease === undefined) {
@@ -214,7 +224,10 @@ export class RunningSchedule implements BackupSchedule {
     }
   }
 
-  /** The backup is good whatever happens to the old ones; that they could not be removed is told all the same. */
+  /**
+   * Prunes old backups. A failure is reported as an event and not thrown, because the new backup is still
+   * valid.
+   */
   async #prune(taken: BackupManifest, keep: BackupRetention | undefined): Promise<void> {
     try {
       const leftAlone: string[] = [];

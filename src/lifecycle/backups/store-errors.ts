@@ -4,8 +4,8 @@ import { isVaultError } from '../../core/errors.ts';
 const unreachable = /^(?:ECONN|EHOST|ENET|ENOTCONN|ENOTFOUND|EAI_AGAIN|EPIPE|ESTALE|ETIMEDOUT|UND_ERR_)/;
 
 /**
- * For a `catch` around the read of one file. Throws unless the error can concern that file alone, such as a bad sector or
- * a deleted KMS key. An outage, rejected credentials, an abort and invalid input say nothing about the file.
+ * Rethrows an error from reading one file, unless it can be specific to that file, such as a bad sector or a
+ * deleted KMS key. An outage, rejected credentials, an abort and invalid input say nothing about the file.
  */
 export function expectFileError(error: unknown): void {
   if (isVaultError(error)) {
@@ -25,7 +25,10 @@ export function expectFileError(error: unknown): void {
   if (unreachable.test(String(code ?? cause?.code))) throw error;
 }
 
-/** For a `catch` around a step that may fail at a store or a server without harm. Invalid input is a bug, and is thrown. */
+/**
+ * Ignores the failure of a best-effort request to a store or a server. Invalid input is a bug, and is
+ * rethrown.
+ */
 export function expectRequestError(error: unknown): void {
   if (isVaultError(error, 'INVALID_INPUT')) throw error;
 }

@@ -16,23 +16,26 @@ import { expectRequestError } from './store-errors.ts';
 import { verifyBackup } from './verify-backup.ts';
 
 export interface TakeBackupOptions extends SaveSnapshotOptions {
-  /** Names begin with it; small letters, digits and dashes. Default `vault`. */
+  /** The prefix of the backup's name, in lowercase letters, digits and dashes. Default `vault`. */
   readonly prefix?: string | undefined;
-  /** Reads the snapshot back from the store before it counts. Default true. */
+  /** Reads the snapshot back from the store and verifies it before it counts as a backup. Default true. */
   readonly readBack?: boolean | undefined;
-  /** Of the lease that it is taken under; goes into the manifest. */
+  /** The fencing token of the lease under which the backup is taken. It is recorded in the manifest. */
   readonly fence?: number | undefined;
-  /** Called when all is stored and read back, before the manifest is written. What it throws undoes the backup. */
+  /**
+   * Called after the snapshot is stored and read back, and before the manifest is written. If it throws, the
+   * snapshot is deleted.
+   */
   readonly confirm?: (() => Promise<void>) | undefined;
 }
 
 /**
- * Takes one backup: a snapshot that was verified while it streamed, read back from the store and verified once
- * more, and beside it a manifest that says so. Without the manifest a snapshot does not count as a backup, so one
- * that was cut off anywhere is none.
+ * Takes one verified backup, and returns its manifest. The snapshot is verified while it streams, then read
+ * back from the store and verified again. The manifest is written last, and a snapshot without one does not
+ * count as a backup, so an interrupted run never looks like a complete one.
  *
- * @throws what {@link saveSnapshot} throws, and {@link SnapshotInvalidError} when the store gives back other bytes
- *   than it got. Nothing is left behind.
+ * @throws what {@link saveSnapshot} throws, and {@link SnapshotInvalidError} if the store returns different
+ *   bytes than it received. No file is left behind.
  */
 export async function takeBackup(
   client: ClientOrSession<VaultClient>,
@@ -72,10 +75,10 @@ export async function takeBackup(
   return manifest;
 }
 
-/** Names that backups of this process are about to take, by store. */
+/** The names that backups in progress in this process have reserved, by store. */
 const underWay = new WeakMap<BackupStore, Set<string>>();
 
-/** A name that no other backup has, also of two that begin in the same second. */
+/** Reserves a unique name, even for two backups that start in the same second. */
 function reserveName(
   store: BackupStore,
   stored: readonly string[],

@@ -6,11 +6,14 @@ import type { BackupStore } from './backup-store.ts';
 
 export interface VerifyBackupOptions {
   readonly signal?: AbortSignal | undefined;
-  /** With it the sealed sums are opened as well: the proof that these keys open it. */
+  /**
+   * The cluster's unseal key. If it is given, the sealed checksums are verified too, which proves that this
+   * key can decrypt the snapshot.
+   */
   readonly unsealKey?: Uint8Array | undefined;
 }
 
-/** Reads a backup from its store and judges every byte of it, also against the sum in its manifest. */
+/** Reads a backup from its store, and verifies the whole archive and the SHA-256 in its manifest. */
 export async function verifyBackup(
   store: BackupStore,
   manifest: BackupManifest,

@@ -17,7 +17,7 @@ import { raftLeader, throughLeader } from './through-leader.ts';
 type Join = Omit<JoinPlan, 'member'>;
 type AddOptions = Omit<MembershipOptions, 'stepDown'>;
 
-/** Returns what adding a node would do to the quorum, and changes nothing. */
+/** Performs a dry run of adding a node: it returns the effect on the quorum, and changes nothing. */
 export function addNode(
   vault: ClientOrSession<VaultClient>,
   node: ClusterNode,
@@ -25,14 +25,16 @@ export function addNode(
   options: AddOptions & { readonly planOnly: true },
 ): Promise<MembershipResult>;
 /**
- * Adds a node to a cluster, and returns when it votes and has all data: {@link joinNode}, then
- * autopilot's promotion, then the node's own index. When it was interrupted, run it again: it continues from there.
+ * Adds a node to a cluster, and returns when it is a voter and has caught up. It calls {@link joinNode},
+ * waits for autopilot to promote the node, and then waits for the node's raft index. If it is interrupted,
+ * run it again to continue.
  *
- * On OpenBao 2.6 and later, a warning on the console says to restart a node that serves other mounts than the leader, as it can after a
- * restore. For that, the token of `vault` reads `sys/mounts` and `sys/auth` on both nodes. A read that fails is skipped.
+ * On OpenBao 2.6 and later, it prints a console warning if the node serves different mounts than the leader
+ * and has to be restarted, which can happen after a restore. For this check, the token of `vault` reads
+ * `sys/mounts` and `sys/auth` on both nodes. A read that fails is skipped.
  *
- * @throws {@link QuorumAtRiskError} when so many voters are dead that one more would cost the quorum;
- *   {@link InvalidInputError} when the cluster lists another server under this id.
+ * @throws {@link QuorumAtRiskError} if so many voters are dead that adding one would lose the quorum.
+ * @throws {@link InvalidInputError} if the cluster lists another server under this id.
  *
  * @example
  * ```ts
@@ -78,7 +80,7 @@ export function addMember(
   return resumable(`addNode ${node.id}`, () => bringIn(all, node, join, options));
 }
 
-/** Refuses options that stand in the wrong argument. */
+/** Rejects options that were passed in the wrong argument. */
 export function checkPlaces(node: ClusterNode, join: Join, options: AddOptions): void {
   checkOptions(node, { argument: 'node', misplaced: ['planOnly'] });
   checkOptions(join, { argument: 'join', misplaced: ['planOnly'] });
@@ -118,7 +120,8 @@ async function bringIn(
   const { servers: members } = await leader.raft.configuration({ signal });
   const listed = members.find(member => member.node_id === node.id);
   if (listed !== undefined) {
-    // One that never voted and never reported was stopped while it joined; it has nothing that could be lost.
+    // A member that is not a voter and has never reported an index was stopped while it joined. It has no
+    // data to lose, so an empty server may take its place.
     const state = listed.voter ? undefined : await leader.raft.autopilot.state({ signal });
     if (state?.servers[node.id]?.last_index !== 0) await expectMember(node, options);
   } else {
@@ -159,12 +162,14 @@ async function bringIn(
   return nextSteps;
 }
 
-/** A client that also finds the leader when the new node has come to lead. */
+/** Returns a client that also knows the new node, in case that node becomes the leader. */
 export function withNewNode(vault: VaultClient, node: ClusterNode): VaultClient {
   return vault.nodes.length === 1 ? vault : vault.withNodes([...vault.nodes, ...node.vault.nodes]);
 }
 
-/** Refuses an empty server: it would take the place of the member whose id it has, which may be alive elsewhere. */
+/**
+ * Rejects an empty server, because it would replace the member with its id, which may be running elsewhere.
+ */
 export async function expectMember({ id, vault }: ClusterNode, { signal }: MembershipOptions): Promise<void> {
   if ((await vault.sys.sealStatus({ signal })).initialized) return;
   throw new InvalidInputError(

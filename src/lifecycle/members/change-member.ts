@@ -15,14 +15,16 @@ import { settledPlan } from './settled-plan.ts';
 import { raftLeader, stepAside, throughLeader } from './through-leader.ts';
 
 /**
- * Removes a node from a cluster, unless that would cost the quorum. Returns when neither the cluster's configuration nor
- * autopilot lists it any more. A non-voter that autopilot promotes in the meantime is removed again.
+ * Removes a node from a cluster, unless that would lose the quorum. Returns when neither the raft
+ * configuration nor autopilot lists it any more. A non-voter that autopilot promotes in the meantime is
+ * removed again.
  *
  * Wire: `GET /sys/storage/raft/configuration`, `GET .../autopilot/state`, `POST .../remove-peer`, and
  * `PUT /sys/step-down` with `stepDown`; `GET /sys/ha-status` where autopilot is off. Token: read; update on
  * `remove-peer`; update and sudo on `sys/step-down`. Retried: yes; the step-down only if nothing was sent.
  *
- * @throws {@link QuorumAtRiskError}, {@link InvalidInputError} for an unknown id, {@link VaultError} `NOT_CONVERGED`.
+ * @throws {@link QuorumAtRiskError}, {@link InvalidInputError} for an unknown id, or {@link VaultError}
+ *   `NOT_CONVERGED`.
  *
  * @example
  * ```ts
@@ -54,10 +56,11 @@ export async function removeNode(
 }
 
 /**
- * Makes a non-voter a voter and returns when it is one. OpenBao from 2.2 only.
+ * Promotes a non-voter to a voter, and returns when the change has taken effect. Requires OpenBao 2.2 or
+ * later.
  *
- * Wire: `POST /sys/storage/raft/promote`, and the reads of {@link removeNode}. Token: update, and read for the reads.
- * Retried: the change only if nothing was sent.
+ * Wire: `POST /sys/storage/raft/promote`, and the reads of {@link removeNode}. Token: update, and read for
+ * the reads. Retried: the change only if nothing was sent.
  */
 export async function promoteNode(
   vault: ClientOrSession<VaultClient>,
@@ -72,10 +75,11 @@ export async function promoteNode(
 }
 
 /**
- * Makes a voter a non-voter, unless that would cost the quorum, and returns when it is one. OpenBao from 2.2 only.
+ * Demotes a voter to a non-voter, unless that would lose the quorum, and returns when the change has taken
+ * effect. Requires OpenBao 2.2 or later.
  *
- * Wire: `POST /sys/storage/raft/demote`, and the reads of {@link removeNode}. Token: update, and read for the reads.
- * Retried: the change only if nothing was sent.
+ * Wire: `POST /sys/storage/raft/demote`, and the reads of {@link removeNode}. Token: update, and read for the
+ * reads. Retried: the change only if nothing was sent.
  */
 export async function demoteNode(
   vault: ClientOrSession<VaultClient>,
@@ -167,7 +171,8 @@ function agrees(configuration: RaftConfiguration, voters: readonly string[]): bo
 }
 
 /**
- * Vault cannot promote or demote. A request without an id shows that, and changes nothing where it can.
+ * Checks that the server supports promotion or demotion, which Vault does not. It sends a request without an
+ * id, which changes nothing on a server that does.
  *
  * @throws {@link UnsupportedByServerError}
  */

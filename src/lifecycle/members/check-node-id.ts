@@ -55,8 +55,9 @@ async function isRunningElsewhere(
 }
 
 /**
- * Rejects a node that has asked to join under the id of another member, before it gets a key share. Vault keeps one
- * challenge for each id that has asked. OpenBao keeps none, so every node passes there.
+ * Rejects a node that has requested to join under the id of another member, before it receives a key share.
+ * Vault keeps one challenge for each id that has requested to join. OpenBao keeps none, so every node passes
+ * there.
  *
  * @param askToJoin - Makes the node fetch a challenge again.
  */
@@ -71,9 +72,10 @@ export async function expectOwnChallenge(
     const found = await discardChallenge(leader, id, signal);
     if (found === undefined) return;
     if (!found) continue;
-    // A server that claims to have a discarded challenge claims that for every id.
+    // A server that still reports a challenge after discarding it does so for every id, which proves nothing.
     if ((await discardChallenge(leader, id, signal)) !== false) return;
-    // The challenge may have been another node's. It is this node's if it comes back when this node asks.
+    // The challenge may have been another node's. It is this node's if it reappears after this node's join
+    // request.
     await askToJoin();
     if ((await discardChallenge(leader, id, signal)) !== true) continue;
     throw new InvalidInputError(
@@ -85,8 +87,8 @@ export async function expectOwnChallenge(
 }
 
 /**
- * Sends an answer that is too short to be right, which makes the leader discard the challenge for this id. Returns whether
- * it had one, or `undefined` if the response does not say.
+ * Submits a challenge answer that is too short to be correct, which makes the leader discard the challenge
+ * for this id. Returns whether it had one, or `undefined` if the response does not say.
  */
 async function discardChallenge(
   leader: VaultClient,

@@ -2,8 +2,8 @@ import { durationMs } from '../../core/duration.ts';
 import type { AutopilotState } from '../../raft/routes.ts';
 
 /**
- * Says in words what autopilot's state means: whether the cluster can bear a failure, and for each server that is
- * not well, why. One sentence a line, the most urgent first.
+ * Explains an autopilot state in plain English: whether the cluster tolerates a failure, and why each
+ * unhealthy server is unhealthy. Returns one sentence per line, the most urgent first.
  */
 export function explainAutopilot(state: AutopilotState): readonly string[] {
   const lines: string[] = [];

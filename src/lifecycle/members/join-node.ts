@@ -19,47 +19,53 @@ import { Listing } from './listing.ts';
 
 export interface JoinPlan {
   /**
-   * Speaks to the cluster, with a token that may read the raft configuration. Of several nodes the leader is asked, and
-   * the next one when that dies.
+   * A client of the cluster, with a token that may read the raft configuration. If it has several nodes,
+   * requests go to the leader and fail over to the next leader.
    */
   readonly member: VaultClient;
-  /** Base URL of an unsealed member, as the joining node reaches it. Default: the address of the one that is asked. */
+  /**
+   * The base URL of an unsealed member, as the joining node reaches it. The default is the address of the
+   * node that `member` sends its requests to.
+   */
   readonly leaderApiAddress?: string | undefined;
-  /** Key shares of the cluster. Not needed when the node unseals itself by a KMS. */
+  /** The key shares of the cluster. They are not needed with auto-unseal. */
   readonly shares?: ShareSource | undefined;
-  /** How the joining node trusts the member; see {@link RaftJoinRequest}. */
+  /** The TLS settings with which the joining node connects to the member. See {@link RaftJoinRequest}. */
   readonly tls?:
     | Pick<
         RaftJoinRequest,
         'leader_ca_cert' | 'leader_client_cert' | 'leader_client_key' | 'leader_tls_servername'
       >
     | undefined;
-  /** Joins as a permanent non-voter; OpenBao from 2.2. */
+  /** Joins as a permanent non-voter. Requires OpenBao 2.2 or later. */
   readonly nonVoter?: boolean | undefined;
 }
 
 export interface JoinOptions {
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((progress: UnsealProgress) => void) | undefined;
-  /** Longest time until the node is a member. Default 120 000. */
+  /** How long to wait until the node is a member. Default 120 000. */
   readonly timeoutMs?: number | undefined;
 }
 
 /**
- * Makes a node a member of a cluster, and returns only when the cluster's own configuration lists it. What the
- * node says of itself (`joined: true`) is never believed: it says so for a node of any other cluster too. A node
- * that is a member already is left as it is, and unsealed if need be.
+ * Joins a node to a cluster, and returns only when the cluster's raft configuration lists it. The node's own
+ * `joined: true` is not trusted, because a node of any other cluster responds the same way. A node that is
+ * already a member is only unsealed, if necessary.
  *
- * The node is a member then, and not yet a voter: autopilot promotes it when it has been stable for a while.
+ * The node is not a voter yet when this returns. Autopilot promotes it after it has been stable for a while.
  *
- * Wire: `POST /sys/storage/raft/join`, `PUT /sys/unseal`, `GET /sys/storage/raft/configuration`. To check the `node_id`,
- * unless they are blocked: `POST /sys/storage/raft/bootstrap/answer`, `GET /sys/ha-status`. Token: read on the
- * configuration, for `member`. Retried: until `timeoutMs`.
+ * Wire: `POST /sys/storage/raft/join`, `PUT /sys/unseal`, `GET /sys/storage/raft/configuration`. To check the
+ * `node_id`, unless they are blocked: `POST /sys/storage/raft/bootstrap/answer`, `GET /sys/ha-status`. Token:
+ * read on the configuration, for `member`. Retried: until `timeoutMs`.
  *
- * @throws {@link InvalidInputError} when the node has the `node_id` of another member, if that shows before it joins.
- * @throws {@link VaultError} `CLUSTER_MISMATCH` when the node belongs to another cluster, `SEALED` when the cluster is,
- *   `NOT_CONVERGED` with what is missing or with the member whose address it took, and what `unsealNode` throws.
- * @throws {@link InitHalfDoneError} when the node was stopped during an earlier join: its data directory must be deleted.
+ * @throws {@link InvalidInputError} if the node is found to have the `node_id` of another member before it
+ *   joins.
+ * @throws {@link VaultError} `CLUSTER_MISMATCH` if the node belongs to another cluster, `SEALED` if the
+ *   cluster is sealed, `NOT_CONVERGED` with what is missing or with the member whose address it took, and
+ *   what `unsealNode` throws.
+ * @throws {@link InitHalfDoneError} if the node was stopped during an earlier join. Its data directory must
+ *   be deleted then.
  */
 export async function joinNode(
   node: ClusterNode,
@@ -86,13 +92,14 @@ async function untilListed(node: ClusterNode, plan: JoinPlan, options: JoinOptio
   let problem = '';
 
   const listed = await pollUntil(
-    // Broken off with its look: no share is handed in behind the back of a caller who was told that it failed.
+    // Every request uses the poll's signal, so that no share is submitted after the caller has received an
+    // error.
     async look => {
       const status = await node.vault.sys.sealStatus({ signal: look });
       if (storesInRaft(target))
         expectRaftStorage([{ address, status }], 'joinNode', 'Give it a storage "raft" block');
       try {
-        // Found anew each time: the leader may die while a node is on its way in.
+        // The leader is looked up on each attempt, because it may die while the node is joining.
         const member = await leaderAmong(plan.member, { signal: look });
         const call = { ...options, signal: look };
         if (!(await bringIn(node, { ...plan, member }, status, target, listing, call))) return undefined;
@@ -125,20 +132,27 @@ function adviceOn(error: unknown, address: string, { tls }: JoinPlan): string {
   return `; its log says why${untrusting ? '. If the cluster has a private CA, it needs that as "leader_ca_cert"' : ''}`;
 }
 
-/** Among the options, `nonVoter` would be ignored, and the node would count for the quorum. */
+/**
+ * Rejects `nonVoter` in the options, where it would be ignored and the node would count towards the quorum.
+ */
 export function checkNonVoter(plan: Pick<JoinPlan, 'nonVoter'>, options: object): void {
   if ('nonVoter' in options && options.nonVoter && plan.nonVoter !== true)
     throw new InvalidInputError('options.nonVoter', 'has no effect here; pass it beside "shares"');
 }
 
-/** A server does not say that it cannot read a CA: it goes on without, and cannot join. */
+/**
+ * Rejects a CA that is not PEM. A server silently ignores a CA that it cannot parse, and then fails to join.
+ */
 export function checkTrust(tls: JoinPlan['tls']): void {
   const { leader_ca_cert } = tls ?? {};
   if (leader_ca_cert === undefined || leader_ca_cert.includes('-----BEGIN')) return;
   throw new InvalidInputError('leader_ca_cert', 'must be a PEM string, not a path');
 }
 
-/** One try: joins if need be, unseals if need be. True when the node is open and of the right cluster. */
+/**
+ * Makes one attempt to join and unseal the node, as far as needed. Returns true if it is unsealed and belongs
+ * to the right cluster.
+ */
 async function bringIn(
   node: ClusterNode,
   plan: JoinPlan,
@@ -156,7 +170,7 @@ async function bringIn(
   }
   let now = status;
   if (status.sealed) {
-    // A token that may not see the outcome is found before there is one.
+    // Reading the configuration first detects a token that may not read it, before anything is changed.
     const members = await listing.read(plan.member, signal);
     const listed = members.find(server => server.node_id === node.id);
     if (listed !== undefined && !status.initialized)
@@ -164,11 +178,11 @@ async function bringIn(
     // With auto-unseal, a node that has joined under a member's id stays uninitialized, and fails each further request.
     if (listing.asked && !isShamir(status))
       await listing.checkSealed(plan.member, status.initialized, signal);
-    // A member takes this for nothing; a node that waits with a challenge of a dead leader gets a new one.
+    // The request is a no-op on a member. A node that holds the challenge of a dead leader gets a new one.
     const request: RaftJoinRequest = {
       ...plan.tls,
       leader_api_addr: plan.leaderApiAddress ?? (plan.member.nodes[0] as string),
-      // OpenBao keeps the flag only together with retry.
+      // OpenBao keeps `non_voter` only if `retry` is set too.
       ...(plan.nonVoter === true && { non_voter: true, retry: true }),
     };
     const askToJoin = (): Promise<unknown> => node.vault.raft.join(request, { signal });
@@ -181,7 +195,8 @@ async function bringIn(
       await expectOwnChallenge(node, members, plan.member, askToJoin, signal);
   }
   if (now.sealed) {
-    if (!isShamir(now)) return false; // it unseals itself
+    // A node with auto-unseal needs no shares, so the next attempt checks it again.
+    if (!isShamir(now)) return false;
     if (plan.shares === undefined) {
       throw new VaultError(
         'NOT_CONVERGED',
@@ -217,19 +232,22 @@ function clusterSealed(address: string, cause: VaultError): VaultError {
   );
 }
 
-/** What a server says to its last share when it was stopped while it joined. Nothing but an empty disk helps. */
+/**
+ * Recognizes a server's response to the last share after it was stopped during a join. Only wiping its data
+ * directory helps then.
+ */
 function isHalfJoined(error: unknown): boolean {
   return isVaultError(error) && /cluster already has state/.test(error.message);
 }
 
-/** Failures that another try may not meet: elections, and challenges that died with a leader. */
+/** Returns whether a retry can help, as after an election, or when a challenge was lost with its leader. */
 function mayPass(error: unknown): boolean {
   return (
     isVaultError(error, 'NO_ACTIVE_NODE') ||
     isVaultError(error, 'NETWORK') ||
     isVaultError(error, 'TIMEOUT') ||
     isVaultError(error, 'SERVER_ERROR') ||
-    // Sealed nodes that unseal themselves.
+    // `SEALED` is retryable for nodes with auto-unseal, which unseal themselves.
     (isVaultError(error, 'SEALED') && error.retryable) ||
     (isVaultError(error, 'INVALID_REQUEST') && /no expected answer/.test(error.message))
   );

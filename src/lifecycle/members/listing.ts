@@ -3,7 +3,10 @@ import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import type { RaftServer } from '../../raft/routes.ts';
 
-/** A new member unseals in about a second. One poll that misses it is no proof, since the leader may just have been deposed. */
+/**
+ * A new member unseals in about a second. One poll that does not list it is no proof, since the leader may
+ * just have been deposed.
+ */
 const graceMs = 3000;
 
 /** A node with `retry_join` answers its challenge in the background, so it can have the key before it is listed. */
@@ -23,7 +26,7 @@ export function isAboutNodeId(error: unknown): boolean {
   );
 }
 
-/** Follows the raft configuration while one node joins, to tell under which id it has joined. */
+/** Tracks the raft configuration while one node joins, to determine the id under which it has joined. */
 export class Listing {
   readonly #node: ClusterNode;
   /** True once the node has accepted a request to join. */

@@ -3,25 +3,28 @@ import type { MembershipPlan } from './quorum.ts';
 
 export interface MembershipOptions {
   readonly signal?: AbortSignal | undefined;
-  /** Is called when a step begins, after each poll while it waits for the cluster, and at the end. */
+  /** Called when a step begins, after each poll while waiting for the cluster, and at the end. */
   readonly onProgress?: OnMembershipProgress;
-  /** Longest wait until the cluster has become what was asked. Default 120 000. */
+  /** How long to wait until the cluster reflects the change. Default 120 000. */
   readonly timeoutMs?: number | undefined;
   /**
-   * Plans the change without making it. The reasons to refuse it are in `plan.refusals`; `replaceNode` throws
-   * it.
+   * Performs a dry run, which plans the change without applying it. The reasons to reject the change are in
+   * `plan.refusals`, except that `replaceNode` throws them.
    */
   readonly planOnly?: boolean | undefined;
-  /** Lets the leader step down when the change is about it; the client must know all nodes. Otherwise that is refused. */
+  /**
+   * Lets the leader step down if the change applies to it, which is rejected otherwise. The client must know
+   * all nodes.
+   */
   readonly stepDown?: boolean | undefined;
 }
 
 export interface MembershipResult {
   readonly plan: MembershipPlan;
-  /** The plan as a table for people. */
+  /** The plan as a human-readable table. */
   readonly table: string;
   /** False with `planOnly`. */
   readonly changed: boolean;
-  /** What a person has to do now. */
+  /** What the operator has to do next. */
   readonly nextSteps: readonly string[];
 }

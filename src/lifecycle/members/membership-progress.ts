@@ -8,7 +8,7 @@ type Step = (typeof addSteps | typeof changeSteps)[number];
 export interface MembershipProgress {
   /** The step that is running. `catch-up` lasts until the node has the data and its vote. */
   readonly step: Step | 'finished';
-  /** The node that the step is about. */
+  /** The id of the node that the step applies to. */
   readonly id: string;
   /** How many steps are finished or were not needed. */
   readonly done: number;

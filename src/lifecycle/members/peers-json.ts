@@ -3,16 +3,17 @@ import { InvalidInputError } from '../../core/errors.ts';
 /** One member in `peers.json`. */
 export interface Peer {
   readonly id: string;
-  /** `host:port` of the cluster listener; no scheme. */
+  /** The `host:port` of the cluster listener, without a scheme. */
   readonly address: string;
   readonly nonVoter?: boolean | undefined;
 }
 
 /**
- * The content of `<raft storage path>/raft/peers.json`, by which a server that is started takes these members
- * for the whole cluster. It is read once and deleted by the server.
+ * Returns the content of `<raft storage path>/raft/peers.json`, for recovery from a lost quorum. A server
+ * that starts with this file replaces its raft configuration with these members, and then deletes the file.
  *
- * @throws {@link InvalidInputError} for an address with a scheme or a path, a name twice, or no voter.
+ * @throws {@link InvalidInputError} for an address with a scheme or a path, a duplicate id, or a list without
+ *   a voter.
  */
 export function writePeersJson(peers: readonly Peer[]): string {
   const ids = new Set<string>();

@@ -12,11 +12,12 @@ import {
 } from './recovery-plan.ts';
 
 /**
- * Decides what to do with a cluster in trouble, from a survey: the mildest thing that can bring it back. Pure; sends
- * nothing and changes nothing. `renderRunbook` makes a page of it. A node counts as lost only if `lost` names it.
+ * Plans the disaster recovery of a cluster from a survey, and chooses the least invasive action that can
+ * restore service. It sends no requests and changes nothing. A node counts as lost only if `lost` names it.
+ * Use `renderRunbook` to format the plan.
  *
- * @throws {@link InvalidInputError} when `lost` names an unknown or a running node, or when the plan needs a node's id
- *   and neither `survey` nor `earlier` has it.
+ * @throws {@link InvalidInputError} if `lost` names an unknown or a running node, or if the plan needs a
+ *   node's id and neither `survey` nor `earlier` has it.
  *
  * @example
  * ```ts
@@ -25,10 +26,11 @@ import {
  */
 export function planRecovery(survey: ClusterSurvey, options?: RecoveryOptions): RecoveryPlan;
 /**
- * Decides what to do with a cluster in trouble: the mildest thing that can bring it back. Pure; sends nothing and
- * changes nothing. `renderRunbook` makes a page of it.
+ * Plans the disaster recovery of a cluster from your description of its nodes, and chooses the least invasive
+ * action that can restore service. It sends no requests and changes nothing. Use `renderRunbook` to format
+ * the plan.
  *
- * @throws {@link InvalidInputError} when there are no nodes.
+ * @throws {@link InvalidInputError} if there are no nodes.
  */
 export function planRecovery(situation: RecoverySituation): RecoveryPlan;
 export function planRecovery(
@@ -57,7 +59,7 @@ export function planRecovery(
 
 function mildestPlan(situation: RecoverySituation): RecoveryPlan {
   const { nodes, sharesAtHand = true } = situation;
-  // These may never have had a vote; whether they have shows when the others are open.
+  // These nodes may never have been voters. That only becomes clear once the others are unsealed.
   const outside = nodes.filter(({ state }) => state === 'removed' || state === 'uninitialized');
   const voters = nodes.filter(node => node.voter !== false && !outside.includes(node));
   if (nodes.length === 0) throw new InvalidInputError('nodes', 'must name at least one node');
@@ -109,7 +111,7 @@ function mildestPlan(situation: RecoverySituation): RecoveryPlan {
     );
   }
   const left = [...open, ...sealed, ...away];
-  // A member without a vote has the data too, and peers.json gives it one.
+  // A non-voter has the data too, and peers.json can make it a voter.
   const voteless = inState('active', 'standby', 'sealed', 'unreachable').filter(
     node => !voters.includes(node),
   );
@@ -201,7 +203,10 @@ function withLeader({ nodes, sharesAtHand = true }: RecoverySituation, leader: T
   return plan('nothing', [], `${leader.id} leads and every node is unsealed`, []);
 }
 
-/** A node whose id is not known goes by its address, which is not repeated. */
+/**
+ * Returns a node's id followed by its location. If the id is unknown, it is the address, which is not
+ * repeated.
+ */
 function located({ id, address }: TroubledNode, place: string): string {
   return id === address ? id : `${id} ${place}`;
 }

@@ -1,7 +1,10 @@
 import { VaultError } from '../../core/errors.ts';
 import type { MembershipPlan } from './quorum.ts';
 
-/** A change of membership, or a restart, was refused and not made. `plan` shows before and after. */
+/**
+ * Thrown instead of a membership change or a restart that would put the quorum at risk. `plan` shows the
+ * quorum before and after the rejected change.
+ */
 export class QuorumAtRiskError extends VaultError {
   override readonly name: string = 'QuorumAtRiskError';
   readonly plan: MembershipPlan;

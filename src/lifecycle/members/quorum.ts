@@ -7,21 +7,21 @@ export interface Member {
   readonly id: string;
   readonly voter: boolean;
   readonly leader: boolean;
-  /** As autopilot says; taken for granted where autopilot says nothing. */
+  /** The health that autopilot reports. Without an autopilot state, the member is assumed to be healthy. */
   readonly healthy: boolean;
-  /** Has not reported to this leader yet: it is dead, or the leader is new. */
+  /** Whether it has not reported to this leader yet, because it is dead or the leader is new. */
   readonly unheard?: boolean | undefined;
-  /** How long ago the leader heard from it, where autopilot says. */
+  /** The time since its last contact with the leader, if autopilot reports it. */
   readonly silentMs?: number | undefined;
 }
 
-/** What a set of members can bear. */
+/** The quorum and failure tolerance of a set of members. */
 export interface QuorumView {
   readonly voters: readonly string[];
   readonly deadVoters: readonly string[];
-  /** Votes needed for any write. */
+  /** The number of votes that a write needs. */
   readonly quorum: number;
-  /** How many more voters may fail. Negative: there is no quorum. */
+  /** How many more voters may fail. It is negative if there is no quorum. */
   readonly failuresTolerated: number;
 }
 
@@ -30,14 +30,14 @@ export type MembershipChange = {
   readonly id: string;
 };
 
-/** A change before it is made: what the cluster is, what it would be, and why it must not be. */
+/** A planned membership change: the quorum before and after it, and any reasons to reject it. */
 export interface MembershipPlan {
   readonly change: MembershipChange;
   readonly before: QuorumView;
   readonly after: QuorumView;
-  /** Empty when the change is safe. */
+  /** The reasons to reject the change. It is empty if the change is safe. */
   readonly refusals: readonly string[];
-  /** True when the change is about the leader, which has to step down first. */
+  /** True if the change applies to the leader, which has to step down first. */
   readonly leader: boolean;
 }
 
@@ -68,10 +68,10 @@ export function quorumOf(members: readonly Member[]): QuorumView {
 }
 
 /**
- * Works out a change of membership without making it, and says why it must not be made: it would lose the
- * quorum, it would keep a dead voter and give up a living one, or it would take the last voter.
+ * Plans a membership change without applying it. The plan rejects a change that would lose the quorum, give
+ * up a healthy voter while keeping a dead one, or remove the last voter.
  *
- * @throws {@link InvalidInputError} when there is no such member, or the change is one already.
+ * @throws {@link InvalidInputError} if there is no such member, or if the change is already in effect.
  */
 export function planMembership(members: readonly Member[], change: MembershipChange): MembershipPlan {
   const { kind, id } = change;
@@ -128,7 +128,7 @@ function refusalsOf(
   return refusals;
 }
 
-/** The plan as a table for people: before and after, side by side. */
+/** Formats a plan as a table, with the state before and after side by side. */
 export function describePlan({ change, before, after, refusals }: MembershipPlan): string {
   const rows: [string, string, string][] = [
     ['', 'before', 'after'],

@@ -8,7 +8,10 @@ import {
   type TroubledNode,
 } from './recovery-plan.ts';
 
-/** The quorum is lost, and some nodes still have the data: the one with the most becomes a new cluster of one. */
+/**
+ * Plans for a lost quorum where some nodes still have data. The most up-to-date one becomes a single-node
+ * cluster.
+ */
 export function fromSurvivors(
   { sharesAtHand = true }: RecoverySituation,
   survivors: readonly TroubledNode[],
@@ -95,7 +98,10 @@ export function findShares(on: readonly TroubledNode[]): RecoveryPlan {
   ]);
 }
 
-/** Most entries first; who did not tell comes after who did, an open node before a sealed one. */
+/**
+ * Sorts by applied index, highest first and unknown last. Among equals, an unsealed node comes before a
+ * sealed one.
+ */
 function byIndex(a: TroubledNode, b: TroubledNode): number {
   const difference = BigInt(b.appliedIndex ?? -1) - BigInt(a.appliedIndex ?? -1);
   if (difference !== 0n) return difference > 0n ? 1 : -1;

@@ -1,16 +1,18 @@
-/** What is known of one node of a cluster in trouble. */
+/** The known state of one node of a cluster that needs recovery. */
 export interface TroubledNode {
   /** Its `node_id`. */
   readonly id: string;
   readonly address: string;
-  /** `host:port` of its cluster listener, as the raft configuration has it. */
+  /** The `host:port` of its cluster listener, as in the raft configuration. */
   readonly clusterAddress: string;
   /**
-   * `lost`: it will not come back, and neither will its disk. `unreachable`: it does not answer now. `removed`: the raft
-   * configuration does not list it any more; nodes of OpenBao do not say so themselves.
+   * The state of the node.
+   * - `lost`: neither the node nor its disk will come back.
+   * - `unreachable`: it does not respond at the moment.
+   * - `removed`: the raft configuration no longer lists it. OpenBao nodes do not report this themselves.
    */
   readonly state: 'active' | 'standby' | 'sealed' | 'uninitialized' | 'removed' | 'unreachable' | 'lost';
-  /** False for a member that has no vote. Default true. */
+  /** False for a non-voter. Default true. */
   readonly voter?: boolean | undefined;
   /** The last raft entry that it has applied, if known. */
   readonly appliedIndex?: number | bigint | undefined;
@@ -25,7 +27,7 @@ export interface RecoverySituation {
   readonly snapshot?:
     | { readonly place: string; readonly index: number; readonly takenAt: string }
     | undefined;
-  /** False when the key shares of the cluster cannot be had. Default true. */
+  /** False if the key shares of the cluster are unavailable. Default true. */
   readonly sharesAtHand?: boolean | undefined;
 }
 
@@ -45,14 +47,14 @@ export type RecoveryAction =
 
 export interface RecoveryPlan {
   readonly action: RecoveryAction;
-  /** The nodes that the action is about. */
+  /** The ids of the nodes that the action applies to. */
   readonly on: readonly string[];
   readonly reason: string;
   /** The data that this action loses, or `undefined`. */
   readonly dataLoss: string | undefined;
-  /** With `peers-json`: the content of the file. */
+  /** The content of `peers.json`, if the action is `peers-json`. */
   readonly peersJson: string | undefined;
-  /** For the person who does it, in order. */
+  /** The steps for the operator, in order. */
   readonly steps: readonly string[];
 }
 

@@ -3,7 +3,7 @@ import { InvalidInputError } from '../../core/errors.ts';
 import type { MembershipOptions } from './membership-options.ts';
 import type { MembershipPlan } from './quorum.ts';
 
-/** What the change itself would be refused for because it is about the leader. */
+/** Returns the reasons to reject a change because it applies to the leader. */
 export function refusalsOfLead(
   vault: VaultClient,
   { leader, change: { kind, id } }: MembershipPlan,
@@ -14,7 +14,7 @@ export function refusalsOfLead(
   return vault.nodes.length > 1 ? [] : [`${id} leads, and the client must know all nodes to see who follows`];
 }
 
-/** Whoever knows one node only would wait in vain for the one that leads after a step-down. */
+/** Rejects a client with a single node, which could never find the new leader after a step-down. */
 export function expectAllNodes(vault: VaultClient, leader: string): void {
   if (vault.nodes.length > 1) return;
   throw new InvalidInputError(

@@ -14,9 +14,10 @@ export interface MembersSeen {
 }
 
 /**
- * Returns the poll that follows a removal. Autopilot promotes non-voters from a state that is some seconds old, and a
- * promotion adds a server that is absent. So a non-voter is only removed when that state no longer lists it, and the
- * configuration, read after the state, does not either. If it has returned, it is removed again.
+ * Returns the poll that follows a removal. Autopilot promotes non-voters based on a state that is some
+ * seconds old, and a promotion adds a server that is absent. So a non-voter counts as removed only when that
+ * state no longer lists it, and neither does the configuration that is read afterwards. If it has returned,
+ * it is removed again.
  */
 export function removalCheck(
   id: string,
@@ -28,7 +29,7 @@ export function removalCheck(
     const { config } = (reply.body as { data: { config: RaftConfiguration } }).data;
     const state = await leader.raft.autopilot.state(call);
     const seen = { configuration: config, state };
-    // The state of a mock may never change.
+    // A response without Vault's headers may come from a mock, whose autopilot state may never change.
     if (state === undefined || !hasVaultHeaders(reply)) return seen;
     // A node that has just become a voter is still a non-voter in the state.
     promotable ||= state.servers[id]?.status === 'non-voter';

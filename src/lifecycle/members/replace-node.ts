@@ -16,12 +16,12 @@ import { settledPlan } from './settled-plan.ts';
 import { raftLeader } from './through-leader.ts';
 
 /**
- * Replaces a node, dead or alive, by a new one. The new one joins first, so that the cluster is never weaker than before.
- * Writers can go on meanwhile.
+ * Replaces a dead or running node with a new one. The new node joins first, so that the failure tolerance
+ * never drops. The cluster keeps accepting writes meanwhile.
  *
- * @throws what `addNode` and {@link removeNode} throw. After a failure the new node may be a member already,
- *   and the same call goes on from there. When the old one is gone as well it says so, as an error: a mistyped
- *   `oldId` looks the same.
+ * @throws what `addNode` and {@link removeNode} throw. After a failure, the new node may already be a member,
+ *   and the same call continues from there. If the old node has been removed as well, the call throws,
+ *   because that cannot be distinguished from a mistyped `oldId`.
  *
  * @example
  * ```ts
@@ -60,7 +60,7 @@ export async function replaceNode(
   const plan = await resumable(`replaceNode ${oldId}`, async () => {
     const leader = await raftLeader(all, 'replaceNode', options);
     await expectOldMember(leader, change, options);
-    // Both steps are planned before the first is made.
+    // The removal is planned before the new node is added, so that an unsafe replacement changes nothing.
     const voter = { id: node.id, voter: true, leader: false, healthy: true };
     return await settledPlan(leader, { kind: 'remove', id: oldId }, options, [voter]);
   });
@@ -80,7 +80,8 @@ export async function replaceNode(
     });
     return { ...removed, nextSteps: [...nextSteps, ...removed.nextSteps] };
   } catch (error) {
-    // Much may have happened while the new one joined; the old one may lead by now.
+    // The cluster may have changed while the new node joined. For example, the old node may have become the
+    // leader.
     if (!(error instanceof QuorumAtRiskError)) throw error;
     throw new QuorumAtRiskError(
       error.plan,

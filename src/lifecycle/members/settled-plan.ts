@@ -16,7 +16,7 @@ async function readMembers(leader: VaultClient, { signal }: MembershipOptions): 
   const state = await leader.raft.autopilot.state({ signal });
   const members = membersOf(configuration, state);
   if (state !== undefined) return members;
-  // With autopilot switched off the active node still lists who has reported to it in the last 15 s.
+  // Without autopilot, the active node still lists the nodes that have reported to it in the last 15 s.
   const heard = new Set((await leader.sys.haStatus({ signal })).map(node => node.cluster_address));
   return members.map((member, index) => {
     const { address, leader: leads } = configuration.servers[index] as RaftServer;
@@ -25,8 +25,9 @@ async function readMembers(leader: VaultClient, { signal }: MembershipOptions): 
 }
 
 /**
- * The plan once everyone has reported to the leader. A new one, and one that took a restore, calls everyone unhealthy
- * until then, which takes up to 10 s; who is still silent after twice that is dead.
+ * Returns the plan once the health of the members is known. A leader that is new, or has just restored a
+ * snapshot, considers every node unhealthy until it reports, which takes up to 10 s. A node that has not
+ * reported after twice that time counts as dead.
  */
 export async function settledPlan(
   leader: VaultClient,
@@ -39,10 +40,11 @@ export async function settledPlan(
   const look = async (): Promise<boolean> => {
     const askedMs = leader.clock.monotonicMs();
     const listed = await readMembers(leader, options);
-    // One of them may have joined before, in a run that was broken off.
+    // One of `others` may already have joined, in a run that was interrupted.
     const members = [...listed.filter(({ id }) => others.every(other => other.id !== id)), ...others];
     plan = planMembership(members, wanted);
-    // Autopilot calls a node healthy until 10 s after its death. One that the quorum hangs on has to be heard from first.
+    // Autopilot reports a node as healthy for 10 s after it dies, so a node that the quorum depends on must
+    // have contacted the leader since this call began.
     const heard = members.map(member => {
       const silent = member.silentMs !== undefined && member.silentMs >= askedMs - begunMs;
       return silent ? { ...member, healthy: false } : member;
@@ -52,7 +54,8 @@ export async function settledPlan(
       plan = proven;
       return false;
     }
-    // The one that the change is about may be alive as well: then another may have to go first.
+    // The node being changed may be alive although it has not reported yet. A dead voter might then have to
+    // be removed first, so the plan is final only if it is safe in both cases.
     const alive = members.map(member => (member.id === wanted.id ? { ...member, healthy: true } : member));
     const safe = plan.refusals.length + planMembership(alive, wanted).refusals.length === 0;
     return safe || members.every(({ healthy, unheard }) => healthy || unheard !== true);

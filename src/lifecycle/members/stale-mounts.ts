@@ -11,8 +11,9 @@ const lagMs = 3000;
 const intervalMs = 500;
 
 /**
- * Returns a step if a node that has caught up serves other mounts than the leader. After a restore, a new node of OpenBao can
- * load its mounts while it replays the log from before the restore, and it keeps them when the snapshot arrives.
+ * Returns a next step if a node that has caught up serves different mounts than the leader. After a restore,
+ * a new OpenBao node can load its mounts while it replays the log from before the restore, and it keeps them
+ * when the snapshot arrives.
  *
  * @param status - The node's own response to `sys/leader`.
  */

@@ -8,7 +8,7 @@ import { checkOptions } from '../../http/request/check-options.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { MembershipOptions } from './membership-options.ts';
 
-/** Returns the leader that a change goes through. Refuses bad options, and a cluster without raft. */
+/** Returns the leader to send a change to. Rejects invalid options, and a cluster without raft storage. */
 export async function raftLeader(
   vault: VaultClient,
   where: string,
@@ -22,7 +22,7 @@ export async function raftLeader(
   return leader;
 }
 
-/** Who leads at this moment, if anybody does. */
+/** Returns the current leader, or `undefined` if there is none. */
 async function leaderNow(
   vault: VaultClient,
   { signal }: MembershipOptions,
@@ -36,8 +36,8 @@ async function leaderNow(
 }
 
 /**
- * Looks through the leader, for when the change is made: one that moves or stands still then is a matter of waiting
- * for the next one, not of failure.
+ * Returns a poll that queries the leader after a change was applied. If the leader changes or stops
+ * responding, that is not a failure: the poll returns `undefined`, and the next one goes to the new leader.
  */
 export function throughLeader<Seen>(
   vault: VaultClient,

@@ -21,7 +21,10 @@ export function damagedRecord(record: string, problem = 'does not match its auth
   );
 }
 
-/** Returns the error of work on one record instead of throwing it, so that one bad record does not cost the others. */
+/**
+ * Returns the error from reading one record instead of throwing it, so that one bad record does not fail the
+ * others.
+ */
 export async function orProblem<Value>(work: () => Promise<Value>): Promise<Value | VaultError> {
   try {
     return await work();
@@ -48,7 +51,7 @@ export function sealedNamespace(path: string): SealedError {
   return new SealedError('NAMESPACE_SEALED', asAnswer(503), problem);
 }
 
-/** These codes promise the fields of a server's answer. */
+/** Errors with these codes must have the fields of an HTTP response, although no request was sent. */
 function asAnswer(status: number): ResponseErrorFields {
   return {
     route: 'snapshot',

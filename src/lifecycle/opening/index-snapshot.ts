@@ -7,26 +7,32 @@ import { type GoodSnapshot, SnapshotInvalidError } from '../../raft/archive/verd
 import { readThrough, type VerifySnapshotOptions } from '../../raft/archive/verify-snapshot.ts';
 import { where } from './errors.ts';
 
-/** What the first reading keeps of a snapshot. It needs no key, and decrypts nothing. */
+/** What the first pass over a snapshot retains. That pass needs no key, and decrypts nothing. */
 export interface SnapshotIndex {
   readonly open: () => AsyncIterable<Uint8Array>;
   readonly verdict: GoodSnapshot;
-  /** To the second, rounded down. */
+  /** Rounded down to the second. */
   readonly takenAtMs: number;
   readonly sums: Uint8Array;
   readonly sealedSums: Uint8Array;
   readonly records: number;
   readonly blocks: readonly StateBlock[];
-  /** Keys, mount tables and children, by the prefix of their namespace and the rest of their name. */
+  /**
+   * The key records, mount tables and child namespaces, by namespace prefix and then by the rest of their
+   * name.
+   */
   readonly core: ReadonlyMap<string, ReadonlyMap<string, Uint8Array>>;
-  /** Records that KV 2 needs before those that stand in front of them. Having them saves one reading. */
+  /**
+   * The KV v2 records that are needed to read records that precede them in the file. Caching them saves one
+   * pass.
+   */
   readonly early: ReadonlyMap<string, Uint8Array>;
 }
 
 const coreRecord =
   /^(?:namespaces\/[^/]+\/)?core\/(?:keyring|hsm|shamir-kek|seal-config|recovery-(?:key|config)|(?:local-)?(?:mounts|auth)|namespaces)(?:\/|$)/;
 const earlyRecord = /^(?:namespaces\/[^/]+\/)?logical\/[^/]+\/[^/]{36}\/(?:salt|policy\/metadata|upgrading)$/;
-/** Secrets of KV 1 can have such names too. */
+/** The prefetched records are limited in size, because KV v1 secrets can have matching names too. */
 const mostEarlyBytes = 4 << 20;
 
 const hasher = (): Sha256 => (nativeSums.hasher ?? sha256)();
@@ -37,12 +43,16 @@ export function sha256Hex(bytes: Uint8Array): string {
   return toHex(hash.digest());
 }
 
-/** `namespaces/<uuid>/`, or `''` for a record of the root namespace. */
+/** Returns the namespace prefix of a record: `namespaces/<uuid>/`, or `''` in the root namespace. */
 export function prefixOf(record: string): string {
   return /^namespaces\/[^/]+\//.exec(record)?.[0] ?? '';
 }
 
-/** Reads a snapshot to its end. @throws {@link SnapshotInvalidError} unless it is whole. */
+/**
+ * Verifies and indexes a snapshot in one pass.
+ *
+ * @throws {@link SnapshotInvalidError} unless it is intact.
+ */
 export async function indexSnapshot(
   open: SnapshotIndex['open'],
   options: Pick<VerifySnapshotOptions, 'signal' | 'onProgress' | 'expectedSha256'>,

@@ -1,7 +1,7 @@
 import { damagedRecord, unknownLayout } from './errors.ts';
 import { bytesOf, readJson, readKey, readList } from './record-forms.ts';
 
-/** The key of each term. Their bytes cannot be read back. */
+/** The encryption key of each term. The keys are not extractable. */
 export type Keyring = ReadonlyMap<number, CryptoKey>;
 
 const [headBytes, nonceBytes] = [5, 12];
@@ -19,7 +19,10 @@ export async function takeKey(
   }
 }
 
-/** Opens nonce, ciphertext and tag of AES-GCM. Returns `undefined` if the tag is wrong. */
+/**
+ * Decrypts an AES-GCM message that consists of nonce, ciphertext and tag. Returns `undefined` if the tag is
+ * wrong.
+ */
 export async function decrypt(
   key: CryptoKey,
   sealed: Uint8Array,
@@ -32,12 +35,15 @@ export async function decrypt(
   );
 }
 
-/** The term that a record claims. */
+/** Returns the key term in the header of a record. */
 export function termOf(value: Uint8Array): number {
   return new DataView(value.buffer, value.byteOffset).getUint32(0);
 }
 
-/** Decrypts a record: term, format, then AES-GCM. Format 2 binds the record to its whole name. */
+/**
+ * Decrypts a record, which consists of a term, a format byte and an AES-GCM message. Format 2 also
+ * authenticates the record's full name.
+ */
 export async function openRecord(keyring: Keyring, name: string, value: Uint8Array): Promise<Uint8Array> {
   const format = value[headBytes - 1];
   if (format !== 1 && format !== 2) throw unknownLayout(name, 'is not encrypted in a known format');
@@ -48,7 +54,7 @@ export async function openRecord(keyring: Keyring, name: string, value: Uint8Arr
   return plain;
 }
 
-/** Opens `core/keyring`. It claims term 1, but the root key encrypts it. */
+/** Decrypts `core/keyring`. Its header says term 1, but it is encrypted with the root key. */
 export async function openKeyring(rootKey: Uint8Array, name: string, value: Uint8Array): Promise<Keyring> {
   const plain = await openRecord(new Map([[1, await takeKey(rootKey)]]), name, value);
   try {

@@ -2,7 +2,10 @@ import type { Kv2Config, Kv2Metadata } from '../../secrets/routes.ts';
 import { unknownLayout } from './errors.ts';
 import { Message } from './record-forms.ts';
 
-/** Reads the metadata of a secret into the form of the API. It has the path in clear. */
+/**
+ * Parses the metadata of a secret into the format of the API. The record also contains the secret's plaintext
+ * path.
+ */
 export function parseMetadata(
   record: string,
   plain: Uint8Array,
@@ -40,7 +43,7 @@ export function parseConfig(record: string, plain: Uint8Array): Kv2Config {
 }
 
 function settingsOf(message: Message, first: number): Kv2Config {
-  // A negative one, however short, switches expiry off.
+  // Any negative duration disables expiry, so one of less than a second must not be rounded to zero.
   const lifetime = message.message(first + 2);
   return {
     max_versions: message.number(first),
@@ -50,7 +53,7 @@ function settingsOf(message: Message, first: number): Kv2Config {
   };
 }
 
-/** RFC 3339 with nanoseconds, as Go writes it; `''` for none. */
+/** Formats a timestamp as Go does, in RFC 3339 with nanoseconds. Returns `''` if the field is missing. */
 function timeOf(message: Message, field: number): string {
   if (!message.has(field)) return '';
   const time = message.message(field);
@@ -61,7 +64,7 @@ function timeOf(message: Message, field: number): string {
   return `${date.toISOString().slice(0, -5)}${fraction}Z`;
 }
 
-/** As Go writes it. The API takes only whole seconds. */
+/** Formats a duration as Go does. The API accepts only whole seconds. */
 function durationOf(seconds: number): string {
   if (seconds < 0) return `-${durationOf(-seconds)}`;
   const hours = seconds >= 3600 ? `${Math.floor(seconds / 3600)}h` : '';

@@ -3,7 +3,7 @@ import { sha256Hex } from './index-snapshot.ts';
 import { takeKey } from './keyring.ts';
 import { bytesOf } from './record-forms.ts';
 
-/** The name of the record with the data of one version. */
+/** Returns the name of the record that holds the data of one version. */
 export function versionName(salt: string, path: string, version: number): string {
   const hash = sha256Hex(bytesOf(`${salt}${path}|${version}`));
   return `versions/${hash.slice(0, 3)}/${hash.slice(3)}`;
@@ -14,16 +14,17 @@ export function segmentsOf(path: string): string[] {
 }
 
 /**
- * Makes the key for {@link metadataName}, and overwrites `bytes`. It is HKDF-SHA256 in its steps: Node's own refuses a
- * context of more than 1024 bytes, and paths can be longer.
+ * Derives the key for {@link metadataName}, and overwrites `bytes`. HKDF-SHA256 is computed step by step,
+ * because Node's implementation rejects a context of more than 1024 bytes, and paths can be longer.
  */
 export async function takeNamesKey(bytes: Uint8Array): Promise<CryptoKey> {
   return await takeHmacKey(await hmac(await takeHmacKey(new Uint8Array(32)), bytes));
 }
 
 /**
- * The name of the record with the metadata of a secret, or that of a folder of them. The engine encrypts each segment with
- * a key of its folder, and always to the same text. So one secret is found without decrypting any other.
+ * Returns the name of the record that holds the metadata of a secret, or the name of a folder of such
+ * records. The engine encrypts each path segment deterministically, with a key derived from its folder, so
+ * one secret can be found without decrypting any other.
  */
 export async function metadataName(key: CryptoKey, backendUuid: string, path: string): Promise<string> {
   let context = `${backendUuid}/metadata`;

@@ -6,14 +6,17 @@ import { type Fields, gunzip, readJson, readList, readString } from './record-fo
 import type { SnapshotMount } from './snapshot-types.ts';
 
 export interface StoredMount {
-  /** With a slash at the end. */
+  /** The path, with a trailing slash. */
   readonly path: string;
   readonly info: SnapshotMount;
-  /** KV 2 keeps its records in a folder of this name. */
+  /** KV v2 keeps its records in a folder of this name. */
   readonly backendUuid: string;
 }
 
-/** Returns the secrets engines or the login methods, and an error for each record of them that cannot be read. */
+/**
+ * Returns the secrets engines or the auth methods, and an error for each of their records that cannot be
+ * read.
+ */
 export async function readMounts(
   { core, prefix, keyring }: OpenNamespace,
   table: 'mounts' | 'auth',
@@ -27,7 +30,10 @@ export async function readMounts(
   return (await Promise.all(found)).flat();
 }
 
-/** Returns the secrets engine at a path. An entry that cannot be read matters only if it may be that one. */
+/**
+ * Returns the secrets engine at a path. An unreadable entry is an error only if no readable entry has that
+ * path.
+ */
 export async function findMount(namespace: OpenNamespace, path: string): Promise<StoredMount | undefined> {
   const mounts = await readMounts(namespace, 'mounts');
   const mount =
@@ -36,11 +42,14 @@ export async function findMount(namespace: OpenNamespace, path: string): Promise
   return mount;
 }
 
-/** Vault stores a whole table, as the letter G and gzip. OpenBao stores each entry by itself. */
+/**
+ * Parses a mount record. Vault stores the whole table in one, as the letter G followed by gzip data. OpenBao
+ * stores one record for each entry.
+ */
 export function parseMounts(record: string, plain: Uint8Array): StoredMount[] {
   const json = readJson(record, plain[0] === 0x47 ? gunzip(record, plain.subarray(1)) : plain);
   const entries = Object.hasOwn(json, 'entries') ? readList(record, json['entries'] ?? []) : [json];
-  // Such a table also lists the engines of other namespaces.
+  // A table in the root namespace also lists the engines of other namespaces.
   const isOwn = ({ namespace_id: id }: Fields): boolean =>
     !record.startsWith('core/') || !id || id === 'root';
   return entries.filter(isOwn).map(entry => parseEntry(record, entry));

@@ -7,12 +7,12 @@ import { readJson, readString } from './record-forms.ts';
 import { type Lock, rootKeyRecord, type Unlocked, unlock } from './unlock.ts';
 
 export interface Namespace {
-  /** With a slash at the end; `''` for the root. */
+  /** The path, with a trailing slash, or `''` for the root namespace. */
   readonly path: string;
-  /** What the names of its records begin with. */
+  /** The prefix of the names of its records. */
   readonly prefix: string;
   readonly core: ReadonlyMap<string, Uint8Array>;
-  /** `undefined` if it has a seal of its own that was not opened. */
+  /** `undefined` if the namespace has its own seal and no shares were given for it. */
   readonly keyring: Keyring | undefined;
   /** The keyring of its parent. */
   readonly above?: Keyring;
@@ -22,15 +22,15 @@ export interface Namespace {
 export type OpenNamespace = Namespace & { readonly keyring: Keyring };
 
 export interface Namespaces {
-  /** By prefix, parents first. Those below a sealed one are not known. */
+  /** The namespaces by prefix, parents first. Those below a sealed namespace are unknown. */
   readonly all: ReadonlyMap<string, Namespace>;
-  /** Why one may be missing. */
+  /** The error from a namespace record that could not be read, in which case `all` is incomplete. */
   readonly problem: VaultError | undefined;
 }
 
 type Keys = Pick<Lock, 'signal' | 'onEvent'> & { readonly shares: ReadonlyMap<string, ShareSource> };
 
-/** Walks from the root through all namespaces, and opens the seals for which there are shares. */
+/** Traverses all namespaces from the root, and unseals those for which there are shares. */
 export async function openNamespaces(
   index: SnapshotIndex,
   { keyring, wrongShares }: Unlocked,
@@ -79,7 +79,10 @@ function readNamespace(record: string, plain: Uint8Array): Pick<Namespace, 'path
   return { path: readString(record, path), prefix: `namespaces/${readString(record, uuid)}/` };
 }
 
-/** Replaces the inherited keyring, if the namespace has a seal. The parent's keyring encrypts the settings of that. */
+/**
+ * Replaces the inherited keyring if the namespace has its own seal. The configuration of that seal is
+ * encrypted with the parent's keyring.
+ */
 async function openSeal(namespace: OpenNamespace, keys: Keys): Promise<Namespace> {
   const { path, prefix } = namespace;
   if (!namespace.core.has(rootKeyRecord)) return namespace;

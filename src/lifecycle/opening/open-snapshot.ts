@@ -20,33 +20,40 @@ import { byCodePoint, snapshotView } from './snapshot-view.ts';
 import { checkSealedSums, unlock } from './unlock.ts';
 
 export interface OpenSnapshotOptions {
-  /** The key shares of the snapshot's time. With auto-unseal they are optional: recovery shares are only checked. */
+  /**
+   * The key shares that were valid when the snapshot was taken. With auto-unseal they are optional, and
+   * recovery shares are only verified.
+   */
   readonly shares?: ShareSource | undefined;
-  /** For a cluster with auto-unseal. */
+  /** The seal of a cluster with auto-unseal. */
   readonly seal?: AutoSeal | undefined;
-  /** OpenBao: the shares of namespaces with a seal of their own, by their whole path. */
+  /** The key shares of OpenBao namespaces that have their own seal, by full namespace path. */
   readonly namespaceShares?: Readonly<Record<string, ShareSource>> | undefined;
-  /** The SHA-256 that the file must have, such as that of its manifest. */
+  /** The SHA-256 that the file must have, such as the one in its manifest. */
   readonly expectedSha256?: string | undefined;
-  /** Stops the opening. Afterwards it closes the snapshot. */
+  /** Aborts the call. If it aborts after the call has returned, it closes the snapshot. */
   readonly signal?: AbortSignal | undefined;
   /** Reports each share that a prompt or a store supplies, and each wrong one. */
   readonly onEvent?: CeremonyListener | undefined;
-  /** Counts the bytes that are checked. */
+  /** Reports the number of bytes that have been verified. */
   readonly onProgress?: ((progress: { readonly done: number }) => void) | undefined;
   readonly clock?: Clock | undefined;
 }
 
 /**
- * Opens a raft snapshot with its key shares or its seal, without a server, to read KV secrets, mounts and policies. It
- * checks the whole file before it asks for a share, and writes nothing to disk. No audit log sees what you read.
+ * Opens a raft snapshot offline with its key shares or its seal, to read KV secrets, mounts and policies. It
+ * verifies the whole file before it requests a share, and writes nothing to disk. Reads do not appear in any
+ * audit log.
  *
- * Wire: with a transit seal, `POST /{mount_path}/decrypt/{key_name}`. Token: update on that path. Retried: yes.
+ * Wire: with a transit seal, `POST /{mount_path}/decrypt/{key_name}`. Token: update on that path. Retried:
+ * yes.
  *
- * Later calls read `source` again.
+ * The methods of the result read `source` again.
  *
- * @throws {@link VaultError} `SNAPSHOT_INVALID` for a damaged file or record, `INVALID_INPUT` for too few shares,
- * `SHARES_REJECTED` for those of another generation, and `UNSUPPORTED_BY_SERVER` for an unknown layout.
+ * @throws {@link VaultError} `SNAPSHOT_INVALID` for a damaged file or record, `INVALID_INPUT` for too few
+ *   shares, `SHARES_REJECTED` for shares of another key generation, and `UNSUPPORTED_BY_SERVER` for an
+ *   unknown storage layout.
+ *
  * @example
  * ```ts
  * await using backup = await openSnapshot(fileSource('raft.snap'), { shares });

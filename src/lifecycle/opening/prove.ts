@@ -9,7 +9,7 @@ import type { Reading } from './reading.ts';
 import type { ProveOptions, ShutRecords, SnapshotProof } from './snapshot-types.ts';
 import { rootKeyRecord } from './unlock.ts';
 
-/** Records that a server may write past its keyring. */
+/** The records that a server may store without encrypting them with its keyring. */
 const outsideKeyring =
   /^core\/(?:seal-config|recovery-(?:config|key)|(?:initialize-)?lock|cluster\/local\/name|(?:unseal|recovery)-keys-backup)$/;
 
@@ -55,7 +55,7 @@ async function tryRecord(
       namespace,
       reason: namespace === undefined ? 'unlisted-namespace' : 'sealed-namespace',
     };
-  // The keyring came out of these two.
+  // These two records were already decrypted to obtain the keyring.
   if (keyring !== above && (name === rootKeyRecord || name === 'core/keyring')) return 'opened';
   const plain = await orProblem(() =>
     openRecord(name === 'core/seal-config' ? (above ?? keyring) : keyring, key, value),

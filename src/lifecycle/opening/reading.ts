@@ -9,14 +9,15 @@ import { type SnapshotIndex, sha256Hex } from './index-snapshot.ts';
 
 type Records = ReadonlyMap<string, Uint8Array>;
 
-/** The blocks that were read last, still encrypted. All readings of a snapshot share it. */
+/** The most recently read blocks, still encrypted. All readers of a snapshot share this cache. */
 export type BlockCache = Map<StateBlock, Records>;
 
 const mostCachedBytes = 8 << 20;
 
 /**
- * Gets encrypted records from the source, one call at a time. Each is proven to be as the first reading saw it. Ask in the
- * order of their names: a step back opens the source again.
+ * Reads encrypted records from the source, one call at a time. Each block is checked against its hash from
+ * the first pass. Request records in the order of their names, because seeking backwards opens the source
+ * again.
  */
 export class Reading {
   readonly index: SnapshotIndex;
@@ -37,7 +38,7 @@ export class Reading {
     return value;
   }
 
-  /** Yields the records whose names begin with `prefix`, some at a time. */
+  /** Yields the records whose names begin with `prefix`, in batches. */
   async *below(prefix: string): AsyncGenerator<readonly SnapshotEntry[], void, undefined> {
     for (const block of this.index.blocks) {
       if (block.highest < prefix || block.lowest.slice(0, prefix.length) > prefix) continue;

@@ -5,7 +5,8 @@ import { Damaged } from '../../raft/archive/problem.ts';
 import { type ProtobufField, protobufFields } from '../../raft/archive/protobuf.ts';
 import { unknownLayout } from './errors.ts';
 
-// Each reader takes the name of the record for its error. None passes on a cause: that of JSON.parse quotes the text.
+// Each parser takes the name of the record for its error message. None sets a `cause`, because the error of
+// JSON.parse quotes the text, which may be secret.
 
 export type Fields = Readonly<Record<string, unknown>>;
 
@@ -14,7 +15,7 @@ const decoder = /* @__PURE__ */ new TextDecoder('utf-8', { ignoreBOM: true });
 export const textOf = (bytes: Uint8Array): string => decoder.decode(bytes);
 export const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 
-/** Returns the fields of a JSON text; none if it is no object. */
+/** Parses a JSON object. Any other JSON value is converted with `Object`, so it has no named fields. */
 export function readJson(record: string, bytes: Uint8Array): Fields {
   try {
     return Object(JSON.parse(textOf(bytes)));
@@ -70,7 +71,10 @@ export function gunzip(record: string, bytes: Uint8Array): Uint8Array {
   return concatBytes(parts);
 }
 
-/** A protobuf message. A missing field is empty or zero; one of another type is an unknown layout. */
+/**
+ * A protobuf message. A missing field reads as empty or zero, and a field of the wrong type throws as an
+ * unknown layout.
+ */
 export class Message {
   readonly record: string;
   readonly #fields: readonly ProtobufField[];

@@ -10,12 +10,12 @@ import { where } from './errors.ts';
 import { decrypt, takeKey } from './keyring.ts';
 import { base64Key, Message, textOf } from './record-forms.ts';
 
-/** What a seal has encrypted. Parts that the seal does not use are empty. */
+/** A value that a seal has encrypted. Fields that the seal does not use are empty. */
 export interface SealedBlob {
   readonly ciphertext: Uint8Array;
   readonly iv: Uint8Array;
   readonly keyId: string;
-  /** The data key, if the key service encrypted only that. */
+  /** The encrypted data key, if the seal uses envelope encryption. */
   readonly wrappedKey: Uint8Array;
   /** The whole protobuf message. */
   readonly bytes: Uint8Array;
@@ -23,7 +23,9 @@ export interface SealedBlob {
 
 interface TransitSeal {
   readonly type: 'transit';
-  /** A client of the server that unseals. Token: update on `<mount_path>/decrypt/<key_name>`. */
+  /**
+   * A client of the server that hosts the transit key. Token: update on `<mount_path>/decrypt/<key_name>`.
+   */
   readonly vault: ClientOrSession<Requester>;
   readonly mount_path: string;
   readonly key_name: string;
@@ -31,11 +33,14 @@ interface TransitSeal {
 
 interface StaticSeal {
   readonly type: 'static';
-  /** The key of the snapshot's time: 32 bytes, or those in hex or base64. */
+  /** The key that was in use when the snapshot was taken: 32 bytes, either raw or in hex or base64. */
   readonly key: Uint8Array | string | Secret;
 }
 
-/** The auto-unseal of a snapshot. For any other type, pass a function that decrypts a blob with your key service. */
+/**
+ * The auto-unseal configuration of a snapshot. For a seal other than transit or static, pass a function that
+ * decrypts a blob with your KMS.
+ */
 export type AutoSeal =
   | TransitSeal
   | StaticSeal
@@ -44,7 +49,7 @@ export type AutoSeal =
       options: { readonly signal: AbortSignal | undefined },
     ) => Uint8Array | Promise<Uint8Array>);
 
-/** Returns `undefined` if the key is wrong. The caller may overwrite the result. */
+/** Decrypts a blob, or returns `undefined` if the key is wrong. The caller may overwrite the result. */
 export type BlobOpener = (blob: SealedBlob) => Promise<Uint8Array | undefined>;
 
 export function readBlob(record: string, bytes: Uint8Array): SealedBlob {
@@ -59,13 +64,16 @@ export function readBlob(record: string, bytes: Uint8Array): SealedBlob {
   };
 }
 
-/** For a Shamir seal, whose ciphertext begins with the nonce, and for a static one. Overwrites `bytes`. */
+/**
+ * Returns a decryptor for a static seal, or for a Shamir seal, whose ciphertext begins with the nonce.
+ * Overwrites `bytes`.
+ */
 export async function keyOpener(bytes: Uint8Array): Promise<BlobOpener> {
   const key = await takeKey(bytes);
   return ({ iv, ciphertext }) => decrypt(key, concatBytes([iv, ciphertext]));
 }
 
-/** Checks the option `seal`. Sends nothing yet. */
+/** Validates the option `seal` and returns its decryptor, without sending a request. */
 export async function sealOpener(seal: AutoSeal, signal: AbortSignal | undefined): Promise<BlobOpener> {
   if (typeof seal === 'function') {
     return async blob => {

@@ -7,9 +7,9 @@ export interface ReadOptions {
 }
 
 export interface VersionChoice {
-  /** KV 2: the version to read. Default: the newest. */
+  /** The version to read, in KV v2. The default is the newest. */
   readonly version?: number | undefined;
-  /** KV 2: also reads a version that was deleted, but not destroyed, when the snapshot was taken. */
+  /** Also reads a KV v2 version that was deleted, but not destroyed, when the snapshot was taken. */
   readonly includeDeleted?: boolean | undefined;
 }
 
@@ -25,7 +25,7 @@ export interface SnapshotSecrets {
     path?: string,
     options?: ReadOptions & { readonly after?: string | undefined; readonly limit?: number | undefined },
   ): Promise<readonly string[]>;
-  /** Returns the versions and settings of a secret of KV 2, without who changed it. */
+  /** Returns the versions and settings of a KV v2 secret. The fields that say who changed it are omitted. */
   readMetadata(path: string, options?: ReadOptions): Promise<Kv2Metadata>;
 }
 
@@ -39,11 +39,14 @@ export interface SnapshotMount {
   readonly options: Readonly<Record<string, string>> | null;
 }
 
-/** What one namespace of a snapshot holds. */
+/** A read-only view of one namespace in a snapshot. */
 export interface SnapshotView {
-  /** Returns a reader for the KV engine at `mount`, of either version. It answers as the server did at that time. */
+  /**
+   * Returns a reader for the KV engine at `mount`, of either version. It returns what the server would have
+   * returned when the snapshot was taken.
+   */
   secrets(mount: string): SnapshotSecrets;
-  /** Returns the secrets engines by path, and the login methods below `auth/`. Paths end in a slash. */
+  /** Returns the secrets engines by path, and the auth methods below `auth/`. Paths end in a slash. */
   mounts(): Promise<Readonly<Record<string, SnapshotMount>>>;
   readonly policies: {
     /** Returns the sorted names of the ACL policies. `root` has no text, and is not among them. */
@@ -54,36 +57,40 @@ export interface SnapshotView {
 }
 
 export interface ProveOptions extends ReadOptions {
-  /** Counts records. */
+  /** Reports the number of records that have been checked. */
   readonly onProgress?: ((progress: { readonly done: number; readonly total: number }) => void) | undefined;
 }
 
-/** A snapshot with its keys. It holds no file open between calls, and does not keep the process alive. */
+/**
+ * A snapshot that was opened with its keys. It holds no file open between calls, and does not keep the
+ * process alive.
+ */
 export interface OpenedSnapshot extends SnapshotView, AsyncDisposable {
-  /** To the second, by the server's clock. No sum covers it. */
+  /** When the snapshot was taken, to the second, by the server's clock. No checksum covers this value. */
   readonly takenAt: Date;
-  /** Of the whole file, in hex. */
+  /** The SHA-256 of the whole file, in hex. */
   readonly sha256: string;
-  /** Its seal, and the generation of its shares. */
+  /** The snapshot's seal, and the generation of its key shares. */
   readonly mark: KeyMark;
   /** Returns the namespaces at any depth. One that is `sealed` needs `namespaceShares`, and hides those below it. */
   namespaces(): Promise<readonly { readonly path: string; readonly sealed: boolean }[]>;
-  /** Returns the view of a namespace, by its whole path. `''` and `'root'` are the root namespace. */
+  /** Returns the view of a namespace, by its full path. `''` and `'root'` are the root namespace. */
   withNamespace(namespace: string): SnapshotView;
-  /** Decrypts every record, keeps none, and names what stayed shut. */
+  /** Verifies that every record can be decrypted, and reports those that cannot. It keeps no plaintext. */
   prove(options?: ProveOptions): Promise<SnapshotProof>;
   /** Drops the keys, and aborts calls that are still running. */
   close(): void;
 }
 
 export interface ShutRecords {
-  /** The name of a record, or what the names of a namespace's records begin with. */
+  /** The name of a record, or the common prefix of a namespace's records. */
   readonly name: string;
   /**
-   * - `sealed-namespace`: it needs shares of its own.
-   * - `unlisted-namespace`: no opened namespace lists it, so it is probably below a sealed one.
+   * Why the records could not be decrypted.
+   * - `sealed-namespace`: the namespace needs its own key shares.
+   * - `unlisted-namespace`: no readable namespace lists it, so it is probably below a sealed one.
    * - `damaged`: the authentication tag is wrong.
-   * - `unknown-layout`: the keyring has not encrypted it.
+   * - `unknown-layout`: the record is not encrypted with the keyring.
    */
   readonly reason: 'sealed-namespace' | 'unlisted-namespace' | 'damaged' | 'unknown-layout';
   /** The path of its namespace, if that is known. */
@@ -91,15 +98,15 @@ export interface ShutRecords {
   readonly records: number;
 }
 
-/** `records` is the sum of `opened`, `outsideKeyring` and those in `shut`. */
+/** The result of `prove()`. `records` is the sum of `opened`, `outsideKeyring` and the records in `shut`. */
 export interface SnapshotProof {
-  /** True if nothing stayed shut. */
+  /** True if no record failed to decrypt. */
   readonly ok: boolean;
   readonly records: number;
   readonly opened: number;
-  /** Records that servers need before they are unsealed, such as the settings of the seal. */
+  /** The number of records that servers need before they are unsealed, such as the seal configuration. */
   readonly outsideKeyring: number;
   readonly shut: readonly ShutRecords[];
-  /** What to do about each of those, and about shares that were wrong. */
+  /** What to do about the records that could not be decrypted, and about wrong key shares. */
   readonly nextSteps: readonly string[];
 }

@@ -13,13 +13,13 @@ import type { StoredKey, StoredKv } from './stored-kv.ts';
 import { storedKv1 } from './stored-kv1.ts';
 import { storedKv2 } from './stored-kv2.ts';
 
-/** Runs `work` with one reading of the snapshot and the keys of one namespace. */
+/** Runs `work` with a record reader for the snapshot and the keys of one namespace. */
 export type Access = <Result>(
   options: ReadOptions | undefined,
   work: (reading: Reading, namespace: OpenNamespace) => Promise<Result>,
 ) => Promise<Result>;
 
-/** Not a property of the view: an access opens any record, tokens included. */
+/** An `Access` can decrypt any record, including tokens, so it is kept here and not exposed on the view. */
 const accesses = /* @__PURE__ */ new WeakMap<SnapshotView, Access>();
 
 export function accessOf(view: SnapshotView): Access {
@@ -50,7 +50,10 @@ export function snapshotView(access: Access): SnapshotView {
   return view;
 }
 
-/** Opens a KV engine, and no other kind: those hold tokens and keys that no server hands out. */
+/**
+ * Opens a KV engine. Other engine types are rejected, because they hold tokens and keys that a server never
+ * reveals.
+ */
 export async function openKv(reading: Reading, namespace: OpenNamespace, given: string): Promise<StoredKv> {
   const path = asFolder('mount', given);
   const mount = await findMount(namespace, path);
@@ -111,7 +114,7 @@ async function findKey(kv: StoredKv, given: string): Promise<StoredKey> {
   return key;
 }
 
-/** Servers store these policies, and leave them out of their list. */
+/** Servers store these policies, but omit them when they list policies. */
 const unlisted = ['response-wrapping', 'control-group'];
 
 function policiesOf(access: Access): SnapshotView['policies'] {
@@ -134,7 +137,7 @@ function policiesOf(access: Access): SnapshotView['policies'] {
   };
 }
 
-/** The order of servers. `sort()` alone puts emoji before U+E000. */
+/** Compares strings in the order that servers use. The default `sort()` would put emoji before U+E000. */
 export function byCodePoint(one: string, other: string): number {
   let at = 0;
   while (at < one.length && one[at] === other[at]) at++;

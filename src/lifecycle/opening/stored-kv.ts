@@ -5,7 +5,7 @@ import { unknownLayout } from './errors.ts';
 import type { StoredMount } from './mounts.ts';
 import type { VersionChoice } from './snapshot-types.ts';
 
-/** A secret without its data. Only version 2 has `metadata`. */
+/** A secret without its data. Only KV v2 has `metadata`. */
 export interface StoredKey {
   readonly path: string;
   readonly metadata?: Kv2Metadata;
@@ -21,21 +21,24 @@ export interface StoredVersion extends StoredKey {
 export interface StoredData {
   /** The JSON as it was stored, with every digit of its numbers. */
   readonly text: string;
-  /** What the client returns for it. KV 2 can store `null`. */
+  /** The data as the client would return it. KV v2 can store `null`. */
   readonly data: SecretData | null;
 }
 
-/** A KV engine of either version, during one reading of the snapshot. A folder is `''` or ends in a slash. */
+/**
+ * A KV engine of either version, valid for the lifetime of one record reader. A folder is `''` or ends in a
+ * slash.
+ */
 export interface StoredKv {
   readonly mount: StoredMount;
   find(path: string): Promise<StoredKey | undefined>;
-  /** Every secret below a folder, at any depth, and an error for each that cannot be read. */
+  /** Returns every secret below a folder, at any depth, and an error for each one that cannot be read. */
   findAll(folder: string): Promise<readonly (StoredKey | VaultError)[]>;
-  /** The names in a folder, in no order. */
+  /** Returns the names in a folder, unsorted. */
   list(folder: string): Promise<readonly string[]>;
   /** Returns the version, or why it has no data. */
   choose(key: StoredKey, choice: VersionChoice): StoredVersion | string;
-  /** Opens what the snapshot has under the name `record`. */
+  /** Decrypts and parses the value of the record named `record`. */
   decode(record: string, value: Uint8Array | undefined): Promise<StoredData>;
   /** The settings of the engine, if any were written. */
   config(): Promise<Kv2Config | undefined>;
@@ -46,7 +49,7 @@ export function childOf(path: string): string {
   return path.slice(0, path.indexOf('/') + 1 || undefined);
 }
 
-/** @param doubles - True for KV 2, which stores every digit but answers with the nearest double. */
+/** @param doubles - True for KV v2, which stores every digit of a number but returns the nearest double. */
 export function parseData(record: string, text: string, doubles: boolean): StoredData {
   let data: unknown;
   try {

@@ -7,7 +7,7 @@ import type { Reading } from './reading.ts';
 import { textOf } from './record-forms.ts';
 import { childOf, parseData, type StoredKv } from './stored-kv.ts';
 
-/** Version 1 stores the JSON of each secret under its path. */
+/** KV v1 stores the JSON of each secret under its path. */
 export function storedKv1(
   reading: Reading,
   { prefix, keyring }: OpenNamespace,

@@ -11,7 +11,7 @@ import type { Reading } from './reading.ts';
 import { Message, readJson, readKey, textOf } from './record-forms.ts';
 import { childOf, parseData, type StoredKey, type StoredKv } from './stored-kv.ts';
 
-/** Version 2 stores one record of metadata for each secret, and one of data for each version. */
+/** KV v2 stores one metadata record for each secret, and one data record for each version. */
 export async function storedKv2(
   reading: Reading,
   { prefix, keyring }: OpenNamespace,
@@ -39,7 +39,10 @@ export async function storedKv2(
   const keyIn = async ({ key, value }: SnapshotEntry) =>
     parseMetadata(key, await openRecord(keyring, key, value));
 
-  /** "Not found" is true only if this engine names its records as we do. Any one of its secrets shows that. */
+  /**
+   * Checks that this engine derives record names as `metadataName` does, since "not found" would otherwise be
+   * wrong. Any one of its secrets is enough to check that.
+   */
   async function checkNames(): Promise<undefined> {
     for await (const entries of reading.below(`${base}metadata/`)) {
       for (const entry of entries) {
@@ -112,10 +115,14 @@ function parseNamesKey(record: string, plain: Uint8Array): Uint8Array {
   }
 }
 
-/** A deletion time after the snapshot is an expiry that had not come yet. */
+/**
+ * Returns whether a version was deleted when the snapshot was taken. A later deletion time is a pending
+ * expiry.
+ */
 function wasDeleted({ created_time, deletion_time }: Kv2VersionInfo, takenAtMs: number): boolean {
   if (deletion_time === '') return false;
   const endOfSecond = takenAtMs + 1000;
-  // A repacked archive can claim a time before its content. Then no deletion is taken for an expiry.
+  // A repacked archive can be dated before its own content. Its time is unreliable then, so every deletion
+  // time counts as a deletion.
   return Date.parse(deletion_time) < endOfSecond || Date.parse(created_time) >= endOfSecond;
 }

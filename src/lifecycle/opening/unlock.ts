@@ -18,16 +18,18 @@ import { type Keyring, openKeyring, openRecord, termOf } from './keyring.ts';
 import { readJson, readKey } from './record-forms.ts';
 import { type BlobOpener, keyOpener, readBlob, type SealedBlob } from './seals.ts';
 
-/** The seal of the cluster or of a namespace, and what the caller has for it. */
+/** The seal of the cluster or of a namespace, with the keys that the caller supplied for it. */
 export interface Lock {
   readonly prefix: string;
-  /** Its records below `core/`, with `core/seal-config` in clear. */
+  /** Its records below `core/`, with `core/seal-config` in plaintext. */
   readonly core: ReadonlyMap<string, Uint8Array>;
-  /** The option that has its shares, for messages. */
+  /** The name of the option that supplied the shares, for error messages. */
   readonly option: string;
   readonly shares: ShareSource | undefined;
   readonly seal?: BlobOpener | undefined;
-  /** No tag proves what a function returns. */
+  /**
+   * Set if the caller's own function decrypts, in which case no authentication tag vouches for the result.
+   */
   readonly isSealAFunction?: boolean;
   readonly signal: AbortSignal | undefined;
   readonly onEvent: CeremonyListener;
@@ -37,13 +39,13 @@ export interface Unlocked {
   readonly keyring: Keyring;
   readonly mark: KeyMark;
   readonly openBlob: BlobOpener;
-  /** The holders of shares that do not belong to those that worked. */
+  /** The holders whose shares are inconsistent with the shares that worked. */
   readonly wrongShares: readonly string[];
 }
 
 export const rootKeyRecord = 'core/hsm/barrier-unseal-keys';
 
-/** The shares or the seal open the root key, and that opens the keyring. */
+/** Decrypts the root key with the shares or the seal, and then the keyring with the root key. */
 export async function unlock(lock: Lock): Promise<Unlocked> {
   const mark = markOfRecords(lock.core);
   if (mark === undefined)
@@ -59,9 +61,10 @@ export async function unlock(lock: Lock): Promise<Unlocked> {
 }
 
 /**
- * Throws unless the seal vouches for the sums. Only they show that no record was removed or exchanged for an older one.
+ * Throws unless the sealed checksums decrypt and match. Only they prove that no record was removed or
+ * replaced with an older one.
  *
- * @param isKnown - Whether the caller vouches for the file, by its SHA-256.
+ * @param isKnown - Whether the caller vouches for the file by passing its SHA-256.
  */
 export async function checkSealedSums(
   index: SnapshotIndex,
@@ -72,13 +75,15 @@ export async function checkSealedSums(
   let sums = await openBlob(blob);
   let detail =
     'the key that opens the records does not open it, so they may have been changed; use another backup';
-  // After a migration back to Shamir, servers seal the sums with their stored copy of an earlier unseal key.
+  // After a migration back to Shamir, servers seal the checksums with their stored copy of an earlier unseal
+  // key.
   const copy = index.core.get('')?.get('core/shamir-kek');
   if (sums === undefined && copy !== undefined && mark.seal === 'shamir') {
     const key = await openRecord(keyring, 'core/shamir-kek', copy);
     if (key.length === 32) sums = await (await keyOpener(key))(blob);
     key.fill(0);
-    // Whoever had the keyring before its last rotation can write such a copy, and other records with it.
+    // Anyone who had the keyring before its last rotation can forge such a copy, and other records along with
+    // it.
     if (sums !== undefined && !isKnown && termOf(copy) < Math.max(...keyring.keys())) {
       sums = undefined;
       detail =
@@ -103,7 +108,10 @@ function byShares(lock: Lock, mark: KeyMark, blob: SealedBlob): Promise<Opened> 
   });
 }
 
-/** Recovery shares open nothing. If there are any, they are compared with the stored recovery key. */
+/**
+ * Decrypts the root key with the seal. Recovery shares cannot decrypt anything, so any that are given are
+ * only compared with the stored recovery key.
+ */
 async function bySeal(lock: Lock, mark: KeyMark, blob: SealedBlob): Promise<Opened> {
   const { seal: openBlob, shares } = lock;
   const needs = `the snapshot needs ${describeSeal(mark)}`;
@@ -111,7 +119,8 @@ async function bySeal(lock: Lock, mark: KeyMark, blob: SealedBlob): Promise<Open
     throw new InvalidInputError('seal', `is missing; ${needs}, and recovery shares cannot replace it`);
   const stored = await openBlob(blob);
   if (stored === undefined) throw new InvalidInputError('seal', `has another key; ${needs}`);
-  // A cipher without a tag, or the data key of an envelope, returns other bytes than the `["` that a list of keys begins with.
+  // The plaintext is a JSON list of keys, so it begins with `["`. A function returns other bytes without
+  // failing if it uses an unauthenticated cipher with the wrong key, or returns the data key of an envelope.
   if (lock.isSealAFunction && (stored[0] !== 0x5b || stored[1] !== 0x22)) {
     stored.fill(0);
     throw new InvalidInputError(
@@ -132,7 +141,7 @@ async function bySeal(lock: Lock, mark: KeyMark, blob: SealedBlob): Promise<Open
   }
 }
 
-/** Combines sets of shares until `attempt` returns something for their key. */
+/** Tries combinations of shares until `attempt` returns a result for the combined key. */
 async function tryShares<Result extends object>(
   { shares = [], option, signal, onEvent }: Lock,
   mark: KeyMark,
@@ -151,7 +160,8 @@ async function tryShares<Result extends object>(
   const intake = openIntake(shares, threshold, { where, signal, onEvent });
   try {
     await takeShares(intake, threshold, onEvent);
-    // A key store with one share for a snapshot that has several, or the reverse.
+    // Every share is unusable if a key store has a single share and the snapshot needs several, or the
+    // reverse.
     if (intake.taken.length === 0 && intake.refused.length > 0) throw rejected(', or are mistyped');
     if (intake.taken.length < threshold) {
       const unusable = intake.refused.length > 0 ? `, without the unusable ${intake.refused.join(', ')}` : '';
@@ -179,7 +189,9 @@ async function tryShares<Result extends object>(
   }
 }
 
-/** Whether the shares are well-formed, but several where the snapshot has a single one, or the reverse. */
+/**
+ * Returns whether the shares are well-formed, but split where the snapshot has a single key, or the reverse.
+ */
 function areOfOtherScheme(shares: ShareSource, threshold: number): boolean {
   if (!Array.isArray(shares) || shares.length === 0) return false;
   try {

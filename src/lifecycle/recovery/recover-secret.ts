@@ -29,8 +29,8 @@ interface Present {
 }
 
 /**
- * Compares one secret with the target, writes it, and reads it back. It can be repeated after any step. Returns `conflict`
- * if someone else wrote other data in between.
+ * Compares one secret with the target, writes it, and reads it back. It is safe to run again after an
+ * interruption at any step. Returns `conflict` if someone else wrote different data meanwhile.
  */
 export async function recoverSecret(job: SecretJob): Promise<RecoveredSecret | 'conflict'> {
   const { original, to, overwrite, advise } = job;
@@ -64,11 +64,13 @@ export async function recoverSecret(job: SecretJob): Promise<RecoveredSecret | '
     advise(`keeps its own ${otherMetadata.join(', ')}; "overwrite" replaces that`);
   if (job.planOnly) return report('write');
 
-  // A lifetime applies to later writes only: it is set after a version that does not expire, and removed before it.
+  // `delete_version_after` applies only to later writes. If the version must not expire, the setting is
+  // therefore added after the data is written, or removed before.
   const expires = Boolean(original.version?.deletion_time) && !original.isDeleted;
   const lifetime: Setting[] =
     expires || lifetimeOf(original.metadata) === undefined ? ['delete_version_after'] : [];
-  // A lower max_versions would drop versions of an existing secret with this write.
+  // The other settings wait if the secret exists, because a lower max_versions would make this write drop
+  // versions.
   const others = before.metadata ? [] : settings.filter(name => name !== 'delete_version_after');
   const wroteSettings = setsMetadata && (await writeSettings(job, before, [...lifetime, ...others]));
   if (found !== 'same') await writeData(job, before);
@@ -91,7 +93,9 @@ export async function recoverSecret(job: SecretJob): Promise<RecoveredSecret | '
   return report('write');
 }
 
-/** Returns what the target will answer for the secret. Throws if its kind of engine would change or refuse it. */
+/**
+ * Returns the data as the target will return it. Throws if the target's KV version would alter or reject it.
+ */
 function dataAtTarget({ kv, original }: SecretJob): StoredData['data'] {
   const { data } = parseData(original.record, original.text, kv instanceof Kv2);
   if (kv instanceof Kv2 && !isSame(data, original.data))
@@ -110,12 +114,12 @@ function dataAtTarget({ kv, original }: SecretJob): StoredData['data'] {
 async function readTarget({ kv, uuid, to, call }: SecretJob): Promise<Present> {
   if (uuid === undefined) return {};
   if (!(kv instanceof Kv2)) return { secret: await readLive(kv, to, call) };
-  // Before the data, so that `cas` catches every write after that read.
+  // The metadata is read before the data, so that `cas` detects every write after the data was read.
   const metadata = await unlessMissing(kv.readMetadata(to, call));
   return { metadata, secret: metadata && (await readLive(kv, to, call)) };
 }
 
-/** Whether anyone has written data since `before`. Only then does other data prove a conflict. */
+/** Returns whether anyone has written data since `before`. Only then does different data prove a conflict. */
 function hasNewData({ kv, clock }: SecretJob, before: Present, { secret, metadata }: Present): boolean {
   if (!(kv instanceof Kv2)) return !isSame(secret?.data, before.secret?.data);
   const previous = before.metadata?.current_version ?? 0;
@@ -131,7 +135,7 @@ function stateOf({ secret, metadata }: Present, data: unknown): RecoveredSecret[
   return metadata?.current_version ? 'deleted' : 'missing';
 }
 
-/** Whether an earlier run made this secret, and ended before its last step. */
+/** Returns whether an earlier run created this secret, and was interrupted before its last step. */
 function isUnfinished(
   { original }: SecretJob,
   { metadata }: Present,
@@ -144,10 +148,14 @@ function isUnfinished(
   return isNew && lifetimeOf(metadata) === undefined && differing.join() === 'delete_version_after';
 }
 
-/** Whether one more version could remove data for good. The larger of the two limits counts. */
+/**
+ * Returns whether one more version could permanently remove data. Of the secret's and the engine's
+ * `max_versions`, the larger applies.
+ */
 function dropsVersion({ config }: SecretJob, { metadata }: Present): boolean {
   if (metadata === undefined) return false;
-  // An engine whose settings the token may not read could have any limit. It has kept the versions that are there.
+  // If the token may not read the engine's settings, its limit is unknown. The number of versions that it has
+  // kept serves as a lower bound.
   const ofEngine = config?.max_versions ?? Object.keys(metadata.versions).length;
   const lastDropped = metadata.current_version + 1 - (Math.max(metadata.max_versions, ofEngine) || 10);
   return Object.entries(metadata.versions).some(
@@ -177,7 +185,10 @@ async function writeSettings(
   return true;
 }
 
-/** Sends the stored text, because parsing changes numbers. `body` only tells the client what to keep out of errors. */
+/**
+ * Sends the stored JSON text, because parsing can change numbers. `body` only tells the client which values
+ * to redact from errors.
+ */
 async function writeData(
   { vault, kv, mount, to: path, original, call }: SecretJob,
   { metadata }: Present,
@@ -200,7 +211,8 @@ async function writeData(
       repeat: 'safe',
     });
   } catch (error) {
-    // Reading it back shows whether that was another writer, or our own attempt whose answer was lost.
+    // Reading the secret back shows whether the conflict was another writer, or our own attempt whose
+    // response was lost.
     if (!isVaultError(error, 'CHECK_AND_SET_FAILED')) throw error;
   }
 }

@@ -25,15 +25,18 @@ import { otherSettings } from './settings.ts';
 import { checkSamePlace, enableEngine, findEngine, type TargetEngine } from './target-engine.ts';
 
 /**
- * Brings one secret or a folder back from an opened snapshot, with its settings and `custom_metadata`, and reads each back.
- * It writes one version of each secret, enables an engine that is gone, and replaces nothing without `overwrite`. Running
- * it again is safe.
+ * Restores one secret or a folder from an opened snapshot, including settings and `custom_metadata`, and
+ * verifies each secret by reading it back. It writes one version of each secret, enables the engine if it is
+ * missing, and replaces nothing without `overwrite`. It is safe to run again.
  *
- * Token: read, create and update at the target; in KV 2 on `data/` and `metadata/`, and read on `config`. For an engine
- * that is gone, also read on `sys/mounts`, and update on `sys/mounts/{mount}` and `config`. `planOnly` only reads.
+ * Token: read, create and update at the target; in KV v2 on `data/` and `metadata/`, and read on `config`.
+ * For a missing engine, also read on `sys/mounts`, and update on `sys/mounts/{mount}` and `config`.
+ * `planOnly` only reads.
  *
- * @throws {@link FolderIncompleteError} with the secrets that are left.
- * @throws {@link VaultError} `CLUSTER_MISMATCH` for a client of another cluster or namespace, unless you pass `to`.
+ * @throws {@link FolderIncompleteError} with the secrets that were not recovered.
+ * @throws {@link VaultError} `CLUSTER_MISMATCH` for a client of another cluster or namespace, unless you pass
+ *   `to`.
+ *
  * @example
  * ```ts
  * await using backup = await openSnapshot(fileSource('raft.snap'), { shares });
@@ -81,7 +84,9 @@ export async function recoverSecrets(
   });
 }
 
-/** Dropping one of these would write where or what the caller did not ask for. */
+/**
+ * Rejects plan fields in the last argument. Ignoring one would cause a write that the caller did not intend.
+ */
 function refuseMisplacedPlan(options: object | undefined): void {
   checkOptions(options, { rejects: ['wrapTtl'] });
   for (const [name, value] of Object.entries(options ?? {})) {
@@ -106,12 +111,12 @@ interface Outcome {
   readonly advice: string[];
 }
 
-/** Holds the values of only `concurrency` secrets at a time. */
+/** Recovers the selected secrets, with the values of only `concurrency` secrets in memory at a time. */
 async function recoverAll(run: Run, { versions, skipped, problems }: Selection): Promise<Outcome> {
   const { reading, paths, wanted, concurrency } = run;
   const left = problems.map((error): LeftSecret => ({ path: paths.from || '/', reason: 'failed', error }));
   const outcome: Outcome = { secrets: [], skipped: [...skipped], left, advice: [] };
-  // After an outage, each remaining secret would wait through its own retries.
+  // The run stops at an outage, because each remaining secret would otherwise wait through its own retries.
   let stopped = false;
   function fail({ path }: StoredVersion, error: unknown): void {
     if (!isVaultError(error)) throw error;

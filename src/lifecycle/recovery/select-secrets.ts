@@ -18,10 +18,10 @@ export interface Paths {
 }
 
 export interface Selection {
-  /** In the order of the file, so that it is read once. */
+  /** Sorted in file order, so that the snapshot is read only once. */
   readonly versions: readonly StoredVersion[];
   readonly skipped: readonly string[];
-  /** One for each secret whose metadata, and so its path, cannot be read. */
+  /** One error for each secret whose metadata, and therefore its path, cannot be read. */
   readonly problems: readonly VaultError[];
 }
 
@@ -50,7 +50,7 @@ export function checkPlan(plan: RecoverSecretsOptions): Paths {
     );
   const mount = asFolder('mount', plan.mount);
   const toMount = asFolder('to.mount', to.mount ?? mount);
-  // With another target the path is never sent, so it may be a name that only the client refuses.
+  // With a different target, the source path is never sent, so it may be a name that the client would reject.
   const from =
     to.path === undefined
       ? asFolder('path', plan.path)
@@ -72,7 +72,10 @@ export function checkPlan(plan: RecoverSecretsOptions): Paths {
   };
 }
 
-/** Returns the name of a secret at the target. Servers take some names that the client does not send. */
+/**
+ * Returns the path of a secret at the target. Throws for a name that servers accept but the client does not
+ * send.
+ */
 export function targetOf({ from, to }: Paths, path: string): string {
   const target = to + path.slice(from.length);
   try {
@@ -114,7 +117,9 @@ export async function selectSecrets(kv: StoredKv, path: string, choice: VersionC
   return { versions, skipped, problems: keys.filter(key => key instanceof VaultError) };
 }
 
-/** Command lines write the mount before the path, and policies `data/` as well. */
+/**
+ * Returns a hint for a common mistake: CLI paths start with the mount, and policy paths also contain `data/`.
+ */
 function prefixHint({ mount }: StoredKv, path: string): string | undefined {
   const prefix = [`${mount.path}data/`, mount.path, 'data/'].find(one => path.startsWith(one));
   return prefix && `"path" begins inside the engine, so leave out ${prefix}`;

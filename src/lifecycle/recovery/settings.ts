@@ -10,7 +10,7 @@ export const settings = [
 ] as const;
 export type Setting = (typeof settings)[number];
 
-/** The value to compare and to send. Without metadata, the default. */
+/** Returns the value of a setting to compare and to send, or its default if there is no metadata. */
 export function settingOf(metadata: Partial<Kv2Metadata> | undefined, name: Setting): unknown {
   const defaults = {
     max_versions: 0,
@@ -22,7 +22,10 @@ export function settingOf(metadata: Partial<Kv2Metadata> | undefined, name: Sett
   return metadata?.[name] ?? defaults[name];
 }
 
-/** Returns the settings of a secret or an engine that differ. One that the target's product lacks does not count. */
+/**
+ * Returns the settings of a secret or an engine that differ. Settings that the target's product lacks are
+ * ignored.
+ */
 export function otherSettings(
   wanted: Partial<Kv2Metadata> | undefined,
   present: Partial<Kv2Metadata> | undefined,

@@ -43,7 +43,7 @@ export async function findEngine(
       config: kv instanceof Kv2 ? await kv.readConfig(call).catch(unlessBlocked) : undefined,
     };
   } catch (error) {
-    // Servers answer alike for an engine that is missing and for one that the token may not use.
+    // Servers send the same response for a missing engine as for one that the token may not use.
     unlessDenied(error);
     const mounts = await new MountsApi(vault).list(call).catch(unlessBlocked);
     if (mounts === undefined || mount in mounts) throw error;
@@ -61,7 +61,9 @@ export async function findEngine(
   }
 }
 
-/** Throws unless the client is in the snapshot's cluster and namespace. The uuid of `sys/` stands for both. */
+/**
+ * Throws unless the client is in the snapshot's cluster and namespace. The uuid of `sys/` identifies both.
+ */
 export async function checkSamePlace({ vault, call }: Place, systemUuid: string | undefined): Promise<void> {
   const route = 'GET /sys/internal/ui/mounts/{+mount}';
   const reply = await vault
@@ -74,7 +76,7 @@ export async function checkSamePlace({ vault, call }: Place, systemUuid: string 
   );
 }
 
-/** Enables the engine as the snapshot has it. */
+/** Enables the engine with the settings that it has in the snapshot. */
 export async function enableEngine(
   place: Place,
   original: SnapshotMount,

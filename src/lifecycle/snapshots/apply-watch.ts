@@ -8,20 +8,20 @@ import { systemClock } from '../../core/clock.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { optionalRequest, unknownIfRefused } from './optional-request.ts';
 
-/** What the nodes are found to be in one look. */
+/** The state of the nodes in one poll. */
 export interface ApplyView {
-  /** They have the restored data. */
+  /** The nodes that have the restored data. */
   readonly applied: readonly string[];
   readonly sealed: readonly string[];
-  /** They do not answer, as the leader while it applies. */
+  /** The nodes that do not respond, such as the leader while it applies the snapshot. */
   readonly silent: readonly string[];
-  /** Those of them that take no connection. */
+  /** The unresponsive nodes that cannot be connected to. */
   readonly down: readonly string[];
   readonly leader: { readonly address: string; readonly data: 'new' | 'old' | 'unknown' } | undefined;
 }
 
 interface Restore {
-  /** The node that was handed the snapshot. */
+  /** The node that received the snapshot. */
   readonly leader: string;
   readonly sentinel: string | undefined;
   /** How long the network may take for a request to any node. */
@@ -31,12 +31,13 @@ interface Restore {
   readonly signal: AbortSignal | undefined;
 }
 
-/** A node that takes this much longer than the network explains is mute. */
+/** A node counts as unresponsive if it takes this much longer than network latency explains. */
 const muteMs = 1000;
 
 /**
- * A value in the token's own cubbyhole, that is in the data which is about to be replaced: when it is gone, the
- * new data has taken its place. Gives its path, or `undefined` for a token that may not, or has no cubbyhole.
+ * Writes a sentinel value to the token's cubbyhole. The restore replaces the cubbyhole too, so the sentinel's
+ * absence proves that the new data is in place. Returns its path, or `undefined` if the token has no
+ * cubbyhole or may not write to it.
  */
 export async function setSentinel(
   leader: VaultClient,
@@ -52,7 +53,7 @@ export async function setSentinel(
   }
 }
 
-/** Takes the sentinel away after a restore that was refused. */
+/** Deletes the sentinel after a failed upload. */
 export async function removeSentinel(leader: VaultClient, path: string | undefined): Promise<void> {
   if (path === undefined) return;
   const params = { path };
@@ -63,12 +64,15 @@ export async function removeSentinel(leader: VaultClient, path: string | undefin
   );
 }
 
-/** Looks at all nodes at once, and briefly: the active node is mute while it applies. */
+/**
+ * Polls all nodes in parallel, with a short timeout, because the active node does not respond while it
+ * applies a snapshot.
+ */
 export class ApplyWatch {
   readonly #vault: VaultClient;
   readonly #restore: Restore;
   #muteSeen = false;
-  /** The leader that was seen to have the snapshot, and the index that it had then. */
+  /** The leader that was seen to have the snapshot, and its raft index at that time. */
   #restored: { readonly leader: string; readonly index: bigint } | undefined;
 
   constructor(vault: VaultClient, restore: Restore) {
@@ -90,11 +94,12 @@ export class ApplyWatch {
       Promise.all(eachNode(this.#vault).map(ask)),
       askNodes(this.#vault, (node, call) => node.request('GET /sys/seal-status', call), limits),
     ]);
-    // Another one may lead by now, and then only that one tells: who took the upload may be dead.
+    // Only the current leader's data counts, because the node that received the upload may have died since.
     const active = views.find(view => view.leader?.is_self === true);
     const data = active && (await this.#dataOf(active.address));
     if (active !== undefined && data !== undefined && this.#restored?.leader !== active.address) {
-      // Asked again: its first answer may be from before it applied the snapshot.
+      // The index is read again, because the first response may be from before the leader applied the
+      // snapshot.
       const [after] = data === 'new' ? await askForLeader(this.#vault.withNode(active.address), limits) : [];
       this.#restored = after?.leader && {
         leader: active.address,
@@ -102,7 +107,7 @@ export class ApplyWatch {
       };
     }
     const target = this.#restored?.index;
-    // With the data of another seal, `sys/seal-status` answers 500.
+    // A node whose data belongs to another seal responds to `sys/seal-status` with 500.
     const sealed = seals.flatMap(({ address, answer }, at) =>
       (answer?.sealed ?? views[at]?.problem === 'SEALED') ? [address] : [],
     );
@@ -119,13 +124,16 @@ export class ApplyWatch {
     };
   }
 
-  /** The data of the snapshot has taken the place of the old when the sentinel is gone, or the token with it. */
+  /**
+   * Returns which data the active node has. It has the snapshot's once the sentinel, or the token itself, no
+   * longer exists.
+   */
   async #dataOf(active: string): Promise<'new' | 'old' | 'unknown' | undefined> {
     if (this.#restored?.leader === active) return 'new';
     const { leader, sentinel: path, linkMs, signal } = this.#restore;
     if (path === undefined) {
-      // Only the silence of the one that took it tells: it begins with the answer to the upload and ends with the new data.
-      // A short silence can go unnoticed.
+      // Without a sentinel, the only evidence is that the node which received the upload stops responding
+      // until it has the new data. A short pause can go unnoticed.
       return active === leader && this.#muteSeen ? 'new' : 'unknown';
     }
     const call = { params: { path }, timeoutMs: muteMs + linkMs, repeat: 'never', signal } as const;

@@ -14,11 +14,12 @@ export interface KeyringEvidence {
 }
 
 /**
- * After a restore, a server with a Shamir seal reads the restored root key with the keyring that it has in memory. If that
- * lacks the snapshot's encryption key, every node seals itself. A server with auto-unseal asks its KMS instead.
+ * Checks that the restore will not seal the cluster. After a restore, a server with a Shamir seal decrypts
+ * the restored root key with the keyring that it has in memory. If that keyring lacks the snapshot's
+ * encryption key, every node seals itself. A server with auto-unseal uses its KMS instead.
  *
- * @throws {@link VaultError} `RESTORE_NOT_APPLIED` if the cluster lacks that key, or may lack it because the two keyrings
- *   are known to have diverged.
+ * @throws {@link VaultError} `RESTORE_NOT_APPLIED` if the cluster lacks that key, or may lack it because the
+ *   two keyrings are known to have diverged.
  */
 export async function checkKeyring(
   leader: VaultClient,
@@ -59,7 +60,8 @@ async function compareKeyrings(
   const newerByMs = Date.parse(status.install_time) - takenMs;
   // The snapshot lacks a key that is older than it, so it was taken after a rollback. The term of that rollback is unknown.
   if (running > term) return newerByMs <= -1000 ? 'diverged' : undefined;
-  // A key that is newer than the snapshot only shares its number with the snapshot's.
+  // A key that was installed after the snapshot was taken cannot be the snapshot's key, even if it has the
+  // same term.
   return newerByMs >= 1000 ? 'lacks-key' : undefined;
 }
 
@@ -75,7 +77,10 @@ function isKeyOfOtherTenure(term: number, cluster: Records, snapshot: Records): 
   );
 }
 
-/** Every rotation rewrites the copy of the root key. */
+/**
+ * Returns the newest keyring term. It is that of the stored copy of the root key, which every rotation
+ * rewrites.
+ */
 function newestTerm(records: Records): number | undefined {
   return termOf(rootKeyCopies.map(name => records.get(name)).find(Boolean));
 }

@@ -9,7 +9,7 @@ import type { RestoreSnapshotOptions } from './restore-options.ts';
 const names = { openbao: 'OpenBao', vault: 'Vault' } as const;
 
 export interface VersionCheck {
-  /** The server's product. If the server does not tell, the snapshot's. */
+  /** The server's product, or the snapshot's if the server does not report it. */
   readonly product: SnapshotOrigin['product'];
   /** Set if another product or version wrote the snapshot. */
   readonly difference?: 'product' | 'version';

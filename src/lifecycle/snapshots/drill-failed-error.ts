@@ -2,7 +2,10 @@ import { VaultError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
 import type { DrillStep } from './restore-drill-plan.ts';
 
-/** A drill that failed: the step is what cannot be relied on. The servers are stopped. */
+/**
+ * Thrown when a restore drill fails. `step` names the part of the recovery that did not work. The drill's
+ * servers have been stopped.
+ */
 export class DrillFailedError extends VaultError {
   override readonly name: string = 'DrillFailedError';
   readonly step: DrillStep;

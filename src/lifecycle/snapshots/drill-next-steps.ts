@@ -1,7 +1,7 @@
 import { describeMark, type KeyMark } from '../../seal/marks/key-mark.ts';
 import { describeSeal } from './key-change.ts';
 
-/** What is left to do after a drill that succeeded with so many shares. */
+/** Returns the next steps after a drill that succeeded with the given number of key shares. */
 export function stepsAfterDrill(mark: KeyMark | undefined, sharesGiven: number): string[] {
   const untried = (mark?.shares ?? 0) - sharesGiven;
   return [

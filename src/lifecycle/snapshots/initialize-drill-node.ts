@@ -7,7 +7,7 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { unsealNode } from '../../seal/unseal-node.ts';
 import type { DrillNode } from './restore-drill-plan.ts';
 
-/** Makes the first node a cluster of one with keys that are forgotten at once. */
+/** Initializes the first node as a single-node cluster, with throwaway keys. */
 export async function initialize(
   nodes: readonly DrillNode[],
   signal: AbortSignal | undefined,

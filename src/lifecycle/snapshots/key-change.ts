@@ -3,21 +3,25 @@ import { compareShares, describeMark, type KeyMark } from '../../seal/marks/key-
 
 export interface RestoredShares {
   /**
-   * `same`: as before. `snapshot`: those of the snapshot's time, which are other ones. `unknown`: those of the snapshot's
-   * time, which could not be compared; for example, the token may not read a snapshot.
+   * Which key shares are valid after the restore.
+   * - `same`: the same shares as before.
+   * - `snapshot`: the shares from when the snapshot was taken, which are different ones.
+   * - `unknown`: the shares from when the snapshot was taken, which could not be compared with the previous
+   *   ones, for example because the token may not read a snapshot.
    */
   readonly valid: 'same' | 'snapshot' | 'unknown';
-  /** Of the snapshot, and so of the cluster from now on. */
+  /** The seal and key generation of the snapshot, and therefore of the restored cluster. */
   readonly mark: KeyMark | undefined;
-  /** Of the cluster before the restore. */
+  /** The seal and key generation of the cluster before the restore. */
   readonly previousMark: KeyMark | undefined;
 }
 
 /**
- * Returns which key shares will count once the server has accepted the snapshot.
+ * Returns which key shares will be valid once the server has accepted the snapshot.
  *
- * @throws {@link VaultError} `RESTORE_NOT_APPLIED` if unseal shares or the seal would change without `force`. Other
- * recovery shares are only reported: the KMS key still opens the data, and a new cluster always has other ones.
+ * @throws {@link VaultError} `RESTORE_NOT_APPLIED` if the unseal shares or the seal would change without
+ *   `force`. Different recovery shares are only reported, because the KMS key still decrypts the data, and a
+ *   new cluster always has different ones.
  */
 export function checkKeyChange(
   mark: KeyMark | undefined,
@@ -31,8 +35,9 @@ export function checkKeyChange(
   const changesUnsealShares = valid === 'snapshot' && mark?.seal === 'shamir';
   if (mark !== undefined && previousMark !== undefined && (changesUnsealShares || changesSeal(shares)))
     throw needsForce(mark, previousMark);
-  // With a Shamir seal, the server accepts only what its present key opens. Generations that leave a doubt
-  // overrule that: after a migration back to Shamir, servers check with the key from before the first migration.
+  // With a Shamir seal, the server accepts only a snapshot that its current unseal key decrypts, which shows
+  // that the shares are the same. If both key generations are known, their comparison takes precedence: after
+  // a migration back to Shamir, servers check with the key from before the first migration.
   const areMarked = mark?.generation !== undefined && previousMark?.generation !== undefined;
   return previousMark?.seal === 'shamir' && !areMarked ? { ...shares, valid: 'same' } : shares;
 }
@@ -41,7 +46,7 @@ export function changesSeal({ mark, previousMark }: RestoredShares): boolean {
   return mark !== undefined && previousMark !== undefined && mark.seal !== previousMark.seal;
 }
 
-/** What a person must know about the key shares afterwards. Empty when they stay the same. */
+/** Returns the next steps for the key shares, or none if they stay the same. */
 export function shareSteps({ valid, mark, previousMark }: RestoredShares): string[] {
   if (valid === 'same') return [];
   const doubt = valid === 'unknown' ? ', and it is unknown whether they are the same as before' : '';
@@ -62,7 +67,7 @@ function lacksUnsealKeyCopy(mark: KeyMark | undefined): boolean {
   return mark?.seal === 'shamir' && /^0+-/.test(mark.generation ?? '');
 }
 
-/** Names the seal that opens a snapshot, with the key of its KMS. */
+/** Describes the seal that a snapshot needs, including its KMS key. */
 export function describeSeal({ seal, sealKey }: KeyMark): string {
   return `the seal "${seal}"${sealKey === undefined ? '' : ` (key ${sealKey})`}`;
 }

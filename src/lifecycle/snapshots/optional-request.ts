@@ -19,12 +19,18 @@ const refusals: readonly VaultErrorCode[] = [
   'UNSUPPORTED_BY_SERVER',
 ];
 
-/** For requests that a restore can do without: a cluster that responds with errors may be the reason for the restore. */
+/**
+ * Turns a rejected request into `undefined`. It is for requests that a restore can do without, since a
+ * cluster that responds with errors may be the reason for the restore.
+ */
 export function unknownIfRefused(error: unknown): undefined {
   if (!isVaultError(error) || !refusals.includes(error.code)) throw error;
 }
 
-/** Sends a request to one node, once. Returns `undefined` if it fails, unless the mistake is this package's own. */
+/**
+ * Sends a request to one node, without retries. Returns `undefined` if it fails, except for invalid input,
+ * which is a bug in this package.
+ */
 export async function optionalRequest<Response>(
   node: VaultClient,
   request: (node: VaultClient, call: NodeCall) => Promise<Response>,

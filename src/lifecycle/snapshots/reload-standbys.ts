@@ -15,7 +15,7 @@ const where = 'restoreSnapshot';
 /** A new leader hears from each standby within five seconds, and a healthy one applies a write within one. */
 const settleMs = 20_000;
 
-/** Failures of an unseal that another attempt would repeat. */
+/** The unseal errors that a retry cannot fix. */
 const permanent: readonly VaultErrorCode[] = ['INVALID_INPUT', 'PERMISSION_DENIED', 'SHARES_REJECTED'];
 
 export interface Reloaded {
@@ -23,11 +23,15 @@ export interface Reloaded {
   readonly done: readonly string[];
   /** The node that was sealed and could not be unsealed. */
   readonly sealed?: string | undefined;
-  /** Why the others were left alone. */
+  /** Why the remaining standbys were not reloaded. */
   readonly problem?: string | undefined;
 }
 
-/** Proves that the shares would unseal a node again. @throws {@link SharesRejectedError} if not. */
+/**
+ * Proves that the shares would unseal a node again.
+ *
+ * @throws {@link SharesRejectedError} if they would not.
+ */
 export async function proveShares(
   vault: VaultClient,
   shares: ShareSource,
@@ -119,8 +123,9 @@ async function unsealWithRetries(
 }
 
 /**
- * Waits until every node has applied a new write, and returns the leader. Autopilot would call a stopped node healthy for
- * ten seconds, and in an idle cluster a node that is cut off has the leader's index too.
+ * Waits until every node has applied a new write, and returns the leader. The write is needed because
+ * autopilot reports a stopped node as healthy for ten seconds, and in an idle cluster even a partitioned node
+ * has the leader's index.
  */
 async function untilReplicated(vault: VaultClient, signal: AbortSignal | undefined): Promise<VaultClient> {
   const leader = await findLeader(vault, { signal, timeoutMs: settleMs });
@@ -150,7 +155,7 @@ async function expectSafeToSeal(
   if (servers.filter(({ voter }) => voter).length < 3)
     throw new VaultError('QUORUM_AT_RISK', 'a cluster of fewer than three voters cannot spare a node');
 
-  // Behind a load balancer, one node could be sealed and another asked to unseal.
+  // Behind a load balancer, the seal request and the unseal requests could reach different nodes.
   const own = vault.nodes.map(bare);
   const hasEveryMember = async (): Promise<boolean> => {
     const members = new Set((await leader.sys.haStatus({ signal })).map(one => bare(one.api_address)));

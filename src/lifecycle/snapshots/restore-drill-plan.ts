@@ -7,16 +7,19 @@ import type { JoinPlan } from '../members/join-node.ts';
 import type { RestoreProgress } from './restore-options.ts';
 import type { SnapshotSource } from './snapshot-source.ts';
 
-/** A throw-away server: just started, empty, reachable from here and from nobody who matters. */
+/**
+ * A disposable server for a drill. It must be running, uninitialized, and isolated from production clients
+ * and clusters.
+ */
 export interface DrillNode extends ClusterNode {
-  /** Ends its process and starts it again on the same data. */
+  /** Stops the server's process, and starts it again on the same data. */
   restart(): Promise<void>;
 }
 
 export interface DrillServers {
-  /** The snapshot is restored on the first; the others join it. */
+  /** The servers. The snapshot is restored on the first, and the others join it. */
   readonly nodes: readonly DrillNode[];
-  /** Stops the servers and deletes their data. Always called. */
+  /** Stops the servers and deletes their data. It is called whether the drill succeeds or fails. */
   stop(): Promise<void>;
 }
 
@@ -24,15 +27,21 @@ export interface RestoreDrillPlan {
   readonly source: SnapshotSource;
   readonly start: () => Promise<DrillServers>;
   /**
-   * A threshold of the key shares of the snapshot's time. With auto-unseal they are optional: recovery shares are rehearsed
-   * on the restored server, with the token of `login`.
+   * At least a threshold of the key shares that were valid when the snapshot was taken. With auto-unseal they
+   * are optional, and recovery shares are rehearsed on the restored server with the token from `login`.
    */
   readonly shares?: readonly (string | Secret)[] | undefined;
-  /** How joining nodes trust the first, when there are several: with a private CA they need it as `leader_ca_cert`. */
+  /**
+   * The TLS settings with which further nodes join the first. With a private CA, they need it as
+   * `leader_ca_cert`.
+   */
   readonly join?: JoinPlan['tls'];
-  /** Returns a client with a token that is in the snapshot. To join further nodes it must read the raft configuration. */
+  /**
+   * Returns a client with a token that is valid in the restored data. To join further nodes, the token must
+   * be able to read the raft configuration.
+   */
   readonly login: (node: VaultClient) => VaultClient | Promise<VaultClient>;
-  /** Reads something that must be there; true when it is as it should be. Asked on every node. */
+  /** Reads a known value, and returns true if it is correct. It is called for every node. */
   readonly canary: (node: VaultClient) => Promise<boolean>;
 }
 
@@ -52,9 +61,9 @@ export interface RestoreDrillOptions {
   readonly signal?: AbortSignal | undefined;
   readonly onStep?: ((step: DrillStep) => void) | undefined;
   readonly onProgress?: ((progress: RestoreProgress) => void) | undefined;
-  /** Longest time for each step that waits. Default 120 000. */
+  /** The time limit of each step that waits. Default 120 000. */
   readonly timeoutMs?: number | undefined;
-  /** Tries a snapshot of a newer server or of the other product, too. */
+  /** Accepts a snapshot from a newer server version or from the other product. */
   readonly allowVersionMismatch?: boolean | undefined;
   readonly clock?: Clock | undefined;
 }
@@ -64,12 +73,15 @@ export interface RestoreDrillReport {
     readonly sha256: string;
     readonly archiveBytes: number;
     readonly meta: SnapshotMeta;
-    /** `opened`: the shares were proven to open it before any server was started. */
+    /** `opened` means that the key shares decrypted the sealed checksums before any server was started. */
     readonly sealedSums: 'absent' | 'unopened' | 'opened' | 'refused';
   };
   readonly nodes: readonly string[];
   readonly steps: readonly { readonly step: DrillStep; readonly ms: number }[];
-  /** From the first step to the canary: what a recovery takes when everything is at hand. */
+  /**
+   * The time from the first step to the last canary, which is how long a recovery takes if everything is
+   * prepared.
+   */
   readonly recoveryMs: number;
   /** What the drill did not prove, and what to keep. `restoreDrill` always sets it. */
   readonly nextSteps?: readonly string[];

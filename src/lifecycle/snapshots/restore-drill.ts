@@ -33,13 +33,16 @@ import { untilProbed } from './until-probed.ts';
 const where = 'restoreDrill';
 
 /**
- * Proves that a snapshot and key shares bring everything back: restores the snapshot on throw-away servers, unseals them with
- * the shares, reads a canary on each, and stops them again. With auto-unseal, the servers need the snapshot's KMS key.
+ * Tests that a cluster can be recovered from a snapshot and its key shares. It restores the snapshot on
+ * disposable servers, unseals them with the shares, reads a canary on each, and stops them. With auto-unseal,
+ * the servers need the snapshot's KMS key.
  *
- * Nodes that are initialized already are refused, so that a drill can never hit a cluster that is in use.
+ * Nodes that are already initialized are rejected, so a drill cannot overwrite a cluster that is in use.
  *
- * @throws {@link SnapshotInvalidError} before anything is started: damaged, or not opened by these shares.
- * @throws {@link DrillFailedError} with the step; `ABORTED` and `INVALID_INPUT` as they are. The servers are stopped.
+ * @throws {@link SnapshotInvalidError} before any server is started, if the snapshot is damaged or the shares
+ *   do not decrypt it.
+ * @throws {@link DrillFailedError} with the step that failed. `ABORTED` and `INVALID_INPUT` are thrown
+ *   unchanged. The servers are stopped in each case.
  */
 export async function restoreDrill(
   plan: RestoreDrillPlan,
@@ -96,7 +99,8 @@ class Drill {
     const contents = new SnapshotContents();
     await verifySource(open, { signal, contents });
     this.#mark = contents.mark();
-    // Recovery shares open nothing. Only the snapshot tells which kind these are.
+    // Recovery shares cannot decrypt anything, and only the snapshot's seal shows which kind of shares these
+    // are.
     if (this.#byKms) this.#unsealKey = undefined;
     if (this.#unsealKey !== undefined) await verifySource(open, { signal, unsealKey: this.#unsealKey });
   }
@@ -118,13 +122,13 @@ class Drill {
       }),
     );
     this.#warnings = differences?.includes('product') ? [otherProductWarning] : [];
-    // Only a restart proves that the KMS opens the restored data.
+    // Only a restart proves that the KMS can unseal the restored data.
     if (state === 'restart-needed' || this.#byKms) {
       await this.#step('restart', () => first.restart());
       await this.#step('unseal', () => this.#open(first));
     }
-    // It names the leader of the cluster that the snapshot is of until it has won its own election, and would forward
-    // what it is asked to that one.
+    // Until the node has won its own election, it names the leader of the snapshot's cluster, and would
+    // forward requests to that leader.
     await findLeader(first.vault, { signal, timeoutMs });
     const member = await this.#step('login', async () => await this.#plan.login(first.vault));
     if (this.#byKms && shares !== undefined) await this.#step('unseal', () => this.#rehearse(member, shares));
@@ -151,7 +155,8 @@ class Drill {
           return await node.vault.sys.sealStatus({ signal: look });
         } catch (error) {
           if (!leaderWentAway(error)) throw error;
-          return undefined; // its restart may only have been ordered
+          // `restart` may return before the new process is listening.
+          return undefined;
         }
       },
       status => status !== undefined && (shares !== undefined || !status.sealed),
@@ -181,11 +186,11 @@ class Drill {
       );
   }
 
-  /** A node that has just joined may need a moment for its data. */
+  /** Polls the canary, because a node that has just joined may not have its data yet. */
   async #find(node: VaultClient, canary: (node: VaultClient) => Promise<boolean>): Promise<void> {
     const { signal, timeoutMs = 120_000 } = this.#options;
     const missing = `the canary is not on ${node.nodes[0]}`;
-    // A value that is wrong stays wrong: a quarter of the time is enough.
+    // Waiting does not correct a wrong value, so a quarter of the time limit is enough.
     await untilProbed(node, canary, { where, timeoutMs: timeoutMs / 4, signal, missing });
   }
 

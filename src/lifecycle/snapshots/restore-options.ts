@@ -8,38 +8,51 @@ export interface RestoreProgress {
   readonly done?: number;
   /** The same as `totalBytes`. */
   readonly total?: number | undefined;
-  /** Of the archive. */
+  /** The number of bytes of the archive that have been read or uploaded. */
   readonly transferredBytes: number;
-  /** In `upload` and `apply`, known from the verification. */
+  /** The size of the archive. It is known after the verification, in the phases `upload` and `apply`. */
   readonly totalBytes: number | undefined;
-  /** In `apply`: the nodes that have it. */
+  /** The nodes that have applied the snapshot, in the phase `apply`. */
   readonly appliedNodes: readonly string[];
 }
 
 export interface RestoreSnapshotOptions {
   /**
-   * Accepts a snapshot of other unseal shares or another seal. Afterwards those of the snapshot count. Keep the present ones
-   * for the backups that were taken under them. Also accepts a snapshot that will or may seal every node because of a keyring
-   * rotation, and one of Vault 1.x on OpenBao.
+   * Accepts a snapshot with different unseal shares or a different seal. The snapshot's shares and seal are
+   * valid afterwards. Keep the current ones for the backups that were taken with them.
+   *
+   * It also accepts a snapshot that will or may seal every node because of a keyring rotation, and a snapshot
+   * from Vault 1.x on OpenBao.
    */
   readonly force?: boolean | undefined;
-  /** Accepts a snapshot of a newer server or of the other product. That can leave the cluster without an active node. */
+  /**
+   * Accepts a snapshot from a newer server version or from the other product. That can leave the cluster
+   * without an active node.
+   */
   readonly allowVersionMismatch?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((progress: RestoreProgress) => void) | undefined;
-  /** With it the sealed sums are opened before the upload: the proof that these keys open this snapshot. */
+  /**
+   * The snapshot's unseal key. If it is given, the sealed checksums are verified before the upload, which
+   * proves that this key can decrypt the snapshot.
+   */
   readonly unsealKey?: Uint8Array | undefined;
   /**
-   * The cluster's key shares, or its recovery shares. With them, the standbys of OpenBao are sealed and unsealed one at a time,
-   * so that they drop their state from before the restore; otherwise they are reported as `stale`. They are rehearsed before
-   * the upload, and used only if the snapshot has the same shares and the cluster can spare a node.
+   * The cluster's key shares or recovery shares. If they are given, OpenBao standbys are sealed and unsealed
+   * one at a time, so that they drop their state from before the restore. Otherwise, they are reported as
+   * `stale`. The shares are rehearsed before the upload, and are used only if the snapshot has the same
+   * shares and the cluster can spare a node.
    */
   readonly shares?: ShareSource | undefined;
-  /** Longest wait until every node has it. A node that is still behind then is reported as `away`. Default 120 000. */
+  /**
+   * How long to wait for every node to apply the snapshot. A node that is still behind then is reported as
+   * `away`. Default 120 000.
+   */
   readonly timeoutMs?: number | undefined;
   /**
-   * Asked of every node that is `applied` in the end, until true: reads something that only the snapshot has. A failed request
-   * counts as not yet. Give the client it gets another token where this one's is not in the snapshot.
+   * A check that reads something that only the snapshot contains. It is polled for every `applied` node until
+   * it returns true, and a failed request counts as false. If the client's token is not valid in the
+   * snapshot, the probe must use another token.
    */
   readonly probe?: ((node: VaultClient) => Promise<boolean>) | undefined;
 }

@@ -7,30 +7,37 @@ import type { ApplyOutcome } from './until-applied.ts';
 const where = 'restoreSnapshot';
 
 /**
- * `sealed`: it was sealed or restarted during the restore. `away`: it was sealed or did not answer before, or does not
- * answer any more, or is still behind. Both get the data from the leader when they are unsealed.
+ * The state of one node after a restore.
+ * - `applied`: it has the restored data.
+ * - `sealed`: it was sealed or restarted during the restore.
+ * - `away`: it was sealed or unreachable before the restore, has become unreachable, or is still behind.
+ *
+ * Nodes that are `sealed` or `away` get the data from the leader when they are unsealed.
  */
 export interface RestoredNode {
   readonly address: string;
   readonly state: 'applied' | 'sealed' | 'away';
   /**
-   * Set on a standby of OpenBao that has the data, but serves policies and mounts from before the restore until it is
-   * restarted. Its `state` is `away`, as for any node that is behind.
+   * Set on an OpenBao standby that has the data, but serves policies and mounts from before the restore until
+   * it is restarted. Its `state` is `away`, as for any node that is behind.
    */
   readonly stale?: true;
 }
 
 export interface RestoreReport {
-  /** `restart-needed`: nodes have sealed themselves or are stale, or the data needs another seal. Follow `nextSteps`. */
+  /**
+   * `restart-needed` means that nodes have sealed themselves or are stale, or that the data needs a different
+   * seal. Follow `nextSteps` in that case.
+   */
   readonly state: 'applied' | 'restart-needed';
   readonly leader: string;
   readonly snapshot: Pick<GoodSnapshot, 'sha256' | 'archiveBytes' | 'meta' | 'sealedSums'>;
   readonly nodes: readonly RestoredNode[];
-  /** Which key shares count now. */
+  /** Which key shares are valid after the restore. */
   readonly shares?: RestoredShares;
-  /** In what the snapshot was known to differ from the cluster, before the upload. */
+  /** The differences between the snapshot and the cluster that were known before the upload. */
   readonly differences?: readonly ('shares' | 'seal' | 'version' | 'product')[];
-  /** What a person has to do now, in order. Empty when nothing is left. */
+  /** What the operator has to do next, in order. It is empty if nothing is left to do. */
   readonly nextSteps: readonly string[];
 }
 
@@ -43,7 +50,8 @@ export function stateOf(
   if (applied.includes(node)) return 'applied';
   if (!there.includes(node) || silent.includes(node)) return 'away';
   if (sealed.includes(node)) return 'sealed';
-  // Only the probe can tell then, and it is asked next.
+  // If the outcome is unknown, the caller's probe runs next and checks every node that is reported as
+  // applied.
   return outcome === 'unknown' ? 'applied' : 'away';
 }
 
@@ -69,7 +77,7 @@ export function nextStepOf(
   ];
 }
 
-/** For a snapshot that the server accepted, and that no leader was seen to have. */
+/** Returns the error for a snapshot that the server accepted, but that no leader was seen to have applied. */
 export function unconfirmed(
   outcome: 'lost' | 'unknown',
   uploadedTo: string,
@@ -89,7 +97,10 @@ export function unconfirmed(
   );
 }
 
-/** For nodes that sealed themselves although the key shares are the same. They need no restart. */
+/**
+ * Returns the steps for nodes that sealed themselves although the key shares are the same. They need no
+ * restart.
+ */
 export function unsealSteps(nodes: readonly RestoredNode[]): string[] {
   return [
     `unseal ${nodes.map(({ address }) => address).join(', ')} with the same key shares as before: servers seal themselves when they lack the encryption key of a snapshot, as after a keyring rotation`,

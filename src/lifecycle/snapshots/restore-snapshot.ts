@@ -30,29 +30,34 @@ import { upload } from './upload-snapshot.ts';
 const where = 'restoreSnapshot';
 
 /**
- * Restores a snapshot, and returns when every node serves it or the report says what is left to do. The server's own answer says only that it
- * took the bytes; for some seconds after it the active node does not answer. Before a byte is uploaded the whole snapshot
- * is read and verified, since a server may crash on a damaged one, and the leader is found, since a standby of
- * OpenBao takes a snapshot, restores nothing and seals itself. Should the source give other bytes the second time,
- * the upload is broken off before its end.
+ * Restores a raft snapshot, and returns when every node serves it or the report says what is left to do. The
+ * server's own response only confirms the upload, and the active node is unresponsive for some seconds after
+ * it.
  *
- * The snapshot is also compared with the cluster first. Other unseal shares or another seal need `force`, and a newer server
- * or the other product `allowVersionMismatch`. The report says which shares count afterwards. A restore that is known to seal
- * every node, or whose keyring is known to have diverged from the cluster's, needs `force` too. A divergence can go unnoticed
- * after a change of leader, so any restore across a keyring rotation may seal the nodes.
+ * The whole snapshot is verified before the upload, because a damaged one can crash a server. It is sent only
+ * to the leader, because an OpenBao standby accepts a snapshot, restores nothing and seals itself. If the
+ * source returns different bytes the second time, the upload is aborted before it completes.
  *
- * Standbys of OpenBao keep serving the policies and mounts from before. With `shares` they are sealed and unsealed one at a
- * time. Otherwise the report is `restart-needed`, and names them.
+ * The snapshot is also compared with the cluster first. Different unseal shares or a different seal require
+ * `force`. A newer server version or the other product requires `allowVersionMismatch`. The report says which
+ * shares are valid afterwards. A restore that is known to seal every node, or whose keyring is known to have
+ * diverged from the cluster's, requires `force` too. A divergence can go unnoticed after a change of leader,
+ * so any restore across a keyring rotation may seal the nodes.
  *
- * Wire: `POST /sys/storage/raft/snapshot` or `snapshot-force` on the leader, sent once; `GET /sys/leader`,
- * `GET /sys/seal-status` on every node. Token: update, and read to compare the shares; it may not outlive the
- * restore. With `shares` it must, and also needs what `rehearseShares` needs, update and sudo on `sys/seal`, and read on
- * `sys/ha-status` and `sys/storage/raft/configuration`. Retried: the upload never.
+ * OpenBao standbys keep serving the policies and mounts from before the restore. With `shares`, they are
+ * sealed and unsealed one at a time. Otherwise, the report is `restart-needed` and names them.
  *
- * @param client - knows all nodes of the cluster.
- * @throws {@link SnapshotInvalidError} before anything is sent; {@link VaultError} `RESTORE_NOT_APPLIED` if the
- *   cluster has its data from before; `NOT_CONVERGED` if that is unknown, or the probe fails; `CLUSTER_MISMATCH`, `NO_ACTIVE_NODE`, `ABORTED`. Aborting after the upload ends the wait,
- *   not the restore.
+ * Wire: `POST /sys/storage/raft/snapshot` or `snapshot-force` on the leader, sent once; `GET /sys/leader` and
+ * `GET /sys/seal-status` on every node. Token: update, and read to compare the shares. The restore may
+ * invalidate the token. With `shares` it must stay valid, and also needs what `rehearseShares` needs, update
+ * and sudo on `sys/seal`, and read on `sys/ha-status` and `sys/storage/raft/configuration`. Retried: the
+ * upload never.
+ *
+ * @param client - A client with the addresses of all nodes of the cluster.
+ * @throws {@link SnapshotInvalidError} before anything is sent.
+ * @throws {@link VaultError} `RESTORE_NOT_APPLIED` if the cluster still has its previous data;
+ *   `NOT_CONVERGED` if that is unknown, or if the probe fails; `CLUSTER_MISMATCH`, `NO_ACTIVE_NODE` or
+ *   `ABORTED`. Aborting after the upload ends the wait, but does not cancel the restore.
  *
  * @example
  * ```ts
@@ -104,7 +109,7 @@ async function restore(
   // If the server hides its version, `product` is that of the snapshot. Only OpenBao stores this record.
   const isOpenBao = product === 'openbao' || present?.records?.has('core/root-key') === true;
   const unlisted = isOpenBao ? await unlistedStandbySteps(vault, leader, good.meta, signal) : [];
-  // Shares that are proven now are worth something afterwards only if the snapshot has the same ones.
+  // Shares that are verified now can unseal a node after the restore only if the snapshot has the same ones.
   const mayReload =
     isOpenBao && vault.nodes.length > 1 && compareShares(shares.mark, shares.previousMark) === 'same';
   const provenShares = mayReload ? options.shares : undefined;
@@ -135,7 +140,7 @@ async function restore(
 interface Target {
   readonly vault: VaultClient;
   readonly leader: VaultClient;
-  /** Of the leader. */
+  /** The address of the leader. */
   readonly address: string;
   /** The nodes that are up and unsealed. */
   readonly there: readonly string[];
@@ -159,7 +164,7 @@ async function findTarget(vault: VaultClient, signal: AbortSignal | undefined): 
   return { vault, leader, address, there, linkMs };
 }
 
-/** Uploads the snapshot, and returns what can tell when it is applied. */
+/** Uploads the snapshot, and returns a watcher that detects when it is applied. */
 async function send(
   { vault, leader, address, linkMs }: Target,
   open: () => AsyncIterable<Uint8Array>,
@@ -177,13 +182,17 @@ async function send(
   return new ApplyWatch(vault, {
     leader: address,
     sentinel,
-    linkMs: Math.min(linkMs, timeoutMs / 4), // a node that hangs must not use up the whole wait
+    // A node that hangs must not use up the whole wait.
+    linkMs: Math.min(linkMs, timeoutMs / 4),
     roundTripMs,
     signal,
   });
 }
 
-/** A restore whose outcome is unknown, or that is aborted halfway, may have changed the shares too. */
+/**
+ * Adds the steps for the key shares to an error, because an aborted or unconfirmed restore may have changed
+ * them.
+ */
 function withShareSteps(error: unknown, shares: RestoredShares): unknown {
   if (!isVaultError(error, 'NOT_CONVERGED') && !isVaultError(error, 'ABORTED')) return error;
   if (shares.valid === 'same') return error;

@@ -18,7 +18,7 @@ import { SnapshotContents } from './snapshot-contents.ts';
 import { everySink, type SnapshotFacts, type SnapshotSink, type SnapshotWriting } from './snapshot-sink.ts';
 import { didNotFinish, waitForSink } from './wait-for-sink.ts';
 
-/** Progress of a snapshot. The server does not send its length, so there is no total. */
+/** The progress of a snapshot download. The server does not send the length, so there is no total. */
 export interface SaveProgress {
   /** The same as `transferredBytes`. */
   readonly done?: number;
@@ -26,47 +26,53 @@ export interface SaveProgress {
   readonly node: string;
   readonly transferredBytes: number;
   readonly totalBytes: undefined;
-  /** Over the whole try so far. */
+  /** The average rate of the current attempt. */
   readonly bytesPerSecond: number;
 }
 
 export interface SaveSnapshotOptions {
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((progress: SaveProgress) => void) | undefined;
-  /** How often to begin in all, when a leader goes away in the middle. Default 5. */
+  /** The maximum number of attempts, in case the leader fails during the download. Default 5. */
   readonly attempts?: number | undefined;
-  /** Longest wait for a leader before each try. Default 60 000. */
+  /** How long to wait for a leader before each attempt. Default 60 000. */
   readonly leaderTimeoutMs?: number | undefined;
-  /** Longest silence of the server within the stream. Default 60 000. */
+  /** How long the server may send no data during the download. Default 60 000. */
   readonly idleTimeoutMs?: number | undefined;
-  /** Longest time that a sink may take for one piece, or for its last step. Default 120 000. */
+  /** How long a sink may take to write one chunk, or to commit. Default 120 000. */
   readonly sinkTimeoutMs?: number | undefined;
-  /** With the cluster's unseal key the sealed sums are opened as well: the proof that these shares open it. */
+  /**
+   * The cluster's unseal key. If it is given, the sealed checksums are verified too, which proves that this
+   * key can decrypt the snapshot.
+   */
   readonly unsealKey?: Uint8Array | undefined;
 }
 
 export interface SavedSnapshot extends SnapshotFacts {
-  /** Where it is, when the sink has names for places. */
+  /** Where the snapshot was stored, if the sink reports a location. */
   readonly path: string | undefined;
   readonly attempts: number;
 }
 
 const where = 'saveSnapshot';
 
-/** How long a sink may take to clean up after a failure before it is left to itself. */
+/** How long to wait for a sink to clean up after a failure. */
 const discardMs = 5000;
 
 /**
- * Takes a snapshot from the leader, and keeps it only if it is complete and undamaged. It is verified while it streams, in
- * constant memory. A snapshot that was cut off is deleted and taken again from the next leader.
+ * Downloads a raft snapshot from the leader, and keeps it only if it is complete and intact. It is verified
+ * while it streams, in constant memory. A truncated snapshot is discarded and downloaded again from the next
+ * leader.
  *
- * Wire: `GET /sys/seal-status` and `GET /sys/leader` on every node, `GET /sys/storage/raft/snapshot` on the leader.
+ * Wire: `GET /sys/seal-status` and `GET /sys/leader` on every node, `GET /sys/storage/raft/snapshot` on the
+ * leader.
  * Token: read. Retried: yes, up to `attempts`.
  *
- * @param client - knows the nodes of the cluster. With the address of a standby alone it is refused: one of OpenBao
- *   would give its own data, which may be old.
- * @throws {@link VaultError} `SNAPSHOT_NOT_TAKEN` with what each try met or how the sink failed, `CLUSTER_MISMATCH`
- *   when the nodes are not of one cluster, `UNSUPPORTED_BY_SERVER` without raft, `NO_ACTIVE_NODE`, `PERMISSION_DENIED`, `ABORTED`.
+ * @param client - A client with the addresses of the cluster's nodes. One that knows only a standby is
+ *   rejected, because an OpenBao standby would return its own data, which may be stale.
+ * @throws {@link VaultError} `SNAPSHOT_NOT_TAKEN` with the failure of each attempt or of the sink,
+ *   `CLUSTER_MISMATCH` if the nodes belong to different clusters, `UNSUPPORTED_BY_SERVER` without raft
+ *   storage, `NO_ACTIVE_NODE`, `PERMISSION_DENIED` or `ABORTED`.
  *
  * @example
  * ```ts
@@ -122,7 +128,7 @@ async function saveOnce(
   const { signal, sinkTimeoutMs = 120_000 } = options;
   const { clock } = leader;
   const limits = { clock, timeoutMs: sinkTimeoutMs, signal };
-  // First of all: a place that cannot be written is found before a server has to work.
+  // The sink is opened first, so that an unwritable target fails before the server has to create a snapshot.
   const opening = sink.open();
   try {
     const writing = await waitForSink(() => opening, limits);
@@ -140,7 +146,7 @@ async function saveOnce(
   }
 }
 
-/** Reads the stream to its end: each piece is hashed while the sink stores the one before. */
+/** Reads the stream to its end. Each chunk is hashed while the sink stores the previous one. */
 async function download(
   leader: VaultClient,
   store: (piece: Uint8Array) => Promise<void>,
@@ -198,7 +204,10 @@ async function download(
   };
 }
 
-/** A node that was deposed meanwhile may have given old data. One that died after the last byte has not. */
+/**
+ * Throws if the node lost leadership during the download, since its snapshot may be stale. A node that died
+ * after the last byte passes.
+ */
 async function expectStillLeader(leader: VaultClient, signal: AbortSignal | undefined): Promise<void> {
   const [view] = await askForLeader(leader, { signal, nodeTimeoutMs: patientNodeTimeoutMs });
   if (view?.leader === undefined || !view.leader.ha_enabled || view.leader.is_self === true) return;
@@ -213,7 +222,10 @@ async function discarded(clock: Clock, opening: Promise<SnapshotWriting>, reason
   await waitAtMost(discardMs, done, { clock });
 }
 
-/** A leader that went away, or a stream that it could not finish. Anything else will not get better. */
+/**
+ * Returns whether a retry can help, which is the case only for a failed leader or a stream that it did not
+ * finish.
+ */
 function mayPass(error: unknown): boolean {
   if (error instanceof SnapshotInvalidError) {
     return error.verdict.problems.every(({ code }) => code !== 'sealed-sums-refused');

@@ -23,7 +23,7 @@ const where = 'restoreSnapshot';
 /** What was known when the snapshot was uploaded. */
 export interface Uploaded {
   readonly vault: VaultClient;
-  /** Of the leader that received it. */
+  /** The address of the leader that received the snapshot. */
   readonly address: string;
   /** The nodes that were up and unsealed. */
   readonly there: readonly string[];
@@ -36,7 +36,7 @@ export interface Uploaded {
   readonly provenShares: ShareSource | undefined;
 }
 
-/** Waits until it is certain what became of each node, and says what is left to do. */
+/** Waits until the outcome is known for each node, and works out the next steps. */
 export async function settle(
   uploaded: Uploaded,
   watch: ApplyWatch,
@@ -71,7 +71,7 @@ export async function settle(
     return { state: 'restart-needed', leader, nodes, nextSteps: [...steps, ...shareSteps(shares)] };
   }
 
-  // A node loads its state anew when it applies a snapshot as the leader, and when it becomes the leader.
+  // A node reloads its state when it applies a snapshot as the leader, and when it becomes the leader.
   const standbys = having('applied', seen).filter(node => node !== leader && node !== view.leader?.address);
   const { nodes, problems } = await checkStandbys(uploaded, seen, isOpenBao ? standbys : [], signal);
   const restarts = [
@@ -86,7 +86,7 @@ export async function settle(
     if (probe !== undefined)
       await untilProbed(vault.withNode(node), probe, { where, timeoutMs, signal, missing });
   }
-  // Under the wrong seal, nodes serve secrets but answer `sys/seal-status` with 500.
+  // With the wrong seal, nodes serve secrets but respond to `sys/seal-status` with 500.
   if (changesSeal(shares)) {
     const nextSteps = [...restartSteps(nodes, shares), ...shareSteps(shares)];
     return { state: 'restart-needed', leader, nodes, nextSteps };

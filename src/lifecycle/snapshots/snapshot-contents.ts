@@ -4,8 +4,9 @@ import type { KeyMark } from '../../seal/marks/key-mark.ts';
 import { isKeyRecord, markOfRecords } from '../../seal/marks/mark-records.ts';
 
 /**
- * Collects what a snapshot tells without a key, while a verifier reads it. It reports no problem: the records are not a
- * public format, and one that is unknown must not cost a backup.
+ * Collects the information that can be read from a snapshot without a key, while a verifier reads it. It
+ * never reports a problem, because the records are not a public format, and an unknown record must not fail a
+ * backup.
  */
 export class SnapshotContents implements StateReader {
   readonly origin: SnapshotOrigin = { product: undefined, versions: [] };

@@ -2,46 +2,59 @@ import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { isError } from '../../core/is-error.ts';
 import type { KeyMark } from '../../seal/marks/key-mark.ts';
 
-/** What is known of a snapshot that was verified to its last byte. */
+/** The properties of a snapshot that was fully verified. */
 export interface SnapshotFacts {
   readonly bytes: number;
-  /** Of the whole archive, lower-case hex. */
+  /** The SHA-256 of the whole archive, in lowercase hex. */
   readonly sha256: string;
-  /** The last raft entry in it. */
+  /** The index of the last raft entry in the snapshot. */
   readonly index: number;
   readonly term: number;
-  /** Of the server that made it. */
+  /** The version of the server that created the snapshot. */
   readonly version: string;
   readonly clusterId: string | undefined;
-  /** Address of the node that it came from. */
+  /** The address of the node that the snapshot came from. */
   readonly leader: string;
-  /** The raft members at that time, each as `id@address`. A restored copy has others. Missing in older manifests. */
+  /**
+   * The raft members at that time, each as `id@address`. A restored copy of the cluster has different
+   * members. It is missing in older manifests.
+   */
   readonly members?: readonly string[] | undefined;
-  /** The seal and the generation of key shares that it needs. Missing when that is unknown, as in older manifests. */
+  /**
+   * The seal and the generation of key shares that the snapshot needs. It is missing if they are unknown, as
+   * in older manifests.
+   */
   readonly mark?: KeyMark | undefined;
 }
 
-/** Where a snapshot goes. Opened anew for each try. */
+/** The destination of a snapshot. It is opened again for each attempt. */
 export interface SnapshotSink {
   /** Opens the target. Called once for each attempt, before the first byte. */
   open(): Promise<SnapshotWriting>;
 }
 
-/** One try. */
+/** The writer for one attempt to store a snapshot. */
 export interface SnapshotWriting {
-  /** Resolves when the next piece may come. A piece is the sink's own from then on; nobody changes it. */
+  /**
+   * Writes a chunk, and resolves when the sink is ready for the next one. The sink owns the chunk from then
+   * on, and the caller does not modify it.
+   */
   write(piece: Uint8Array): Promise<void>;
-  /** The snapshot is verified: make it last. Gives the place where it is, if that has a name. */
+  /** Makes the verified snapshot durable. Returns its location, if it has one. */
   commit(facts: SnapshotFacts): Promise<string | undefined>;
-  /** The snapshot is no good, or not whole: leave nothing behind. Also called when `commit` failed. */
+  /**
+   * Deletes everything that was written, because the snapshot is damaged or incomplete. It is also called if
+   * `commit` fails.
+   */
   discard(reason: unknown): Promise<void>;
 }
 
 /**
- * A sink on Web Streams, for storage of any kind. The stream is closed for a verified snapshot and aborted for
- * any other; what it received until then must not be kept then.
+ * Creates a snapshot sink from a `WritableStream`, for storage of any kind. The stream is closed if the
+ * snapshot is verified, and aborted otherwise. An aborted stream must discard what it has received.
  *
- * @param open - makes the stream of each try. A stream given directly can serve for one try only.
+ * @param open - A function that creates the stream for each attempt. A stream that is passed directly can be
+ *   used for one attempt only.
  */
 export function streamSink(
   open: WritableStream<Uint8Array> | (() => WritableStream<Uint8Array>),
@@ -77,9 +90,9 @@ export function streamSink(
 }
 
 /**
- * Several sinks as one. All of them must take every piece: when one fails, none keeps anything. Only at the very
- * end, when the snapshot is verified, does one that fails leave those alone that have it: a good copy is never
- * thrown away, and the error says where it is.
+ * Combines several sinks into one. If any sink fails to write a chunk, all of them discard the snapshot. If
+ * one fails to commit the verified snapshot, the others keep their copies, and the error says where those
+ * are.
  */
 export function everySink(sinks: readonly SnapshotSink[]): SnapshotSink {
   if (sinks.length === 0) throw new InvalidInputError('sink', 'must be at least one');
@@ -101,7 +114,7 @@ export function everySink(sinks: readonly SnapshotSink[]): SnapshotSink {
       }
       return {
         async write(piece) {
-          // Each its own, since it may hand the memory on. Not by `slice`, which of a Buffer is no copy.
+          // Each sink gets its own copy, since it may transfer the memory. `slice` would not copy a Buffer.
           const own = writings.map((_, at) => (at === 0 ? piece : new Uint8Array(piece)));
           await Promise.all(writings.map((writing, at) => writing.write(own[at] as Uint8Array)));
         },

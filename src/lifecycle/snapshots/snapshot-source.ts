@@ -8,14 +8,18 @@ import type { SnapshotContents } from './snapshot-contents.ts';
 import type { SnapshotTime } from './snapshot-time.ts';
 
 /**
- * A snapshot that can be read more than once: bytes, or a function that opens it anew. For a file there is
- * `fileSource`, for a stream that comes once `spool`, both in `./node`.
+ * A snapshot that can be read more than once: its bytes, or a function that opens a new stream on each call.
+ * Use `fileSource` for a file, and `spool` for a stream that can be read only once. Both are in `./node`.
  */
 export type SnapshotSource = Uint8Array | (() => AsyncIterable<Uint8Array>);
 
 const pieceBytes = 1 << 18;
 
-/** The function that opens a source. @throws {@link InvalidInputError} for a stream, which comes only once. */
+/**
+ * Returns a function that opens the source.
+ *
+ * @throws {@link InvalidInputError} for a stream, which can be read only once.
+ */
 export function openerOf(source: SnapshotSource): () => AsyncIterable<Uint8Array> {
   if (typeof source === 'function') return source;
   if (!(source instanceof Uint8Array)) {
@@ -29,13 +33,17 @@ export function openerOf(source: SnapshotSource): () => AsyncIterable<Uint8Array
   };
 }
 
-/** Reads a source to its end. @throws {@link SnapshotInvalidError} unless it is whole. */
+/**
+ * Reads and verifies a whole snapshot.
+ *
+ * @throws {@link SnapshotInvalidError} unless it is intact.
+ */
 export async function verifySource(
   open: () => AsyncIterable<Uint8Array>,
   options: {
     readonly signal?: AbortSignal | undefined;
     readonly unsealKey?: Uint8Array | undefined;
-    /** Is filled on the way. */
+    /** Is filled in while the snapshot is read. */
     readonly contents?: SnapshotContents;
     readonly time?: SnapshotTime;
     readonly onProgress?: (archiveBytes: number) => void;

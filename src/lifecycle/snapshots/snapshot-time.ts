@@ -4,7 +4,9 @@ import { gzipReader } from '../../raft/archive/gzip-reader.ts';
 /** Enough for the longest gzip header that is accepted, and for the first tar header after it. */
 const headBytes = 8192;
 
-/** Finds out when a snapshot was taken, which only its tar headers tell, without opening the source another time. */
+/**
+ * Determines when a snapshot was taken, which only its tar headers record, without opening the source again.
+ */
 export class SnapshotTime {
   #head: Uint8Array = new Uint8Array(0);
 
@@ -17,7 +19,10 @@ export class SnapshotTime {
     }
   }
 
-  /** By the server's clock, in whole seconds. Call it only after the archive was verified. */
+  /**
+   * Returns the time by the server's clock, with a precision of one second. Call it only after the archive
+   * was verified.
+   */
   takenAtMs(): number | undefined {
     const unpacked: Uint8Array[] = [];
     gzipReader({ emit: bytes => void unpacked.push(bytes.slice()), report: () => {} }).push(this.#head);

@@ -25,7 +25,8 @@ function forwardsReads(
   address: string,
   signal: AbortSignal | undefined,
 ): Promise<boolean | undefined> {
-  // This client follows no redirect to another node. It has no token, since every standby redirects one that it does not know.
+  // This client does not follow a redirect to another node. It has no token, because every standby redirects
+  // a request whose token it does not know.
   const standby = vault.withNodes([address]).withToken(undefined).withReads('any');
   return optionalRequest(
     standby,

@@ -4,8 +4,11 @@ import { pollUntil } from '../../core/poll.ts';
 import type { ApplyView, ApplyWatch } from './apply-watch.ts';
 
 /**
- * What became of a snapshot that the leader took. `applied`: the node that leads now has it. `sealed`: too few nodes are
- * unsealed to lead. `lost`: another node leads, with the data from before. `unknown`: there is no sentinel, and nothing else tells.
+ * The outcome of a restore whose upload the leader accepted.
+ * - `applied`: the current leader has the snapshot.
+ * - `sealed`: too few nodes are unsealed to elect a leader.
+ * - `lost`: another node leads, with the data from before the restore.
+ * - `unknown`: there is no sentinel, and no other evidence.
  */
 export type ApplyOutcome = 'applied' | 'sealed' | 'lost' | 'unknown';
 
@@ -15,9 +18,9 @@ const steadyMs = 10_000;
 export interface ApplyWait {
   readonly vault: VaultClient;
   readonly where: string;
-  /** The nodes that were up and unsealed before. */
+  /** The nodes that were up and unsealed before the upload. */
   readonly there: readonly string[];
-  /** The leader that was handed the snapshot. */
+  /** The leader that received the snapshot. */
   readonly uploadedTo: string;
   readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
@@ -25,10 +28,11 @@ export interface ApplyWait {
 }
 
 /**
- * Waits until it is certain what became of a snapshot. Nodes that seal themselves or die meanwhile are not waited for
- * when the others have it: they get it from the leader.
+ * Waits until the outcome of a restore is certain. Once the other nodes have the snapshot, it does not wait
+ * for nodes that seal themselves or die, because those will get it from the leader.
  *
- * @throws {@link VaultError} `NOT_CONVERGED` when the time is over and no leader was seen to have it.
+ * @throws {@link VaultError} `NOT_CONVERGED` if no leader was seen to have the snapshot within the time
+ *   limit.
  */
 export async function untilApplied(
   watch: ApplyWatch,
@@ -59,7 +63,7 @@ export async function untilApplied(
     return { outcome: (held as { readonly outcome: ApplyOutcome }).outcome, view };
   } catch (error) {
     if (!isVaultError(error, 'NOT_CONVERGED')) throw error;
-    // Some node is slow to follow. The cluster has it all the same.
+    // The cluster has the snapshot once the leader has it, even if a follower is still behind.
     if (last?.leader?.data === 'new') return { outcome: 'applied', view: last };
     if (last?.leader?.data === 'unknown') return { outcome: 'unknown', view: last };
     throw new VaultError(
@@ -71,7 +75,10 @@ export async function untilApplied(
   }
 }
 
-/** What one look shows. Not `final`: it may still change by itself, as while nodes seal one after the other. */
+/**
+ * Returns the outcome that one poll suggests. Unless it is `final`, it may still change, for example while
+ * nodes seal themselves one after another.
+ */
 function outcomeOf(
   { applied, sealed, silent, down, leader }: ApplyView,
   { vault, there, uploadedTo }: ApplyWait,

@@ -11,9 +11,10 @@ export interface ProbeOptions {
 }
 
 /**
- * Calls `probe` for a node until it returns true. A failed request counts as not yet.
+ * Calls `probe` for a node until it returns true. A failed request counts as false.
  *
- * @throws {@link VaultError} `NOT_CONVERGED` when the time is over, `ABORTED`, and `INVALID_INPUT` from the probe.
+ * @throws {@link VaultError} `NOT_CONVERGED` after the time limit, `ABORTED`, and `INVALID_INPUT` from the
+ *   probe.
  */
 export async function untilProbed(
   node: VaultClient,

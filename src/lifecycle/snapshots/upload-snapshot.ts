@@ -9,10 +9,13 @@ import { type RestoreSnapshotOptions, reportProgress } from './restore-options.t
 
 const where = 'restoreSnapshot';
 
-/** Longest silence of the server in an upload. It answers when it has all of it on its disk, which takes its time. */
+/**
+ * The idle timeout of an upload. It is long because the server responds only after it has written the whole
+ * snapshot to disk.
+ */
 const uploadIdleMs = 300_000;
 
-/** Sends the bytes that were verified, or breaks off. */
+/** Uploads the snapshot, and aborts the upload if its bytes are not those that were verified. */
 export async function upload(
   leader: VaultClient,
   open: () => AsyncIterable<Uint8Array>,
@@ -59,18 +62,24 @@ function adviceFor(error: VaultError): string {
   return 'the server refused it; nothing was changed';
 }
 
-/** The server's own word. A 5xx without words comes from a proxy that gave up waiting, while the server goes on. */
+/**
+ * Returns whether the server itself rejected the upload. A 5xx without error messages comes from a proxy that
+ * timed out, while the server may continue.
+ */
 function isRefusal(error: VaultError): boolean {
   const { status = 0, errors = [] } = error as VaultError & Partial<ResponseErrorFields>;
   return errors.length > 0 || (status >= 400 && status < 500);
 }
 
-/** Errors that say enough by themselves. */
+/** Returns whether an error needs no further explanation. */
 export function stands(error: VaultError): boolean {
   return error.code === 'ABORTED' || error.code === 'PERMISSION_DENIED' || error.code === 'INVALID_INPUT';
 }
 
-/** Holds the last piece back until it is certain that all are those that were verified. */
+/**
+ * Passes the chunks on, but withholds the last one until the hash shows that they are the bytes that were
+ * verified.
+ */
 export async function* sameBytes(
   pieces: AsyncIterable<Uint8Array>,
   good: GoodSnapshot,
@@ -86,7 +95,7 @@ export async function* sameBytes(
     }
     hash.update(piece);
     bytes += piece.length;
-    // A copy: the source may read the next piece into the same buffer.
+    // The chunk is copied, because the source may read the next one into the same buffer.
     held = new Uint8Array(piece);
   }
   if (bytes !== good.archiveBytes || toHex(hash.digest()) !== good.sha256) {

@@ -8,16 +8,17 @@ const where = 'saveSnapshot';
 
 export interface SinkLimits {
   readonly clock: Clock;
-  /** Longest time for one step. */
+  /** The time limit for one step. */
   readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
 }
 
 /**
- * Waits for one step of a sink, but not for ever: a sink that hangs must not hold a server's snapshot open.
+ * Waits for one step of a sink with a time limit, because a sink that hangs must not hold a server's snapshot
+ * open.
  *
- * @param slow - The message for a step that takes too long.
- * @throws {@link VaultError} `SNAPSHOT_NOT_TAKEN` when the step fails or takes too long, or `ABORTED`.
+ * @param slow - Returns the message for a step that times out.
+ * @throws {@link VaultError} `SNAPSHOT_NOT_TAKEN` if the step fails or times out, or `ABORTED`.
  */
 export async function waitForSink<Result>(
   step: () => Promise<Result>,
@@ -37,7 +38,7 @@ function tookNoPiece(seconds: number): string {
   return `the sink did not take a piece within ${seconds} s; nothing was stored`;
 }
 
-/** For the last step, which may have been carried out in part or whole. */
+/** Returns the message for a commit that timed out, which may have been applied partly or completely. */
 export function didNotFinish(seconds: number): string {
   return `the snapshot is verified, but the sink did not finish within ${seconds} s; look whether it is there`;
 }

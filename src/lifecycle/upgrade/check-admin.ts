@@ -7,13 +7,15 @@ import { openSession } from '../../session/open-session.ts';
 import type { Session } from '../../session/session.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
 
-/** Whoever may write policies can get every other right. */
+/** A token that may write policies can grant itself every other permission. */
 const anyPolicy = 'sys/policies/acl/any';
 
 /**
- * Logs in as an administrator: with `admin`, or again with the caller's session. A plain token can only be looked up.
+ * Verifies that an administrator can log in, with `admin` or by logging the caller's session in again. A
+ * plain token can only be looked up.
  *
- * @param rootNeedsToken - The upgrade takes away the last resort, a root token from the key shares alone.
+ * @param rootNeedsToken - Whether the upgrade removes the last resort, which is to generate a root token from
+ *   the key shares alone.
  */
 export async function checkAdmin(run: UpgradeRun, rootNeedsToken: boolean): Promise<void> {
   const { vault, plan, call } = run;

@@ -30,7 +30,7 @@ export interface CheckedNodes {
   readonly changes: readonly VersionChange[];
 }
 
-/** The checks that need neither a token nor a leader. */
+/** Runs the checks that need neither a token nor a leader. */
 export async function checkNodes(run: UpgradeRun): Promise<CheckedNodes> {
   const { vault, plan, call } = run;
   const nodes = await readUntil(
@@ -66,14 +66,18 @@ export function isUpgraded({ plan: { to } }: UpgradeRun, { status }: NodeState):
   return to !== undefined && matchesVersion(status?.version, to);
 }
 
-/** Whether an earlier run can have restarted this node, and ended before it sent the shares. */
+/**
+ * Returns whether an earlier run may have restarted this node, and ended before it submitted the key shares.
+ */
 export function awaitsUnseal(run: UpgradeRun, node: NodeState): boolean {
   return needsShares(node) && (run.plan.to === undefined || isUpgraded(run, node));
 }
 
 /**
- * An interrupted run leaves one node out of service at most. Without `takeOver`, a node of the new version has to show that
- * there was such a run: someone may have sealed this one on purpose. `planOnly` is also asked whether the next node may stop.
+ * Returns whether the run may proceed with the nodes in this state. An interrupted run leaves at most one
+ * node out of service. Someone may also have sealed that node on purpose, so without `takeOver`, a node with
+ * the new version must show that there was such a run. A dry run always needs `takeOver`, because callers
+ * also use it to check whether the next node may be stopped.
  */
 function canContinue(run: UpgradeRun, nodes: readonly NodeState[]): boolean {
   const [out, second] = nodes.filter(node => !isUnsealed(node));

@@ -12,7 +12,10 @@ export interface MemberState extends NodeState {
   readonly voter: boolean;
 }
 
-/** Gives each node its `node_id`, which no node tells. Refuses a client that does not have exactly the members. */
+/**
+ * Determines the `node_id` of each node, which nodes do not report themselves. Throws unless the client's
+ * nodes are exactly the raft members.
+ */
 export async function identifyMembers(
   run: UpgradeRun,
   nodes: readonly NodeState[],
@@ -34,7 +37,10 @@ export async function identifyMembers(
   throw mismatch(run, `the members ${servers.map(server => server.node_id).join(', ')} do not match`);
 }
 
-/** A client of standbys alone would wait for a leader in vain. During an election they name none, or not for long. */
+/**
+ * Throws if the client knows only standbys, since it would wait for a leader in vain. During an election,
+ * standbys name no leader, or name the old one only briefly.
+ */
 async function expectLeaderAmong(run: UpgradeRun, nodes: readonly NodeState[]): Promise<void> {
   const lacksLeader = (seen: readonly NodeState[]): boolean =>
     seen.every(node => !node.active && node.leaderAddress !== undefined);
@@ -55,7 +61,10 @@ function mismatch(run: UpgradeRun, problem: string): VaultError {
   );
 }
 
-/** Returns the nodes that fit exactly one member, by the best evidence first. */
+/**
+ * Returns the nodes that match exactly one member. The rules are applied from the strongest evidence to the
+ * weakest.
+ */
 function pair(
   nodes: readonly NodeState[],
   servers: readonly RaftServer[],
@@ -70,7 +79,8 @@ function pair(
       machineOf(node) === machineOf(server) &&
       servers.every(other => other === server || machineOf(other) !== machineOf(server)),
     (node, server) => machineOf(node) === server.node_id,
-    // The leader forgets a node that is down. An address that serves could be that of a load balancer.
+    // The leader does not list a node that is down, so that one is matched by elimination. This is not safe
+    // for an address that responds, which could be a load balancer.
     node => !isUnsealed(node) || nodes.length === 1,
   ];
   const paired = new Map<NodeState, RaftServer>();
@@ -89,7 +99,7 @@ function pair(
   });
 }
 
-/** An IP address, or a host name without its domain. */
+/** Returns the IP address, or the host name without its domain. */
 function machineOf({ address }: { readonly address: string }): string {
   return hostOf(address).replace(/^([a-z][^.]*)\..*/, '$1');
 }

@@ -10,7 +10,7 @@ export function takeKeptBackup(run: UpgradeRun): Promise<BackupManifest | undefi
   return amongKept(run, store => takeBackup(run.vault, store, { signal: run.call.signal }));
 }
 
-/** Returns the newest one that an earlier run of this upgrade took, after verifying it again. */
+/** Returns the newest backup that an earlier run of this upgrade took, after verifying it again. */
 export async function findKeptBackup(
   run: UpgradeRun,
   clusterId: string | undefined,
@@ -27,8 +27,9 @@ export async function findKeptBackup(
 }
 
 /**
- * Schedules ignore a name with a dot before its date, such as `before-2.7.2.vault-20260314T015900Z.snap`. A flag in the
- * manifest would not stop those that run an earlier release of this package.
+ * Runs `work` on a view of the store that adds a prefix to each name. Schedules ignore a name with a dot
+ * before its date, such as `before-2.7.2.vault-20260314T015900Z.snap`. A flag in the manifest would not stop
+ * a schedule that runs an earlier release of this package from pruning it.
  */
 async function amongKept(
   { plan: { backup: store, to = 'restart' } }: UpgradeRun,

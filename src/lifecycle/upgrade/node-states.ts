@@ -5,14 +5,14 @@ import { sleep } from '../../core/wait.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 import type { UpgradeRun } from './upgrade-run.ts';
 
-/** What a node says of itself. */
+/** The state that a node reports about itself. */
 export interface NodeState {
   readonly address: string;
-  /** `undefined` if it gave no usable answer; `problem` then says why. */
+  /** `undefined` if the node gave no usable response, in which case `problem` says why. */
   readonly status: SealStatus | undefined;
   readonly problem: string | undefined;
   readonly active: boolean;
-  /** The leader that it knows of. */
+  /** The address of the leader, according to this node. */
   readonly leaderAddress: string | undefined;
   /** `undefined` unless it is unsealed. */
   readonly appliedIndex: bigint | undefined;
@@ -45,7 +45,9 @@ export async function readNodes({ vault, call, leaderVersions }: UpgradeRun): Pr
   return nodes;
 }
 
-/** Reads until `isDone` or until the time is over, and returns the last result in both cases. */
+/**
+ * Polls until `isDone` returns true or the time limit is reached, and returns the last result in both cases.
+ */
 export async function readUntil<Seen>(
   { vault: { clock }, call }: UpgradeRun,
   read: () => Promise<Seen>,

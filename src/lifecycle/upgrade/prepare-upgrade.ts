@@ -29,7 +29,10 @@ export interface PreparedUpgrade extends CheckedNodes {
   readonly backup: BackupManifest | undefined;
 }
 
-/** Does all that comes before a node stops. Holders are asked for their shares only when the other checks have passed. */
+/**
+ * Runs every step that precedes the first restart. Key holders are prompted for their shares only after the
+ * other checks have passed.
+ */
 export async function prepareUpgrade(run: UpgradeRun): Promise<PreparedUpgrade> {
   run.progress('check');
   const checked = await checkNodes(run);
@@ -58,7 +61,7 @@ export async function prepareUpgrade(run: UpgradeRun): Promise<PreparedUpgrade> 
   return { ...checked, members, pending, leader, mounts, downtime, wrongShares, backup };
 }
 
-/** A cluster of one or two nodes has no leader to ask until the node that an earlier run restarted is unsealed. */
+/** A cluster of one or two nodes has no leader until the node that an earlier run restarted is unsealed. */
 async function regainQuorum(run: UpgradeRun, nodes: readonly NodeState[]): Promise<void> {
   const out = nodes.find(node => !isUnsealed(node));
   if (out === undefined || nodes.length > 2) return;
@@ -67,7 +70,10 @@ async function regainQuorum(run: UpgradeRun, nodes: readonly NodeState[]): Promi
   await unsealNode(run.vault.withNode(out.address), run.plan.shares ?? [], run.call);
 }
 
-/** The new version changes the data for good once it leads. Only the backup tells which edition the node had. */
+/**
+ * Checks that it is safe to unseal this node, because the new version changes the data irreversibly once it
+ * leads. Only the backup shows which edition the node ran before.
+ */
 async function checkMayLead(run: UpgradeRun, { address, status }: NodeState, to: string): Promise<void> {
   const backup = await findKeptBackup(run, undefined);
   if (backup === undefined)
@@ -82,7 +88,7 @@ async function checkMayLead(run: UpgradeRun, { address, status }: NodeState, to:
     );
 }
 
-/** Returns whether the cluster stops while one of the pending members restarts. */
+/** Returns whether the cluster is unavailable while one of the pending members restarts. */
 function checkDowntime(
   run: UpgradeRun,
   members: readonly MemberState[],
@@ -133,7 +139,7 @@ function checkMounts(
   }
 }
 
-/** Returns the holders whose share is wrong. */
+/** Rehearses the key shares, and returns the holders whose share is wrong. */
 async function proveShares(run: UpgradeRun): Promise<readonly string[]> {
   const { vault, plan, call, takeOver } = run;
   if (plan.shares === undefined) return [];
@@ -146,7 +152,10 @@ async function proveShares(run: UpgradeRun): Promise<readonly string[]> {
   );
 }
 
-/** Once the new version may have led, a new backup is no use for a rollback. */
+/**
+ * Takes or finds the backup for a rollback. Once the new version has led, a new backup cannot serve that
+ * purpose.
+ */
 async function secureBackup(
   run: UpgradeRun,
   { nodes, oldest }: CheckedNodes,
@@ -166,7 +175,8 @@ async function secureBackup(
   const earlier = await findKeptBackup(run, clusterId);
   if (earlier !== undefined) return earlier;
   if (hasLed === 'unknown') return await takeKeptBackup(run);
-  // Still, no node stops without a backup. Its name must not pass for a rollback backup in the next run.
+  // A backup is still taken before any node stops. It gets a different name, so that the next run does not
+  // mistake it for the rollback backup.
   const present =
     pending.length > 0 ? await takeKeptBackup({ ...run, plan: { ...run.plan, to: undefined } }) : undefined;
   const instead = present === undefined ? '' : `. ${present.snapshot} has the data of ${present.version}`;

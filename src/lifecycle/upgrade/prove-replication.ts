@@ -7,8 +7,9 @@ import { type UpgradeRun, where } from './upgrade-run.ts';
 /**
  * Waits until each of these members has applied a new raft entry, and returns the address of the leader.
  *
- * Autopilot calls a stopped node healthy for ten seconds. And in an idle cluster, a node that is cut off has the leader's
- * index too. So this writes something: a wrapping token that expires after a second.
+ * Autopilot reports a stopped node as healthy for ten seconds, and in an idle cluster even a partitioned node
+ * has the leader's index. So this function causes a write, by creating a wrapping token that expires after a
+ * second.
  */
 export async function proveReplication(run: UpgradeRun, members: readonly MemberState[]): Promise<string> {
   const { signal } = run.call;

@@ -6,7 +6,7 @@ import type { UpgradeRun } from './upgrade-run.ts';
 
 export interface Mount extends MountInfo {
   readonly kind: 'auth' | 'secret';
-  /** With its namespace, such as `team/auth/ldap/`. */
+  /** The path including its namespace, such as `team/auth/ldap/`. */
   readonly path: string;
 }
 
@@ -38,7 +38,7 @@ function mountsOf(table: MountTable, kind: Mount['kind'], prefix: string): Mount
   return Object.entries(table).map(([path, info]) => ({ ...info, kind, path: prefix + path }));
 }
 
-/** A mount whose plugin is missing is still listed, and answers every request with 404. */
+/** A mount whose plugin is missing is still listed, and responds to every request with 404. */
 export function isDead(mount: Mount): boolean {
   return mount.running_plugin_version === '' && !mount.running_sha256;
 }

@@ -20,7 +20,7 @@ import {
 import { type UpgradeRun, where } from './upgrade-run.ts';
 import { changesEdition, matchesVersion } from './versions.ts';
 
-/** Calls the caller's `restart`, and waits until the old process is gone. */
+/** Calls the caller's `restart`, and waits until the old process has exited. */
 export async function restartNode(run: UpgradeRun, member: MemberState): Promise<void> {
   const { id, address, status: before } = member;
   run.progress('restart', id);
@@ -36,7 +36,7 @@ export async function restartNode(run: UpgradeRun, member: MemberState): Promise
   run.unchecked.add(`whether ${id} restarted: it was never seen stopped or sealed`);
 }
 
-/** Checks the new process before it gets a share, and returns when it is unsealed. */
+/** Checks the new process before it receives a key share, and returns when it is unsealed. */
 export async function bringBack(
   run: UpgradeRun,
   { id, address }: MemberState,
@@ -70,7 +70,10 @@ export async function bringBack(
     );
 }
 
-/** Waits for the new process. Behind a proxy, only its version gives the old one away, so that gets some time to end. */
+/**
+ * Waits for the new process. Behind a proxy, the old process can be recognized only by its version, so it is
+ * given some time to exit.
+ */
 async function untilStarted(run: UpgradeRun, node: VaultClient, version: string): Promise<NodeState> {
   const read = async (): Promise<NodeState> => {
     const now = await readNode(node, run.call.signal);
@@ -87,7 +90,9 @@ async function untilStarted(run: UpgradeRun, node: VaultClient, version: string)
   return answers(seen) ? seen : await readUntil(run, read, answers);
 }
 
-/** Returns whether the node was seen stopped or sealed meanwhile. Only a rolling restart needs to know. */
+/**
+ * Returns whether the node was seen stopped or sealed during the call. Only a rolling restart needs to know.
+ */
 async function callRestart(
   { vault, plan, call }: UpgradeRun,
   { id, address }: MemberState,

@@ -20,7 +20,7 @@ type Leadership =
   | { readonly hasLed: 'no'; readonly leader: string }
   | { readonly hasLed: 'unknown' };
 
-/** Says which rollback applies. Without proof that the new version has never led, that is the restore. */
+/** Describes the rollback that applies. Without proof that the new version has never led, it is a restore. */
 export async function rollbackAdvice(run: UpgradeRun, rollback: Rollback): Promise<string> {
   const { newer, old = 'the old version', snapshot = 'a backup from before the upgrade' } = rollback;
   const restore = `never start ${old} on this data: restore ${snapshot} by force on empty servers of ${old}, which loses what was written since`;
@@ -43,7 +43,7 @@ export async function findLeadership(run: UpgradeRun, rollback: Rollback): Promi
     one => matchesVersion(one, newer) || isNewer(one, old),
   );
   if (version !== undefined) return { hasLed: 'yes', version };
-  // The history has only version numbers, so it does not tell two builds of one release apart.
+  // The history has only version numbers, so it cannot distinguish two builds of one release.
   if (history === undefined || history.leader === rollback.restarting || compareVersions(old, newer) === 0)
     return { hasLed: 'unknown' };
   return { hasLed: 'no', leader: history.leader };
@@ -54,7 +54,10 @@ interface LeaderHistory {
   readonly versions: readonly string[];
 }
 
-/** A standby of OpenBao serves the history that it read when it was unsealed, so the node must be active before and after. */
+/**
+ * Reads the version history from the leader. An OpenBao standby serves the history that it loaded when it was
+ * unsealed, so the node must be active both before and after the request.
+ */
 async function readLeaderHistory(run: UpgradeRun): Promise<LeaderHistory | undefined> {
   const { signal } = run.call;
   const [leader, second] = (await readNodes(run)).filter(({ active }) => active);
@@ -70,7 +73,7 @@ async function readLeaderHistory(run: UpgradeRun): Promise<LeaderHistory | undef
   return { leader: leader.address, versions };
 }
 
-/** Returns the rollback of this upgrade or rolling restart. */
+/** Describes how to roll back this upgrade or rolling restart. */
 export async function rollbackOf(
   run: UpgradeRun,
   { backup, oldest }: PreparedUpgrade,
@@ -82,7 +85,10 @@ export async function rollbackOf(
   return await rollbackAdvice(run, { newer: to, old, snapshot: backup?.snapshot, restarting });
 }
 
-/** Adds to a failure after the first restart which nodes are finished, how to continue, and the rollback. */
+/**
+ * Extends an error from after the first restart with the finished nodes, how to continue, and how to roll
+ * back.
+ */
 export async function withRollback(
   cause: unknown,
   run: UpgradeRun,

@@ -24,24 +24,28 @@ import {
 import { type UpgradeRun, where } from './upgrade-run.ts';
 
 /**
- * Upgrades a running cluster one node at a time, the leader last. Without `to` it is a rolling restart, for a new
- * configuration or certificate. Clients notice one election.
+ * Upgrades a running cluster one node at a time, with the leader last. Without `to`, it performs a rolling
+ * restart, for example to load a new configuration or certificate. Clients notice one leader election.
  *
- * Before any node stops, it checks the members, the version, mounts, seal and storage, an administrator's login and the
- * shares, and takes a backup that no schedule prunes. A node stops only when all others have just applied a new raft entry.
- * If it is interrupted, run it again with `takeOver`: it skips the nodes that have the new version.
+ * Before any node stops, it checks the members, version, mounts, seal, storage, an administrator's login and
+ * the key shares, and takes a backup that no schedule prunes. A node is stopped only when all others have
+ * just applied a new raft entry. If the upgrade is interrupted, run it again with `takeOver`. It skips the
+ * nodes that have the new version.
  *
- * Wire: `sys/seal-status`, `sys/leader`, `sys/health`, `sys/unseal`, `sys/wrapping/wrap`, and the paths that follow.
- * Token: the policy `default`; read on `sys/storage/raft/configuration`, `sys/storage/raft/snapshot` and `sys/ha-status`;
- * in each namespace, read on `sys/mounts` and `sys/auth` and list on `sys/namespaces`; and what {@link rehearseShares}
- * needs. Optional: list on `sys/version-history`; for Enterprise, read on `sys/storage/raft/autopilot/configuration`.
+ * Wire: `sys/seal-status`, `sys/leader`, `sys/health`, `sys/unseal`, `sys/wrapping/wrap`, and the paths that
+ * follow.
+ * Token: the policy `default`; read on `sys/storage/raft/configuration`, `sys/storage/raft/snapshot` and
+ * `sys/ha-status`; in each namespace, read on `sys/mounts` and `sys/auth` and list on `sys/namespaces`; and
+ * what {@link rehearseShares} needs. Optional: list on `sys/version-history`; for Enterprise, read on
+ * `sys/storage/raft/autopilot/configuration`.
  * Retried: requests, after an election; `restart` never.
  *
- * @param vault - Has the address of every member, and no load balancer.
- * @throws {@link VaultError} before any restart: `UNSUPPORTED_BY_SERVER` for a mount, seal or storage that is gone,
- *   `INVALID_INPUT` for a downgrade, `NOT_CONVERGED` for a member that is down, `QUORUM_AT_RISK` for fewer than three
- *   voters, `CLUSTER_MISMATCH`, `LOGIN_FAILED`, `SHARES_REJECTED`, `SNAPSHOT_NOT_TAKEN`. Later: `NOT_CONVERGED` or
- *   `ABORTED`, with the rollback that applies.
+ * @param vault - A client with the address of every member, and of no load balancer.
+ * @throws {@link VaultError} before any restart: `UNSUPPORTED_BY_SERVER` for a mount, seal or storage type
+ *   that the new version has removed, `INVALID_INPUT` for a downgrade, `NOT_CONVERGED` for a member that is
+ *   down, `QUORUM_AT_RISK` for fewer than three voters, `CLUSTER_MISMATCH`, `LOGIN_FAILED`, `SHARES_REJECTED`
+ *   or `SNAPSHOT_NOT_TAKEN`. After the first restart: `NOT_CONVERGED` or `ABORTED`, with rollback
+ *   instructions.
  *
  * @example
  * ```ts
@@ -100,7 +104,7 @@ export async function upgradeCluster(
   });
 }
 
-/** Restarts the pending members, and returns them in the order that it took. */
+/** Restarts the pending members, and returns them in the order in which they were restarted. */
 async function roll(run: UpgradeRun, prepared: PreparedUpgrade, pauseMs: number): Promise<MemberState[]> {
   const { members, pending } = prepared;
   const done: MemberState[] = [];

@@ -9,21 +9,30 @@ import type { BackupStore } from '../backups/backup-store.ts';
 import { isVersion } from './versions.ts';
 
 export interface UpgradePlan {
-  /** The new version, such as `2.7.2`. Without it, every node restarts with the version that it has. Add `+ent` to move to Vault Enterprise. */
+  /**
+   * The target version, such as `2.7.2`. Add `+ent` to move to Vault Enterprise. If it is omitted, every node
+   * restarts with its current version.
+   */
   readonly to?: string | undefined;
   /**
-   * Ends the node's process with SIGTERM if it runs, and starts the new version on the same data. It must not return while
-   * the old process still answers, and must not wait until the new one is unsealed.
+   * Stops the node's process with SIGTERM if it is running, and starts the new version on the same data. It
+   * must not return while the old process still responds, and must not wait until the new one is unsealed.
    */
   readonly restart: (
     node: ClusterNode & { readonly address: string },
     options: { readonly signal: AbortSignal },
   ) => unknown;
-  /** Required with a Shamir seal. Recovery shares are only rehearsed. */
+  /** The key shares, which are required with a Shamir seal. Recovery shares are only rehearsed. */
   readonly shares?: ShareSource | undefined;
-  /** Where the backup goes. Required with `to`. It may be the store of a schedule, which will not prune this backup. */
+  /**
+   * The store for the pre-upgrade backup. Required with `to`. It may be the store of a schedule, which will
+   * not prune this backup.
+   */
   readonly backup?: BackupStore | undefined;
-  /** How an administrator logs in. It is tried before and after. Default with `to`: the caller's own session or token. */
+  /**
+   * An administrator's login method, which is tested before and after the upgrade. With `to`, the default is
+   * the caller's own session or token.
+   */
   readonly admin?: AuthMethod | undefined;
   /** Accepts a cluster of fewer than three voters, which is unavailable during each restart. */
   readonly allowDowntime?: boolean | undefined;
@@ -35,21 +44,29 @@ export interface UpgradePlan {
 
 export interface UpgradeOptions {
   readonly signal?: AbortSignal | undefined;
-  /** Is called when a step begins, and at the end. */
+  /** Called when a step begins, and at the end. */
   readonly onProgress?: ((progress: UpgradeProgress) => void) | undefined;
-  /** Runs the checks and takes the backup, but restarts and unseals no node. */
+  /**
+   * Performs a dry run, which runs the checks and takes the backup, but does not restart or unseal any node.
+   */
   readonly planOnly?: boolean | undefined;
-  /** How long each wait may take: for `restart`, and for a node to answer, unseal or catch up. Default 300 000. */
+  /**
+   * The time limit of each wait: for `restart`, and for a node to respond, unseal or catch up. Default
+   * 300 000.
+   */
   readonly timeoutMs?: number | undefined;
-  /** The pause between two nodes, in which load balancers notice that the first is back. Default 5000. */
+  /** The pause between two nodes, which lets load balancers notice that the first is back. Default 5000. */
   readonly pauseMs?: number | undefined;
-  /** Clears what a killed run can leave behind: cancels an open rekey, and restarts one node that is down or sealed. */
+  /**
+   * Cleans up after an interrupted run: cancels a rekey in progress, and restarts one node that is down or
+   * sealed.
+   */
   readonly takeOver?: boolean | undefined;
 }
 
 export interface UpgradeProgress {
   readonly step: 'check' | 'shares' | 'backup' | 'restart' | 'unseal' | 'catch-up' | 'finished';
-  /** The node that the step is about. */
+  /** The id of the node that the step applies to. */
   readonly id?: string | undefined;
   /** How many nodes are finished. */
   readonly done: number;
@@ -59,7 +76,10 @@ export interface UpgradeProgress {
 export interface UpgradeReport {
   /** Whether this run restarted or unsealed a node. */
   readonly changed: boolean;
-  /** The nodes of this run in their order, each with the version that it had. With `planOnly`, those of the next run. */
+  /**
+   * The nodes that this run handled, in order, each with its previous version. With `planOnly`, the nodes
+   * that the next run would handle.
+   */
   readonly nodes: readonly {
     readonly id: string;
     readonly address: string;
@@ -69,7 +89,7 @@ export interface UpgradeReport {
   readonly downtime: boolean;
   /** The backup for a rollback. `snapshot` is its name in the store. */
   readonly backup: BackupManifest | undefined;
-  /** Holders whose share is wrong, or positions such as `shares[0]`. */
+  /** The holders whose key share is wrong, by name or by position, such as `shares[0]`. */
   readonly wrongShares: readonly string[];
   /** What could not be checked. Read it before you upgrade. */
   readonly unchecked: readonly string[];
@@ -97,7 +117,7 @@ export function checkUpgradeOptions(
   };
 }
 
-/** Returns the plan, with `to` as servers write it. */
+/** Validates the plan, and returns it with `to` in the format that servers report. */
 export function checkUpgradePlan(plan: UpgradePlan): UpgradePlan {
   checkOptions(plan, {
     argument: 'plan',

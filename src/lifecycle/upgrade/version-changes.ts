@@ -2,13 +2,13 @@ import { compareVersions } from './versions.ts';
 
 export type Product = 'openbao' | 'vault';
 
-/** What a version no longer has. */
+/** The breaking changes of one server version. */
 export interface VersionChange {
   readonly product: Product;
   readonly version: string;
   /** The types that were built in before. */
   readonly removed: { readonly [Kind in 'auth' | 'secret' | 'seal' | 'storage']?: readonly string[] };
-  /** Key shares alone no longer make a root token. */
+  /** Set if key shares alone can no longer generate a root token. */
   readonly rootNeedsToken?: true;
   readonly notes?: readonly string[];
 }
@@ -37,7 +37,7 @@ export const versionChanges: readonly VersionChange[] = [
   },
 ];
 
-/** The versions between which the table is complete. */
+/** The range of versions for which `versionChanges` is complete. */
 const known = {
   openbao: { name: 'OpenBao', oldest: '2.6.0', newest: '2.7.2' },
   vault: { name: 'Vault', oldest: '1.21.0', newest: '2.0.1' },
@@ -52,7 +52,7 @@ export function changesBetween(product: Product, from: string, to: string): read
   );
 }
 
-/** Says what cannot be checked for this upgrade, if anything. */
+/** Describes what cannot be checked if the upgrade is outside the known range of versions. */
 export function unknownBetween(product: Product, from: string, to: string): readonly string[] {
   const { name, oldest, newest } = known[product];
   if (compareVersions(from, oldest) >= 0 && compareVersions(to, newest) <= 0) return [];

@@ -31,7 +31,10 @@ export function isEnterprise(version: string): boolean {
   return /\+(?:ent|prem|pro)\b/.test(version);
 }
 
-/** Whether a node has moved between Vault's community and Enterprise editions, although `wanted` does not ask for that. */
+/**
+ * Returns whether a node has moved between Vault's community and Enterprise editions although `wanted` does
+ * not request that, or has not moved although it does.
+ */
 export function changesEdition(before: string, after: string, wanted: string): boolean {
   return isEnterprise(after) !== (isEnterprise(before) || isEnterprise(wanted));
 }
