@@ -194,7 +194,7 @@ describe('on a cluster of three', () => {
     const error = await failure(restoreSnapshot(subject.root, foreign));
     expect(error.code).toBe('RESTORE_NOT_APPLIED');
     expect(error.message).toContain(
-      'made under other unseal keys than this cluster has now; nothing was changed',
+      'taken under other unseal keys than this cluster has now; nothing was changed',
     );
     const key = await failure(
       restoreSnapshot(subject.root, foreign, { unsealKey: await unsealKeyOf(subject) }),

@@ -111,7 +111,7 @@ describeOnServers('backups of a cluster that was migrated to auto-unseal', flavo
       [underShamir, { type: 'shamir' }],
       [underKms, kms.seal],
     ] as const) {
-      await expect(restoreSnapshot(root, source)).rejects.toThrow('made under another seal');
+      await expect(restoreSnapshot(root, source)).rejects.toThrow('taken under another seal');
       const report = await restoreSnapshot(root, source, { force: true });
       expect(report).toMatchObject({ state: 'restart-needed', differences: ['seal'] });
       expect(report.nextSteps.join()).toContain(`configure the seal "${seal.type}"`);

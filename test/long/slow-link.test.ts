@@ -103,7 +103,7 @@ describeOnServers('for a client with a round trip of 2 s', flavor => {
     network.delayMs = farAway;
     const sink = new WritableStream<Uint8Array>({ write: () => (deposed ??= depose()) });
     await expect(saveSnapshot(root, streamSink(sink), { attempts: 1 })).rejects.toThrow(
-      'lost the lead meanwhile',
+      'lost leadership during the download',
     );
   });
 });

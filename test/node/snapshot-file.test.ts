@@ -428,7 +428,7 @@ describe('a folder of backups', () => {
   it('takes no name that leads out of it', async () => {
     const store = backupFolder(folder);
     for (const name of ['../x', 'a/b', '.hidden', '', 'a\0b']) {
-      expect(() => store.put(name)).toThrow(/is no name of a backup/);
+      expect(() => store.put(name)).toThrow(/is not a valid backup name/);
       expect((await failure(store.delete(name))).code).toBe('INVALID_INPUT');
     }
   });

@@ -53,7 +53,7 @@ export function prefixOf(name: string): string | undefined {
 
 export function checkPrefix(prefix: string): void {
   if (!/^[a-z0-9][a-z0-9-]{0,63}$/.test(prefix))
-    throw new InvalidInputError('prefix', 'must be small letters, digits and dashes, 64 at most');
+    throw new InvalidInputError('prefix', 'must consist of at most 64 lowercase letters, digits and dashes');
 }
 
 /** Returns whether a backup is of this cluster and has this prefix. `undefined` selects any. */

@@ -77,12 +77,15 @@ export function checkRetention(retention: BackupRetention): void {
   for (const rule of Object.keys(retention) as Rule[]) {
     const count = retention[rule];
     if (!rules.includes(rule))
-      throw new InvalidInputError(`keep.${rule}`, `is no rule; there are ${rules.join(', ')}`);
+      throw new InvalidInputError(
+        `keep.${rule}`,
+        `is not a retention rule; the rules are ${rules.join(', ')}`,
+      );
     if (count === undefined) continue;
     checkInteger(`keep.${rule}`, count, { min: 0 });
   }
   if (!rules.some(rule => (retention[rule] ?? 0) > 0)) {
-    throw new InvalidInputError('keep', 'must keep something; to keep all, leave it out');
+    throw new InvalidInputError('keep', 'must keep something; to keep all backups, omit it');
   }
 }
 

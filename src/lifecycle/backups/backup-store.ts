@@ -34,6 +34,6 @@ export function isStoredName(name: string): boolean {
 
 /** Returns the name, after checking that it cannot be used for path traversal. */
 export function checkStoredName(name: string): string {
-  if (!isStoredName(name)) throw new InvalidInputError('name', `"${name}" is no name of a backup`);
+  if (!isStoredName(name)) throw new InvalidInputError('name', `"${name}" is not a valid backup name`);
   return name;
 }

@@ -77,7 +77,7 @@ export async function findGoodBackup(
     }
     const postponed = (ahead.includes(manifest) ? [] : ahead).map(({ snapshot }) => ({
       snapshot,
-      problem: 'it is dated into the future, by the clock of this machine',
+      problem: 'it is dated in the future, by the clock of this machine',
     }));
     const newer = unusable.filter(({ snapshot }) => timeOf(snapshot) >= timeOf(manifest.snapshot));
     const passedOver = [...postponed, ...rejected, ...newer];
@@ -133,7 +133,7 @@ function unusableSnapshots(inventory: Inventory, clusterId: string | undefined):
   return [
     ...because('it has no manifest', unverified),
     ...because('its manifest is damaged, or of a later release', damaged),
-    ...because('only its manifest is there', missing),
+    ...because('only its manifest exists', missing),
     ...unreadable.map(({ snapshot, error }) => ({
       snapshot,
       problem: `its manifest cannot be read: ${messageOf(error)}`,

@@ -29,7 +29,7 @@ export function checkOtherClusters(chosen: BackupManifest, backups: readonly Bac
     ];
   throw new InvalidInputError(
     'clusterId',
-    `is needed: the newest good backup is of ${describe(chosen)}, which may be an empty cluster that was made for a restore. The store also has ${list}. Pass the id of the cluster whose data you want`,
+    `is needed: the newest good backup is of ${describe(chosen)}, which may be an empty cluster that was initialized for a restore. The store also has ${list}. Pass the id of the cluster whose data you want`,
   );
 }
 
@@ -45,7 +45,7 @@ export function checkOtherSources(chosen: BackupManifest, backups: readonly Back
   if (others.length === 0) return [];
   const origin = ({ snapshot, leader }: BackupManifest): string => `${snapshot} (from ${leader})`;
   const advice = others.some(({ snapshot }) => prefixOf(snapshot) === prefixOf(chosen.snapshot))
-    ? 'Check that it is the right one. Give each copy its own "prefix", and move the backups of a cluster that is gone out of the store'
+    ? 'Check that it is the right one. Give each copy its own "prefix", and move the backups of a decommissioned cluster out of the store'
     : 'Pass the "prefix" that you want';
   return [
     `this backup is ${origin(chosen)}. The store has the same cluster id under another prefix or from other nodes, as a restored copy would write it: ${others.map(origin).join(', ')}. ${advice}`,

@@ -50,7 +50,7 @@ export async function removeNode(
     make: leader => leader.raft.removePeer(id, { signal: options.signal }),
     done: configuration => configuration.servers.every(server => server.node_id !== id),
     nextSteps: [
-      `stop the server ${id} and wipe its data directory. Vault from 1.19 seals a removed node; a removed node of OpenBao does not notice, answers reads from old data and says that it has joined`,
+      `stop the server ${id} and wipe its data directory. Vault from 1.19 seals a removed node; a removed node of OpenBao does not notice, serves reads from stale data and says that it has joined`,
     ],
   });
 }

@@ -15,11 +15,11 @@ export function explainAutopilot(state: AutopilotState): readonly string[] {
       `No voter may fail: ${voters.length} ${voters.length === 1 ? 'voter' : 'voters'}, ${voters.length - unwell.filter(isVoter).length} of them healthy.`,
     );
   } else {
-    lines.push(`${tolerance === 1 ? 'One voter' : `${tolerance} voters`} may fail and the cluster goes on.`);
+    lines.push(`${tolerance === 1 ? 'One voter' : `${tolerance} voters`} may fail without an outage.`);
   }
   if (voters.length % 2 === 0) {
     lines.push(
-      `${voters.length} voters bear no more failures than ${voters.length - 1} would; an odd number is better.`,
+      `${voters.length} voters tolerate no more failures than ${voters.length - 1} would; an odd number is better.`,
     );
   }
   const newest = servers.reduce(
@@ -41,7 +41,7 @@ export function explainAutopilot(state: AutopilotState): readonly string[] {
     ({ healthy, status, node_type }) => healthy && status === 'non-voter' && node_type === 'voter',
   )) {
     lines.push(
-      `${server.id} waits to be made a voter; it has to be healthy for the stabilization time first.`,
+      `${server.id} is waiting for promotion to voter; it has to be healthy for the stabilization time first.`,
     );
   }
   const versions = [...new Set(servers.map(server => server.version))].sort();

@@ -109,7 +109,7 @@ async function untilListed(node: ClusterNode, plan: JoinPlan, options: JoinOptio
         if (isHalfJoined(error)) throw new InitHalfDoneError(address, { during: 'join', cause: error });
         if (isVaultError(error, 'SEALED')) throw clusterSealed(address, error);
         if (!mayPass(error)) throw error;
-        problem = `${address} did not come in (${(error as Error).message})${adviceOn(error, address, plan)}`;
+        problem = `${address} did not join (${(error as Error).message})${adviceOn(error, address, plan)}`;
         return undefined;
       }
     },
@@ -120,7 +120,7 @@ async function untilListed(node: ClusterNode, plan: JoinPlan, options: JoinOptio
       timeoutMs,
       intervalMs: 500,
       signal,
-      missing: () => problem || `${address} did not come in`,
+      missing: () => problem || `${address} did not join`,
     },
   );
   return listed as RaftServer;

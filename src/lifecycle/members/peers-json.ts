@@ -20,7 +20,7 @@ export function writePeersJson(peers: readonly Peer[]): string {
   for (const [index, { id, address }] of peers.entries()) {
     if (id === '')
       throw new InvalidInputError(`peers[${index}].id`, "must be the node_id of the server's configuration");
-    if (ids.has(id)) throw new InvalidInputError(`peers[${index}].id`, `${id} is there twice`);
+    if (ids.has(id)) throw new InvalidInputError(`peers[${index}].id`, `${id} is listed twice`);
     ids.add(id);
     checkClusterAddress(address, `peers[${index}].address`);
   }

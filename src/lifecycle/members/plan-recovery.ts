@@ -83,7 +83,7 @@ function mildestPlan(situation: RecoverySituation): RecoveryPlan {
       open,
       `${open.length} of ${voters.length} voters are unsealed and ${quorum} are enough; an election takes up to half a minute`,
       [
-        `wait 30 s and look again; if there is still no leader, read the server log of ${names(open)}: only the log says which of these causes it is`,
+        `wait 30 s and check again; if there is still no leader, read the server log of ${names(open)}: only the log says which of these causes it is`,
         ...causesOfNoLeader(open, outside, nodes),
       ],
     );
@@ -103,7 +103,7 @@ function mildestPlan(situation: RecoverySituation): RecoveryPlan {
     return plan(
       'restart',
       away,
-      `${quorum} of ${voters.length} voters are needed; those that do not answer still have their disks`,
+      `${quorum} of ${voters.length} voters are needed; those that do not respond still have their disks`,
       [
         ...away.map(node => `start ${located(node, `(${node.address})`)}, or fix the network to it`),
         ...[...sealed, ...away].map(node => `unseal ${node.id} with the cluster's key shares`),
@@ -173,7 +173,7 @@ function withLeader({ nodes, sharesAtHand = true }: RecoverySituation, leader: T
     return plan(
       'restart',
       away,
-      `${leader.id} leads; ${names(away)} do not answer and still have their disks`,
+      `${leader.id} leads; ${names(away)} do not respond and still have their disks`,
       away.flatMap(node => [`start ${located(node, `(${node.address})`)}`, `unseal ${node.id}`]),
     );
   }
@@ -197,7 +197,7 @@ function withLeader({ nodes, sharesAtHand = true }: RecoverySituation, leader: T
       'replace',
       lost,
       `${leader.id} leads; ${names(lost)} will not come back and still count as voters`,
-      lost.map(node => `put a new node in the place of ${node.id} (replaceNode), or remove it (removeNode)`),
+      lost.map(node => `replace ${node.id} with a new node (replaceNode), or remove it (removeNode)`),
     );
   }
   return plan('nothing', [], `${leader.id} leads and every node is unsealed`, []);
@@ -218,7 +218,7 @@ function separateClusters(nodes: readonly TroubledNode[], clusterIds: readonly s
     `the nodes belong to ${clusterIds.length} clusters; no step may mix them`,
     [
       ...clusterIds.map(id => `cluster ${id}: ${names(nodes.filter(node => node.clusterId === id))}`),
-      'find out which of them holds the data that counts; take a snapshot of each that is unsealed',
+      'find out which of them holds the authoritative data; take a snapshot of each that is unsealed',
       'stop the nodes of the other, keep their data directories, and plan again with the nodes of one cluster',
     ],
   );

@@ -122,7 +122,7 @@ function refusalsOf(
   const losesLiving = (kind === 'remove' || kind === 'demote') && member?.healthy === true;
   if (losesLiving && before.deadVoters.length > 0) {
     refusals.push(
-      `a voter that is not healthy (${before.deadVoters.join(', ')}) would stay and a healthy one would go; remove that one first`,
+      `a voter that is not healthy (${before.deadVoters.join(', ')}) would stay and a healthy one would go; remove the unhealthy one first`,
     );
   }
   return refusals;

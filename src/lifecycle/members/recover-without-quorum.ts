@@ -33,21 +33,21 @@ export function fromSurvivors(
     steps: [
       `make sure that no node but ${names(survivors)} comes back: one that does, with old data, must be wiped first`,
       `stop ${best.id}`,
-      `copy ${storageOf(best)} away, as it is`,
+      `make a backup copy of ${storageOf(best)}`,
       ...(wasRemoved
         ? [
             `delete ${storageOf(best)}/raft/raft.db, which records that it was removed; the data is in vault.db and stays`,
           ]
         : []),
       `write this to ${storageOf(best)}/raft/peers.json, owned by the server's user: ${peersJson.trim()}`,
-      `start ${best.id}; it takes the file, deletes it, and is the only voter`,
+      `start ${best.id}; it reads the file, deletes it, and becomes the only voter`,
       `unseal ${best.id} with the cluster's key shares; it leads within a second`,
       `read a secret that you know, then take a snapshot`,
       ...rest.map(
         node =>
           `stop ${node.id}, move ${storageOf(node)} aside, start it with an empty one, join it to ${best.address} and unseal it`,
       ),
-      'join new nodes until there are three voters again, and wait until autopilot calls them healthy',
+      'join new nodes until there are three voters again, and wait until autopilot reports them as healthy',
     ],
   };
 }
@@ -77,11 +77,11 @@ export function fromNothing({ nodes, snapshot, sharesAtHand = true }: RecoverySi
       [
         `verify ${snapshot.place} once more (verifySnapshot)`,
         ...(first?.state === 'removed'
-          ? [`stop ${target}, move ${storageOf(first)} away, which has its earlier data, and start it`]
+          ? [`stop ${target}, move ${storageOf(first)} aside, which has its earlier data, and start it`]
           : []),
         `initialize ${target} as a new cluster of one node, with the snapshot's product and seal and no older version; keep its root token for the next step`,
         `restore ${snapshot.place} on it with force (restoreSnapshot, force: true); with a Shamir seal it seals itself`,
-        `restart ${target}: until then it refuses even the right key shares`,
+        `restart ${target}: until then it rejects even the right key shares`,
         `unseal ${target} with the key shares of the lost cluster, as they were on ${snapshot.takenAt}; with auto-unseal it needs that cluster's KMS key instead`,
         'read a secret that you know',
         'join the other nodes, each with an empty data directory, and unseal them',
@@ -92,7 +92,7 @@ export function fromNothing({ nodes, snapshot, sharesAtHand = true }: RecoverySi
 }
 
 export function findShares(on: readonly TroubledNode[]): RecoveryPlan {
-  return plan('find-shares', on, 'the data is there and sealed, and nothing opens it but the key shares', [
+  return plan('find-shares', on, 'the data exists but is sealed, and only the key shares can unseal it', [
     'gather as many key shares as the threshold; "diagnose" tells which of them belong together when there are more',
     'do not initialize, wipe or restore anything meanwhile',
   ]);

@@ -11,7 +11,9 @@ export function refusalsOfLead(
 ): string[] {
   if (!leader || kind === 'promote') return [];
   if (!stepDown) return [leaderRefusal(id)];
-  return vault.nodes.length > 1 ? [] : [`${id} leads, and the client must know all nodes to see who follows`];
+  return vault.nodes.length > 1
+    ? []
+    : [`${id} leads, and the client must know all nodes to find the next leader`];
 }
 
 /** Rejects a client with a single node, which could never find the new leader after a step-down. */
@@ -19,7 +21,7 @@ export function expectAllNodes(vault: VaultClient, leader: string): void {
   if (vault.nodes.length > 1) return;
   throw new InvalidInputError(
     'vault',
-    `must know all nodes of the cluster: ${leader} leads, and who follows it would not be seen. Nothing was changed`,
+    `must know all nodes of the cluster: ${leader} leads, and the next leader could not be found. Nothing was changed`,
   );
 }
 

@@ -7,7 +7,7 @@ export function renderRunbook(plan: RecoveryPlan): string {
     '',
     `Why: ${plan.reason}.`,
   ];
-  if (plan.dataLoss !== undefined) lines.push('', `**Lost by this: ${plan.dataLoss}.**`);
+  if (plan.dataLoss !== undefined) lines.push('', `**Data loss: ${plan.dataLoss}.**`);
   if (plan.steps.length > 0) lines.push('', ...plan.steps.map((step, index) => `${index + 1}. ${step}`));
   return `${lines.join('\n')}\n`;
 }

@@ -101,7 +101,7 @@ async function expectOldMember(
     return;
   }
   const done = ids.includes(node.id)
-    ? `. ${node.id} is in: if ${oldId} was the name of the old one, it is replaced, and all that is left is to stop it and wipe its data directory`
+    ? `. ${node.id} is a member: if ${oldId} was the id of the old node, it has been replaced, and all that is left is to stop it and wipe its data directory`
     : '';
   throw new InvalidInputError('oldId', `there is no member ${oldId}; there are ${ids.join(', ')}${done}`);
 }

@@ -71,7 +71,7 @@ export async function stepAside(
       timeoutMs: options.timeoutMs ?? 120_000,
       intervalMs: 200,
       signal: options.signal,
-      missing: () => `no other node than ${old.nodes[0]} leads`,
+      missing: () => `no node other than ${old.nodes[0]} has become the leader`,
     },
   )) as VaultClient;
 }

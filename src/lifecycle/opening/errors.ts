@@ -17,7 +17,7 @@ export function unknownLayout(record: string, problem = 'has an unknown form'): 
 export function damagedRecord(record: string, problem = 'does not match its authentication tag'): VaultError {
   return new VaultError(
     'SNAPSHOT_INVALID',
-    `${where}: damaged record: ${JSON.stringify(record)} ${problem}; others may still open, and an earlier backup may have this one`,
+    `${where}: damaged record: ${JSON.stringify(record)} ${problem}; other records may still be readable, and an earlier backup may have this one`,
   );
 }
 

@@ -73,7 +73,7 @@ function stepFor({ reason, namespace }: ShutRecords): string {
     case 'sealed-namespace':
       return `the namespace ${namespace} has a seal of its own: pass its shares in "namespaceShares"`;
     case 'unlisted-namespace':
-      return 'some records belong to namespaces that no opened one lists: open the sealed namespaces, which hide their children';
+      return 'some records belong to namespaces that no readable namespace lists: pass the shares of the sealed namespaces, which hide their children';
     case 'damaged':
       return 'some records are damaged, probably in the storage of the cluster too: see "shut", and keep earlier backups';
     case 'unknown-layout':

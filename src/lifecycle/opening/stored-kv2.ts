@@ -49,7 +49,7 @@ export async function storedKv2(
         const key = await orProblem(() => keyIn(entry));
         if (key instanceof VaultError) continue;
         if (entry.key === base + (await nameOf(key.path))) return;
-        throw unknownLayout(entry.key, 'has its name by an unknown rule');
+        throw unknownLayout(entry.key, 'is named by an unknown scheme');
       }
     }
   }

@@ -74,7 +74,7 @@ export async function checkSealedSums(
   const blob = readBlob('SHA256SUMS.sealed', index.sealedSums);
   let sums = await openBlob(blob);
   let detail =
-    'the key that opens the records does not open it, so they may have been changed; use another backup';
+    'the key that decrypts the records does not decrypt it, so they may have been changed; use another backup';
   // After a migration back to Shamir, servers seal the checksums with their stored copy of an earlier unseal
   // key.
   const copy = index.core.get('')?.get('core/shamir-kek');
@@ -87,7 +87,7 @@ export async function checkSealedSums(
     if (sums !== undefined && !isKnown && termOf(copy) < Math.max(...keyring.keys())) {
       sums = undefined;
       detail =
-        'only a key from before the last keyring rotation opens it, so earlier shares could have forged it; if the cluster was migrated back to Shamir, pass the "expectedSha256" that you kept';
+        'only a key from before the last keyring rotation decrypts it, so earlier shares could have forged it; if the cluster was migrated back to Shamir, pass the "expectedSha256" that you kept';
     }
   }
   if (sums !== undefined && sameSums(sums, index.sums)) return;

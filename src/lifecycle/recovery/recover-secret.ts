@@ -58,7 +58,7 @@ export async function recoverSecret(job: SecretJob): Promise<RecoveredSecret | '
   if (found === 'same' && !setsMetadata) return report('keep');
   if (found === 'deleted' && hasOtherDeleted(job, before))
     advise(
-      'the deleted version at the target is not the one from the snapshot; if it is newer, undelete reads it',
+      'the deleted version at the target is not the one from the snapshot; if it is newer, undelete it to read it',
     );
   if (!setsMetadata && otherMetadata.length > 0)
     advise(`keeps its own ${otherMetadata.join(', ')}; "overwrite" replaces that`);

@@ -5,7 +5,7 @@ import { describeSeal } from './key-change.ts';
 export function stepsAfterDrill(mark: KeyMark | undefined, sharesGiven: number): string[] {
   const untried = (mark?.shares ?? 0) - sharesGiven;
   return [
-    `as long as you keep this backup, keep ${neededBy(mark)} and a login of its time`,
+    `as long as you keep this backup, keep ${neededBy(mark)} and a login that was valid when it was taken`,
     ...(untried > 0
       ? [
           `the drill did not get ${untried} of the ${mark?.shares} shares; if they are still the cluster's, prove them with rehearseShares`,

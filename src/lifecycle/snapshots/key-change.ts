@@ -51,13 +51,13 @@ export function shareSteps({ valid, mark, previousMark }: RestoredShares): strin
   if (valid === 'same') return [];
   const doubt = valid === 'unknown' ? ', and it is unknown whether they are the same as before' : '';
   return [
-    `the key shares of the snapshot's time${inBrackets(mark)} count now${doubt}. Prove them with rehearseShares before you restart a node that works. Tokens and logins are those of that time too`,
+    `the key shares of the snapshot's time${inBrackets(mark)} are valid now${doubt}. Prove them with rehearseShares before you restart a node that works. Tokens and logins are those of that time too`,
     ...(lacksUnsealKeyCopy(mark)
       ? [
           'restart every node that stayed unsealed, one at a time, before any backup, join or root key rotation: until then it uses the unseal key from before the restore',
         ]
       : []),
-    `keep the shares from before the restore${inBrackets(previousMark)}: backups of their time need them, and so may a node that missed the restore`,
+    `keep the shares from before the restore${inBrackets(previousMark)}: backups that were taken with them need them, and so may a node that missed the restore`,
     'if a holder has left or a share was exposed since the snapshot, that share works again: run rekeyCluster',
   ];
 }
@@ -75,9 +75,9 @@ export function describeSeal({ seal, sealKey }: KeyMark): string {
 function needsForce(mark: KeyMark, present: KeyMark): VaultError {
   return new VaultError(
     'RESTORE_NOT_APPLIED',
-    `restoreSnapshot: the snapshot was made under ${mark.seal === present.seal ? 'other unseal keys' : 'another seal'} than this cluster has now; nothing was changed. ` +
+    `restoreSnapshot: the snapshot was taken under ${mark.seal === present.seal ? 'other unseal keys' : 'another seal'} than this cluster has now; nothing was changed. ` +
       `It needs ${describeSeal(mark)} and ${describeMark(mark)}; the cluster has ${describeSeal(present)} and ${describeMark(present)}. ` +
-      'Make sure that you have what it needs, take a backup, then set "force". Afterwards the shares of the snapshot\'s time count, also those of holders who have left',
+      'Make sure that you have what it needs, take a backup, then set "force". Afterwards the shares of the snapshot\'s time are valid, including those of holders who have left',
   );
 }
 

@@ -169,7 +169,7 @@ class Drill {
         signal,
         missing: status =>
           status === undefined
-            ? `${addressOf(node)} does not answer after its restart${this.#byKms ? `; it needs ${needs}` : ''}`
+            ? `${addressOf(node)} does not respond after its restart${this.#byKms ? `; it needs ${needs}` : ''}`
             : `${addressOf(node)} does not unseal itself; it needs ${needs}`,
       },
     );

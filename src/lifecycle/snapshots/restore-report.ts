@@ -72,8 +72,8 @@ export function nextStepOf(
   const restart = `, then restart it: it keeps the ${isOpenBao ? 'policies and mounts' : 'encryption keys'} that it loaded before that`;
   return [
     state === 'sealed'
-      ? `${address} was sealed or restarted meanwhile: unseal it, and see that it catches up with the others${restart}`
-      : `${address} was sealed or away: when it is up and unsealed, see that it catches up with the others${restart}`,
+      ? `${address} was sealed or restarted meanwhile: unseal it, and check that it catches up with the others${restart}`
+      : `${address} was sealed or unreachable: when it is up and unsealed, check that it catches up with the others${restart}`,
   ];
 }
 
@@ -86,13 +86,13 @@ export function unconfirmed(
   if (outcome === 'lost')
     return new VaultError(
       'RESTORE_NOT_APPLIED',
-      `${where}: ${uploadedTo} took the snapshot and became unreachable before the others had it. ${leader?.address} leads now, with the data from before; run this again`,
+      `${where}: ${uploadedTo} accepted the snapshot and became unreachable before the others had it. ${leader?.address} leads now, with the data from before; run this again`,
     );
   const change =
     leader?.address === uploadedTo ? '' : ` and became unreachable, and ${leader?.address} leads now`;
   return new VaultError(
     'NOT_CONVERGED',
-    `${where}: ${uploadedTo} took the snapshot${change}. Whether it has the snapshot cannot be told, ` +
+    `${where}: ${uploadedTo} accepted the snapshot${change}. It is unknown whether the snapshot was applied, ` +
       'since this token may not write to its cubbyhole: check the data, or pass a "probe"',
   );
 }
@@ -123,7 +123,7 @@ export function restartSteps(nodes: readonly RestoredNode[], shares: RestoredSha
   if (byKms) steps.push(`${restart}: each unseals itself if it reaches that key`);
   else
     steps.push(
-      `${restart}: until then each refuses every key share, the right ones too`,
+      `${restart}: until then each rejects every key share, even the right ones`,
       "unseal each with the key shares that the snapshot's cluster had when it was taken",
     );
   for (const { address } of nodes.filter(({ state, stale }) => state === 'away' && !stale))

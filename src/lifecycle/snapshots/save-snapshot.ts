@@ -108,7 +108,7 @@ export async function saveSnapshot(
       return { ...(await saveOnce(leader, target, options, attempt)), attempts: attempt };
     } catch (error) {
       if (!mayPass(error)) throw error;
-      failures.push(`try ${attempt} at ${leader.nodes[0]}: ${(error as Error).message}`);
+      failures.push(`attempt ${attempt} at ${leader.nodes[0]}: ${(error as Error).message}`);
       last = error;
     }
     if (attempt < attempts) await sleep(vault.clock, 250 * attempt, { signal, where });
@@ -213,7 +213,7 @@ async function expectStillLeader(leader: VaultClient, signal: AbortSignal | unde
   if (view?.leader === undefined || !view.leader.ha_enabled || view.leader.is_self === true) return;
   throw new VaultError(
     'NO_ACTIVE_NODE',
-    `${view.address} lost the lead meanwhile; its snapshot may lack the newest data`,
+    `${view.address} lost leadership during the download; its snapshot may lack the newest data`,
   );
 }
 

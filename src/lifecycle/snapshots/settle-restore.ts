@@ -80,7 +80,7 @@ export async function settle(
   ];
   const ofNodes = [...problems, ...nodes.flatMap(node => nextStepOf(node, shares, isOpenBao))];
   for (const node of having('applied', nodes)) {
-    const notFound = `${outcome === 'applied' ? 'the snapshot was applied, but ' : ''}the probe does not find on ${node} what it looks for`;
+    const notFound = `${outcome === 'applied' ? 'the snapshot was applied, but ' : ''}the probe did not succeed on ${node}`;
     // The error replaces the report, so it has to name the nodes that are sealed or stale.
     const missing = [notFound, ...ofNodes, ...restarts].join('; ');
     if (probe !== undefined)

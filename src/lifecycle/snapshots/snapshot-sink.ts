@@ -65,7 +65,7 @@ export function streamSink(
       if (typeof open !== 'function' && used) {
         throw new InvalidInputError(
           'sink',
-          'this stream was used up by the first try; pass a function that opens a new one',
+          'this stream was consumed by the first attempt; pass a function that opens a new one',
         );
       }
       used = true;
@@ -95,7 +95,7 @@ export function streamSink(
  * are.
  */
 export function everySink(sinks: readonly SnapshotSink[]): SnapshotSink {
-  if (sinks.length === 0) throw new InvalidInputError('sink', 'must be at least one');
+  if (sinks.length === 0) throw new InvalidInputError('sink', 'must have at least one sink');
   const [only] = sinks;
   if (sinks.length === 1 && only !== undefined) return only;
   return {

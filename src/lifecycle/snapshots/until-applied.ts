@@ -68,7 +68,7 @@ export async function untilApplied(
     if (last?.leader?.data === 'unknown') return { outcome: 'unknown', view: last };
     throw new VaultError(
       'NOT_CONVERGED',
-      `${error.message}. The server took the snapshot and may still apply it; check the logs of these nodes. ` +
+      `${error.message}. The server accepted the snapshot and may still apply it; check the logs of these nodes. ` +
         `If ${wait.uploadedTo} runs Vault and stays unresponsive, it has deadlocked: kill it with SIGKILL, start and unseal it, and check the data`,
       { cause: error },
     );

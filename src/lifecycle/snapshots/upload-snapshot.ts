@@ -42,7 +42,7 @@ export async function upload(
     // A server restores nothing before it has verified the last byte.
     const mayBeApplied = isComplete && !isRefusal(error);
     const advice = mayBeApplied
-      ? 'the response to the upload was lost; whether the server has the whole of it is unknown, look at its data before you go on'
+      ? 'the response to the upload was lost; it is unknown whether the server restored the snapshot, so check its data before you continue'
       : adviceFor(error);
     const code = mayBeApplied ? 'NOT_CONVERGED' : 'RESTORE_NOT_APPLIED';
     throw new VaultError(code, `${where}: ${advice} (${error.message})`, { cause: error });
@@ -52,14 +52,14 @@ export async function upload(
 /** Explains an upload that changed nothing. */
 function adviceFor(error: VaultError): string {
   if (/could not verify hash file/.test(error.message))
-    return 'it was made under other unseal keys than this cluster has now; nothing was changed. "force" restores it all the same, and then only the key shares and the seal of its time open this cluster. Make sure that you have them, and take a backup first. With auto-unseal it needs another KMS key, which recovery shares cannot replace';
+    return 'the snapshot was taken under other unseal keys than this cluster has now; nothing was changed. "force" restores it anyway, and then only the key shares and the seal of the snapshot can unseal this cluster. Make sure that you have them, and take a backup first. With auto-unseal it needs another KMS key, which recovery shares cannot replace';
   const remedy =
     'Download the snapshot first and restore it from a machine near the leader, or raise http_read_timeout of the listener ("httpReadTimeout" of renderServerConfig) and restart the nodes';
   if (!isRefusal(error))
     return `the connection broke before the end of the upload; nothing was changed. Servers close it after http_read_timeout, 30 s by default, and proxies have limits of their own. ${remedy}`;
   if (/i\/o timeout/.test(error.message))
     return `the upload took longer than the server's http_read_timeout, 30 s by default; nothing was changed. ${remedy}`;
-  return 'the server refused it; nothing was changed';
+  return 'the server rejected the snapshot; nothing was changed';
 }
 
 /**

@@ -35,12 +35,12 @@ export async function waitForSink<Result>(
 }
 
 function tookNoPiece(seconds: number): string {
-  return `the sink did not take a piece within ${seconds} s; nothing was stored`;
+  return `the sink did not accept a chunk within ${seconds} s; nothing was stored`;
 }
 
 /** Returns the message for a commit that timed out, which may have been applied partly or completely. */
 export function didNotFinish(seconds: number): string {
-  return `the snapshot is verified, but the sink did not finish within ${seconds} s; look whether it is there`;
+  return `the snapshot is verified, but the sink did not finish within ${seconds} s; check whether it was stored`;
 }
 
 function sinkFailed(cause: unknown): VaultError {

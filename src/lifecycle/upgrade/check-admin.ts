@@ -49,7 +49,7 @@ async function checkToken(run: UpgradeRun, admin: VaultClient, rootNeedsToken: b
   if (rootNeedsToken && !fromLogin && !isKeptForGood) {
     throw new InvalidInputError(
       'admin',
-      `must be the login of an administrator: in ${run.plan.to} the key shares alone no longer make a root token, so nobody may get in once this token is gone. If you keep a root token that never expires, pass tokenMethod(token)`,
+      `must be the login of an administrator: in ${run.plan.to} the key shares alone can no longer generate a root token, so you could lose all access once this token expires or is revoked. If you keep a root token that never expires, pass tokenMethod(token)`,
     );
   }
   if (!fromLogin || sessionOf(admin) === undefined)

@@ -38,8 +38,8 @@ function* afterRun(
   changes: readonly VersionChange[],
 ): Generator<string> {
   if (changes.some(change => change.rootNeedsToken))
-    yield "keep an administrator's login working: the key shares alone no longer make a root token";
+    yield "keep an administrator's login working: the key shares alone can no longer generate a root token";
   if (backup === undefined) return;
   if (to !== undefined) yield `take a new backup of ${to}`;
-  yield `keep ${backup.snapshot} and the key shares of its time, also after a rekey, while you may want to go back to ${backup.version}. Then delete it and its manifest: no schedule prunes it`;
+  yield `keep ${backup.snapshot} and the key shares that it needs, even after a rekey, while you may want to roll back to ${backup.version}. Then delete it and its manifest: no schedule prunes it`;
 }

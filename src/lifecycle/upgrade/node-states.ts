@@ -74,7 +74,7 @@ export function needsShares({ status }: NodeState): boolean {
 }
 
 export function describeNode({ address, status, problem, active, appliedIndex }: NodeState): string {
-  if (status === undefined) return `${address} does not answer (${problem})`;
+  if (status === undefined) return `${address} does not respond (${problem})`;
   if (!status.initialized) return `${address} is not initialized`;
   if (status.sealed) return `${address} is sealed`;
   return `${address} is ${active ? 'active' : 'a standby'} at raft index ${appliedIndex ?? 'unknown'}`;

@@ -66,7 +66,7 @@ export async function bringBack(
   const opened = await readUntil(run, read, isUnsealed);
   if (!isUnsealed(opened))
     throw notBack(
-      `${id} did not open its "${sealTypeOf(status) ?? 'auto-unseal'}" seal: ${describeNode(opened)}`,
+      `${id} did not unseal with its "${sealTypeOf(status) ?? 'auto-unseal'}" seal: ${describeNode(opened)}`,
     );
 }
 

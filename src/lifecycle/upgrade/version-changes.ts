@@ -31,7 +31,7 @@ export const versionChanges: readonly VersionChange[] = [
     removed: {},
     rootNeedsToken: true,
     notes: [
-      'check your clients: Vault 2 refuses a path with "//", which Vault 1 redirected',
+      'check your clients: Vault 2 rejects a path with "//", which Vault 1 redirected',
       'check tools that delete what they do not know: Vault 2 creates the mount agent-registry/ and the policy default-ceiling',
     ],
   },

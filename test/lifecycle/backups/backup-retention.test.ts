@@ -65,11 +65,11 @@ describe('retention', () => {
   });
 
   it.each([
-    [{}, 'keep: must keep something; to keep all, leave it out'],
-    [{ last: 0, daily: 0 }, 'keep: must keep something; to keep all, leave it out'],
+    [{}, 'keep: must keep something; to keep all backups, omit it'],
+    [{ last: 0, daily: 0 }, 'keep: must keep something; to keep all backups, omit it'],
     [{ daily: -1 }, 'keep.daily: must be a whole number, 0 or more'],
     [{ last: 1.5 }, 'keep.last: must be a whole number, 0 or more'],
-    [{ dayly: 3 }, 'keep.dayly: is no rule; there are last, hourly, daily, weekly, monthly'],
+    [{ dayly: 3 }, 'keep.dayly: is not a retention rule; the rules are last, hourly, daily, weekly, monthly'],
   ])('refuses the rules %j', (rules, message) => {
     expect(() => chooseBackups(daily, rules as BackupRetention)).toThrow(message);
   });

@@ -527,7 +527,7 @@ describe('a backup', () => {
   it('is not taken under a prefix that could be a path', async () => {
     for (const prefix of ['../x', 'A', '', 'a b']) {
       expect((await failure(taken(new MemoryStore(), { prefix }))).message).toContain(
-        'prefix: must be small letters',
+        'prefix: must consist of at most 64 lowercase letters',
       );
     }
   });

@@ -27,7 +27,7 @@ function failReads(store: MemoryStore, isFailing: (name: string) => boolean, err
 it.each<[string, (store: MemoryStore, name: string) => unknown]>([
   ['its manifest is damaged', ({ files }, name) => files.set(`${name}.json`, new Uint8Array())],
   ['it has no manifest', ({ files }, name) => files.delete(`${name}.json`)],
-  ['only its manifest is there', ({ files }, name) => files.delete(name)],
+  ['only its manifest exists', ({ files }, name) => files.delete(name)],
   ['it cannot be read', (store, name) => failReads(store, one => one === name, new Error('EIO'))],
   [
     'its manifest cannot be read',
@@ -51,7 +51,7 @@ it('a backup that is dated into the future is a next step', async () => {
   const { store, older, newer } = await twoBackups('vault', 100 * 365 * 86_400_000);
   expect(await findGoodBackup(store)).toMatchObject({
     manifest: older,
-    nextSteps: [expect.stringContaining(`${newer.snapshot}: it is dated into the future`)],
+    nextSteps: [expect.stringContaining(`${newer.snapshot}: it is dated in the future`)],
   });
 });
 

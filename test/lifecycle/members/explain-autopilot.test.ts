@@ -27,7 +27,7 @@ const state = (servers: readonly AutopilotServer[], failure_tolerance: number): 
 
 it('says that one voter may fail, and nothing more, of three healthy voters', () => {
   const healthy = [server('node1', { status: 'leader' }), server('node2'), server('node3')];
-  expect(explainAutopilot(state(healthy, 1))).toEqual(['One voter may fail and the cluster goes on.']);
+  expect(explainAutopilot(state(healthy, 1))).toEqual(['One voter may fail without an outage.']);
 });
 
 it('says of each server that is not well why', () => {
@@ -42,7 +42,7 @@ it('says of each server that is not well why', () => {
   const silent = server('node4', { healthy: false, last_contact: '1m30s' });
   expect(explainAutopilot(state([server('node1', { status: 'leader' }), slow, dead, silent], -1))).toEqual([
     'No voter may fail: 4 voters, 1 of them healthy.',
-    '4 voters bear no more failures than 3 would; an odd number is better.',
+    '4 voters tolerate no more failures than 3 would; an odd number is better.',
     'node2 (voter) is not healthy: it is 52 entries behind.',
     'node3 (voter) is not healthy: it has not reported to this leader yet, or is dead.',
     'node4 (voter) is not healthy: the leader has had no message from it for 90 s.',
@@ -53,7 +53,7 @@ it('says who waits for a vote, and that versions differ', () => {
   const waiting = server('node2', { status: 'non-voter', version: '2.6.2' });
   expect(explainAutopilot(state([server('node1', { status: 'leader' }), waiting], 0))).toEqual([
     'No voter may fail: 1 voter, 1 of them healthy.',
-    'node2 waits to be made a voter; it has to be healthy for the stabilization time first.',
+    'node2 is waiting for promotion to voter; it has to be healthy for the stabilization time first.',
     'The servers run different versions: 2.6.2, 2.7.2.',
   ]);
 });

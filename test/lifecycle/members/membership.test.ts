@@ -251,7 +251,7 @@ describe('a replacement that was interrupted', () => {
     const again = await failure(replace(old));
     expect(again.code).toBe('INVALID_INPUT');
     expect(again.message).toContain(
-      `${fresh.id} is in: if ${old} was the name of the old one, it is replaced, and all that is left is to stop it and wipe`,
+      `${fresh.id} is a member: if ${old} was the id of the old node, it has been replaced, and all that is left is to stop it and wipe`,
     );
   });
 

@@ -29,7 +29,7 @@ describe('writePeersJson', () => {
         { id: 'a', address: 'x:1' },
         { id: 'a', address: 'y:1' },
       ],
-      /^peers\[1\]\.id: a is there twice/,
+      /^peers\[1\]\.id: a is listed twice/,
     ],
     ['no voter', [{ id: 'a', address: 'x:1', nonVoter: true }], /^peers: must have at least one voter/],
     ['nobody', [], /^peers: must have at least one voter/],

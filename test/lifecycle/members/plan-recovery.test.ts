@@ -182,7 +182,7 @@ describe('planRecovery', () => {
     expect(steps.slice(0, 4)).toEqual([
       'make sure that no node but node1 comes back: one that does, with old data, must be wiped first',
       'stop node1',
-      'copy <raft storage path of node1> away, as it is',
+      'make a backup copy of <raft storage path of node1>',
       expect.stringMatching(/^write this to <raft storage path of node1>\/raft\/peers\.json, /),
     ]);
   });
@@ -242,7 +242,7 @@ describe('renderRunbook', () => {
     expect(page).toMatch(
       /^# restore: node1\n\nWhy: no node has its data any more; the snapshot of 2026-11-24T03:00:00Z is the newest\.\n/,
     );
-    expect(page).toContain('**Lost by this: everything written after 2026-11-24T03:00:00Z (index 900).**');
-    expect(page).toContain('4. restart node1: until then it refuses even the right key shares');
+    expect(page).toContain('**Data loss: everything written after 2026-11-24T03:00:00Z (index 900).**');
+    expect(page).toContain('4. restart node1: until then it rejects even the right key shares');
   });
 });

@@ -58,7 +58,7 @@ describe('planMembership', () => {
     const { refusals } = planMembership(members, { kind: 'remove', id: 'b' });
     expect(refusals).toEqual([
       '1 of 2 voters would be healthy and 2 are needed: the cluster would stop',
-      'a voter that is not healthy (c) would stay and a healthy one would go; remove that one first',
+      'a voter that is not healthy (c) would stay and a healthy one would go; remove the unhealthy one first',
     ]);
   });
 

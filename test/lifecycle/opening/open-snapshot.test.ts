@@ -122,7 +122,9 @@ describe('shares', () => {
 describe('nothing is handed out', () => {
   it('if someone without the key has removed a record and corrected the sums', async () => {
     const forged = await edited(remove(/app\/db$/), new Uint8Array(32));
-    expect(await refusal(openSnapshot(forged, { shares }))).toMatch(/^SNAPSHOT_INVALID .*does not open it/);
+    expect(await refusal(openSnapshot(forged, { shares }))).toMatch(
+      /^SNAPSHOT_INVALID .*does not decrypt it/,
+    );
     const withOldSeal = archiveOf([...filesOf(forged).slice(0, 3), ...filesOf(file).slice(3)]);
     expect(await refusal(openSnapshot(withOldSeal, { shares }))).toMatch(
       /^SNAPSHOT_INVALID .*holds other sums/,

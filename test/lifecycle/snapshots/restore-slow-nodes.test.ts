@@ -59,7 +59,7 @@ describe.concurrent('a restore', () => {
     };
     const vault = cluster.client({ transport });
     await expect(restoreSnapshot(vault, archive, { timeoutMs: 1000 })).rejects.toThrow(
-      'took the snapshot. Whether it has the snapshot cannot be told',
+      'accepted the snapshot. It is unknown whether the snapshot was applied',
     );
     const report = await restoreSnapshot(vault, archive, { timeoutMs: 1000, probe: async () => true });
     expect(report.state).toBe('applied');

@@ -94,8 +94,8 @@ describe('restoring a snapshot', () => {
     const report = await restoreSnapshot(cluster.client(), archive);
     expect(report.nodes.map(({ state }) => state)).toEqual(['applied', 'away', 'away']);
     expect(report.nextSteps).toEqual([
-      'http://10.0.0.2:8200 was sealed or away: when it is up and unsealed, see that it catches up with the others, then restart it: it keeps the policies and mounts that it loaded before that',
-      'http://10.0.0.3:8200 was sealed or away: when it is up and unsealed, see that it catches up with the others, then restart it: it keeps the policies and mounts that it loaded before that',
+      'http://10.0.0.2:8200 was sealed or unreachable: when it is up and unsealed, check that it catches up with the others, then restart it: it keeps the policies and mounts that it loaded before that',
+      'http://10.0.0.3:8200 was sealed or unreachable: when it is up and unsealed, check that it catches up with the others, then restart it: it keeps the policies and mounts that it loaded before that',
     ]);
   });
 
@@ -128,7 +128,7 @@ describe('restoring a snapshot', () => {
     const error = await failing;
     expect(error.code).toBe('NOT_CONVERGED');
     expect(error.message).toContain(
-      'the snapshot was applied, but the probe does not find on http://10.0.0.2:8200 what it looks for',
+      'the snapshot was applied, but the probe did not succeed on http://10.0.0.2:8200',
     );
   });
 
@@ -200,7 +200,7 @@ describe('nothing is sent', () => {
     const stream = new ReadableStream() as unknown as Uint8Array;
     const error = await refused(stream);
     expect(error.code).toBe('INVALID_INPUT');
-    expect(error.message).toContain('for a stream there is spool()');
+    expect(error.message).toContain('for a stream, use spool()');
   });
 
   it('when it was called off before', async () => {
@@ -250,7 +250,7 @@ describe('an upload', () => {
     const error = await failure(restoreSnapshot(cluster.client(), archive));
     expect(error.code).toBe('RESTORE_NOT_APPLIED');
     expect(error.message).toMatch(
-      /made under other unseal keys than this cluster has now; nothing was changed. "force" restores it all the same/,
+      /taken under other unseal keys than this cluster has now; nothing was changed. "force" restores it anyway/,
     );
     expect(cluster.cubbyhole.size).toBe(0);
   });
@@ -262,7 +262,7 @@ describe('an upload', () => {
     };
     const error = await failure(restoreSnapshot(cluster.client(), archive));
     expect(error.code).toBe('NOT_CONVERGED');
-    expect(error.message).toContain('whether the server has the whole of it is unknown');
+    expect(error.message).toContain('it is unknown whether the server restored the snapshot');
     expect(cluster.uploads).toHaveLength(1);
   });
 
@@ -285,7 +285,7 @@ describe('an upload', () => {
       cluster.node(0).restore = () => ({ status });
       const error = await failure(restoreSnapshot(cluster.client(), archive));
       expect(error.code).toBe('NOT_CONVERGED');
-      expect(error.message).toContain('whether the server has the whole of it is unknown');
+      expect(error.message).toContain('it is unknown whether the server restored the snapshot');
       expect(error.message).not.toContain('nothing was changed');
     }
   });
@@ -352,7 +352,7 @@ describe('by force', () => {
     expect(report).toMatchObject({ state: 'restart-needed', snapshot: { sealedSums: 'opened' } });
     expect(report.nodes.map(({ state }) => state)).toEqual(['sealed', 'sealed', 'sealed']);
     expect(report.nextSteps[1]).toBe(
-      'restart every node (http://10.0.0.1:8200, http://10.0.0.2:8200, http://10.0.0.3:8200): until then each refuses every key share, the right ones too',
+      'restart every node (http://10.0.0.1:8200, http://10.0.0.2:8200, http://10.0.0.3:8200): until then each rejects every key share, even the right ones',
     );
     // It may be one of this very cluster, from before a rekey.
     expect(report.nextSteps[2]).toBe(
@@ -417,8 +417,8 @@ describe('a restore whose leader goes away right after it', () => {
   }
 
   it.each([
-    ['dead', 'away', 'was sealed or away: when it is up and unsealed, see that it catches up'],
-    ['sealed', 'sealed', 'was sealed or restarted meanwhile: unseal it, and see that it catches up'],
+    ['dead', 'away', 'was sealed or unreachable: when it is up and unsealed, check that it catches up'],
+    ['sealed', 'sealed', 'was sealed or restarted meanwhile: unseal it, and check that it catches up'],
   ] as const)('is applied when the others have it: the old leader is %s', async (to, state, next) => {
     const report = await restored(to, 'the others');
     expect(report).toMatchObject({ state: 'applied', leader: 'http://10.0.0.1:8200' });
@@ -461,6 +461,6 @@ it('a restore that never shows is given up with what was seen last', async () =>
   const error = await failing;
   expect(error.code).toBe('NOT_CONVERGED');
   expect(error.message).toBe(
-    'restoreSnapshot: not reached within 20 s: applied on no node of http://10.0.0.1:8200, http://10.0.0.2:8200. The server took the snapshot and may still apply it; check the logs of these nodes. If http://10.0.0.1:8200 runs Vault and stays unresponsive, it has deadlocked: kill it with SIGKILL, start and unseal it, and check the data',
+    'restoreSnapshot: not reached within 20 s: applied on no node of http://10.0.0.1:8200, http://10.0.0.2:8200. The server accepted the snapshot and may still apply it; check the logs of these nodes. If http://10.0.0.1:8200 runs Vault and stays unresponsive, it has deadlocked: kill it with SIGKILL, start and unseal it, and check the data',
   );
 });

@@ -409,7 +409,7 @@ describe.each(['openbao-2.7', 'vault-1.21'] as const)(
       cluster.kill('node3');
       const { nextSteps } = await restoreSnapshot(vault, rotated, { force: true });
       expect(nextSteps).toContainEqual(
-        expect.stringMatching(`^${urls[2]} was sealed or away.* then restart it`),
+        expect.stringMatching(`^${urls[2]} was sealed or unreachable.* then restart it`),
       );
 
       for (const url of urls.slice(0, 2)) await unsealNode(vault.withNode(url), shares);

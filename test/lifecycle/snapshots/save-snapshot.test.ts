@@ -102,7 +102,7 @@ describe('saving a snapshot', () => {
     const error = await failure(saveSnapshot(cluster.client(), store.put(name), { attempts: 3 }));
     expect(error).toMatchObject({ code: 'SNAPSHOT_NOT_TAKEN', retryable: true });
     expect(error.message).toMatch(
-      /^saveSnapshot: nothing was stored; try 1 at http:\/\/10.0.0.1:8200: .*try 2 .*ends too early, at byte 5000.*try 3 .*ends too early/,
+      /^saveSnapshot: nothing was stored; attempt 1 at http:\/\/10.0.0.1:8200: .*attempt 2 .*ends too early, at byte 5000.*attempt 3 .*ends too early/,
     );
     expect(tries).toBe(3);
     expect(store.files.size + store.open).toBe(0);
@@ -198,7 +198,7 @@ describe('before anything is done', () => {
 
   it('no sink at all is refused', async () => {
     const error = await failure(saveSnapshot(new ScriptedCluster('leader').client(), []));
-    expect(error.message).toBe('sink: must be at least one');
+    expect(error.message).toBe('sink: must have at least one sink');
   });
 });
 
@@ -313,7 +313,9 @@ describe('sinks', () => {
     await clock.advance(7000);
     const error = await saving;
     expect(error.code).toBe('SNAPSHOT_NOT_TAKEN');
-    expect(error.message).toBe('saveSnapshot: the sink did not take a piece within 30 s; nothing was stored');
+    expect(error.message).toBe(
+      'saveSnapshot: the sink did not accept a chunk within 30 s; nothing was stored',
+    );
     expect(letGo).toBe(true);
     expect(clock.timers).toBe(0);
   });
@@ -329,7 +331,7 @@ describe('sinks', () => {
     expect([...store.files.keys()]).toEqual([name]);
     expect(error.code).toBe('SNAPSHOT_NOT_TAKEN');
     expect(error.message).toBe(
-      'saveSnapshot: the snapshot is verified, but the sink did not finish within 30 s; look whether it is there',
+      'saveSnapshot: the snapshot is verified, but the sink did not finish within 30 s; check whether it was stored',
     );
   });
 
@@ -338,7 +340,7 @@ describe('sinks', () => {
     cluster.node(0).snapshot = () => cutAt(100, 'clean');
     const error = await failure(saveSnapshot(cluster.client(), streamSink(new WritableStream())));
     expect(error.message).toBe(
-      'sink: this stream was used up by the first try; pass a function that opens a new one',
+      'sink: this stream was consumed by the first attempt; pass a function that opens a new one',
     );
   });
 });

@@ -19,7 +19,7 @@ describe('upgradeCluster restarts no node', () => {
       expect(old.restarted).toEqual([]);
     });
 
-  refuses('while a voter is down', /^NOT_CONVERGED .*8210 does not answer/, old => {
+  refuses('while a voter is down', /^NOT_CONVERGED .*8210 does not respond/, old => {
     old.fake.kill('node2');
     return old.upgrade();
   });
@@ -94,7 +94,7 @@ describe('upgradeCluster restarts no node', () => {
   );
   refuses(
     'for Vault 2 with only a root token',
-    /^INVALID_INPUT admin.*no longer make a root token/,
+    /^INVALID_INPUT admin.*no longer generate a root token/,
     old => old.upgrade({ admin: undefined }, {}, old.root),
     { product: 'vault' },
   );

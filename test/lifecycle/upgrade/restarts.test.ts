@@ -77,7 +77,7 @@ describe('it stops at the first node and names the rollback', () => {
 it('no node stops after another has died during the backup', async () => {
   const { fake, store, upgrade, restarted } = await oldFake();
   store.onCommit = () => fake.kill('node3');
-  await expect(upgrade()).rejects.toThrow('8220 does not answer');
+  await expect(upgrade()).rejects.toThrow('8220 does not respond');
   expect(restarted).toEqual([]);
 });
 
@@ -141,7 +141,7 @@ it('the run after an interruption at the last node still says what the new versi
     node.id === 'node1' ? fake.kill(node.id) : plan.restart(node, options);
   await expect(upgrade({ restart })).rejects.toThrow('node1 did not come back');
   expect((await upgrade({}, { takeOver: true })).nextSteps.join()).toMatch(
-    /Vault 2 refuses.*no longer make a root token.*key shares of its time/,
+    /Vault 2 rejects.*no longer generate a root token.*key shares that it needs/,
   );
 });
 

@@ -80,7 +80,7 @@ describe('no node is restarted', () => {
   it('if no node responds', async () => {
     const { fake, upgrade } = await oldFake({ nodes: 1 });
     fake.kill('node1');
-    expect(await errorOf(upgrade({}, { takeOver }))).toMatch(/^NOT_CONVERGED .*does not answer/);
+    expect(await errorOf(upgrade({}, { takeOver }))).toMatch(/^NOT_CONVERGED .*does not respond/);
   });
 
   it('while a member has lost its data, also with takeOver', async () => {
@@ -121,7 +121,7 @@ describe('no node is restarted', () => {
     const { fake, connect, rootToken, upgrade } = await oldFake();
     const older = connect(rewriting(fake.transport, text => text.replace('"2.6.2"', '"2.5.0"')));
     await expect(upgrade({ admin: undefined }, {}, older.withToken(rootToken))).rejects.toThrow(
-      'no longer make a root token',
+      'no longer generate a root token',
     );
   });
 
@@ -144,7 +144,7 @@ describe('no node is restarted', () => {
   it('for Vault 2 with an administrator whose token expires', async () => {
     const { root, upgrade, restarted } = await oldFake({ product: 'vault' });
     const { client_token: token } = await root.auth.token.create({ policies: ['admin'], ttl: '1h' });
-    await expect(upgrade({ admin: tokenMethod(token) })).rejects.toThrow('no longer make a root token');
+    await expect(upgrade({ admin: tokenMethod(token) })).rejects.toThrow('no longer generate a root token');
     expect(restarted).toEqual([]);
   });
 });
@@ -176,7 +176,7 @@ describe('the run stops before the second node', () => {
       return fake.transport(request);
     });
     await expect(upgrade({}, { takeOver }, vault)).rejects.toThrow(
-      /must reach raft index.*8220 does not answer/,
+      /must reach raft index.*8220 does not respond/,
     );
     expect(restarted).toEqual(['node3']);
   });
@@ -206,7 +206,7 @@ describe('the run stops before the second node', () => {
   it('if the auto-unseal of the first does not work', async () => {
     const old = await oldFake({ seal: 'transit' });
     const sealed = replacing(old, /"sealed":false(?=.*"version":"2.7.2")/, '"sealed":true');
-    await expect(old.upgrade({}, {}, sealed)).rejects.toThrow('node2 did not open its "transit" seal');
+    await expect(old.upgrade({}, {}, sealed)).rejects.toThrow('node2 did not unseal with its "transit" seal');
     expect(old.restarted).toEqual(['node2']);
   });
 

@@ -22,7 +22,7 @@ async function upgrade(life: Life, kill: Kill | undefined): Promise<void> {
     await runScript(life, ({ vault, store }) => product.upgradeCluster(vault, { ...plan, backup: store }));
     law(
       4,
-      restarted.size === 0 && wasTold(life, /does not answer/),
+      restarted.size === 0 && wasTold(life, /does not respond/),
       'an upgrade begins while a member is down',
     );
     await startStopped(life);

@@ -86,9 +86,9 @@ export function describeStore(title: string, emptyPlace: () => Promise<string | 
 
     it('refuses names that lead elsewhere', async () => {
       for (const name of ['', '../a', 'a/b', '.a']) {
-        expect(() => store.put(name)).toThrow('no name of a backup');
-        await expect(store.delete(name)).rejects.toThrow('no name of a backup');
-        await expect(bytesOf(store.read(name))).rejects.toThrow('no name of a backup');
+        expect(() => store.put(name)).toThrow('not a valid backup name');
+        await expect(store.delete(name)).rejects.toThrow('not a valid backup name');
+        await expect(bytesOf(store.read(name))).rejects.toThrow('not a valid backup name');
       }
     });
 
