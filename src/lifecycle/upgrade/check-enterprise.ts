@@ -1,7 +1,7 @@
 import { onActiveNode } from '../../cluster/active-node.ts';
 import { VaultError } from '../../core/errors.ts';
 import { isBlocked } from '../../http/errors/intermediary.ts';
-import type { CheckedNodes } from './check-nodes.ts';
+import type { CheckedNodes } from './preflight-types.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
 import { isEnterprise } from './versions.ts';
 

@@ -3,7 +3,6 @@ import { expectRaftStorage } from '../../cluster/expect-raft.ts';
 import { sealTypeOf } from '../../cluster/seal-type.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { productOf } from '../../core/product.ts';
-import type { Health } from '../../sys/health.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 import {
   describeNode,
@@ -14,21 +13,11 @@ import {
   readNodes,
   readUntil,
 } from './node-states.ts';
+import type { CheckedNodes } from './preflight-types.ts';
 import { rollbackAdvice } from './rollback.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
-import { changesBetween, type Product, unknownBetween, type VersionChange } from './version-changes.ts';
+import { changesBetween, unknownBetween, type VersionChange } from './version-changes.ts';
 import { compareVersions, isEnterprise, isNewer, matchesVersion } from './versions.ts';
-
-export interface CheckedNodes {
-  readonly nodes: readonly NodeState[];
-  readonly product: Product;
-  readonly hasNamespaces: boolean;
-  /** The status of the node with the oldest version. */
-  readonly oldest: SealStatus;
-  /** The health of that node. */
-  readonly health: Health;
-  readonly changes: readonly VersionChange[];
-}
 
 /** Runs the checks that need neither a token nor a leader. */
 export async function checkNodes(run: UpgradeRun): Promise<CheckedNodes> {

@@ -1,5 +1,5 @@
 import { describeNode, isUnsealed } from './node-states.ts';
-import type { PreparedUpgrade } from './prepare-upgrade.ts';
+import type { PreparedUpgrade } from './preflight-types.ts';
 import { isDead } from './read-mounts.ts';
 import type { UpgradeRun } from './upgrade-run.ts';
 import { changesBetween, type VersionChange } from './version-changes.ts';

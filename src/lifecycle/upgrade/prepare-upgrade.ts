@@ -7,27 +7,16 @@ import { quorumOf } from '../members/quorum.ts';
 import { QuorumAtRiskError } from '../members/quorum-at-risk-error.ts';
 import { checkAdmin } from './check-admin.ts';
 import { checkEnterprise } from './check-enterprise.ts';
-import { awaitsUnseal, type CheckedNodes, checkNodes, isUpgraded, notAllUp } from './check-nodes.ts';
+import { awaitsUnseal, checkNodes, isUpgraded, notAllUp } from './check-nodes.ts';
 import { identifyMembers, type MemberState } from './identify-members.ts';
 import { findKeptBackup, takeKeptBackup } from './kept-backup.ts';
 import { isUnsealed, type NodeState } from './node-states.ts';
+import type { CheckedNodes, PreparedUpgrade } from './preflight-types.ts';
 import { proveReplication } from './prove-replication.ts';
 import { isDead, type Mount, readMounts } from './read-mounts.ts';
 import { findLeadership } from './rollback.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
 import { changesEdition } from './versions.ts';
-
-export interface PreparedUpgrade extends CheckedNodes {
-  readonly members: readonly MemberState[];
-  /** The members that still need a restart or their shares. */
-  readonly pending: readonly MemberState[];
-  /** The address of the leader. */
-  readonly leader: string;
-  readonly mounts: readonly Mount[];
-  readonly downtime: boolean;
-  readonly wrongShares: readonly string[];
-  readonly backup: BackupManifest | undefined;
-}
 
 /**
  * Runs every step that precedes the first restart. Key holders are prompted for their shares only after the

@@ -6,7 +6,6 @@ import { productOf } from '../../core/product.ts';
 import { runAtMost, sleep } from '../../core/wait.ts';
 import { isShuttingDown } from '../../seal/is-shutting-down.ts';
 import { unsealNode } from '../../seal/unseal-node.ts';
-import type { CheckedNodes } from './check-nodes.ts';
 import type { MemberState } from './identify-members.ts';
 import {
   describeNode,
@@ -17,6 +16,7 @@ import {
   readNode,
   readUntil,
 } from './node-states.ts';
+import type { CheckedNodes } from './preflight-types.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
 import { changesEdition, matchesVersion } from './versions.ts';
 

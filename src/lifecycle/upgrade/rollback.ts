@@ -1,7 +1,7 @@
 import { askNode } from '../../cluster/ask-nodes.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { readNode, readNodes } from './node-states.ts';
-import type { PreparedUpgrade } from './prepare-upgrade.ts';
+import type { PreparedUpgrade } from './preflight-types.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
 import { compareVersions, isNewer, matchesVersion } from './versions.ts';
 

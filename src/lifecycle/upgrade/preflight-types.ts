@@ -1,0 +1,32 @@
+import type { Health } from '../../sys/health.ts';
+import type { SealStatus } from '../../sys/routes.ts';
+import type { BackupManifest } from '../backups/backup-manifest.ts';
+import type { MemberState } from './identify-members.ts';
+import type { NodeState } from './node-states.ts';
+import type { Mount } from './read-mounts.ts';
+import type { Product, VersionChange } from './version-changes.ts';
+
+/** The result of `checkNodes`. */
+export interface CheckedNodes {
+  readonly nodes: readonly NodeState[];
+  readonly product: Product;
+  readonly hasNamespaces: boolean;
+  /** The status of the node with the oldest version. */
+  readonly oldest: SealStatus;
+  /** The health of that node. */
+  readonly health: Health;
+  readonly changes: readonly VersionChange[];
+}
+
+/** The result of `prepareUpgrade`: everything that is known before the first restart. */
+export interface PreparedUpgrade extends CheckedNodes {
+  readonly members: readonly MemberState[];
+  /** The members that still need a restart or their shares. */
+  readonly pending: readonly MemberState[];
+  /** The address of the leader. */
+  readonly leader: string;
+  readonly mounts: readonly Mount[];
+  readonly downtime: boolean;
+  readonly wrongShares: readonly string[];
+  readonly backup: BackupManifest | undefined;
+}
