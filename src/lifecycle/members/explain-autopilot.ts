@@ -2,8 +2,8 @@ import { durationMs } from '../../core/duration.ts';
 import type { AutopilotState } from '../../raft/routes.ts';
 
 /**
- * Says in words what autopilot's state means: whether the cluster can bear a failure, and for each server that is
- * not well, why. One sentence a line, the most urgent first.
+ * Explains an autopilot state in plain English: whether the cluster tolerates a failure, and why each
+ * unhealthy server is unhealthy. Returns one sentence per line, the most urgent first.
  */
 export function explainAutopilot(state: AutopilotState): readonly string[] {
   const lines: string[] = [];
@@ -15,11 +15,11 @@ export function explainAutopilot(state: AutopilotState): readonly string[] {
       `No voter may fail: ${voters.length} ${voters.length === 1 ? 'voter' : 'voters'}, ${voters.length - unwell.filter(isVoter).length} of them healthy.`,
     );
   } else {
-    lines.push(`${tolerance === 1 ? 'One voter' : `${tolerance} voters`} may fail and the cluster goes on.`);
+    lines.push(`${tolerance === 1 ? 'One voter' : `${tolerance} voters`} may fail without an outage.`);
   }
   if (voters.length % 2 === 0) {
     lines.push(
-      `${voters.length} voters bear no more failures than ${voters.length - 1} would; an odd number is better.`,
+      `${voters.length} voters tolerate no more failures than ${voters.length - 1} would; an odd number is better.`,
     );
   }
   const newest = servers.reduce(
@@ -41,7 +41,7 @@ export function explainAutopilot(state: AutopilotState): readonly string[] {
     ({ healthy, status, node_type }) => healthy && status === 'non-voter' && node_type === 'voter',
   )) {
     lines.push(
-      `${server.id} waits to be made a voter; it has to be healthy for the stabilization time first.`,
+      `${server.id} is waiting for promotion to voter; it has to be healthy for the stabilization time first.`,
     );
   }
   const versions = [...new Set(servers.map(server => server.version))].sort();

@@ -7,30 +7,37 @@ import type { ApplyOutcome } from './until-applied.ts';
 const where = 'restoreSnapshot';
 
 /**
- * `sealed`: it was sealed or restarted during the restore. `away`: it was sealed or did not answer before, or does not
- * answer any more, or is still behind. Both get the data from the leader when they are unsealed.
+ * The state of one node after a restore.
+ * - `applied`: it has the restored data.
+ * - `sealed`: it was sealed or restarted during the restore.
+ * - `away`: it was sealed or unreachable before the restore, has become unreachable, or is still behind.
+ *
+ * Nodes that are `sealed` or `away` get the data from the leader when they are unsealed.
  */
 export interface RestoredNode {
   readonly address: string;
   readonly state: 'applied' | 'sealed' | 'away';
   /**
-   * Set on a standby of OpenBao that has the data, but serves policies and mounts from before the restore until it is
-   * restarted. Its `state` is `away`, as for any node that is behind.
+   * Set on an OpenBao standby that has the data, but serves policies and mounts from before the restore until
+   * it is restarted. Its `state` is `away`, as for any node that is behind.
    */
   readonly stale?: true;
 }
 
 export interface RestoreReport {
-  /** `restart-needed`: nodes have sealed themselves or are stale, or the data needs another seal. Follow `nextSteps`. */
+  /**
+   * `restart-needed` means that nodes have sealed themselves or are stale, or that the data needs a different
+   * seal. Follow `nextSteps` in that case.
+   */
   readonly state: 'applied' | 'restart-needed';
   readonly leader: string;
   readonly snapshot: Pick<GoodSnapshot, 'sha256' | 'archiveBytes' | 'meta' | 'sealedSums'>;
   readonly nodes: readonly RestoredNode[];
-  /** Which key shares count now. */
+  /** Which key shares are valid after the restore. */
   readonly shares?: RestoredShares;
-  /** In what the snapshot was known to differ from the cluster, before the upload. */
+  /** The differences between the snapshot and the cluster that were known before the upload. */
   readonly differences?: readonly ('shares' | 'seal' | 'version' | 'product')[];
-  /** What a person has to do now, in order. Empty when nothing is left. */
+  /** What the operator has to do next, in order. It is empty if nothing is left to do. */
   readonly nextSteps: readonly string[];
 }
 
@@ -43,7 +50,8 @@ export function stateOf(
   if (applied.includes(node)) return 'applied';
   if (!there.includes(node) || silent.includes(node)) return 'away';
   if (sealed.includes(node)) return 'sealed';
-  // Only the probe can tell then, and it is asked next.
+  // If the outcome is unknown, the caller's probe runs next and checks every node that is reported as
+  // applied.
   return outcome === 'unknown' ? 'applied' : 'away';
 }
 
@@ -64,12 +72,12 @@ export function nextStepOf(
   const restart = `, then restart it: it keeps the ${isOpenBao ? 'policies and mounts' : 'encryption keys'} that it loaded before that`;
   return [
     state === 'sealed'
-      ? `${address} was sealed or restarted meanwhile: unseal it, and see that it catches up with the others${restart}`
-      : `${address} was sealed or away: when it is up and unsealed, see that it catches up with the others${restart}`,
+      ? `${address} was sealed or restarted meanwhile: unseal it, and check that it catches up with the others${restart}`
+      : `${address} was sealed or unreachable: when it is up and unsealed, check that it catches up with the others${restart}`,
   ];
 }
 
-/** For a snapshot that the server accepted, and that no leader was seen to have. */
+/** Returns the error for a snapshot that the server accepted, but that no leader was seen to have applied. */
 export function unconfirmed(
   outcome: 'lost' | 'unknown',
   uploadedTo: string,
@@ -78,18 +86,21 @@ export function unconfirmed(
   if (outcome === 'lost')
     return new VaultError(
       'RESTORE_NOT_APPLIED',
-      `${where}: ${uploadedTo} took the snapshot and became unreachable before the others had it. ${leader?.address} leads now, with the data from before; run this again`,
+      `${where}: ${uploadedTo} accepted the snapshot and became unreachable before the others had it. ${leader?.address} leads now, with the data from before; run this again`,
     );
   const change =
     leader?.address === uploadedTo ? '' : ` and became unreachable, and ${leader?.address} leads now`;
   return new VaultError(
     'NOT_CONVERGED',
-    `${where}: ${uploadedTo} took the snapshot${change}. Whether it has the snapshot cannot be told, ` +
+    `${where}: ${uploadedTo} accepted the snapshot${change}. It is unknown whether the snapshot was applied, ` +
       'since this token may not write to its cubbyhole: check the data, or pass a "probe"',
   );
 }
 
-/** For nodes that sealed themselves although the key shares are the same. They need no restart. */
+/**
+ * Returns the steps for nodes that sealed themselves although the key shares are the same. They need no
+ * restart.
+ */
 export function unsealSteps(nodes: readonly RestoredNode[]): string[] {
   return [
     `unseal ${nodes.map(({ address }) => address).join(', ')} with the same key shares as before: servers seal themselves when they lack the encryption key of a snapshot, as after a keyring rotation`,
@@ -112,7 +123,7 @@ export function restartSteps(nodes: readonly RestoredNode[], shares: RestoredSha
   if (byKms) steps.push(`${restart}: each unseals itself if it reaches that key`);
   else
     steps.push(
-      `${restart}: until then each refuses every key share, the right ones too`,
+      `${restart}: until then each rejects every key share, even the right ones`,
       "unseal each with the key shares that the snapshot's cluster had when it was taken",
     );
   for (const { address } of nodes.filter(({ state, stale }) => state === 'away' && !stale))

@@ -9,10 +9,13 @@ import { type RestoreSnapshotOptions, reportProgress } from './restore-options.t
 
 const where = 'restoreSnapshot';
 
-/** Longest silence of the server in an upload. It answers when it has all of it on its disk, which takes its time. */
+/**
+ * The idle timeout of an upload. It is long because the server responds only after it has written the whole
+ * snapshot to disk.
+ */
 const uploadIdleMs = 300_000;
 
-/** Sends the bytes that were verified, or breaks off. */
+/** Uploads the snapshot, and aborts the upload if its bytes are not those that were verified. */
 export async function upload(
   leader: VaultClient,
   open: () => AsyncIterable<Uint8Array>,
@@ -39,7 +42,7 @@ export async function upload(
     // A server restores nothing before it has verified the last byte.
     const mayBeApplied = isComplete && !isRefusal(error);
     const advice = mayBeApplied
-      ? 'the response to the upload was lost; whether the server has the whole of it is unknown, look at its data before you go on'
+      ? 'the response to the upload was lost; it is unknown whether the server restored the snapshot, so check its data before you continue'
       : adviceFor(error);
     const code = mayBeApplied ? 'NOT_CONVERGED' : 'RESTORE_NOT_APPLIED';
     throw new VaultError(code, `${where}: ${advice} (${error.message})`, { cause: error });
@@ -49,28 +52,34 @@ export async function upload(
 /** Explains an upload that changed nothing. */
 function adviceFor(error: VaultError): string {
   if (/could not verify hash file/.test(error.message))
-    return 'it was made under other unseal keys than this cluster has now; nothing was changed. "force" restores it all the same, and then only the key shares and the seal of its time open this cluster. Make sure that you have them, and take a backup first. With auto-unseal it needs another KMS key, which recovery shares cannot replace';
+    return 'the snapshot was taken under other unseal keys than this cluster has now; nothing was changed. "force" restores it anyway, and then only the key shares and the seal of the snapshot can unseal this cluster. Make sure that you have them, and take a backup first. With auto-unseal it needs another KMS key, which recovery shares cannot replace';
   const remedy =
     'Download the snapshot first and restore it from a machine near the leader, or raise http_read_timeout of the listener ("httpReadTimeout" of renderServerConfig) and restart the nodes';
   if (!isRefusal(error))
     return `the connection broke before the end of the upload; nothing was changed. Servers close it after http_read_timeout, 30 s by default, and proxies have limits of their own. ${remedy}`;
   if (/i\/o timeout/.test(error.message))
     return `the upload took longer than the server's http_read_timeout, 30 s by default; nothing was changed. ${remedy}`;
-  return 'the server refused it; nothing was changed';
+  return 'the server rejected the snapshot; nothing was changed';
 }
 
-/** The server's own word. A 5xx without words comes from a proxy that gave up waiting, while the server goes on. */
+/**
+ * Returns whether the server itself rejected the upload. A 5xx without error messages comes from a proxy that
+ * timed out, while the server may continue.
+ */
 function isRefusal(error: VaultError): boolean {
   const { status = 0, errors = [] } = error as VaultError & Partial<ResponseErrorFields>;
   return errors.length > 0 || (status >= 400 && status < 500);
 }
 
-/** Errors that say enough by themselves. */
+/** Returns whether an error needs no further explanation. */
 export function stands(error: VaultError): boolean {
   return error.code === 'ABORTED' || error.code === 'PERMISSION_DENIED' || error.code === 'INVALID_INPUT';
 }
 
-/** Holds the last piece back until it is certain that all are those that were verified. */
+/**
+ * Passes the chunks on, but withholds the last one until the hash shows that they are the bytes that were
+ * verified.
+ */
 export async function* sameBytes(
   pieces: AsyncIterable<Uint8Array>,
   good: GoodSnapshot,
@@ -86,7 +95,7 @@ export async function* sameBytes(
     }
     hash.update(piece);
     bytes += piece.length;
-    // A copy: the source may read the next piece into the same buffer.
+    // The chunk is copied, because the source may read the next one into the same buffer.
     held = new Uint8Array(piece);
   }
   if (bytes !== good.archiveBytes || toHex(hash.digest()) !== good.sha256) {

@@ -6,7 +6,6 @@ import { productOf } from '../../core/product.ts';
 import { runAtMost, sleep } from '../../core/wait.ts';
 import { isShuttingDown } from '../../seal/is-shutting-down.ts';
 import { unsealNode } from '../../seal/unseal-node.ts';
-import type { CheckedNodes } from './check-nodes.ts';
 import type { MemberState } from './identify-members.ts';
 import {
   describeNode,
@@ -17,10 +16,11 @@ import {
   readNode,
   readUntil,
 } from './node-states.ts';
+import type { CheckedNodes } from './preflight-types.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
 import { changesEdition, matchesVersion } from './versions.ts';
 
-/** Calls the caller's `restart`, and waits until the old process is gone. */
+/** Calls the caller's `restart`, and waits until the old process has exited. */
 export async function restartNode(run: UpgradeRun, member: MemberState): Promise<void> {
   const { id, address, status: before } = member;
   run.progress('restart', id);
@@ -36,7 +36,7 @@ export async function restartNode(run: UpgradeRun, member: MemberState): Promise
   run.unchecked.add(`whether ${id} restarted: it was never seen stopped or sealed`);
 }
 
-/** Checks the new process before it gets a share, and returns when it is unsealed. */
+/** Checks the new process before it receives a key share, and returns when it is unsealed. */
 export async function bringBack(
   run: UpgradeRun,
   { id, address }: MemberState,
@@ -66,11 +66,14 @@ export async function bringBack(
   const opened = await readUntil(run, read, isUnsealed);
   if (!isUnsealed(opened))
     throw notBack(
-      `${id} did not open its "${sealTypeOf(status) ?? 'auto-unseal'}" seal: ${describeNode(opened)}`,
+      `${id} did not unseal with its "${sealTypeOf(status) ?? 'auto-unseal'}" seal: ${describeNode(opened)}`,
     );
 }
 
-/** Waits for the new process. Behind a proxy, only its version gives the old one away, so that gets some time to end. */
+/**
+ * Waits for the new process. Behind a proxy, the old process can be recognized only by its version, so it is
+ * given some time to exit.
+ */
 async function untilStarted(run: UpgradeRun, node: VaultClient, version: string): Promise<NodeState> {
   const read = async (): Promise<NodeState> => {
     const now = await readNode(node, run.call.signal);
@@ -87,7 +90,9 @@ async function untilStarted(run: UpgradeRun, node: VaultClient, version: string)
   return answers(seen) ? seen : await readUntil(run, read, answers);
 }
 
-/** Returns whether the node was seen stopped or sealed meanwhile. Only a rolling restart needs to know. */
+/**
+ * Returns whether the node was seen stopped or sealed during the call. Only a rolling restart needs to know.
+ */
 async function callRestart(
   { vault, plan, call }: UpgradeRun,
   { id, address }: MemberState,
