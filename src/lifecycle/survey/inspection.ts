@@ -1,10 +1,8 @@
 import type { AuditLimits, AuditOptions } from './finding.ts';
-import type { NodeSettings } from './node-settings.ts';
 import type { Seen, SeenList } from './seen.ts';
 import type { ClusterSurvey, SurveyedNode } from './survey.ts';
-import type { NamespaceSettings } from './survey-namespace.ts';
-import type { ClusterSettings } from './survey-settings.ts';
-import type { SurveyedConfig } from './surveyed-config.ts';
+import type { NodeSettings, SurveyedConfig } from './types/node.ts';
+import type { ClusterSettings, NamespaceSettings } from './types/settings.ts';
 import type { Failure, Verdict } from './verdict.ts';
 
 export interface Audit {

@@ -5,9 +5,7 @@ import { runAtMost, sleep, waitFor } from '../../core/wait.ts';
 import { RateLimitedError } from '../../http/errors/error-from-response.ts';
 import { type ListResponse, paginate } from '../../http/response/paginate.ts';
 import type { Seen, SeenList, Unseen } from './seen.ts';
-import type { ClusterSurvey } from './survey.ts';
-
-export type Gap = ClusterSurvey['unseen'][number];
+import type { Gap } from './survey.ts';
 
 interface ReadOptions<Value> {
   readonly query?: object;

@@ -1,16 +1,5 @@
 import { notAsked, type Seen } from './seen.ts';
-
-/** The certificate that a node shows to a new connection. */
-export interface NodeCertificate {
-  readonly subject: string;
-  readonly issuer: string;
-  /** Its DNS names and IP addresses. */
-  readonly names: readonly string[];
-  /** In ISO 8601. */
-  readonly notAfter: string;
-  /** SHA-256, as `openssl x509 -fingerprint -sha256` prints it. */
-  readonly fingerprint: string;
-}
+import type { NodeCertificate } from './types/node.ts';
 
 /** The result of Node's `getPeerCertificate()`. */
 interface PeerCertificate {

@@ -1,33 +1,9 @@
 import type { VaultClient } from '../../client.ts';
 import { allFields, type Look } from './look.ts';
-import { notAsked, type Seen, type SeenList } from './seen.ts';
+import { notAsked, type SeenList } from './seen.ts';
 import type { SurveyedNode } from './survey.ts';
-import { type SurveyedConfig, surveyedConfig } from './surveyed-config.ts';
-
-/** The machine of a node. */
-export interface SurveyedHost {
-  readonly swapBytes: number;
-  /** Its file systems, without images that are always full. */
-  readonly disks: readonly {
-    readonly path: string;
-    readonly usedBytes: number;
-    readonly freeBytes: number;
-  }[];
-}
-
-/** What can differ from node to node. */
-export interface NodeSettings {
-  readonly config: Seen<SurveyedConfig>;
-  /** Whether dev mode has turned on `sys/raw`. The configuration does not show that. */
-  readonly devRawStorage: Seen<boolean>;
-  readonly host: Seen<SurveyedHost>;
-  /** The levels that its loggers have now. */
-  readonly logLevels: Seen<readonly string[]>;
-  /** For each way to make key shares or a root token: whether an attempt is in progress. */
-  readonly ceremonies: SeenList<boolean>;
-  /** For each endpoint that should need a token: whether it answers without one. */
-  readonly withoutToken: SeenList<boolean>;
-}
+import { surveyedConfig } from './surveyed-config.ts';
+import type { NodeSettings, SurveyedHost } from './types/node.ts';
 
 interface HostInfo {
   readonly memory: { readonly swaptotal?: number; readonly swapTotal?: number };

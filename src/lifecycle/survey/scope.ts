@@ -1,8 +1,7 @@
-import type { Gap } from './look.ts';
 import { bare } from './match-members.ts';
 import { notAsked, olderSurvey, type Seen, type SeenList } from './seen.ts';
-import type { ClusterSurvey, SurveyedNode } from './survey.ts';
-import type { NamespaceSettings } from './survey-namespace.ts';
+import type { ClusterSurvey, Gap, SurveyedNode } from './survey.ts';
+import type { NamespaceSettings } from './types/settings.ts';
 
 type Roster = Pick<ClusterSurvey, 'nodes' | 'storage' | 'members' | 'haNodes'>;
 

@@ -1,20 +1,9 @@
 import type { VaultClient } from '../../client.ts';
 import { ResponseError } from '../../http/errors/error-from-response.ts';
-import type { MountInfo, MountTable } from '../../sys/routes.ts';
+import type { MountTable } from '../../sys/routes.ts';
 import type { Look } from './look.ts';
 import type { Seen } from './seen.ts';
-
-/** A secrets engine or an auth method. */
-export interface SurveyedMount extends Pick<MountInfo, 'type' | 'accessor' | 'config'> {
-  /** Such as `secret/` or `auth/approle/`. */
-  readonly path: string;
-  /** Its option `version`. */
-  readonly version: string | undefined;
-  /** True if its plugin is a program of its own, and not built in. */
-  readonly external?: boolean | undefined;
-  /** False if it is listed, and its plugin is missing or fails. */
-  readonly answers?: Seen<boolean> | undefined;
-}
+import type { SurveyedMount } from './types/settings.ts';
 
 /** 32 days: the default and the maximum of a server that sets neither. */
 export const longestSeconds = 2_764_800;

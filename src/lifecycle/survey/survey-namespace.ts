@@ -1,40 +1,12 @@
 import type { VaultClient } from '../../client.ts';
 import type { Policy } from '../../sys/routes.ts';
 import { allFields, type Look, type RequestBudget } from './look.ts';
-import { notAsked, type Seen, type SeenList } from './seen.ts';
-import { folders, type SurveyedMount, surveyMounts } from './survey-mounts.ts';
-import { type SurveyedSecretId, surveySecretIds } from './survey-secret-ids.ts';
-import { type IssuedToken, type SurveyedToken, surveyTokens } from './survey-tokens.ts';
-import {
-  type SurveyedAppRole,
-  type SurveyedLoginRole,
-  type SurveyedMfa,
-  type SurveyedTokenRole,
-  surveyedAppRole,
-  surveyedLoginRole,
-  surveyedMfa,
-  surveyedTokenRole,
-} from './surveyed-roles.ts';
-
-/** What each namespace has for itself. Paths are relative to it. */
-export interface NamespaceSettings {
-  readonly mounts: Seen<readonly SurveyedMount[]>;
-  readonly authMethods: Seen<readonly SurveyedMount[]>;
-  /** The text of each ACL policy. */
-  readonly policies: SeenList<string>;
-  /** Root tokens, and tokens that need never end. */
-  readonly tokens: SeenList<SurveyedToken>;
-  readonly issuedTokens?: SeenList<IssuedToken> | undefined;
-  readonly tokenRoles: SeenList<SurveyedTokenRole>;
-  readonly appRoles: SeenList<SurveyedAppRole>;
-  readonly secretIds?: SeenList<SurveyedSecretId> | undefined;
-  /** The roles of Kubernetes, JWT, OIDC and certificate logins. */
-  readonly loginRoles?: SeenList<SurveyedLoginRole> | undefined;
-  readonly mfa: SeenList<SurveyedMfa>;
-  /** For each transit key and PKI role: its risky options that are on. */
-  readonly transitKeys: SeenList<readonly string[]>;
-  readonly pkiRoles: SeenList<readonly string[]>;
-}
+import { notAsked, type SeenList } from './seen.ts';
+import { folders, surveyMounts } from './survey-mounts.ts';
+import { surveySecretIds } from './survey-secret-ids.ts';
+import { surveyTokens } from './survey-tokens.ts';
+import { surveyedAppRole, surveyedLoginRole, surveyedMfa, surveyedTokenRole } from './surveyed-roles.ts';
+import type { NamespaceSettings } from './types/settings.ts';
 
 export const loginTypes: readonly string[] = ['kubernetes', 'jwt', 'oidc', 'cert'];
 

@@ -3,17 +3,7 @@ import type { VaultClient } from '../../client.ts';
 import { isVaultError } from '../../core/errors.ts';
 import type { Look, RequestBudget } from './look.ts';
 import { notAsked, type Seen, type SeenList } from './seen.ts';
-import type { SurveyedAppRole } from './surveyed-roles.ts';
-
-/** The limits of a secret ID. They are set when it is created, and do not follow a change of its role. */
-export interface SurveyedSecretId
-  extends Pick<SecretIdInfo, 'secret_id_ttl' | 'secret_id_num_uses' | 'cidr_list' | 'token_bound_cidrs'> {
-  readonly accessor: string;
-  /** Such as `auth/approle/role/web`. */
-  readonly role: string;
-  /** In ISO 8601. */
-  readonly createdAt: string;
-}
+import type { SurveyedAppRole, SurveyedSecretId } from './types/credentials.ts';
 
 /** The most secret IDs that one survey looks up, in all namespaces together. */
 export const maxSecretIds = 1000;

@@ -1,45 +1,15 @@
 import type { VaultClient } from '../../client.ts';
 import { type Duration, durationMs } from '../../core/duration.ts';
-import type { KeyMark } from '../../seal/marks/key-mark.ts';
 import { readClusterMark } from '../../seal/marks/read-cluster-mark.ts';
 import type { KeyStatus } from '../../sys/routes.ts';
 import { allFields, type Look, only } from './look.ts';
 import { lacksNamespaces } from './scope.ts';
-import { notAsked, type Seen, type SeenList } from './seen.ts';
+import { notAsked, type SeenList } from './seen.ts';
 import type { SurveyedNode } from './survey.ts';
-import { type NamespaceSettings, surveyNamespace, surveyNamespaces } from './survey-namespace.ts';
+import { surveyNamespace, surveyNamespaces } from './survey-namespace.ts';
 import { maxSecretIds } from './survey-secret-ids.ts';
-import { type SurveyedToken, surveyedToken } from './survey-tokens.ts';
-
-/** In seconds. */
-export interface LeaseTimes {
-  readonly default_lease_ttl: number;
-  readonly max_lease_ttl: number;
-}
-
-/** What is the same on all nodes, with what the root namespace has. Surveys of older versions lack the optional parts. */
-export interface ClusterSettings extends NamespaceSettings {
-  /** All other namespaces, by paths such as `shop/eu/`. */
-  readonly namespaces?: SeenList<NamespaceSettings> | undefined;
-  readonly ownToken: Seen<SurveyedToken>;
-  /** What holds for a mount that sets no times of its own. */
-  readonly leaseTimes?: Seen<LeaseTimes> | undefined;
-  /** Whether encrypted key shares of a rekey are still in storage. */
-  readonly shareBackups: SeenList<boolean>;
-  /** The current key shares. It has no `generation` if the token may not read a snapshot. */
-  readonly keyMark?: Seen<KeyMark> | undefined;
-  readonly keyInstalledAt: Seen<string>;
-  readonly rotatesKey: Seen<boolean>;
-  /** The interval of that rotation. 0 if it has none. */
-  readonly keyRotationSeconds?: number | undefined;
-  readonly corsOrigins: Seen<readonly string[]>;
-  readonly rateLimits: Seen<readonly string[]>;
-  /** The `path` of each rate limit. It is empty for one that covers all requests. */
-  readonly rateLimitPaths?: SeenList<string> | undefined;
-  readonly irrevocableLeases: Seen<number>;
-  /** From the leader's last interval of 10 seconds. */
-  readonly metrics: Seen<{ readonly auditFailures: number; readonly leases: number | undefined }>;
-}
+import { surveyedToken } from './survey-tokens.ts';
+import type { ClusterSettings, LeaseTimes, NamespaceSettings } from './types/settings.ts';
 
 interface Metrics {
   readonly Counters: readonly { readonly Name: string; readonly Sum: number }[];

@@ -3,34 +3,9 @@ import type { VaultClient } from '../../client.ts';
 import { isVaultError } from '../../core/errors.ts';
 import type { Look } from './look.ts';
 import { notAsked, type Seen, type SeenList } from './seen.ts';
-import { folders, longestSeconds, type SurveyedMount } from './survey-mounts.ts';
-import type { SurveyedTokenRole } from './surveyed-roles.ts';
-
-/** A token, without the token itself. */
-export interface SurveyedToken {
-  readonly accessor: string;
-  readonly displayName: string;
-  readonly isRoot: boolean;
-  readonly expires: boolean;
-  /** True for a periodic token that has no parent and no `explicit_max_ttl`. */
-  readonly renewsForever: boolean;
-  /** In ISO 8601. */
-  readonly createdAt: string;
-  /** Its own, and those of its entity and groups. */
-  readonly policies?: readonly string[] | undefined;
-  /** Not set in the root namespace. */
-  readonly namespace?: string | undefined;
-}
-
-/** A token that a role has issued, or that has over 32 days left. */
-export interface IssuedToken extends SurveyedToken, Pick<TokenInfo, 'ttl' | 'explicit_max_ttl'> {
-  /** Only its own. */
-  readonly policies: readonly string[];
-  /** Such as `auth/approle/role/web`. The role may have been changed or deleted since. */
-  readonly role?: string | undefined;
-  readonly ageSeconds: number;
-  readonly renewable: boolean;
-}
+import { folders, longestSeconds } from './survey-mounts.ts';
+import type { IssuedToken, SurveyedToken, SurveyedTokenRole } from './types/credentials.ts';
+import type { SurveyedMount } from './types/settings.ts';
 
 export function surveyedToken(info: TokenInfo): SurveyedToken {
   return {

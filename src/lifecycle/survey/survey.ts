@@ -1,9 +1,8 @@
 import type { AutopilotConfiguration, AutopilotState, RaftServer } from '../../raft/routes.ts';
 import type { HaNode, SealStatus } from '../../sys/routes.ts';
-import type { NodeCertificate } from './node-certificate.ts';
-import type { NodeSettings } from './node-settings.ts';
 import type { Seen, Unseen } from './seen.ts';
-import type { ClusterSettings } from './survey-settings.ts';
+import type { NodeCertificate, NodeSettings } from './types/node.ts';
+import type { ClusterSettings } from './types/settings.ts';
 
 /** One node in a {@link ClusterSurvey}. */
 export interface SurveyedNode {
@@ -75,3 +74,5 @@ export interface ClusterSurvey extends LeaderSurvey {
   /** Every read that failed, and every member that was not asked. */
   readonly unseen: readonly (Unseen & { readonly node: string; readonly path: string })[];
 }
+
+export type Gap = ClusterSurvey['unseen'][number];

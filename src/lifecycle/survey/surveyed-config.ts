@@ -1,32 +1,4 @@
-/** A listener, as far as the checks need it. The server sends its raw configuration, which can hold secrets. */
-export interface SurveyedListener {
-  readonly type: string;
-  readonly address: string;
-  /** Its `tls_disable`, `disable_unauthed_*` and `unauthenticated_*` switches, where they are set. */
-  readonly switches: Readonly<Record<string, boolean>>;
-  readonly tlsMinVersion: string | undefined;
-  readonly cipherSuites: readonly string[];
-  /** The networks that may name a client's address, by `X-Forwarded-For` or the PROXY protocol. */
-  readonly trustedProxies: readonly string[];
-  /** True if it replaces the server's own `Strict-Transport-Security` header by one without a lifetime. */
-  readonly turnsOffHsts: boolean;
-}
-
-/** The configuration file of a node, as far as the checks need it. */
-export interface SurveyedConfig {
-  readonly apiAddress: string;
-  readonly clusterAddress: string;
-  /** The top-level options that are `true`, such as `raw_storage_endpoint`. */
-  readonly enabled: readonly string[];
-  /** 0 is the server's default of 768 hours. */
-  readonly defaultLeaseSeconds: number;
-  readonly maxLeaseSeconds: number;
-  readonly seals: readonly { readonly type: string; readonly disabled: boolean }[];
-  readonly listeners: readonly SurveyedListener[];
-  readonly hasTelemetry: boolean;
-  /** Only Vault tells it. */
-  readonly storagePath: string | undefined;
-}
+import type { SurveyedConfig, SurveyedListener } from './types/node.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 

@@ -1,47 +1,10 @@
 import { only } from './look.ts';
-
-type Names = readonly string[] | null;
-
-/** What the roles of all auth methods say about their tokens. */
-export interface SurveyedLoginRole {
-  readonly token_ttl: number;
-  readonly token_max_ttl: number;
-  readonly token_explicit_max_ttl: number;
-  readonly token_period: number;
-  readonly token_policies: Names;
-  readonly token_no_default_policy?: boolean;
-  readonly token_type?: string;
-  /** The fields that a write to the role resets unless it repeats them. */
-  readonly resetByWrite?: Readonly<Record<string, unknown>>;
-}
-
-/** The limits of an AppRole. */
-export interface SurveyedAppRole extends SurveyedLoginRole {
-  readonly bind_secret_id: boolean;
-  readonly secret_id_ttl: number;
-  readonly secret_id_num_uses: number;
-  readonly secret_id_bound_cidrs: Names;
-  readonly token_bound_cidrs: Names;
-}
-
-/** The limits of a token role. */
-export interface SurveyedTokenRole {
-  readonly allowed_policies: Names;
-  readonly allowed_policies_glob?: Names;
-  readonly disallowed_policies?: Names;
-  readonly disallowed_policies_glob?: Names;
-  readonly renewable?: boolean;
-  readonly token_type?: string;
-  readonly orphan: boolean;
-  readonly token_period: number;
-  readonly token_explicit_max_ttl: number;
-}
-
-/** The auth methods that an MFA login enforcement covers. */
-export interface SurveyedMfa {
-  readonly auth_method_accessors: Names;
-  readonly auth_method_types: Names;
-}
+import type {
+  SurveyedAppRole,
+  SurveyedLoginRole,
+  SurveyedMfa,
+  SurveyedTokenRole,
+} from './types/credentials.ts';
 
 const tokenFields = [
   'token_ttl',

@@ -2,7 +2,7 @@ import { coversEveryone, isLoopback, isUnspecified } from '../addresses.ts';
 import type { Check } from '../check.ts';
 import { type NodesInspection, nameOf } from '../inspection.ts';
 import { bare } from '../match-members.ts';
-import type { SurveyedListener } from '../surveyed-config.ts';
+import type { SurveyedListener } from '../types/node.ts';
 import { isCeremony } from './keys.ts';
 
 export const listenerChecks: readonly Check[] = [

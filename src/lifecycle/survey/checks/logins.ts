@@ -23,7 +23,7 @@ import type { NamespaceInspection } from '../inspection.ts';
 import type { SeenList } from '../seen.ts';
 import { longestSeconds } from '../survey-mounts.ts';
 import { loginTypes } from '../survey-namespace.ts';
-import type { SurveyedAppRole, SurveyedLoginRole } from '../surveyed-roles.ts';
+import type { SurveyedAppRole, SurveyedLoginRole } from '../types/credentials.ts';
 
 const shortAndNarrow =
   'The service must log in again when its token ends. Narrow a powerful policy, or name it in adminPolicies.';

@@ -9,8 +9,7 @@ import type { NamespaceInspection } from '../inspection.ts';
 import { olderSurvey } from '../seen.ts';
 import { longestSeconds } from '../survey-mounts.ts';
 import { loginTypes } from '../survey-namespace.ts';
-import type { SurveyedToken } from '../survey-tokens.ts';
-import type { SurveyedTokenRole } from '../surveyed-roles.ts';
+import type { SurveyedToken, SurveyedTokenRole } from '../types/credentials.ts';
 
 const month = 30 * 86_400;
 

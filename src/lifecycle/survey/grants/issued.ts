@@ -1,9 +1,12 @@
 import type { NamespaceInspection } from '../inspection.ts';
 import { olderSurvey, type SeenList } from '../seen.ts';
-import type { SurveyedMount } from '../survey-mounts.ts';
-import type { SurveyedSecretId } from '../survey-secret-ids.ts';
-import type { IssuedToken } from '../survey-tokens.ts';
-import type { SurveyedAppRole, SurveyedLoginRole } from '../surveyed-roles.ts';
+import type {
+  IssuedToken,
+  SurveyedAppRole,
+  SurveyedLoginRole,
+  SurveyedSecretId,
+} from '../types/credentials.ts';
+import type { SurveyedMount } from '../types/settings.ts';
 import type { Failure } from '../verdict.ts';
 import { durationText } from './lifetime.ts';
 import type { Rights } from './rights.ts';

@@ -1,8 +1,7 @@
 import type { Inspection, NamespaceInspection } from '../inspection.ts';
-import { longestSeconds, type SurveyedMount } from '../survey-mounts.ts';
-import type { LeaseTimes } from '../survey-settings.ts';
-import type { IssuedToken } from '../survey-tokens.ts';
-import type { SurveyedLoginRole, SurveyedTokenRole } from '../surveyed-roles.ts';
+import { longestSeconds } from '../survey-mounts.ts';
+import type { IssuedToken, SurveyedLoginRole, SurveyedTokenRole } from '../types/credentials.ts';
+import type { LeaseTimes, SurveyedMount } from '../types/settings.ts';
 
 const forever = Number.POSITIVE_INFINITY;
 

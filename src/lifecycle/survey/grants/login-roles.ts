@@ -1,7 +1,7 @@
 import type { NamespaceInspection } from '../inspection.ts';
 import { olderSurvey, type SeenList } from '../seen.ts';
 import { loginTypes } from '../survey-namespace.ts';
-import type { SurveyedLoginRole } from '../surveyed-roles.ts';
+import type { SurveyedLoginRole } from '../types/credentials.ts';
 
 /** A role keeps a name as it was written. The server goes by this form. */
 export function policyName(name: string): string {

@@ -1,5 +1,5 @@
 import { anyName } from '../../../policy/patterns.ts';
-import type { SurveyedTokenRole } from '../surveyed-roles.ts';
+import type { SurveyedTokenRole } from '../types/credentials.ts';
 
 /** With any list, even one that only forbids, the server no longer asks whether the caller has a policy itself. */
 export function hasLists(role: SurveyedTokenRole): boolean {
