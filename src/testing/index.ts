@@ -11,14 +11,10 @@ export type { RequestMatch } from './controls/request-match.ts';
 export type { Listening, ListenOptions, TlsFiles } from './doors/listen.ts';
 export type { AuditTap, AuditWhich } from './faces/audit-tap.ts';
 export type { FakeClusterNode } from './faces/cluster-node.ts';
-export { Fake, type FakeOptions } from './faces/fake.ts';
-export {
-  createFakeCluster,
-  FakeCluster,
-  type FakeClusterOptions,
-  type FakeInitResult,
-} from './faces/fake-cluster.ts';
-export { createFakeVault, type FakeKeys, FakeVault, type FakeVaultOptions } from './faces/fake-vault.ts';
+export { Fake } from './faces/fake.ts';
+export { createFakeCluster, FakeCluster, type FakeInitResult } from './faces/fake-cluster.ts';
+export type { FakeClusterOptions, FakeOptions, FakeVaultOptions } from './faces/fake-options.ts';
+export { createFakeVault, type FakeKeys, FakeVault } from './faces/fake-vault.ts';
 export type { Inspector, RaftView, TokenView } from './faces/inspector.ts';
 export type { LoadBalancing } from './faces/load-balancer.ts';
 export { oidcRedirect } from './faces/oidc-redirect.ts';

@@ -20,19 +20,11 @@ import {
 import { type ClockStep, stepMs } from '../controls/fake-clock.ts';
 import { type FakeFlavor, type Flavor, factsOf, flavors } from '../wire/flavor.ts';
 import { clusterNode, type FakeClusterNode } from './cluster-node.ts';
-import { Fake, type FakeOptions } from './fake.ts';
+import { Fake } from './fake.ts';
+import type { FakeClusterOptions } from './fake-options.ts';
 import { checkShares } from './fake-vault.ts';
 import { type LoadBalancing, loadBalancer } from './load-balancer.ts';
 import { aSeal, clusterRules } from './option-rules.ts';
-
-export interface FakeClusterOptions<F extends FakeFlavor = Flavor> extends FakeOptions<F> {
-  /** How many nodes to create, all uninitialized. Default 3. */
-  readonly nodes?: number;
-  /** The port of the first node on 127.0.0.1. Each further node has the tenth port after it. Default 8200. No port is opened. */
-  readonly basePort?: number;
-  /** The seal of all nodes. With any type but `shamir` they unseal themselves, and the shares are recovery shares. */
-  readonly seal?: FakeSeal;
-}
 
 /** The keys of a cluster that `initAndUnseal` initialized. */
 export interface FakeInitResult {

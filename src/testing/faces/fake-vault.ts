@@ -4,30 +4,14 @@ import type { FakeNode } from '../cluster/fake-node.ts';
 import { initialize } from '../cluster/initialize.ts';
 import { settle } from '../cluster/settle.ts';
 import { unsealWith } from '../cluster/unseal.ts';
-import type { StorageType } from '../cluster/world.ts';
 import { checkMembers } from '../controls/check-argument.ts';
 import { fakeFetch } from '../doors/fetch.ts';
 import { rootNamespace } from '../server/root-namespace.ts';
 import { checkShareConfig } from '../sys/keys/check-share-config.ts';
 import type { FakeFlavor, Flavor } from '../wire/flavor.ts';
-import { Fake, type FakeOptions, openDiagnostics } from './fake.ts';
+import { Fake, openDiagnostics } from './fake.ts';
+import type { FakeVaultOptions } from './fake-options.ts';
 import { vaultRules } from './option-rules.ts';
-
-export interface FakeVaultOptions<F extends FakeFlavor = Flavor> extends FakeOptions<F> {
-  /** `dev`: unsealed, with KV 2 at `secret/`. `sealed`: initialized and sealed. Default `dev`. */
-  readonly state?: 'dev' | 'uninitialized' | 'sealed';
-  /** The root token of a `dev` server, for example `root`. Default: a generated one. */
-  readonly rootToken?: string;
-  /** Default 1 share for `dev`, otherwise 5 with threshold 3. */
-  readonly shares?: number;
-  readonly threshold?: number;
-  /** Default `inmem`: no raft, no standbys. */
-  readonly storage?: StorageType;
-  /** The raft `node_id`. Default `node1`. */
-  readonly nodeId?: string;
-  /** Default `http://127.0.0.1:8200`. Nothing listens there until `listen` is called. */
-  readonly url?: string;
-}
 
 /** Key shares in hex and the root token. Both are empty if the fake was created uninitialized. */
 export interface FakeKeys {

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import type { Agent, AgentOptions } from 'node:http';
 import { durationMs } from '../../core/duration.ts';
 import type { Transport } from '../../http/transport.ts';
-import type { DeclaredAudit, Diagnostics, StorageType, Timing, WorldEvent } from '../cluster/world.ts';
+import type { Diagnostics, StorageType, WorldEvent } from '../cluster/world.ts';
 import {
   aFunction,
   anObject,
@@ -22,48 +22,11 @@ import { Harness } from '../front/harness.ts';
 import { markState, resetState, type StateMark } from '../front/state-mark.ts';
 import type { Facts, FakeFlavor, Flavor } from '../wire/flavor.ts';
 import { type AuditTap, auditTap } from './audit-tap.ts';
+import type { FakeOptions } from './fake-options.ts';
 import { type Inspector, inspector } from './inspector.ts';
 import { type SeedState, seedState } from './seed-state.ts';
 import { type DirectoryUsers, setDirectory } from './set-directory.ts';
 import { mountStub, type StubEngine, type StubHandler } from './stub-engine.ts';
-
-/** Options of both `createFakeVault` and `createFakeCluster`. */
-export interface FakeOptions<F extends FakeFlavor = Flavor> {
-  /** The server to imitate. Default `openbao-2.7`. */
-  readonly flavor?: F;
-  /** The source of everything random: the same seed gives the same ids and keys. Default: a new one each time. */
-  readonly seed?: number | string;
-  /** Returns the time in milliseconds since 1970. Default `Date.now`, so that fake timers work. */
-  readonly now?: () => number;
-  /**
-   * What happens to a request for something the fake does not support. Default `throw`: the call rejects with
-   * `UNSUPPORTED_BY_FAKE`.
-   */
-  readonly unsupported?: 'throw' | 'respond-501';
-  /** OpenBao: audit devices in the server's configuration. */
-  readonly audit?: readonly DeclaredAudit[];
-  /** OpenBao: `unsafe_allow_api_audit_creation`. */
-  readonly unsafeAllowApiAudit?: boolean;
-  /**
-   * `ui = true`: paths outside `/v1/` lead to the web interface, which the fake does not support. Default: true in
-   * dev mode.
-   */
-  readonly ui?: boolean;
-  /** Diagnostic endpoints that the configuration enables. Default: all in dev mode, otherwise none. */
-  readonly diagnostics?: Partial<Diagnostics>;
-  /** `default_lease_ttl` and `max_lease_ttl` of the configuration: seconds, or a string such as `1h`. Default 768h. */
-  readonly defaultLeaseTtl?: number | string;
-  readonly maxLeaseTtl?: number | string;
-  /** OpenBao: `disable_standby_reads`. */
-  readonly disableStandbyReads?: boolean;
-  /**
-   * Makes things go wrong at random, the same for the same seed: lost connections and answers, slow answers, failing
-   * audit devices, elections without a winner. Each kind affects one fake in four. `faults.clear()` ends it.
-   */
-  readonly buggify?: boolean;
-  /** How long elections, promotions, restores and others take. Default: as on real servers. */
-  readonly timing?: Partial<Timing>;
-}
 
 /** What a fake server and a fake cluster have in common. */
 export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {

@@ -17,9 +17,7 @@ import {
   wholeNumber,
 } from '../controls/check-argument.ts';
 import { flavors } from '../wire/flavor.ts';
-import type { FakeOptions } from './fake.ts';
-import type { FakeClusterOptions } from './fake-cluster.ts';
-import type { FakeVaultOptions } from './fake-vault.ts';
+import type { FakeClusterOptions, FakeOptions, FakeVaultOptions } from './fake-options.ts';
 
 /** Rules for the options of `createFakeVault`. */
 export function vaultRules(): Rules<FakeVaultOptions> {

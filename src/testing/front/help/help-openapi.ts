@@ -3,7 +3,7 @@ import type { Facts } from '../../wire/flavor.ts';
 import { struct } from '../../wire/go-json-write.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { fieldText, synopsis } from './help-text.ts';
-import type { HelpPath, HelpTopic } from './path-help.ts';
+import type { HelpPath, HelpTopic } from './help-types.ts';
 
 /** The `openapi` member of an answer to `?help=1`: its paths, without the mount. */
 export function helpOpenapi(known: readonly HelpPath[], { facts, engine }: HelpTopic): JsonObject {

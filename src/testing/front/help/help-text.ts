@@ -1,6 +1,6 @@
 import type { FieldType } from '../../endpoint/fields.ts';
 import type { Facts } from '../../wire/flavor.ts';
-import type { HelpPath } from './path-help.ts';
+import type { HelpPath } from './help-types.ts';
 
 /** The help text of one path, in the servers' layout. */
 export function patternText(path: string, about: HelpPath, facts: Facts): string {

@@ -1,37 +1,14 @@
 import type { Answer } from '../../endpoint/answer.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
-import type { Endpoint, Engine, RouteTable } from '../../endpoint/engine.ts';
+import type { Engine, RouteTable } from '../../endpoint/engine.ts';
 import { type RouteHit, RouteIndex, type RoutePattern, routeIndexOf } from '../../endpoint/route-index.ts';
-import type { Mount } from '../../records/mount.ts';
 import { rawHandler } from '../../sys/raw-handlers.ts';
-import { type Facts, type FakeFlavor, vaultFlavors } from '../../wire/flavor.ts';
+import { type FakeFlavor, vaultFlavors } from '../../wire/flavor.ts';
 import { Refusal, refuseMulti } from '../../wire/refusal.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { helpOpenapi } from './help-openapi.ts';
 import { patternText, routeText } from './help-text.ts';
-
-/** What a request for help is about. */
-export interface HelpTopic {
-  readonly facts: Facts;
-  readonly mount: Mount;
-  readonly engine: Engine;
-  /** The path below the mount. */
-  readonly path: string;
-  readonly storageType: string;
-  readonly hasRawStorage: boolean;
-  /** Whether the test has mounted this engine. */
-  readonly isStub: boolean;
-}
-
-/** A path as the help describes it. */
-export interface HelpPath {
-  /** `^roles/(?P<role_name>…)$` */
-  readonly pattern: string;
-  readonly segments: readonly string[];
-  readonly operations: ReadonlyMap<string, Endpoint>;
-  /** The fields of the path and of all its operations. */
-  readonly fields: Endpoint['fields'];
-}
+import type { HelpPath, HelpTopic } from './help-types.ts';
 
 /** The route that a request for help leads to. It decides whether a token is needed. */
 export function helpHit({ engine, facts, path }: Pick<HelpTopic, 'engine' | 'facts' | 'path'>): RouteHit {
