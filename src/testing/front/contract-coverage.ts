@@ -16,10 +16,10 @@ import type { RawRoutes } from '../sys/raw-handlers.ts';
 import type { StatusRoutes } from '../sys/status/status.ts';
 import type { WrappingRoutes } from '../sys/wrapping.ts';
 
-/** Routes of the contract that the fake refuses as unsupported. */
-export type UnsupportedRoutes = never;
+/** Typed routes that the fake leaves out on purpose. List each in `sys/unsupported-routes.ts` too. */
+type UnsupportedRoutes = never;
 
-/** The routes that the tables below `sys/` implement. Each table does not compile unless it is complete. */
+/** The route patterns of the tables in `sys/`. A table does not compile if it lacks a route of its pattern. */
 type Covered =
   | AuditRoutes
   | CapabilityRoutes
@@ -48,7 +48,16 @@ type EngineRoutes =
   | `${string} /{+kv1}${string}`
   | `${string} /{+kv2}/${string}`;
 
-type Missing = Exclude<KnownRoute, Extract<KnownRoute, Covered>>;
+type Missing = Exclude<KnownRoute, Covered>;
 
-/** Does not compile if a route of the contract is in none of the tables above. */
-export const everyRouteIsCovered: [Missing] extends [never] ? true : Missing = true;
+/**
+ * Fails to compile, and names the route, if the client has a typed route that no table of the fake covers.
+ *
+ * Implement the route in a table in `src/testing/sys/`, and add it to the `...Routes` type that the table
+ * exports. For a table without such a type, export one, check the table with `satisfies Covering<...>`, and add
+ * the type to `Covered`. If the fake should not support the route, add it to `UnsupportedRoutes`.
+ */
+({}) satisfies Record<
+  `${Missing}: implement it in src/testing/sys/, and add it to Covered in this file`,
+  never
+>;
