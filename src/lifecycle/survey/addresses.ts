@@ -4,12 +4,18 @@ export function isLoopback(address: string): boolean {
   return /^(?:localhost|127(?:\.\d+){3}|\[[0:]+:0*1\])$/.test(hostOf(address));
 }
 
-/** `0.0.0.0`, `[::]` or only a port: a server can listen there, and nobody else can connect. */
+/**
+ * Whether an address is `0.0.0.0`, `[::]` or only a port. A server can listen on such an address, but other
+ * hosts cannot connect to it.
+ */
 export function isUnspecified(address: string): boolean {
   return address !== '' && /^(?:[0.]*|\[[0:]+\])$/.test(hostOf(address));
 }
 
-/** Whether networks are together as large as all of IPv4 or IPv6, as `0.0.0.0/1` and `128.0.0.0/1` are. */
+/**
+ * Whether these networks add up to the size of the whole IPv4 or IPv6 address space, as `0.0.0.0/1` and
+ * `128.0.0.0/1` do.
+ */
 export function coversEveryone(networks: readonly string[]): boolean {
   const share = (isV6: boolean): number =>
     [...new Set(networks)]

@@ -18,9 +18,10 @@ import type { ClusterSurvey } from './survey.ts';
 import { lines, severities, Verdict } from './verdict.ts';
 
 /**
- * Judges a survey, and returns one finding for each check: failures first, the worst at the top. What the survey could
- * not see, such as a member, a namespace or a denied path, is `unknown` and never `pass`. Pure: it sends nothing, and
- * takes the time of the survey for now.
+ * Runs the health and security checks on a survey, and returns one finding per check, with the most severe
+ * failures first. A check that depends on something the survey could not read, such as a member, a namespace
+ * or a denied path, reports `unknown` and never `pass`. It sends no requests, and uses the time of the survey
+ * as the current time.
  *
  * @throws {@link InvalidInputError} for an entry of `ignore` without a known id, a reason or an end date.
  *

@@ -25,7 +25,7 @@ export function checkNames(where: string, names: readonly string[] | undefined):
     throw new InvalidInputError(where, 'must be an array of strings');
 }
 
-/** Refuses bad options, and returns the limits with their defaults. */
+/** Validates the options, and returns the limits with their defaults applied. */
 export function checkAuditOptions(options: AuditOptions, ids: readonly string[]): Required<AuditLimits> {
   const { ignore = [], backups, lastDrillAt, limits = {} } = options;
   checkNames('expectedMembers', options.expectedMembers);
@@ -51,18 +51,18 @@ export function checkAuditOptions(options: AuditOptions, ids: readonly string[])
       );
     checkNumber(`limits.${name}`, value, { min: 0 });
   }
-  // A fix would write 0, which is no limit.
+  // A limit of 0 is rejected because the suggested fix would write a TTL of 0, which means unlimited.
   checkNumber('limits.loginHours', limits.loginHours ?? defaultLimits.loginHours, { unit: 'hours' });
   return { ...defaultLimits, ...Object.fromEntries(given) };
 }
 
-/** A day without a time lasts until its end. */
+/** Parses a date. A day without a time means the end of that day in UTC. */
 export function endOf(time: Date | string, where = 'until'): Date {
   if (time instanceof Date && !Number.isNaN(time.getTime())) return time;
   const [, day, rest = 'T23:59:59.999Z'] =
     /^(\d{4}-\d\d-\d\d)(T.+(?:Z|[+-]\d\d:\d\d))?$/.exec(String(time)) ?? [];
   const end = new Date(`${day}${rest}`);
-  // JavaScript takes 30 February for a day in March.
+  // The round trip rejects invalid days, because JavaScript parses 30 February as a day in March.
   if (day && !Number.isNaN(end.getTime()) && new Date(day).toISOString().startsWith(day)) return end;
   throw new InvalidInputError(where, 'must be a Date, or a day such as "2027-03-31"');
 }

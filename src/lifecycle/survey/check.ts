@@ -4,11 +4,11 @@ import { namespacesOf, unaskedMembers } from './scope.ts';
 
 interface CheckOf<Needs, View> {
   readonly id: string;
-  /** What it must have seen to pass. That also decides what `run` can read. */
+  /** What the survey must cover for the check to pass. It also determines which data `run` can access. */
   readonly needs: Needs;
   readonly severity: FindingSeverity;
   readonly title: string;
-  /** What a person must do about a failure, before or instead of its command. */
+  /** What an operator must do about a failure, before or instead of running the suggested command. */
   readonly advice?: string;
   run(it: View): void;
 }
@@ -18,7 +18,7 @@ export type Check =
   | CheckOf<'every node', NodesInspection>
   | CheckOf<'every namespace', NamespaceInspection>;
 
-/** Runs a check on what the survey has, and notes every node or namespace that it needs and the survey lacks. */
+/** Runs a check, and records a gap for every node or namespace that the check needs but the survey lacks. */
 export function runCheck(check: Check, audit: Audit): void {
   const it = new Inspection(audit);
   switch (check.needs) {

@@ -1,66 +1,78 @@
 import type { BackupList } from '../backups/list-backups.ts';
 
-/** How bad a finding is, from `critical` down to `info`. */
+/** The severity of a finding, from `critical` down to `info`. */
 export type FindingSeverity = 'critical' | 'high' | 'medium' | 'low' | 'info';
 
 /** The result of one check. */
 export interface Finding {
-  /** Such as `AUD-1`. An id keeps its meaning; later versions add new ones. */
+  /**
+   * The ID of the check, such as `AUD-1`. An ID never changes its meaning, but later releases may add new
+   * ones.
+   */
   readonly id: string;
   /** What the check expects. */
   readonly title: string;
   readonly severity: FindingSeverity;
-  /** `unknown`: nothing wrong was seen, but not everything was seen. `manual`: no API tells. */
+  /**
+   * The outcome of the check. `unknown` means that no problem was found, but some of the data could not be
+   * read. `manual` means that no API provides the data, so you must check it yourself.
+   */
   readonly result: 'pass' | 'fail' | 'unknown' | 'manual';
-  /** What is wrong, then what could not be seen. One line each, without control characters. */
+  /**
+   * The problems found, followed by what could not be read. Each entry is one line without control
+   * characters.
+   */
   readonly evidence: readonly string[];
   /**
-   * For `fail`: lines for a POSIX shell. What a person must do is a `#` comment, and so is a command that could lock an
-   * administrator out. Read them before you run them.
+   * For a failed check, POSIX shell commands that fix it. Manual steps are `#` comments, and so are commands
+   * that could lock an administrator out. Review the commands before you run them.
    */
   readonly fix: string | undefined;
-  /** The place in the manual that explains it. */
+  /** The section of the manual that explains the check. */
   readonly docs: string;
-  /** Set while an entry of `ignore` covers it. `result` stays as it is. */
+  /** Set while an entry of the `ignore` option covers the finding. It does not change `result`. */
   readonly ignored: { readonly reason: string; readonly until: string } | undefined;
 }
 
-/** A finding that you accept for a time. */
+/** A finding that you accept until a given date. */
 export interface IgnoredFinding {
   readonly id: string;
   readonly reason: string;
-  /** A `Date`, or the last day in UTC, such as `2027-03-31`. */
+  /** When the exception expires: a `Date`, or its last day in UTC, such as `2027-03-31`. */
   readonly until: Date | string;
 }
 
 /** The thresholds of the checks. */
 export interface AuditLimits {
-  /** TLS-3: a certificate must be valid for this long. Default 30. */
+  /** The minimum remaining validity of a certificate (TLS-3). Default 30. */
   readonly certificateDays: number;
-  /** TIM-1. Default 5. */
+  /** The maximum clock skew between a node and the client (TIM-1). Default 5. */
   readonly clockSkewSeconds: number;
-  /** KEY-4. Default 365. */
+  /** The maximum age of the encryption key (KEY-4). Default 365. */
   readonly keyAgeDays: number;
-  /** TOK-3. Default 90. */
+  /** The maximum age of a token that can be renewed forever (TOK-3). Default 90. */
   readonly tokenAgeDays: number;
-  /** APR-4 and AUT-3: how long the token of a login may last, with all renewals. Default 24. */
+  /** The maximum lifetime of a token from a login, including renewals (APR-4 and AUT-3). Default 24. */
   readonly loginHours?: number;
-  /** LEA-1. Default 256000, where the servers begin to warn. */
+  /** The maximum number of leases (LEA-1). Default 256000, at which the servers start to log warnings. */
   readonly leases: number;
-  /** HST-1. Default 15. */
+  /** The minimum free space on each disk (HST-1). Default 15. */
   readonly diskFreePercent: number;
-  /** BKP-1. Default 48. */
+  /** The maximum age of the newest backup (BKP-1). Default 48. */
   readonly backupAgeHours: number;
-  /** BKP-2. Default 90. */
+  /** The maximum time since the last restore drill (BKP-2). Default 90. */
   readonly drillAgeDays: number;
 }
 
-/** Options of `auditCluster`: what a survey cannot know. */
+/** Options of `auditCluster`. They supply the facts that a survey cannot read from the cluster. */
 export interface AuditOptions {
   readonly ignore?: readonly IgnoredFinding[] | undefined;
-  /** The `node_id` of every raft member that there should be. */
+  /** The `node_id` of every expected raft member. */
   readonly expectedMembers?: readonly string[] | undefined;
-  /** The policies that are meant to have an administrator's power. In a namespace: `shop/admin`. */
+  /**
+   * The policies that are intended to grant administrator privileges. Prefix a policy in a namespace with the
+   * namespace's path, as in `shop/admin`.
+   */
   readonly adminPolicies?: readonly string[] | undefined;
   /** The result of `listBackups`. */
   readonly backups?: Pick<BackupList, 'backups'> | undefined;

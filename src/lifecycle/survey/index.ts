@@ -1,4 +1,7 @@
-/** One look at a cluster, and the verdict on it; it only reads, and must not know how anything is changed. */
+/**
+ * Surveys a cluster and audits the result. This module only reads, and must not depend on code that changes a
+ * cluster.
+ */
 
 export { auditCluster } from './audit-cluster.ts';
 export type { AuditLimits, AuditOptions, Finding, FindingSeverity, IgnoredFinding } from './finding.ts';

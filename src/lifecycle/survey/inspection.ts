@@ -12,7 +12,10 @@ export interface Audit {
   readonly verdict: Verdict;
 }
 
-/** What a check sees of the cluster as a whole. The methods that return values note what is missing. */
+/**
+ * A check's view of the cluster as a whole. The accessors record a gap for each value that the survey lacks,
+ * so a check cannot pass on missing data.
+ */
 export class Inspection {
   readonly survey: Omit<ClusterSurvey, 'nodes' | 'settings'>;
   readonly options: AuditOptions;
@@ -63,22 +66,25 @@ export class Inspection {
     return leader;
   }
 
-  /** Perhaps not all. They can show that something exists, and never that something holds for every node. */
+  /**
+   * The surveyed nodes, which may not be all members of the cluster. They can prove that something exists,
+   * but never that something holds for every node.
+   */
   get someNodes(): readonly SurveyedNode[] {
     return this.#audit.survey.nodes;
   }
 
-  /** Days from a time to the survey. Negative for the future. */
+  /** Returns the number of days from `time` to the survey. It is negative for a time after the survey. */
   daysSince(time: string | Date): number {
     return (Date.parse(this.survey.at) - new Date(time).getTime()) / 86_400_000;
   }
 }
 
-/** For a check that needs every node. */
+/** The view of a check that needs every node. */
 export class NodesInspection extends Inspection {
   readonly nodes: readonly SurveyedNode[] = this.someNodes;
 
-  /** One part of every node where it was seen, with the node's name. */
+  /** Yields one value from each node, with the node's name, and records a gap for each node that lacks it. */
   *ofNodes<Value>(
     part: (node: SurveyedNode) => Seen<Value>,
   ): Iterable<[name: string, value: Value, node: SurveyedNode]> {
@@ -101,9 +107,9 @@ export class NodesInspection extends Inspection {
 
 type Namespace = readonly [path: string, settings: NamespaceSettings];
 
-/** For a check that needs every namespace. It runs once in each. */
+/** The view of a check that needs every namespace. The check runs once per namespace. */
 export class NamespaceInspection extends Inspection {
-  /** Such as `shop/`. Empty for the root. */
+  /** The path of the namespace, such as `shop/`. It is empty for the root namespace. */
   readonly namespace: string;
   readonly here: NamespaceSettings;
   readonly #audit: Audit;
@@ -122,14 +128,17 @@ export class NamespaceInspection extends Inspection {
     super.fail(namespace ? `namespace ${namespace}: ${evidence}` : evidence, { ...failure, namespace });
   }
 
-  /** What a policy of this namespace reaches: the namespace and those below it, by their paths from here. */
+  /**
+   * Returns the namespaces that a policy of this one can apply to: itself and its descendants, with relative
+   * paths.
+   */
   reach(): readonly Namespace[] {
     return this.#all
       .filter(([path]) => path.startsWith(this.namespace))
       .map(([path, settings]) => [path.slice(this.namespace.length), settings]);
   }
 
-  /** The same check's view of an entry of `reach()`. */
+  /** Returns this check's view of a namespace from `subtree()`. */
   below([path, settings]: Namespace): NamespaceInspection {
     return new NamespaceInspection(this.#audit, [this.namespace + path, settings], this.#all);
   }

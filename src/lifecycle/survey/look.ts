@@ -9,28 +9,37 @@ import type { Gap } from './survey.ts';
 
 interface ReadOptions<Value> {
   readonly query?: object;
-  /** Fields without which the answer is not a server's. */
+  /** Fields that the response must have. A response without them did not come from a Vault server. */
   readonly needs?: readonly string[];
-  /** Refusals that are answers: for these statuses, the result is `value`. */
+  /** Error statuses that mean "does not exist". For these, the read succeeds with `value`. */
   readonly absent?: { readonly statuses: readonly number[]; readonly value: Value };
-  /** True if only this node's own answer counts, and not the leader's after a redirect. */
+  /**
+   * True if the node itself must respond, so that a response from the leader after a redirect is not
+   * accepted.
+   */
   readonly local?: boolean;
 }
 
-/** A number of entries that several lists share. */
+/** A limit on the number of entries to read, shared by several lists. */
 export interface RequestBudget {
   readonly limit: number;
   used: number;
 }
 
-/** Requests at a time for one node. A burst of TLS handshakes can cost a leader that is short of CPU its place. */
+/**
+ * The maximum number of concurrent requests to one node. A burst of TLS handshakes can make a leader that is
+ * short of CPU lose its leadership.
+ */
 const lanes = 5;
 
 type Queues = Map<VaultClient, { open: number; readonly waiting: (() => void)[] }>;
 
-/** Reads that share one deadline. A failure is a result. Only what a rate limit refused is sent again. */
+/**
+ * Sends the requests of a survey under one shared deadline. A failed request is returned as `unseen` and
+ * recorded as a gap, instead of being thrown. Only rate-limited requests are retried.
+ */
 export class Look {
-  /** What comes before each path, such as `shop/`. */
+  /** The namespace prefix for every path, such as `shop/`. */
   readonly namespace: string;
   readonly #call: NodeCall;
   readonly #gaps: Gap[];
@@ -47,7 +56,7 @@ export class Look {
     return new Look(this.#call, this.#gaps, namespace, this.#queues);
   }
 
-  /** For a request that may fail without leaving a gap in the survey. */
+  /** Returns a reader whose failed requests are not recorded as gaps in the survey. */
   optional(): Look {
     return new Look(this.#call, [], this.namespace, this.#queues);
   }
@@ -82,7 +91,7 @@ export class Look {
     }
   }
 
-  /** `GET`s a path. `keep` takes what the survey may hold from the answer's `data`. */
+  /** Reads a path with `GET`. `keep` selects the part of the response's `data` that the survey may store. */
   async read<Data, Value>(
     node: VaultClient,
     path: string,
@@ -123,7 +132,10 @@ export class Look {
     });
   }
 
-  /** Lists a path and sees each entry. `null` is an entry that is gone or of no interest. */
+  /**
+   * Lists a path and calls `readEntry` for each key. A `null` value omits an entry that was deleted or is
+   * irrelevant.
+   */
   async each<Value>(
     node: VaultClient,
     path: string,
@@ -187,7 +199,10 @@ export class Look {
   }
 }
 
-/** Runs `work` with a {@link Look}. At the deadline its open reads become `TIMEOUT`, and the others are kept. */
+/**
+ * Runs `work` with a {@link Look}. At the deadline, pending reads become `TIMEOUT` gaps, and the results of
+ * completed reads are kept.
+ */
 export async function lookWithin<Result>(
   limitMs: number,
   { signal, gaps }: { readonly signal: AbortSignal | undefined; readonly gaps: Gap[] },

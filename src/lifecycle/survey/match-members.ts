@@ -2,8 +2,9 @@ import type { LeaderSurvey, SurveyedNode } from './survey.ts';
 import { isOpen } from './survey-node.ts';
 
 /**
- * Gives each node the id of its raft member. No endpoint tells a node's id, so they are matched by the cluster address.
- * A node that is down is matched by its host name, if no other node and no other member has it.
+ * Assigns each node the ID of its raft member. No endpoint reports a node's own ID, so nodes are matched by
+ * cluster address. A node that is down is matched by its host name, if no other node and no other member has
+ * that name.
  */
 export function matchMembers(
   nodes: readonly SurveyedNode[],
@@ -27,7 +28,8 @@ export function matchMembers(
         : undefined) ??
       (reported === undefined && nodeOnHost.get(host) ? memberOnHost.get(host) : undefined);
     if (member !== undefined) return { ...node, id: member.node_id };
-    // A removed node of OpenBao still calls itself a standby. If a member is unaccounted for, it may be that one.
+    // A removed OpenBao node still reports itself as a standby. It only counts as removed if every member is
+    // accounted for, because it could otherwise be the missing member.
     const isExtra = reported !== undefined && isOpen(node) && isComplete(byAddress, heard);
     return isExtra ? { ...node, state: 'removed' } : node;
   });
@@ -49,7 +51,7 @@ function aloneOnHost<Item extends { readonly address: string }>(
   return hosts;
 }
 
-/** `host:port` of an address with or without a scheme. */
+/** Returns the `host:port` of an address, which may or may not have a scheme. */
 export function bare(address: string): string {
   return address.replace(/^https?:\/\/|\/.*$/g, '');
 }

@@ -29,7 +29,7 @@ export function nodeSettings(vault: VaultClient, node: SurveyedNode, look: Look)
   };
   const isPublic = async (path: string): Promise<SeenList<boolean>[number]> => {
     const anonymous = vault.withToken(undefined);
-    // A standby of OpenBao refuses with 400, because it cannot pass the request on.
+    // An OpenBao standby responds with 400, because it cannot forward the request.
     const accept = (status: number): boolean => [400, 401, 403, 404, 405].includes(status);
     const seen = await look.see(anonymous, path, async call => {
       const reply = await anonymous.send({ ...call, route: `GET /${path}`, accept, expect: 'stream' });
@@ -45,11 +45,11 @@ export function nodeSettings(vault: VaultClient, node: SurveyedNode, look: Look)
     return found;
   };
   const local = { local: true };
-  // It would pass the request on, and the answer would be the leader's.
+  // A Vault standby forwards these requests, so the response would describe the leader.
   const forwards = node.product === 'vault' && node.state === 'standby';
   return allFields<NodeSettings>({
     config: look.read(vault, 'sys/config/state/sanitized', surveyedConfig, local),
-    // Other servers are not asked: sys/raw in an audit log raises alarms.
+    // Only in-memory (dev) servers are probed, because a request to sys/raw in an audit log triggers alerts.
     devRawStorage: node.seal.value?.storage_type?.startsWith('inmem')
       ? look.read(vault, 'sys/raw/any', (): boolean => true, {
           query: { help: 1 },

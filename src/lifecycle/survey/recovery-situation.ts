@@ -4,15 +4,21 @@ import type { RecoverySituation, TroubledNode } from '../members/recovery-plan.t
 import { checkNames, checkSurvey } from './audit-options.ts';
 import type { ClusterSurvey, SurveyedNode } from './survey.ts';
 
-/** What `planRecovery` cannot learn from a survey. */
+/** The facts that `planRecovery` cannot derive from a survey. */
 export interface RecoveryOptions extends Omit<RecoverySituation, 'nodes'> {
-  /** The ids or addresses of the nodes whose disks will not come back. */
+  /** The IDs or addresses of the nodes whose disks are permanently lost. */
   readonly lost?: readonly string[] | undefined;
-  /** A survey from before the trouble. A cluster without a leader often cannot list its members. */
+  /**
+   * A survey from before the outage. It supplies the members, which a cluster without a leader often cannot
+   * list.
+   */
   readonly earlier?: ClusterSurvey | undefined;
 }
 
-/** Describes the nodes of a survey. One that matches no member has its address for an id, and no cluster address. */
+/**
+ * Converts a survey to the input of a recovery plan. A node that matches no raft member gets its address as
+ * its ID, and has no cluster address.
+ */
 export function situationOf(survey: ClusterSurvey, options: RecoveryOptions): RecoverySituation {
   const { lost = [], earlier, snapshot, sharesAtHand } = options;
   checkSurveys(survey, earlier);
@@ -68,7 +74,7 @@ function troubledNode(
     address: node.address,
     clusterAddress: member?.address ?? '',
     state,
-    // A node whose id is known and not listed was removed.
+    // A node that has an ID but is not in the member list was removed, so it is not a voter.
     voter: member?.voter ?? id === undefined,
     appliedIndex: node.appliedIndex,
     clusterId: node.clusterId,
@@ -87,7 +93,10 @@ function unsurveyedMember(
   return { id, address: heard?.api_address ?? address, clusterAddress: address, voter, state };
 }
 
-/** A node without a member and a member without a node can be the same machine. Counted twice, it would change the quorum. */
+/**
+ * Merges surveyed nodes and unsurveyed members. An unmatched node and an unmatched member can be the same
+ * machine, and counting it twice would change the quorum.
+ */
 function countOnce(
   surveyed: readonly TroubledNode[],
   others: readonly TroubledNode[],
@@ -100,7 +109,7 @@ function countOnce(
   if (new Set(surveyed.flatMap(node => node.clusterId ?? [])).size > 1) return surveyed;
   const areTheSame = nameless.length === others.length;
   if (nameless.every(node => node.state === 'unreachable' && !isAmong(node, lost))) {
-    // Autopilot calls a dead member healthy for some seconds.
+    // Autopilot still reports a member as healthy for a few seconds after it goes down.
     const members = areTheSame ? others.map(node => ({ ...node, state: 'unreachable' as const })) : others;
     return [...surveyed.filter(node => !nameless.includes(node)), ...members];
   }

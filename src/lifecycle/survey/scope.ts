@@ -32,7 +32,7 @@ function unasked(node: string): Gap {
   return { node, path: 'sys/health', code: 'NOT_ASKED', reason };
 }
 
-/** Every namespace, with the root first. Its path is empty. */
+/** Returns every namespace. The root namespace comes first, and has an empty path. */
 export function namespacesOf({ settings, nodes }: ClusterSurvey): SeenList<NamespaceSettings> {
   const root = { path: '', ...settings };
   if (settings.unseen !== undefined) return [root];
@@ -40,7 +40,7 @@ export function namespacesOf({ settings, nodes }: ClusterSurvey): SeenList<Names
   return [root, ...(settings.value.namespaces ?? unlisted)];
 }
 
-/** Vault's Community edition has none. The version of an Enterprise server has `+ent` in it. */
+/** Vault Community Edition has no namespaces. The version of an Enterprise server contains `+ent`. */
 export function lacksNamespaces({ product, version }: SurveyedNode): boolean {
   return product === 'vault' && version !== undefined && !version.includes('+');
 }

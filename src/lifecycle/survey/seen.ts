@@ -1,25 +1,28 @@
 import type { VaultErrorCode } from '../../core/errors.ts';
 
-/** Why a survey lacks something. */
+/** The reason why a value is missing from a survey. */
 export interface Unseen {
-  /** The code of the error, or `NOT_ASKED` if no request could or should be sent. */
+  /** The error code, or `NOT_ASKED` if the request was skipped or could not be sent. */
   readonly code: VaultErrorCode | 'NOT_ASKED';
   readonly reason: string;
 }
 
-/** What a server said, or why it is not known. */
+/** A value that a server reported, or the reason why it is unknown. */
 export type Seen<Value> =
   | { readonly value: Value; readonly unseen?: undefined }
   | { readonly value?: undefined; readonly unseen: Unseen };
 
-/** Things of one kind, each with its API path. A list that could not be read is an entry with `unseen`. */
+/**
+ * A list of values, each with its API path. If the list itself could not be read, it has an entry with
+ * `unseen`.
+ */
 export type SeenList<Value> = readonly (Seen<Value> & { readonly path: string })[];
 
 export function notAsked(reason: string): { readonly unseen: Unseen } {
   return { unseen: { code: 'NOT_ASKED', reason } };
 }
 
-/** Stands for a part that a stored survey does not have. */
+/** A placeholder for a part that is missing from a stored survey, because an older release created it. */
 export function olderSurvey(part: string): { readonly unseen: Unseen } {
   return notAsked(`${part}: an older version made this survey; make a new one`);
 }

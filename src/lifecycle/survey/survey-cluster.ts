@@ -18,16 +18,23 @@ import { surveySettings } from './survey-settings.ts';
 /** Options of {@link surveyCluster}. */
 export interface SurveyOptions {
   readonly signal?: AbortSignal | undefined;
-  /** The time for the whole survey. A node that is silent for half of it is `unreachable`. Default 10000. */
+  /**
+   * The time limit for the whole survey. A node that does not respond within half of it is reported as
+   * `unreachable`. Default 10000.
+   */
   readonly timeoutMs?: number | undefined;
-  /** `status` reads nodes, members, autopilot and audit devices. `full`, the default, also reads the settings. */
+  /**
+   * How much to read. `status` reads nodes, raft members, autopilot and audit devices. `full`, the default,
+   * also reads the settings.
+   */
   readonly depth?: 'status' | 'full' | undefined;
   /**
-   * Also inspects the credentials that exist: every token and up to 1000 secret IDs, with one `POST` each, and the
-   * generation of the key shares, if the token may read a snapshot. That changes nothing. Default false.
+   * Also looks up existing credentials: every token and up to 1000 secret IDs, with one `POST` request each.
+   * If the token can read a snapshot, the generation of the key shares is read too. None of these requests
+   * changes anything. Default false.
    */
   readonly lookUpTokens?: boolean | undefined;
-  /** Called when the state of a node is known. `done` and `total` count nodes. */
+  /** Called once for each node, as soon as its state is known. `done` and `total` count nodes. */
   readonly onProgress?:
     | ((
         node: Pick<SurveyedNode, 'address' | 'state'> & { readonly done?: number; readonly total?: number },
@@ -36,12 +43,13 @@ export interface SurveyOptions {
 }
 
 /**
- * Looks at every node of the client at the same time, and returns what the nodes and the leader say, and what could not
- * be seen and why. It returns within `timeoutMs`, and does not throw for any state of the cluster. Pass the result to
- * `auditCluster` or `planRecovery`.
+ * Queries all of the client's nodes concurrently, and returns their state and the cluster's settings.
+ * Anything that could not be read is listed with the reason. It returns within `timeoutMs`, and does not
+ * throw, whatever state the cluster is in. Pass the result to `auditCluster` or `planRecovery`.
  *
- * Wire: only `GET`, unless `lookUpTokens` is set; only to the client's nodes, in every namespace. Token: none for the
- * state of the nodes, one with `surveyPolicy()` for the rest. Retried: only after a 429, while there is time.
+ * Wire: only `GET`, unless `lookUpTokens` is set; only to the client's nodes, in every namespace. Token: none
+ * for the state of the nodes, one with `surveyPolicy()` for the rest. Retried: only after a 429, until the
+ * time limit.
  *
  * @throws {@link VaultError} `ABORTED` when the signal fires.
  *
@@ -63,7 +71,7 @@ export async function surveyCluster(
   if (depth !== 'full' && depth !== 'status')
     throw new InvalidInputError('depth', 'must be "status" or "full"');
   const at = new Date(vault.clock.nowMs()).toISOString();
-  // Like every limit on a request, this one is in real time.
+  // Like all request timeouts, the deadline uses the system clock instead of the client's injected clock.
   const endMs = systemClock.monotonicMs() + timeoutMs;
   const gaps: Gap[] = [];
   let done = 0;

@@ -5,10 +5,10 @@ import type { Look } from './look.ts';
 import type { Seen } from './seen.ts';
 import type { SurveyedMount } from './types/settings.ts';
 
-/** 32 days: the default and the maximum of a server that sets neither. */
+/** The default and maximum lease TTL of a server that configures neither: 32 days. */
 export const longestSeconds = 2_764_800;
 
-/** For each type of mount whose roles or keys a survey reads: the folder that has them. */
+/** For each mount type whose roles or keys a survey reads, the path below the mount that lists them. */
 export const folders: Readonly<Record<'auth' | 'secrets', ReadonlyMap<string, string>>> = {
   auth: new Map([
     ['approle', 'role'],
@@ -23,7 +23,7 @@ export const folders: Readonly<Record<'auth' | 'secrets', ReadonlyMap<string, st
   ]),
 };
 
-/** Reads a table of mounts, and asks each mount whether it is there. */
+/** Reads a mount table, and probes each mount to see whether its plugin responds. */
 export async function surveyMounts(
   vault: VaultClient,
   look: Look,
@@ -45,8 +45,9 @@ export async function surveyMounts(
 }
 
 /**
- * Asks for help on a path of the mount, which any token may do and which reads no data. The table cannot tell: its
- * `running_plugin_version` is stored, and is also empty for some plugins that run.
+ * Probes a mount with a path help request, which any token may send and which reads no data. The mount table
+ * does not show whether a plugin is running: `running_plugin_version` is a stored value, and is also empty
+ * for some running plugins.
  */
 async function answers(vault: VaultClient, look: Look, mount: SurveyedMount): Promise<Seen<boolean>> {
   if (/^(?:ns_)?(?:system|token|identity|cubbyhole)$/.test(mount.type)) return { value: true };

@@ -11,9 +11,10 @@ import type { NamespaceSettings } from './types/settings.ts';
 export const loginTypes: readonly string[] = ['kubernetes', 'jwt', 'oidc', 'cert'];
 
 /**
- * Reads the namespace of `look`.
+ * Reads the settings of the namespace that `reader` is scoped to.
  *
- * @param lookups - The budget for secret IDs. Without one, neither they nor tokens are looked up.
+ * @param lookups - The budget for secret ID lookups. Without one, neither secret IDs nor tokens are looked
+ *   up.
  */
 export function surveyNamespace(
   vault: VaultClient,
@@ -34,7 +35,7 @@ export function surveyNamespace(
     const lists: SeenList<Value>[] = [];
     for (const { path, type, answers } of mounts.filter(({ type }) => types.includes(type))) {
       const list = await look.readAll(vault, path + folders[kind].get(type), keep);
-      // The 404 of a mount without its plugin looks like an empty list.
+      // A mount whose plugin is missing responds with 404, just like an empty list.
       const isDoubtful = list.length === 0 && answers?.value !== true;
       lists.push(isDoubtful ? [{ path, ...notAsked(`${look.namespace}${path} did not answer`) }] : list);
     }
@@ -68,7 +69,8 @@ export function surveyNamespace(
 /**
  * Reads all namespaces below the root, one after the other.
  *
- * @param home - The namespace of the survey's token, which cannot list those above it.
+ * @param home - The namespace of the survey's token. It is added explicitly, because the token cannot list
+ *   the parent namespaces to discover it.
  */
 export async function surveyNamespaces(
   vault: VaultClient,

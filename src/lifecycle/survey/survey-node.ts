@@ -12,7 +12,10 @@ export const statusOnly: { readonly unseen: Unseen } = notAsked(
   'a survey with depth "status" reads no settings',
 );
 
-/** Asks a node what it tells everyone. No token is sent, so a session that cannot log in delays nothing. */
+/**
+ * Reads a node's unauthenticated status endpoints. No token is sent, so a session that cannot log in does not
+ * delay the result.
+ */
 export async function surveyNode(client: VaultClient, look: Look): Promise<SurveyedNode> {
   const node = client.withToken(undefined);
   const address = node.nodes[0] as string;
@@ -61,7 +64,8 @@ export async function surveyNode(client: VaultClient, look: Look): Promise<Surve
     version: said.version || undefined,
     clusterId: said.cluster_id || undefined,
     clockSkewSeconds: skew,
-    // Filled in later. On Node 20, a copy that gains fields is many times slower than one that replaces them.
+    // These fields are set later. They are declared here because on Node 20, an object spread that adds
+    // fields is many times slower than one that overwrites them.
     id: undefined,
     follows: undefined,
     appliedIndex: undefined,
@@ -73,7 +77,7 @@ export async function surveyNode(client: VaultClient, look: Look): Promise<Surve
   };
 }
 
-/** Asks an unsealed node whom it follows, and how far it is. */
+/** Reads the leader's address and the applied raft index from an unsealed node. */
 export async function surveyPosition(
   client: VaultClient,
   look: Look,
@@ -97,7 +101,10 @@ function stateOf({ state }: Health): SurveyedNode['state'] {
   return state === 'unknown' ? 'unclear' : 'standby';
 }
 
-/** The server read its clock at some moment between the two times, and cut off the fraction. */
+/**
+ * Returns the smallest clock skew that explains the response. The server read its clock at some point between
+ * request and response, and truncated the time to whole seconds.
+ */
 function leastSkew(serverSeconds: number, sentMs: number, answeredMs: number): number | undefined {
   if (!Number.isFinite(serverSeconds)) return undefined;
   const ahead = serverSeconds - Math.floor(answeredMs / 1000);

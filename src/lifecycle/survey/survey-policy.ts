@@ -2,13 +2,13 @@ import { InvalidInputError } from '../../core/errors.ts';
 import type { SurveyOptions } from './survey-cluster.ts';
 import { folders } from './survey-mounts.ts';
 
-/** A list of mounts as the server returns it, or types by path, such as `{ 'pki/int': 'pki' }`. */
+/** A mount table as the server returns it, or a map from path to type, such as `{ 'pki/int': 'pki' }`. */
 type Mounts = Readonly<Record<string, { readonly type: string } | string>>;
 
 interface MountedInNamespace {
   /** The result of `vault.sys.mounts.list()`. Default: transit at `transit/` and PKI at `pki/`. */
   readonly mounts?: Mounts | undefined;
-  /** The result of `vault.sys.auth.list()`. Needed only for paths of several segments. */
+  /** The result of `vault.sys.auth.list()`. It is only needed for mount paths with more than one segment. */
   readonly authMethods?: Mounts | undefined;
 }
 
@@ -18,9 +18,10 @@ interface SurveyPolicyOptions extends Pick<SurveyOptions, 'lookUpTokens'>, Mount
 }
 
 /**
- * Returns the text of an ACL policy for {@link surveyCluster}. It can change nothing and read no secret. Pass the
- * cluster's mounts and namespaces: a wildcard for them would also match KV secrets. It does not allow
- * snapshots: for BKP-1 to pass, add `read` on `sys/storage/raft/snapshot`.
+ * Returns an ACL policy with the permissions that {@link surveyCluster} needs. The policy cannot change
+ * anything or read secrets. Pass the cluster's mounts and namespaces, because a wildcard in their place would
+ * also match KV secrets. The policy does not allow snapshots: for BKP-1 to pass, add `read` on
+ * `sys/storage/raft/snapshot`.
  *
  * @throws {@link InvalidInputError} for a path that a policy would read as a wildcard or a template.
  *

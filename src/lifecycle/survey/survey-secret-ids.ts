@@ -5,13 +5,13 @@ import type { Look, RequestBudget } from './look.ts';
 import { notAsked, type Seen, type SeenList } from './seen.ts';
 import type { SurveyedAppRole, SurveyedSecretId } from './types/credentials.ts';
 
-/** The most secret IDs that one survey looks up, in all namespaces together. */
+/** The maximum number of secret IDs that one survey looks up, across all namespaces. */
 export const maxSecretIds = 1000;
 
 /**
  * Looks up the secret IDs of these roles.
  *
- * @param budget - `undefined` if the survey may send no `POST`.
+ * @param budget - The number of lookups allowed, or `undefined` if the survey must not send `POST` requests.
  */
 export async function surveySecretIds(
   vault: VaultClient,

@@ -21,7 +21,8 @@ export async function surveySettings(
   look: Look,
   { lookUpTokens, node }: { readonly lookUpTokens: boolean; readonly node: SurveyedNode },
 ): Promise<ClusterSettings> {
-  // OpenBao 2.6 has both, but answers 500 at sys/rekey for a backup that sys/rotate wrote.
+  // OpenBao 2.6 has both sets of endpoints, but sys/rekey responds with 500 for a backup that sys/rotate
+  // wrote.
   const backups =
     node.product === 'openbao'
       ? ['sys/rotate/root/backup', 'sys/rotate/recovery/backup']
@@ -46,7 +47,7 @@ export async function surveySettings(
       ? []
       : ownToken.then(({ value }) => surveyNamespaces(vault, look, { lookups, home: value?.namespace })),
     ownToken,
-    // sys/ cannot be tuned, so it shows the server's own times.
+    // The sys/ mount cannot be tuned, so it always reports the system's default TTLs.
     leaseTimes: look.read(
       vault,
       'sys/mounts/sys/tune',
@@ -56,7 +57,7 @@ export async function surveySettings(
       },
     ),
     shareBackups: Promise.all(backups.map(hasBackup)),
-    // Only a snapshot shows a rekey that has kept the number of shares.
+    // A rekey that keeps the number of shares can only be detected in a snapshot.
     keyMark: lookUpTokens
       ? look.see(vault, 'sys/storage/raft/snapshot', ({ signal }) => readClusterMark(vault, signal))
       : notAsked('the generation of the key shares is in a snapshot; allow reading one with lookUpTokens'),

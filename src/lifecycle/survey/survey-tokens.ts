@@ -20,7 +20,7 @@ export function surveyedToken(info: TokenInfo): SurveyedToken {
   };
 }
 
-/** Looks up every token, and keeps only those that a check can be about. */
+/** Looks up every token, and keeps only those that are relevant to a check. */
 export async function surveyTokens(
   vault: VaultClient,
   look: Look,
@@ -53,7 +53,7 @@ export async function surveyTokens(
         const issued = issuedToken(data, authMethods.value ?? []);
         return lasting || issued ? { lasting, issued } : null;
       } catch (error) {
-        // It has ended since it was listed.
+        // The token has expired or was revoked since it was listed.
         if (isVaultError(error) && /invalid accessor|bad token/.test(error.message)) return null;
         throw error;
       }
@@ -72,7 +72,10 @@ export async function surveyTokens(
   };
 }
 
-/** The folders in which auth methods may have tokens, such as `auth/approle/`. The token of every login has a lease. */
+/**
+ * Returns the path prefixes of the auth methods that may have issued tokens, such as `auth/approle/`. Every
+ * token from a login has a lease, so the list of leases shows them.
+ */
 async function foldersWithTokens(
   vault: VaultClient,
   look: Look,
@@ -80,14 +83,15 @@ async function foldersWithTokens(
 ): Promise<readonly string[]> {
   if (!authMethods.some(({ type }) => folders.auth.has(type))) return ['auth/'];
   const { value: names } = await look.optional().list(vault, 'sys/leases/lookup/auth');
-  // A token of the token store may have no lease, as the first root token has none.
+  // The token store is always included, because its tokens may have no lease. The initial root token has
+  // none.
   return names === undefined ? ['auth/'] : [...new Set(['token/', ...names])].map(name => `auth/${name}`);
 }
 
 function issuedToken(info: TokenInfo, authMethods: readonly SurveyedMount[]): IssuedToken | undefined {
   const role = roleOf(info, authMethods);
   if (role === undefined && info.ttl <= longestSeconds) return undefined;
-  // All three times are the server's, so the client's clock does not matter.
+  // All three values come from the server, so the client's clock does not affect the age.
   const age = Date.parse(info.expire_time ?? '') / 1000 - info.ttl - info.creation_time;
   return {
     ...surveyedToken(info),
@@ -100,7 +104,10 @@ function issuedToken(info: TokenInfo, authMethods: readonly SurveyedMount[]): Is
   };
 }
 
-/** The type of the mount decides which metadata counts, because the metadata of a secret ID can have any key. */
+/**
+ * Returns the path of the role that issued a token. The mount type decides which metadata key names the role,
+ * because a secret ID can add arbitrary keys to the metadata.
+ */
 function roleOf({ path, role, meta }: TokenInfo, authMethods: readonly SurveyedMount[]): string | undefined {
   if (role) return `auth/token/roles/${role}`;
   const mount = authMethods.find(one => path.startsWith(one.path));
@@ -110,7 +117,10 @@ function roleOf({ path, role, meta }: TokenInfo, authMethods: readonly SurveyedM
   return `${mount.path}${folder}/${meta?.[key] ?? ''}`;
 }
 
-/** Each renewal takes these from the token's role, and a lookup does not show them. */
+/**
+ * Applies the period and explicit maximum TTL of the token's role. Every renewal uses them, but a token
+ * lookup does not show them.
+ */
 function withLimitsOf(role: SurveyedTokenRole | undefined, info: TokenInfo): TokenInfo {
   if (role === undefined || !info.renewable) return info;
   return { ...info, period: role.token_period, explicit_max_ttl: role.token_explicit_max_ttl };

@@ -6,31 +6,40 @@ import type { ClusterSettings } from './types/settings.ts';
 
 /** One node in a {@link ClusterSurvey}. */
 export interface SurveyedNode {
-  /** Its address in the client. */
+  /** The node's address, as configured in the client. */
   readonly address: string;
-  /** Its `node_id`, if it could be matched with a raft member. */
+  /** The node's `node_id`, if the node could be matched with a raft member. */
   readonly id?: string | undefined;
-  /** `unclear`: something answers at this address, but not as a server does, or its certificate is refused. */
+  /**
+   * The node's state. `unclear` means that the address responds, but not like a Vault or OpenBao server, or
+   * that its TLS certificate was rejected.
+   */
   readonly state: 'active' | 'standby' | 'sealed' | 'uninitialized' | 'removed' | 'unreachable' | 'unclear';
-  /** Why it is `unreachable` or `unclear`. */
+  /** Why the node is `unreachable` or `unclear`. */
   readonly problem?: string | undefined;
   /** True if the TLS handshake failed. */
   readonly untrusted?: boolean | undefined;
   readonly product?: 'openbao' | 'vault' | undefined;
   readonly version?: string | undefined;
   readonly clusterId?: string | undefined;
-  /** How far its clock is ahead of the client's at least. Negative: behind. A slow answer does not count as skew. */
+  /**
+   * The minimum number of seconds by which the node's clock is ahead of the client's, or behind it if
+   * negative. Network latency does not count as skew.
+   */
   readonly clockSkewSeconds?: number | undefined;
-  /** The API address of the node that it takes for the leader. A standby can keep naming a dead one. */
+  /**
+   * The API address of the leader, according to this node. A standby can keep reporting a leader that is
+   * down.
+   */
   readonly follows?: string | undefined;
-  /** True for a standby that says that it cannot reach the leader. Only Vault says so. */
+  /** True if the node is a standby that reports that it cannot reach the leader. Only Vault reports this. */
   readonly cutOff?: boolean | undefined;
-  /** The last raft entry that it has applied. */
+  /** The index of the last raft entry that the node has applied. */
   readonly appliedIndex?: number | undefined;
-  /** How many raft entries it is behind the leader. */
+  /** The number of raft entries by which the node is behind the leader. */
   readonly lagEntries?: number | undefined;
   readonly seal: Seen<Omit<SealStatus, 'nonce'>>;
-  /** `null` without TLS. */
+  /** The node's TLS certificate. The value is `null` if the client connects without TLS. */
   readonly certificate: Seen<NodeCertificate | null>;
   readonly settings: Seen<NodeSettings>;
 }
@@ -39,40 +48,43 @@ export interface SurveyedNode {
 export interface SurveyedAuditDevice {
   readonly path: string;
   readonly type: string;
-  /** The file, or the host that it writes to. */
+  /** The file or host that the device writes to. */
   readonly target: string;
   readonly logRaw: boolean;
   readonly hmacAccessor: boolean;
   readonly hasPrefix: boolean;
 }
 
-/** What the leader says about the cluster. The raft parts are `null` with other storage. */
+/**
+ * The state of the cluster as reported by the leader. The raft values are `null` with other storage backends.
+ */
 export interface LeaderSurvey {
   readonly members: Seen<readonly RaftServer[] | null>;
   readonly autopilot: Seen<AutopilotState | null>;
   readonly autopilotConfiguration: Seen<AutopilotConfiguration | null>;
-  /** The nodes that the leader has heard from lately. */
+  /** The nodes that have recently sent the leader a heartbeat. */
   readonly haNodes: Seen<readonly HaNode[]>;
   readonly auditDevices: Seen<readonly SurveyedAuditDevice[]>;
 }
 
-/** What `surveyCluster` saw. Plain data without tokens, key shares or secrets: it can be stored as JSON. */
+/** The result of `surveyCluster`. It contains no tokens, key shares or secrets, and can be stored as JSON. */
 export interface ClusterSurvey extends LeaderSurvey {
   readonly format: 1;
   /** When the survey began, by the client's clock, in ISO 8601. */
   readonly at: string;
   readonly product: 'openbao' | 'vault' | undefined;
-  /** `undefined` if no node tells it, or the nodes disagree. */
+  /** The cluster's ID, or `undefined` if no node reports one or the nodes disagree. */
   readonly clusterId: string | undefined;
-  /** The type of storage, such as `raft`. */
+  /** The storage backend, such as `raft`. */
   readonly storage: string | undefined;
-  /** The address of the one node that says that it is active. `undefined` if none or several do. */
+  /** The address of the active node, or `undefined` if no node or more than one reports being active. */
   readonly leader: string | undefined;
-  /** In the order of the client's nodes. */
+  /** The nodes, in the order in which the client lists them. */
   readonly nodes: readonly SurveyedNode[];
   readonly settings: Seen<ClusterSettings>;
-  /** Every read that failed, and every member that was not asked. */
+  /** Every read that failed, and every cluster member that was not queried. */
   readonly unseen: readonly (Unseen & { readonly node: string; readonly path: string })[];
 }
 
+/** Something that the survey could not read, with the node, the path and the reason. */
 export type Gap = ClusterSurvey['unseen'][number];

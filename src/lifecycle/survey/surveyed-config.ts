@@ -50,7 +50,7 @@ function listener(stanza: Fields): SurveyedListener {
   };
 }
 
-/** Reads a switch as the servers do: `true`, `1` and `"true"` are all on. */
+/** Parses a boolean option as the servers do: `true`, `1` and `"true"` all enable it. */
 export function isOn(value: unknown): boolean {
   return /^(?:1|t|true)$/i.test(String(value));
 }
@@ -69,7 +69,7 @@ function blocks(value: unknown): readonly Fields[] {
   return [value].flat().filter((item): item is Fields => typeof item === 'object' && item !== null);
 }
 
-/** HCL makes a list of every block. */
+/** Merges a block's entries into one object, because HCL decodes every block as a list. */
 function block(value: unknown): Fields {
   return Object.fromEntries(blocks(value).flatMap(item => Object.entries(item)));
 }

@@ -1,22 +1,22 @@
 import type { Finding, FindingSeverity } from './finding.ts';
 
-/** The arguments for `bao` or `vault`. A list inside stands for the output of another such command. */
+/** The arguments of a `bao` or `vault` command. A nested array is a command substitution. */
 export type Command = readonly (string | Command)[];
 
 export interface Failure {
   readonly severity?: FindingSeverity | undefined;
-  /** What a person must do about this failure, in addition to the advice of its check. */
+  /** What an operator must do about this failure, in addition to the advice of its check. */
   readonly advice?: string | undefined;
-  /** What fixes it. It must make no setting looser than it is. */
+  /** The command that fixes the failure. It must never loosen an existing setting. */
   readonly command?: Command | undefined;
-  /** What a person must make sure of. With it, the command is printed as a comment. */
+  /** A precondition that an operator must verify. If it is set, the command is printed as a comment. */
   readonly onlyIf?: string | undefined;
   readonly namespace?: string | undefined;
 }
 
 export const severities: readonly FindingSeverity[] = ['critical', 'high', 'medium', 'low', 'info'];
 
-/** What one check has found, and what it could not see. It passes only if there is neither. */
+/** Collects the failures, gaps and manual tasks of one check. The check passes only if there are none. */
 export class Verdict {
   readonly failures: (Failure & { readonly evidence: string })[] = [];
   readonly gaps: string[] = [];
@@ -48,7 +48,7 @@ export class Verdict {
   }
 }
 
-/** A name for what a fix creates, so that it replaces nothing. */
+/** Returns an unused name, so that a fix that creates something does not overwrite anything. */
 export function freeName(wanted: string, taken: readonly string[]): string {
   let name = wanted;
   for (let number = 2; taken.some(one => one.toLowerCase() === name); number++) name = `${wanted}-${number}`;
@@ -64,7 +64,10 @@ function fixLine(cli: string, { command, onlyIf, namespace }: Failure): string |
   return onlyIf === undefined ? line : `# Only if ${onlyIf}: ${line}`;
 }
 
-/** Names come from the server's users, and end up in terminals. */
+/**
+ * Removes duplicates and escapes control characters, because names chosen by the server's users end up in
+ * terminals.
+ */
 export function lines(texts: readonly string[]): readonly string[] {
   const spell = (character: string): string => `\\u{${character.codePointAt(0)?.toString(16)}}`;
   return [...new Set(texts)].map(text => text.replace(/[\p{Cc}\p{Cf}\u2028\u2029]/gu, spell));

@@ -4,11 +4,17 @@ import type { WatchClusterOptions, WatchSettings } from './watch-options.ts';
 import { viewOf, type WatchedNode } from './watched-node.ts';
 
 export interface PollSettings extends WatchSettings, Pick<WatchClusterOptions, 'signal' | 'snapshotAgeMs'> {
-  /** Each poll asks every node one question, and gives one view of all nodes, with autopilot only if it was just read. */
+  /**
+   * If true, each poll sends one request to every node and produces one view of all nodes. The view includes
+   * the autopilot state only if that poll read it.
+   */
   readonly inRounds: boolean;
 }
 
-/** Asks each node again as soon as it is free, and keeps the latest answers. No question waits for another. */
+/**
+ * Polls each node whose previous request has finished, and keeps the latest responses. A slow request does
+ * not delay the others.
+ */
 export class ClusterPoll {
   readonly #nodes: readonly WatchedNode[];
   readonly #settings: PollSettings;
@@ -18,7 +24,7 @@ export class ClusterPoll {
   #removed: readonly string[] = [];
   #snapshot: { readonly ageMs: number | undefined } | undefined;
   #announce = (): void => {};
-  /** Resolves when an answer has come since the last `take`. */
+  /** Resolves once a response has arrived since the last call of `take`. */
   news: Promise<void> = Promise.resolve();
 
   constructor(nodes: readonly WatchedNode[], settings: PollSettings) {
@@ -26,10 +32,13 @@ export class ClusterPoll {
     this.#settings = settings;
   }
 
-  /** Begins a poll. Resolves when all its questions are answered or given up, and never rejects. */
+  /**
+   * Starts a poll. The promise resolves when all of its requests have finished or timed out, and never
+   * rejects.
+   */
   ask(): Promise<unknown> {
     const look = ++this.#look;
-    // These requests go into the audit log, so they are sent half as often.
+    // The membership requests are written to the audit log, so they are only sent on every other poll.
     const leader = look % 2 === 1 ? this.#leader() : undefined;
     const asked = this.#nodes.filter(node => node !== leader || !this.#settings.inRounds);
     const questions = asked.map(node =>
@@ -71,7 +80,8 @@ export class ClusterPoll {
   }
 
   async #unlessAsking(subject: unknown, ask: () => Promise<unknown>): Promise<void> {
-    // A round also waits for a question that is still open. The node does not send it twice.
+    // A round must also wait for a request that is still pending. `WatchedNode` reuses that request instead
+    // of sending another.
     if (this.#asking.has(subject) && !this.#settings.inRounds) return;
     this.#asking.add(subject);
     await ask();

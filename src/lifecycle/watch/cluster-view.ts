@@ -1,6 +1,6 @@
 import type { AutopilotState } from '../../raft/routes.ts';
 
-/** The state of one node at one look. */
+/** The state of one node at one poll. */
 export interface NodeView {
   readonly address: string;
   readonly state:
@@ -10,38 +10,44 @@ export interface NodeView {
     | 'uninitialized'
     | 'removed'
     | 'unreachable'
-    /** It answers, and says nothing of use: a proxy's error, an unknown state. */
+    /** The node responds, but with nothing usable, such as a proxy's error page or an unknown state. */
     | 'unclear';
   readonly version: string | undefined;
   readonly clusterId: string | undefined;
-  /** The node's clock minus ours, in seconds; `undefined` when this look did not ask for it. */
+  /**
+   * The node's clock minus the client's, in seconds. It is `undefined` if this poll did not read the node's
+   * time.
+   */
   readonly clockSkewSeconds: number | undefined;
 }
 
-/** The state of all nodes at one look. */
+/** The state of all nodes at one poll. */
 export interface ClusterView {
   readonly atMs: number;
   readonly nodes: readonly NodeView[];
-  /** From the leader; `undefined` when this look did not ask or could not. */
+  /** The leader's autopilot state, or `undefined` if this poll did not request it or the request failed. */
   readonly autopilot: AutopilotState | undefined;
-  /** The leader answers questions that need no audit entry, and hangs on one that does. */
+  /** True if the leader responds to unaudited requests, but audited requests time out. */
   readonly auditStalled: boolean;
   readonly snapshotAgeMs: number | undefined;
 }
 
+/** The thresholds above which `watchCluster` reports a problem. */
 export interface WatchLimits {
-  /** Raft entries that a member may be behind. Default 1000. */
+  /** The number of raft entries by which a member may lag. Default 1000. */
   readonly lagEntries: number;
-  /** Seconds between clocks. Default 5. */
+  /** The maximum difference between a node's clock and the client's. Default 5. */
   readonly clockSkewSeconds: number;
-  /** Age of the newest verified snapshot. Default: not watched. */
+  /** The maximum age of the newest verified snapshot. By default, there is no limit. */
   readonly snapshotAgeMs: number;
 }
 
 /** A change in the cluster. Each is reported once, when it begins. */
 export type ClusterEvent =
   | { readonly type: 'leader-changed'; readonly from: string | undefined; readonly to: string }
-  /** With `sealed`, every node is sealed: none can lead before someone unseals more than half of them. */
+  /**
+   * `sealed` is set if every node is sealed. No leader can be elected until a majority of them is unsealed.
+   */
   | { readonly type: 'no-leader'; readonly sealed?: readonly string[] }
   | {
       readonly type: 'node-state';
@@ -60,13 +66,18 @@ export type ClusterEvent =
   | { readonly type: 'audit-stalled'; readonly node: string | undefined }
   | { readonly type: 'snapshot-too-old'; readonly ageMs: number };
 
-/** What an observer remembers between two looks: the findings that hold, by name, so that each is reported once. */
+/**
+ * The conditions that currently hold, by name. They are kept between polls so that each is reported only
+ * once.
+ */
 export type Findings = ReadonlyMap<string, ClusterEvent>;
 
 /**
- * Compares a look with what held before it. Gives the events, and what holds now. Pure.
+ * Compares a poll with the previous state, and returns the events and the conditions that hold afterwards. It
+ * has no side effects.
  *
- * A question that a look did not ask (autopilot, a clock) leaves what was known of it as it was.
+ * If the poll did not read a value, such as the autopilot state or a clock, the conditions that depend on it
+ * are carried over.
  */
 export function compareViews(
   before: { readonly view: ClusterView | undefined; readonly findings: Findings },

@@ -1,6 +1,9 @@
 import type { WatchProblem } from './watch-event.ts';
 
-/** `critical`: requests fail, or may reach the wrong data. `warning`: the cluster still serves. */
+/**
+ * A problem is `critical` if requests fail or may reach the wrong data, and a `warning` if the cluster still
+ * serves them.
+ */
 export const severities: Readonly<Record<WatchProblem['type'], 'warning' | 'critical'>> = {
   'no-leader': 'critical',
   'several-leaders': 'critical',

@@ -8,8 +8,9 @@ type Labels = Readonly<Record<string, string>>;
 type Sample = readonly [value: number | bigint | boolean | undefined, labels?: Labels];
 type Metric = readonly [name: string, help: string, samples: readonly Sample[]];
 
+/** Options of {@link formatPrometheus}. */
 export interface PrometheusOptions {
-  /** Labels for every sample, such as `{ cluster: 'production' }`. */
+  /** Labels to add to every sample, such as `{ cluster: 'production' }`. */
   readonly labels?: Readonly<Record<string, string>> | undefined;
 }
 
@@ -25,10 +26,12 @@ const states: readonly NodeView['state'][] = [
 const reserved = ['cluster_id', 'id', 'node', 'severity', 'state', 'type', 'version', 'le', 'quantile'];
 
 /**
- * Returns the status of a watch in Prometheus' text format. Serve it as `text/plain; version=0.0.4`, or store it for the node
- * exporter's textfile collector. A value that is unknown is left out, never written as 0. Sends no request.
+ * Formats the status of a watch in the Prometheus text format. Serve the result as
+ * `text/plain; version=0.0.4`, or write it to a file for the node exporter's textfile collector. Unknown
+ * values are omitted, never written as 0. Sends no request.
  *
- * @param status - From `onStatus` of `watchCluster`, or from `status()` of `auditAlerts`.
+ * @param status - The status from the `onStatus` callback of `watchCluster`, or from `status()` of
+ *   `auditAlerts`.
  * @throws {@link InvalidInputError} for a label whose name is invalid or reserved.
  */
 export function formatPrometheus(

@@ -1,4 +1,4 @@
-/** Watches a cluster with reads alone, and writes what it sees for logs and for Prometheus. It changes nothing. */
+/** Monitors a cluster with read-only requests, and formats the results for logs and for Prometheus. */
 export type { ClusterEvent, ClusterView, NodeView, WatchLimits } from './cluster-view.ts';
 export { formatNdjson } from './format-ndjson.ts';
 export { formatPrometheus, type PrometheusOptions } from './format-prometheus.ts';

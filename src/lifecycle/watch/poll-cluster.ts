@@ -4,10 +4,13 @@ import { ClusterPoll, type PollSettings } from './cluster-poll.ts';
 import type { Answers } from './problem-finder.ts';
 import type { WatchedNode } from './watched-node.ts';
 
-/** Answers that come this close together are judged together: judging each alone is quadratic in the number of nodes. */
+/**
+ * Responses that arrive within this window are evaluated together, because evaluating each one separately
+ * takes quadratic time in the number of nodes.
+ */
 const gatherMs = 50;
 
-/** Polls the nodes until the signal fires, and yields what they have answered. */
+/** Polls the nodes until the signal fires, and yields their latest responses. */
 export async function* pollCluster(
   nodes: readonly WatchedNode[],
   clock: Clock,
@@ -19,7 +22,7 @@ export async function* pollCluster(
     const nextMs = clock.monotonicMs() + intervalMs;
     const answered = poll.ask();
     if (inRounds) {
-      // After the first round, a slow node counts with what it said last.
+      // After the first round, a slow node is represented by its previous response.
       await (first ? answered : waitAtMost(nodeTimeoutMs / 3, answered));
       yield poll.take(clock.nowMs());
       await sleep(clock, intervalMs, { signal, where: 'watchCluster' });

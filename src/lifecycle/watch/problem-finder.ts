@@ -11,17 +11,22 @@ import type { Verdict } from './problem-log.ts';
 import type { WatchProblem } from './watch-event.ts';
 import type { WatchedNode } from './watched-node.ts';
 
-/** The latest answers of all nodes. Those of slow nodes belong to earlier looks. */
+/** The latest responses of all nodes. The response of a slow node can be from an earlier poll. */
 export interface Answers {
   readonly view: ClusterView;
   readonly look: number;
-  /** The newest look that every node has answered, except nodes that are known to be unreachable. */
+  /**
+   * The latest poll that every node has responded to, not counting nodes that are known to be unreachable.
+   */
   readonly completeLook: number;
   readonly leader: Pick<WatchedNode, 'address' | 'audit' | 'membersError'> | undefined;
   readonly snapshotUnknown: boolean;
 }
 
-/** Decides which problems hold. A problem that can no longer be seen has not ended. */
+/**
+ * Determines the current problems. A problem stays open while the data that would show its end is
+ * unavailable.
+ */
 export class ProblemFinder {
   readonly #limits: WatchLimits;
   readonly #known = new Map<string, NodeView>();
@@ -55,7 +60,10 @@ export class ProblemFinder {
     return { clusterId: this.#clusterId, leader: leaderOf(view), problems };
   }
 
-  /** A node that is unreachable keeps its version, and a sealed one its cluster. */
+  /**
+   * Fills in the last known version and cluster ID, because an unreachable node reports neither, and a sealed
+   * node reports no cluster ID.
+   */
   #remember(node: NodeView): NodeView {
     const before = node.state === 'uninitialized' ? undefined : this.#known.get(node.address);
     const known = {
@@ -67,7 +75,10 @@ export class ProblemFinder {
     return known;
   }
 
-  /** A node whose answer is still on its way may have just won or lost an election, so this waits for it. */
+  /**
+   * Reports a missing or duplicate leader only after every reachable node has responded, because a node whose
+   * response is pending may have just won or lost an election.
+   */
   #judgeLeadership({ view, look, completeLook }: Answers): readonly WatchProblem[] {
     const active = view.nodes.flatMap(({ state, address }) => (state === 'active' ? address : []));
     this.#doubtedInLook = active.length === 1 ? undefined : (this.#doubtedInLook ?? look);

@@ -2,7 +2,7 @@ import type { Clock } from '../../core/clock.ts';
 import { describeProblem, keyOf, severities } from './describe-problem.ts';
 import type { OpenProblem, WatchEvent, WatchProblem } from './watch-event.ts';
 
-/** What holds at one moment. */
+/** The leader and the problems of a cluster at one point in time. */
 export interface Verdict {
   readonly clusterId: string | null;
   readonly leader: string | undefined;
@@ -24,7 +24,10 @@ export class ProblemLog {
     return [...this.#open.values()].map(({ event }) => event);
   }
 
-  /** Beginnings come before ends, so a problem that turns into another never looks like a healthy cluster. */
+  /**
+   * Returns `begin` events before `end` events, so that the cluster never appears healthy while one problem
+   * turns into another.
+   */
   record(at: string, { clusterId, leader, problems }: Verdict): readonly WatchEvent[] {
     const nowMs = this.#clock.monotonicMs();
     const head = { format: 1, at, clusterId } as const;

@@ -18,21 +18,23 @@ import { WatchedNode } from './watched-node.ts';
 type EitherOptions = WatchEventOptions | (WatchClusterOptions & { readonly format?: undefined });
 
 /**
- * Watches a cluster until the signal fires, and yields one event when a problem begins and one when it ends: no leader, a
- * node that is sealed or unreachable, a lost voter, a quorum at risk, lag, skew, a hanging audit device, an old backup. Every event
- * has its time, the cluster's id and a severity. It keeps the process alive until the signal fires, you call `close()`,
- * or your loop ends.
+ * Monitors a cluster, and yields one event when a problem begins and one when it ends. It detects a missing
+ * leader, sealed or unreachable nodes, lost voters, a quorum at risk, replication lag, version and clock
+ * skew, a blocked audit device and an outdated backup. Every event has a timestamp, the cluster ID and a
+ * severity. The watch keeps the process alive until the signal fires, you call `close()`, or you leave the
+ * loop.
  *
- * A poll costs one request for each node, and every other poll two more for the leader. None is retried. Answers are
- * reported as they come, so a slow node holds back only the verdict on whether there is exactly one leader.
+ * Each poll sends one request to each node, and every other poll sends two more to the leader. Responses are
+ * evaluated as they arrive, so a slow node only delays the decision on whether there is exactly one leader.
  *
- * A node that was removed is reported as `removed`. Vault nodes say so themselves. Those of OpenBao do
- * not notice: they are found when the client knows them by the `api_addr` of their configuration.
+ * A node that was removed from the cluster is reported as `removed`. Vault nodes report this themselves.
+ * OpenBao nodes do not notice their removal, so it is only detected if the client addresses them by their
+ * configured `api_addr`.
  *
- * Wire: `GET /sys/health` on every node, `GET /sys/storage/raft/autopilot/state` and `GET /sys/ha-status` on the
- * leader. Token: none, or read for the last two. Retried: at the next poll.
+ * Wire: `GET /sys/health` on every node, `GET /sys/storage/raft/autopilot/state` and `GET /sys/ha-status` on
+ * the leader. Token: none for the first, `read` for the other two. Retried: only by the next poll.
  *
- * @param vault - knows all nodes.
+ * @param vault - A client or session that lists all nodes of the cluster.
  *
  * @example
  * ```ts
@@ -52,12 +54,12 @@ export function watchCluster(
   options: WatchEventOptions,
 ): ClosableLoop<WatchEvent>;
 /**
- * Watches a cluster until the signal fires, and yields each change once, without time or severity. Most problems have no
- * event for their end.
+ * Monitors a cluster until the signal fires, and yields each change once, without a timestamp or severity.
+ * For most problems, no event reports the end.
  *
- * A node that hangs delays the first poll by `nodeTimeoutMs` at most, and a later one by a third of that.
+ * An unresponsive node delays the first poll by at most `nodeTimeoutMs`, and later polls by a third of that.
  *
- * @deprecated Pass `format: 1`, whose events have a time, a severity and an end.
+ * @deprecated Pass `format: 1`, whose events have a timestamp and a severity, and report when a problem ends.
  */
 export function watchCluster(
   vault: ClientOrSession<VaultClient>,

@@ -2,9 +2,12 @@ import type { VaultErrorCode } from '../../core/errors.ts';
 import type { AutopilotState } from '../../raft/routes.ts';
 import type { NodeView } from './cluster-view.ts';
 
-/** Something that is wrong for a time. `node` is an address of the client, `id` a `node_id`. */
+/**
+ * A problem that `watchCluster` detects. `node` is a node's address in the client, and `id` is a raft
+ * `node_id`.
+ */
 export type WatchProblem =
-  /** With `sealed`, every node is sealed. */
+  /** `sealed` is set if every node is sealed. */
   | { readonly type: 'no-leader'; readonly sealed?: readonly string[] }
   | { readonly type: 'several-leaders'; readonly nodes: readonly string[] }
   | { readonly type: 'two-clusters'; readonly clusterIds: readonly string[] }
@@ -28,22 +31,28 @@ export type WatchProblem =
 export interface WatchEventHead {
   /** The version of the schema. Within one version, fields may be added; types and meanings stay. */
   readonly format: 1;
-  /** When it was seen, by the client's clock, in ISO 8601. */
+  /** When the event was detected, by the client's clock, in ISO 8601. */
   readonly at: string;
-  /** The last id that the nodes agreed on. `null` until then: sealed nodes do not report it. */
+  /**
+   * The last cluster ID that the nodes agreed on. It is `null` until there is one, because sealed nodes do
+   * not report it.
+   */
   readonly clusterId: string | null;
-  /** An end has the severity of its beginning, so that a filter passes both or neither. */
+  /** An `end` event has the same severity as its `begin` event, so that a filter passes both or neither. */
   readonly severity: 'info' | 'warning' | 'critical';
-  /** Pairs a beginning with its end. No two open problems of a watch have the same key. */
+  /** Pairs a `begin` event with its `end` event. It is unique among the open problems of a watch. */
   readonly key: string;
-  /** One sentence for people. Its wording may change. */
+  /** A human-readable description. Its wording may change between releases. */
   readonly message: string;
 }
 
-/** The event with which a problem began. */
+/** The event that reports the beginning of a problem. */
 export type OpenProblem = WatchEventHead & WatchProblem & { readonly phase: 'begin' };
 
-/** What `watchCluster` yields with `format: 1`. Plain JSON. An end repeats the details of its beginning. */
+/**
+ * An event that `watchCluster` yields with `format: 1`. It can be serialized as JSON. An `end` event repeats
+ * the details of its `begin` event.
+ */
 export type WatchEvent =
   | OpenProblem
   | (WatchEventHead &
@@ -55,16 +64,19 @@ export type WatchEvent =
       readonly to: string;
     });
 
-/** Everything that a watch knows at one moment. */
+/** The current state of a watched cluster. */
 export interface WatchStatus {
   readonly at: string;
   readonly clusterId: string | null;
-  /** A node is missing until it has answered, or timed out, for the first time. */
+  /** The state of each node. A node is omitted until its first request has finished or timed out. */
   readonly nodes: readonly NodeView[];
-  /** The latest report of the current leader. `undefined` without a leader, and while it gives none. */
+  /**
+   * The latest autopilot state from the current leader, or `undefined` if there is no leader or it does not
+   * provide one.
+   */
   readonly autopilot: AutopilotState | undefined;
   readonly snapshotAgeMs: number | undefined;
   readonly problems: readonly OpenProblem[];
-  /** How often another node became the leader since the watch began. */
+  /** The number of leader changes since the watch started. */
   readonly leaderChanges: number;
 }

@@ -3,25 +3,32 @@ import { InvalidInputError } from '../../core/errors.ts';
 import type { ClusterView, WatchLimits } from './cluster-view.ts';
 import type { WatchEvent, WatchStatus } from './watch-event.ts';
 
+/** Options of `watchCluster`. */
 export interface WatchClusterOptions {
-  /** Time between two polls. Default 5000. */
+  /** The time between polls. Default 5000. */
   readonly intervalMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly limits?: { readonly [Key in keyof WatchLimits]?: WatchLimits[Key] | undefined } | undefined;
-  /** How long one node may take for its whole answer before it counts as unreachable. Default 3000. */
+  /** How long a node may take to send its complete response before it counts as unreachable. Default 3000. */
   readonly nodeTimeoutMs?: number | undefined;
-  /** Age of the newest verified snapshot, from the backups' own report. */
+  /** Returns the age of the newest verified snapshot, as recorded by your backups. */
   readonly snapshotAgeMs?: (() => number | undefined | Promise<number | undefined>) | undefined;
-  /** Given each poll, whether anything changed or not; for metrics. */
+  /** Called after every poll, even if nothing changed. Use it to export metrics. */
   readonly onView?: ((view: ClusterView) => void) | undefined;
 }
 
+/** Options of `watchCluster` with `format: 1`. */
 export interface WatchEventOptions extends Omit<WatchClusterOptions, 'onView'> {
   /** The version of the events' schema. */
   readonly format: 1;
-  /** Called with each event before your loop gets it. Nothing is polled without a loop. */
+  /**
+   * Called with each event before it is yielded. The cluster is only polled while you iterate over the watch.
+   */
   readonly onEvent?: ((event: WatchEvent) => void) | undefined;
-  /** Called after every poll and every late answer, whether anything changed or not. Its errors are ignored. */
+  /**
+   * Called after every poll and every late response, even if nothing changed. Errors that it throws are
+   * ignored.
+   */
   readonly onStatus?: ((status: WatchStatus) => void) | undefined;
 }
 
@@ -45,7 +52,7 @@ export function checkWatchOptions(options: WatchClusterOptions & { readonly form
   const { format } = options;
   if (format !== undefined && format !== 1) throw new InvalidInputError('format', 'must be 1');
   const { intervalMs, nodeTimeoutMs, limits } = watchSettings(options);
-  // Without `format`, digits in a string work too, and so does an interval of 0.
+  // For compatibility, a watch without `format` also accepts numeric strings and an interval of 0.
   const read = (value: unknown): unknown =>
     format === undefined && /^\d+$/.test(String(value)) ? Number(value) : value;
   checkNumber('intervalMs', read(intervalMs), {

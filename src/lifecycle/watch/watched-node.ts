@@ -6,10 +6,13 @@ import { type HealthState, readHealth } from '../../sys/health.ts';
 import type { HaNode } from '../../sys/routes.ts';
 import type { NodeView } from './cluster-view.ts';
 
-/** What the leader said of the members when it was asked last. */
+/** The leader's most recent report on the raft members. */
 export interface MembersReport {
   readonly autopilot: AutopilotState;
-  /** API addresses of nodes that call on the leader and are no members. Undefined when the token may not ask. */
+  /**
+   * The API addresses of nodes that send the leader heartbeats but are not members. It is `undefined` if they
+   * could not be read, for example because the token lacks permission.
+   */
   readonly removed: readonly string[] | undefined;
 }
 
@@ -25,22 +28,31 @@ const nodeStates: Readonly<Record<HealthState, NodeView['state']>> = {
   unknown: 'unclear',
 };
 
-/** What servers without integrated storage answer. */
+/** The errors that servers without integrated storage return for the autopilot endpoint. */
 const withoutAutopilot: readonly VaultErrorCode[] = ['NOT_FOUND', 'UNSUPPORTED_BY_SERVER', 'INVALID_REQUEST'];
 
 /**
- * One node that is asked again and again, one question of each kind at a time. A node that hangs, or sends its answer
- * byte by byte, is given up after `timeoutMs`; until then `view` holds what it said last.
+ * A node that is polled repeatedly, with at most one pending request of each kind. A request that hangs, or
+ * whose response trickles in, times out after `timeoutMs`. Until then, `view` keeps the previous result.
  */
 export class WatchedNode {
   readonly address: string;
-  /** Undefined until the first question is answered or given up. */
+  /** The node's latest state. It is `undefined` until the first request has finished or timed out. */
   view: NodeView | undefined;
-  /** `silent`: it left a question open that it has to audit. `stalled`: it is alive all the same. */
+  /**
+   * `silent` means that an audited request timed out. It becomes `stalled` when a later health check shows
+   * that the node is still active.
+   */
   audit: 'fine' | 'silent' | 'stalled' = 'fine';
-  /** Its last report, while it leads and has not failed to give a newer one. */
+  /**
+   * The node's latest autopilot state. It is cleared when the node stops being active or fails to return a
+   * newer one.
+   */
   autopilot: AutopilotState | undefined;
-  /** Why it has refused its report twice in a row. Once is usual during an election. */
+  /**
+   * The error code, once the autopilot request has failed twice in a row. A single failure is normal during
+   * an election.
+   */
   membersError: VaultErrorCode | undefined;
   #refusals = 0;
   readonly #vault: VaultClient;
@@ -50,14 +62,17 @@ export class WatchedNode {
   #report: MembersReport | undefined;
   #failure: { readonly error: unknown } | undefined;
 
-  /** @param vault - speaks to this node and no other. */
+  /** @param vault - A client that sends requests only to this node. */
   constructor(vault: VaultClient, timeoutMs: number) {
     this.address = vault.nodes[0] as string;
     this.#vault = vault;
     this.#timeoutMs = timeoutMs;
   }
 
-  /** Asks for its health, or for its report on the members, unless that question is still open. Never rejects. */
+  /**
+   * Requests the node's health or its report on the members, unless the same request is still pending. Never
+   * rejects.
+   */
   ask(what: 'health' | 'members'): Promise<void> {
     this.#asking[what] ??= (what === 'health' ? this.#askHealth() : this.#askMembers())
       .catch((error: unknown) => {
@@ -69,7 +84,10 @@ export class WatchedNode {
     return this.#asking[what];
   }
 
-  /** The report on the members that came since the last call. @throws what was no failure of the node. */
+  /**
+   * Returns the report on the members that has arrived since the last call, if any. Rethrows an error that
+   * was not a failure of the node, such as an abort.
+   */
   take(): MembersReport | undefined {
     if (this.#failure !== undefined) throw this.#failure.error;
     const report = this.#report;
@@ -77,7 +95,7 @@ export class WatchedNode {
     return report;
   }
 
-  /** Breaks off what is open. */
+  /** Aborts all pending requests. */
   end(): void {
     this.#ended.abort();
   }
@@ -92,7 +110,8 @@ export class WatchedNode {
         state: nodeStates[health.state],
         version: health.version,
         clusterId: health.cluster_id,
-        // Any time between question and answer is right: a slow network is not a wrong clock.
+        // Any server time between request and response counts as correct, so that latency is not mistaken for
+        // clock skew.
         clockSkewSeconds:
           health.server_time_utc - Math.min(Math.max(health.server_time_utc, asked), seconds()),
       };
@@ -103,7 +122,7 @@ export class WatchedNode {
     else if (this.audit === 'silent') this.audit = 'stalled';
   }
 
-  /** Asked of a node whose health is known from the question before. */
+  /** Reads the autopilot state from a node that the previous health check found to be active. */
   async #askMembers(): Promise<void> {
     if (this.view !== undefined && this.#asking.health === undefined)
       this.view = { ...this.view, clockSkewSeconds: undefined };
@@ -138,7 +157,10 @@ export class WatchedNode {
     this.#refusals = 0;
   }
 
-  /** A node that was removed from OpenBao does not notice, and goes on calling on the leader. */
+  /**
+   * Finds removed nodes. A removed OpenBao node does not notice its removal, and keeps sending the leader
+   * heartbeats.
+   */
   async #removed({ servers }: AutopilotState): Promise<readonly string[] | undefined> {
     const vault = this.#vault;
     try {
@@ -150,7 +172,8 @@ export class WatchedNode {
           members.every(({ address }) => `https://${address}` !== node.cluster_address),
         );
       if (outside(Object.values(servers)).length === 0) return [];
-      // Autopilot lists a node that has just joined some seconds later than the configuration does.
+      // A node that has just joined appears in the raft configuration a few seconds before autopilot lists
+      // it.
       const { servers: members } = await this.#within(call => vault.raft.configuration(call));
       return outside(members).map(node => node.api_address.replace(/\/+$/, ''));
     } catch (error) {
@@ -182,7 +205,10 @@ function failedView(address: string, error: unknown): NodeView {
   return { address, state, version: undefined, clusterId: undefined, clockSkewSeconds: undefined };
 }
 
-/** The view of a node that has answered, corrected by what the leader knows. */
+/**
+ * Returns the view of a node that has been polled, marked as `removed` if the leader reports that it is not a
+ * member.
+ */
 export function viewOf({ view, address }: WatchedNode, removed: readonly string[]): NodeView {
   const known = view as NodeView;
   return known.state === 'standby' && removed.includes(address) ? { ...known, state: 'removed' } : known;

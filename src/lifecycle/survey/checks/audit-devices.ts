@@ -127,11 +127,13 @@ export const auditChecks: readonly Check[] = [
     run(it) {
       const { auditDevices, members, autopilot, unseen } = it.survey;
       const { leader } = it;
-      // sys/leader is not audited, and is asked at the same time: if it fails too, the node or the network is slow.
+      // sys/leader is not audited, and is requested at the same time. If it fails too, the node or the
+      // network is slow, and the audit devices are not to blame.
       const answers =
         leader && !unseen.some(({ node, path }) => node === leader.address && path === 'sys/leader');
       const { code, reason } = auditDevices.unseen ?? {};
-      // A request without a token is audited too. If it is refused in time, it is the client's login that hangs.
+      // Unauthenticated requests are audited too. If one was denied in time, auditing works, and the timeout
+      // came from the client's own login.
       const probe = leader?.settings.value?.withoutToken.find(({ path }) => path === 'sys/metrics');
       const isLogin = code === 'TIMEOUT' && probe?.value === false;
       if (

@@ -56,7 +56,8 @@ export const keyChecks: readonly Check[] = [
       const before = it.settings?.keyRotationSeconds;
       const seconds = Math.min(before || quarter, quarter);
       const onlyIf = before === undefined ? 'the interval is not shorter now' : undefined;
-      // Vault ignores a change of "enabled" alone.
+      // Vault ignores a write that changes only "enabled", so an unchanged interval is first set to another
+      // value and then restored.
       for (const interval of seconds === before ? [seconds + 1, seconds] : [seconds])
         it.fail('automatic rotation is off', {
           command: ['write', 'sys/rotate/config', 'enabled=true', `interval=${durationText(interval)}`],

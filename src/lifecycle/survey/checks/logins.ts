@@ -72,7 +72,8 @@ export const loginChecks: readonly Check[] = [
             onlyIf: rights.beforeLimiting(policiesOf(role)),
           });
       for (const [id, role] of secretIds(it)) {
-        // A login must match the networks of both. For its token, those of the secret ID replace those of the role.
+        // A login must match the CIDRs of both the secret ID and the role. For the token, the secret ID's
+        // CIDRs replace the role's.
         const ofToken = id.token_bound_cidrs.length > 0 ? id.token_bound_cidrs : role.token_bound_cidrs;
         const isLimited =
           id.secret_id_num_uses > 0 || [id.cidr_list, role.secret_id_bound_cidrs, ofToken].some(restricts);
@@ -143,7 +144,7 @@ export const loginChecks: readonly Check[] = [
             command: ['write', `sys/${path}tune`, 'listing_visibility=hidden'],
           });
         const seconds = config.max_lease_ttl || (leaseTimes(it, config)?.max_lease_ttl ?? 0);
-        // The server refuses a maximum below the default.
+        // The server rejects a maximum TTL below the default TTL, so a longer default must be lowered too.
         const fields = [
           'max_lease_ttl',
           ...(config.default_lease_ttl > longestSeconds ? ['default_lease_ttl'] : []),
@@ -156,7 +157,8 @@ export const loginChecks: readonly Check[] = [
               `sys/${path}tune`,
               ...fields.map(field => `${field}=${durationText(longestSeconds)}`),
             ],
-            // It shortens tokens that exist, and these come from no login that could be repeated.
+            // The change also shortens existing tokens, and the holder of a token from the token store cannot
+            // simply log in again.
             onlyIf: path === 'auth/token/' ? anotherWayIn : undefined,
           });
       }
@@ -191,15 +193,16 @@ function judgeTokens(
     const { first = 0, total = 0 } = loginLifetime(it, path, role) ?? {};
     const renewed = total > first ? `, and ${spanText(total)} if it is renewed` : '';
     const kept = Object.entries(role.resetByWrite ?? {}).map(([field, value]) => `${field}=${value}`);
-    // Some methods refuse any write while the period is above the mount's maximum.
+    // Some auth methods reject every write to a role while its period exceeds the mount's maximum TTL.
     if (role.token_period > first) kept.push(`token_period=${durationText(first)}`);
     if (total > limit)
       it.fail(`a token of ${path} lasts ${spanText(first)}${renewed}`, {
         severity: first > limit ? 'high' : 'medium',
         advice: replaceTokens,
-        // This field caps all others, and a period too.
+        // token_explicit_max_ttl caps all other TTLs, and also limits periodic tokens.
         command: ['write', path, `token_explicit_max_ttl=${durationText(limit)}`, ...kept],
-        // The token may be all that its holder has left.
+        // If the role's secret IDs expire or run out of uses, the token may be its holder's only remaining
+        // credential.
         onlyIf: role.secret_id_ttl || role.secret_id_num_uses ? rights.beforeLimiting(policies) : undefined,
       });
     const power = unintendedPower(rights, policies);
@@ -221,7 +224,10 @@ function unintendedPower(rights: Rights, policies: readonly string[]): string | 
   return power && `"${others.join('", "')}", which lets a token ${power}`;
 }
 
-/** A break-glass login must still work after years and from any machine, and is of no use without key shares. */
+/**
+ * Break-glass roles are exempt, because they must still work years later and from any machine, and are
+ * useless without key shares.
+ */
 function isEmergency(rights: Rights, role: SurveyedAppRole): boolean {
   return rights.onlyGeneratesRoot(policiesOf(role));
 }

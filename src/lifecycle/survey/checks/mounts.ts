@@ -16,7 +16,8 @@ export const mountChecks: readonly Check[] = [
         if (version !== '2')
           it.fail(`${path} is KV 1, which keeps no old versions`, {
             command: ['kv', 'enable-versioning', '--', path],
-            // A "deny" on secret/private/* no longer matches, and a "read" on secret/* still does.
+            // KV v2 changes the API paths: a "deny" on secret/private/* stops matching, while a "read" on
+            // secret/* still matches.
             onlyIf: 'its clients and policies, also every "deny", have the paths of KV 2',
           });
       for (const [path, options] of it.each(it.here.transitKeys))

@@ -27,7 +27,8 @@ export const nodeChecks: readonly Check[] = [
     run(it) {
       const nodes = it.someNodes;
       const { autopilot } = it.survey;
-      // Only a leader answers for autopilot, also through a standby.
+      // Only a leader can report the autopilot state, even through a standby, so a response proves that there
+      // is one.
       if (nodes.some(({ state }) => state === 'active') || autopilot.value) return;
       const named = nodes.find(({ follows }) => follows && nodes.every(({ address }) => address !== follows));
       const untrusted = nodes.find(node => node.untrusted);

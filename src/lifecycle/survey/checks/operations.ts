@@ -122,7 +122,10 @@ export const operationChecks: readonly Check[] = [
   },
 ];
 
-/** A restore brings back the key shares of the backup's time, and their holders may have destroyed them. */
+/**
+ * Checks that a recent backup uses the current key shares. A restored backup needs the shares from the time
+ * it was taken, and their holders may have destroyed them after a rekey.
+ */
 function judgeShares(it: Inspection, recent: readonly BackupManifest[]): void {
   const seen: Seen<KeyMark> | undefined =
     it.settings && (it.settings.keyMark ?? olderSurvey('the generation of the key shares'));
@@ -145,7 +148,10 @@ function judgeShares(it: Inspection, recent: readonly BackupManifest[]): void {
     );
 }
 
-/** A wrong year or clock would pass until that day comes. One day is allowed for time zones. */
+/**
+ * Reports a date in the future as unknown, because a wrong year or clock would otherwise pass until that
+ * date. One day of tolerance allows for time zones.
+ */
 function doubtIfAhead(it: Inspection, what: string, time: Date | string): void {
   if (it.daysSince(time) < -1)
     it.unknown(`${what} is dated ${new Date(time).toISOString()}, after the survey; check that date`);

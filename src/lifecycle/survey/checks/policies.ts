@@ -7,7 +7,7 @@ import { Rights } from '../grants/rights.ts';
 import { isKv } from '../survey-mounts.ts';
 import { loginTypes } from '../survey-namespace.ts';
 
-/** What the `default` policy of either product allows when it is new. */
+/** The rules of the built-in `default` policy, for both Vault and OpenBao. */
 const shipped = [
   [/^(?:auth\/token\/lookup-self|sys\/internal\/ui\/resultant-acl)$/, ['read']],
   [/^identity\/entity\/(id|name)\/\{\{identity\.entity\.\1\}\}$/, ['read']],
@@ -80,7 +80,8 @@ export const policyChecks: readonly Check[] = [
         if (issuesBatchTokens(it, name, role)) doubtBatchTokens(it, name);
       }
       for (const [token, role] of loginTokens(it, ['approle', ...loginTypes], roles)) {
-        // Where the role fails too, narrowing its policy also narrows its tokens.
+        // A mount that was already reported for the role is skipped, because narrowing the role's policy also
+        // restricts its tokens.
         const ofRole = role === undefined ? [] : readBy(policiesOf(role));
         for (const path of readBy(token.policies))
           if (!ofRole.includes(path)) failToken(it, rights, token, `can read all of ${path}`);

@@ -46,7 +46,8 @@ export const raftChecks: readonly Check[] = [
         it.manual(`the storage "${it.survey.storage}" has no autopilot; check what happens if a node fails`);
       if (!state) return;
       for (const { id, healthy, last_contact } of Object.values(state.servers)) {
-        // Autopilot takes some seconds to notice. A node that is down may have no id, and then be any unmatched member.
+        // Autopilot takes a few seconds to notice a failure. A node that is down may have no ID, in which
+        // case it could be any unmatched member.
         const node = it.someNodes.find(one => one.id === id);
         const down = (node ? [node] : it.someNodes.filter(one => one.id === undefined)).find(
           one => !isOpen(one),

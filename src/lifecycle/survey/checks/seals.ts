@@ -91,7 +91,10 @@ export const sealChecks: readonly Check[] = [
   },
 ];
 
-/** A node that waits to join reports numbers that are not the cluster's. */
+/**
+ * Returns the seal statuses that show the cluster's share count and threshold. Unsealed nodes are preferred,
+ * because a node that is waiting to join reports numbers that are not the cluster's.
+ */
 function schemes(it: NodesInspection): readonly Omit<SealStatus, 'nonce'>[] {
   const found = [...it.ofNodes(({ seal }) => seal)].flatMap(([, seal]) => (seal.initialized ? seal : []));
   if (found.length === 0) it.unknown('no initialized node answers');

@@ -44,10 +44,10 @@ export const tokenChecks: readonly Check[] = [
     title: 'No old token can be renewed forever',
     advice: 'First give its user a new token, or a way to log in.',
     run(it) {
-      // The period of a token can come from its role.
+      // A token's period can come from its role, so this records a gap if the roles could not be read.
       tokenRoles(it);
       const rights = new Rights(it);
-      // A lookup does not show a period that a login role got after the login.
+      // A token lookup does not show a period that was added to the login role after the token was issued.
       const periodic = loginTokens(it, ['approle', ...loginTypes], [...it.here.appRoles, ...loginRoles(it)])
         .filter(([token, role]) => !Number.isFinite(remainingLifetime(it, token, role)))
         .map(([token]) => token)
@@ -76,7 +76,7 @@ export const tokenChecks: readonly Check[] = [
         const powerful = powerfulAmong(token.policies, rights);
         if (powerful.length > 0)
           failToken(it, rights, token, `has an administrator's power: "${powerful.join('", "')}"`);
-        // A renewal applies the role's current limits, so only the time that it already has can exceed them.
+        // A renewal applies the role's current limits, so only the token's remaining TTL can exceed them.
         if (token.ttl > longestSeconds) failToken(it, rights, token, staysValidText(token.ttl), 'medium');
       }
     },
@@ -143,7 +143,8 @@ function judgeLifetime(it: NamespaceInspection, rights: Rights, path: string, ro
       `token_explicit_max_ttl=${durationText(end)}`,
       ...(batch > longestSeconds ? ['token_type=service'] : []),
     ],
-    // It also ends tokens that exist. Without lists, they have the policies of whoever made them.
+    // The change also expires existing tokens. If the role has no policy lists, those tokens have their
+    // creator's policies, which may be an administrator's.
     onlyIf: hasLists(role) ? rights.beforeLimiting(policiesFor(role, rights)) : anotherWayIn,
   });
 }

@@ -11,7 +11,7 @@ import type { Failure } from '../verdict.ts';
 import { durationText } from './lifetime.ts';
 import type { Rights } from './rights.ts';
 
-/** The secret IDs that exist, each with its role as it is now. */
+/** Returns the existing secret IDs, each with the current settings of its role. */
 export function secretIds(it: NamespaceInspection): readonly [SurveyedSecretId, SurveyedAppRole][] {
   const roles = new Map([...it.each(it.here.appRoles)].filter(([, role]) => role.bind_secret_id));
   if (roles.size === 0) return [];
@@ -21,7 +21,10 @@ export function secretIds(it: NamespaceInspection): readonly [SurveyedSecretId, 
   });
 }
 
-/** @param mounts - If given, a folder of tokens that were not looked up is a gap only if one of these is in it. */
+/**
+ * Returns the issued tokens. If `mounts` is given, tokens that were not looked up only count as a gap if
+ * their path prefix contains one of these mounts.
+ */
 export function issuedTokens(
   it: NamespaceInspection,
   mounts?: readonly SurveyedMount[],
@@ -32,7 +35,10 @@ export function issuedTokens(
   return Array.from(it.each(tokens.filter(entry => !isElsewhere(entry))), ([, token]) => token);
 }
 
-/** The tokens of logins at auth methods of these types, each with its role as it is now, unless that was deleted. */
+/**
+ * Returns the tokens issued by auth methods of these types, each with the current settings of its role, or
+ * `undefined` if the role was deleted.
+ */
 export function loginTokens(
   it: NamespaceInspection,
   types: readonly string[],
@@ -41,7 +47,7 @@ export function loginTokens(
   // Disabling an auth method revokes its tokens. Deleting a role does not.
   const mounts = (it.see(it.here.authMethods) ?? []).filter(({ type }) => types.includes(type));
   if (mounts.length === 0) return [];
-  // A token can spell the name of its role as the login did.
+  // A token's metadata can keep the role name in the letter case that the login used.
   const byPath = new Map(Array.from(it.each(roles), ([path, role]) => [path.toLowerCase(), role]));
   return issuedTokens(it, mounts).flatMap(token => {
     const { role = '' } = token;

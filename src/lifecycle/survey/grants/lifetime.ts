@@ -5,7 +5,10 @@ import type { LeaseTimes, SurveyedMount } from '../types/settings.ts';
 
 const forever = Number.POSITIVE_INFINITY;
 
-/** The seconds that the token of a login has at first, and in total if it is renewed as far as the server allows. */
+/**
+ * Returns the initial TTL of a token from this role, and its total lifetime if it is renewed for as long as
+ * the server allows. Both are in seconds.
+ */
 export function loginLifetime(
   it: NamespaceInspection,
   path: string,
@@ -22,8 +25,9 @@ export function loginLifetime(
 }
 
 /**
- * The seconds that the token of a login has left if it is renewed as far as the server allows. A renewal takes the
- * period and the maximum from the role as it is now, but `explicit_max_ttl` from the token. Without a role it fails.
+ * Returns the seconds that a token from a login has left if it is renewed for as long as the server allows. A
+ * renewal takes the period and the maximum TTL from the role's current settings, but `explicit_max_ttl` from
+ * the token. It fails if the role was deleted.
  */
 export function remainingLifetime(
   it: NamespaceInspection,
@@ -43,7 +47,10 @@ export function issuesBatchTokens(it: NamespaceInspection, path: string, role: S
   return isBatch(mountAt(it, path)?.token_type, role.token_type);
 }
 
-/** The most seconds that a caller can get from a token role, for each type of token. 0 if it makes none of that type. */
+/**
+ * Returns the longest lifetime in seconds that a token role allows, per token type. It is 0 for a type that
+ * the role does not issue.
+ */
 export function tokenRoleLifetime(
   it: NamespaceInspection,
   role: SurveyedTokenRole,
@@ -60,7 +67,7 @@ export function tokenRoleLifetime(
   };
 }
 
-/** The times of a mount, with the server's where it has 0. */
+/** Returns a mount's effective TTLs. A TTL of 0 falls back to the system's. */
 export function leaseTimes(it: Inspection, mount: LeaseTimes): LeaseTimes | undefined {
   const server = it.see(it.settings?.leaseTimes) ?? configuredTimes(it);
   return (
@@ -71,7 +78,10 @@ export function leaseTimes(it: Inspection, mount: LeaseTimes): LeaseTimes | unde
   );
 }
 
-/** All that an older survey, or one with an older policy, has. */
+/**
+ * Returns the TTLs from the leader's configuration. They are the only source in a survey from an older
+ * release, or one that ran with an older survey policy.
+ */
 function configuredTimes(it: Inspection): LeaseTimes | undefined {
   const config = it.see(it.see(it.leader?.settings)?.config);
   return (
@@ -88,18 +98,21 @@ function mountAt(it: NamespaceInspection, path: string): SurveyedMount['config']
   return mount?.config;
 }
 
-/** A batch token cannot be renewed. The mount's type wins, unless it is only a default. */
+/**
+ * Whether a login gets a batch token, which cannot be renewed. The mount's token type overrides the role's,
+ * unless it is only a default.
+ */
 function isBatch(ofMount: string | undefined, ofRole: string | undefined): boolean {
   if (ofMount === 'batch' || ofMount === 'service') return ofMount === 'batch';
   return ofRole === 'batch' || (ofRole === 'default' && ofMount === 'default-batch');
 }
 
-/** For people. */
+/** Formats a lifetime for a message. */
 export function spanText(seconds: number): string {
   return seconds === forever ? 'forever' : durationText(seconds);
 }
 
-/** For a command. */
+/** Formats a duration as a CLI argument. */
 export function durationText(seconds: number): string {
   if (seconds % 3600 === 0) return `${seconds / 3600}h`;
   return seconds % 60 === 0 ? `${seconds / 60}m` : `${seconds}s`;

@@ -3,12 +3,12 @@ import { olderSurvey, type SeenList } from '../seen.ts';
 import { loginTypes } from '../survey-namespace.ts';
 import type { SurveyedLoginRole } from '../types/credentials.ts';
 
-/** A role keeps a name as it was written. The server goes by this form. */
+/** Normalizes a policy name as the server does. A role stores the name as it was written. */
 export function policyName(name: string): string {
   return name.trim().toLowerCase();
 }
 
-/** The roles of Kubernetes, JWT, OIDC and certificate logins. */
+/** The roles of the Kubernetes, JWT, OIDC and certificate auth methods. */
 export function loginRoles(it: NamespaceInspection): SeenList<SurveyedLoginRole> {
   return (
     it.here.loginRoles ??

@@ -14,7 +14,10 @@ const emergencyPath =
 
 export const anotherWayIn = 'every administrator has another way to log in';
 
-/** What the policies of one namespace allow. Asking about one that was not seen makes the check `unknown`. */
+/**
+ * Evaluates the policies of one namespace. Querying a policy that the survey could not read makes the check
+ * `unknown`.
+ */
 export class Rights {
   readonly #it: NamespaceInspection;
   readonly #texts: ReadonlyMap<string, Seen<string>>;
@@ -32,13 +35,16 @@ export class Rights {
     return paths.map(path => path.slice(folder.length + 1)).filter(name => name !== 'root');
   }
 
-  /** Whether it is meant to be powerful. */
+  /** Whether a policy is listed in the `adminPolicies` option. */
   isAdmin(name: string): boolean {
     const { options, namespace } = this.#it;
     return options.adminPolicies?.map(policyName).includes(policyName(namespace + name)) === true;
   }
 
-  /** Empty for a policy that does not exist, and `undefined` for one that was not seen. */
+  /**
+   * Returns a policy's path blocks: none if the policy does not exist, and `undefined` if it could not be
+   * read.
+   */
   blocksOf(name: string): readonly PolicyBlock[] | undefined {
     if (!this.#blocks.has(name)) this.#blocks.set(name, this.#read(name));
     return this.#blocks.get(name);
@@ -48,12 +54,18 @@ export class Rights {
     return new Grants(names.flatMap(name => this.blocksOf(name) ?? []));
   }
 
-  /** What a token with all of these policies can do that only administrators should, here or in a namespace below. */
+  /**
+   * Describes an administrator privilege that these policies grant together, in this namespace or a
+   * descendant. Returns `undefined` if they grant none.
+   */
   powerOf(names: readonly string[]): string | undefined {
     return this.#ownPower(names) ?? this.#powerByLogin(names);
   }
 
-  /** What to make sure of before a token or a role with these policies is limited, if it may be an administrator's. */
+  /**
+   * Returns the precondition for restricting a token or role with these policies, if that could lock an
+   * administrator out.
+   */
   beforeLimiting(names: readonly string[]): string | undefined {
     const mayBeAdmin = names.some(name => this.isAdmin(name) || !this.blocksOf(name) || this.powerOf([name]));
     const isComplete = this.#it.here.policies.every(({ unseen }) => unseen === undefined);
@@ -61,7 +73,7 @@ export class Rights {
     return this.#mayGenerateRoot(names) ? 'there is another login that may generate a root token' : undefined;
   }
 
-  /** Whether these policies allow a root token generation, which also takes key shares, and nothing else. */
+  /** Whether these policies allow nothing but root token generation, which also requires key shares. */
   onlyGeneratesRoot(names: readonly string[]): boolean {
     const isNarrow = (name: string): boolean =>
       this.blocksOf(name)?.every(
@@ -81,7 +93,7 @@ export class Rights {
     return this.#powers.get(key);
   }
 
-  /** Who can make a secret ID has the power of its role, because a role ID is no secret. */
+  /** Anyone who can create a secret ID has the privileges of its role, because a role ID is not a secret. */
   #powerByLogin(names: readonly string[]): string | undefined {
     const blocks = names.flatMap(name => this.blocksOf(name) ?? []);
     const writable = blocks.filter(
@@ -121,7 +133,7 @@ export class Rights {
   #read(name: string): readonly PolicyBlock[] | undefined {
     const path = `${folder}/${name}`;
     const absent = name.includes('{{') ? notAsked(`which policy a login makes of ${name}`) : { value: '' };
-    // The folder itself has an entry if the list is not complete.
+    // If the list of policies is incomplete, the survey has an `unseen` entry under the list's own path.
     const text = this.#it.see(this.#texts.get(path) ?? this.#texts.get(folder) ?? absent);
     if (text === undefined) return undefined;
     try {
@@ -134,7 +146,10 @@ export class Rights {
   }
 }
 
-/** The blocks that decide about paths of a namespace below, as a policy of that namespace would write them. */
+/**
+ * Returns the blocks that govern paths in a descendant namespace, with their paths made relative to that
+ * namespace.
+ */
 function inside(namespace: string, blocks: readonly PolicyBlock[]): readonly PolicyBlock[] {
   const grants = new Grants(blocks);
   const depth = namespace.split('/').length - 1;

@@ -1,31 +1,35 @@
 import { anyName } from '../../../policy/patterns.ts';
 import type { SurveyedTokenRole } from '../types/credentials.ts';
 
-/** With any list, even one that only forbids, the server no longer asks whether the caller has a policy itself. */
+/**
+ * Whether a role has a policy list. With any list, even a deny list, the server skips the check that the
+ * caller has the requested policies itself.
+ */
 export function hasLists(role: SurveyedTokenRole): boolean {
   return (
     hasAllowList(role) || Boolean(role.disallowed_policies?.length || role.disallowed_policies_glob?.length)
   );
 }
 
-/** Whether the lists of a role let a policy through. Servers store them in lower case. */
+/** Whether a role's policy lists allow a policy. Servers store the lists in lower case. */
 export function allows(role: SurveyedTokenRole, policy: string): boolean {
   const isIn = (list: 'allowed_policies' | 'disallowed_policies'): boolean =>
     Boolean(role[list]?.includes(policy) || role[`${list}_glob`]?.some(glob => matchesGlob(glob, policy)));
   return (!hasAllowList(role) || isIn('allowed_policies')) && !isIn('disallowed_policies');
 }
 
-/** Whether a role hands out policies of any name, also those that are written later. */
+/** Whether a role allows policies of any name, including policies that are created later. */
 export function isOpenEnded(role: SurveyedTokenRole): boolean {
   return hasLists(role) && allows(role, anyName);
 }
 
-/** The fields to write, so that a role is not open-ended and no longer hands out these policies. */
+/** Returns the fields to write so that a role is not open-ended and does not allow the unwanted policies. */
 export function narrowerLists(role: SurveyedTokenRole, unwanted: readonly string[]): readonly string[] {
   const names = role.allowed_policies?.filter(name => !unwanted.includes(name)) ?? [];
   const globs = role.allowed_policies_glob?.filter(glob => !matchesGlob(glob, anyName)) ?? [];
   const matched = unwanted.filter(name => globs.some(glob => matchesGlob(glob, name)));
-  // An older survey lacks the list, and writing it would drop what it has.
+  // A survey from an older release lacks the deny list, and writing the list would then drop its current
+  // entries.
   const forbids = matched.length > 0 && role.disallowed_policies !== undefined;
   return [
     // Two empty lists would allow any policy.

@@ -2,7 +2,7 @@ import type { SecretIdInfo, TokenInfo } from '../../../auth/routes.ts';
 
 type Names = readonly string[] | null;
 
-/** What the roles of all auth methods say about their tokens. */
+/** The token settings that the roles of all auth methods have in common. */
 export interface SurveyedLoginRole {
   readonly token_ttl: number;
   readonly token_max_ttl: number;
@@ -11,7 +11,7 @@ export interface SurveyedLoginRole {
   readonly token_policies: Names;
   readonly token_no_default_policy?: boolean;
   readonly token_type?: string;
-  /** The fields that a write to the role resets unless it repeats them. */
+  /** The fields that a write to the role resets to their defaults if it omits them. */
   readonly resetByWrite?: Readonly<Record<string, unknown>>;
 }
 
@@ -43,38 +43,44 @@ export interface SurveyedMfa {
   readonly auth_method_types: Names;
 }
 
-/** A token, without the token itself. */
+/** The properties of a token. The token value is not included. */
 export interface SurveyedToken {
   readonly accessor: string;
   readonly displayName: string;
   readonly isRoot: boolean;
   readonly expires: boolean;
-  /** True for a periodic token that has no parent and no `explicit_max_ttl`. */
+  /** True for a periodic orphan token that has no `explicit_max_ttl`. */
   readonly renewsForever: boolean;
-  /** In ISO 8601. */
+  /** The creation time, in ISO 8601. */
   readonly createdAt: string;
-  /** Its own, and those of its entity and groups. */
+  /** The token's own policies, and those of its entity and groups. */
   readonly policies?: readonly string[] | undefined;
-  /** Not set in the root namespace. */
+  /** The token's namespace. It is not set for the root namespace. */
   readonly namespace?: string | undefined;
 }
 
-/** A token that a role has issued, or that has over 32 days left. */
+/** A token that was issued through a role, or whose remaining TTL exceeds 32 days. */
 export interface IssuedToken extends SurveyedToken, Pick<TokenInfo, 'ttl' | 'explicit_max_ttl'> {
-  /** Only its own. */
+  /** The token's own policies, without identity policies. */
   readonly policies: readonly string[];
-  /** Such as `auth/approle/role/web`. The role may have been changed or deleted since. */
+  /**
+   * The path of the issuing role, such as `auth/approle/role/web`. The role may have been changed or deleted
+   * since.
+   */
   readonly role?: string | undefined;
   readonly ageSeconds: number;
   readonly renewable: boolean;
 }
 
-/** The limits of a secret ID. They are set when it is created, and do not follow a change of its role. */
+/**
+ * The limits of a secret ID. They are fixed when it is created, and later changes to its role do not affect
+ * them.
+ */
 export interface SurveyedSecretId
   extends Pick<SecretIdInfo, 'secret_id_ttl' | 'secret_id_num_uses' | 'cidr_list' | 'token_bound_cidrs'> {
   readonly accessor: string;
-  /** Such as `auth/approle/role/web`. */
+  /** The path of the role, such as `auth/approle/role/web`. */
   readonly role: string;
-  /** In ISO 8601. */
+  /** The creation time, in ISO 8601. */
   readonly createdAt: string;
 }

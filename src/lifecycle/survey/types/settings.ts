@@ -11,63 +11,72 @@ import type {
   SurveyedTokenRole,
 } from './credentials.ts';
 
-/** What is the same on all nodes, with what the root namespace has. Surveys of older versions lack the optional parts. */
+/**
+ * The cluster-wide settings, including those of the root namespace. Surveys from older releases lack the
+ * optional fields.
+ */
 export interface ClusterSettings extends NamespaceSettings {
-  /** All other namespaces, by paths such as `shop/eu/`. */
+  /** All other namespaces, with paths such as `shop/eu/`. */
   readonly namespaces?: SeenList<NamespaceSettings> | undefined;
+  /** The token that the survey used. */
   readonly ownToken: Seen<SurveyedToken>;
-  /** What holds for a mount that sets no times of its own. */
+  /** The system's lease TTLs, which apply to mounts that do not set their own. */
   readonly leaseTimes?: Seen<LeaseTimes> | undefined;
-  /** Whether encrypted key shares of a rekey are still in storage. */
+  /** For each rekey backup path, whether encrypted key shares are still stored there. */
   readonly shareBackups: SeenList<boolean>;
-  /** The current key shares. It has no `generation` if the token may not read a snapshot. */
+  /**
+   * Identifies the current set of key shares. `generation` is missing if the token cannot read a snapshot.
+   */
   readonly keyMark?: Seen<KeyMark> | undefined;
+  /** When the current encryption key was installed, in ISO 8601. */
   readonly keyInstalledAt: Seen<string>;
+  /** Whether automatic rotation of the encryption key is enabled. */
   readonly rotatesKey: Seen<boolean>;
-  /** The interval of that rotation. 0 if it has none. */
+  /** The interval of automatic key rotation, or 0 if none is set. */
   readonly keyRotationSeconds?: number | undefined;
   readonly corsOrigins: Seen<readonly string[]>;
   readonly rateLimits: Seen<readonly string[]>;
-  /** The `path` of each rate limit. It is empty for one that covers all requests. */
+  /** The `path` of each rate limit quota. It is empty for a global quota. */
   readonly rateLimitPaths?: SeenList<string> | undefined;
   readonly irrevocableLeases: Seen<number>;
-  /** From the leader's last interval of 10 seconds. */
+  /** Metrics from the leader's most recent 10-second interval. */
   readonly metrics: Seen<{ readonly auditFailures: number; readonly leases: number | undefined }>;
 }
 
-/** What each namespace has for itself. Paths are relative to it. */
+/** The settings of one namespace. Paths are relative to the namespace. */
 export interface NamespaceSettings {
   readonly mounts: Seen<readonly SurveyedMount[]>;
   readonly authMethods: Seen<readonly SurveyedMount[]>;
   /** The text of each ACL policy. */
   readonly policies: SeenList<string>;
-  /** Root tokens, and tokens that need never end. */
+  /** Root tokens, and tokens that never expire or can be renewed forever. */
   readonly tokens: SeenList<SurveyedToken>;
   readonly issuedTokens?: SeenList<IssuedToken> | undefined;
   readonly tokenRoles: SeenList<SurveyedTokenRole>;
   readonly appRoles: SeenList<SurveyedAppRole>;
   readonly secretIds?: SeenList<SurveyedSecretId> | undefined;
-  /** The roles of Kubernetes, JWT, OIDC and certificate logins. */
+  /** The roles of the Kubernetes, JWT, OIDC and certificate auth methods. */
   readonly loginRoles?: SeenList<SurveyedLoginRole> | undefined;
   readonly mfa: SeenList<SurveyedMfa>;
-  /** For each transit key and PKI role: its risky options that are on. */
+  /** For each transit key, the risky options that are enabled. */
   readonly transitKeys: SeenList<readonly string[]>;
+  /** For each PKI role, the risky options that are enabled. */
   readonly pkiRoles: SeenList<readonly string[]>;
 }
 
 /** A secrets engine or an auth method. */
 export interface SurveyedMount extends Pick<MountInfo, 'type' | 'accessor' | 'config'> {
-  /** Such as `secret/` or `auth/approle/`. */
+  /** The mount path, such as `secret/` or `auth/approle/`. */
   readonly path: string;
-  /** Its option `version`. */
+  /** The mount's `version` option. */
   readonly version: string | undefined;
-  /** True if its plugin is a program of its own, and not built in. */
+  /** True if the mount uses an external plugin instead of a built-in one. */
   readonly external?: boolean | undefined;
-  /** False if it is listed, and its plugin is missing or fails. */
+  /** Whether the mount responds to requests. It is false if the mount's plugin is missing or failing. */
   readonly answers?: Seen<boolean> | undefined;
 }
 
-/** In seconds. */
+/** The default and maximum lease TTLs, in seconds. */
 export interface LeaseTimes {
   readonly default_lease_ttl: number;
   readonly max_lease_ttl: number;
