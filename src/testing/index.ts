@@ -1,4 +1,4 @@
-/** A fake Vault or OpenBao, alone or as a cluster, in this process. It must not use the client's code. */
+/** An in-process fake of a Vault or OpenBao server or cluster. It must not use the client's code. */
 
 export type { AuditedLine, DeclaredAudit, Diagnostics, Timing, WorldEvent } from './cluster/world.ts';
 export type { DatabaseUserChange } from './controls/database-users.ts';

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 
-/** The `seal` block of a server's configuration. The fake stands in for the key service too. */
+/** The `seal` block of a server's configuration. The fake also simulates the KMS. */
 export interface FakeSeal {
   /** `shamir`, or a type of auto-unseal such as `transit` or `awskms`. */
   readonly type: string;
-  /** The name of the service's key. All fakes with the same type and name share one key. */
+  /** The name of the KMS key. All fakes with the same type and key name share one key. */
   readonly key?: string;
 }
 

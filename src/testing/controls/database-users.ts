@@ -1,12 +1,15 @@
-/** What the database engine would do to a user of a real database. */
+/** A change that the database secrets engine would make to a user in a real database. */
 export type DatabaseUserChange = {
-  /** `database/`. */
+  /** The mount path, such as `database/`. */
   readonly mount: string;
   readonly connection: string;
-  /** `undefined` when the password of the connection's own user is rotated. */
+  /** The name of the role, or `undefined` when the connection's root credentials are rotated. */
   readonly role: string | undefined;
   readonly username: string;
-  /** The statements of the role, filled in. Empty where a real plugin would use its own. */
+  /**
+   * The role's statements, with their placeholders filled in. It is empty if a real plugin would use its
+   * default statements.
+   */
   readonly statements: readonly string[];
 } & DatabaseUserAction;
 

@@ -4,10 +4,10 @@ import { onAbort } from '../../core/on-abort.ts';
 import { aFunction, aStep, checkArgument } from './check-argument.ts';
 import { Life } from './life.ts';
 
-/** An amount of time: milliseconds, or a string such as `'30s'` or `'1h30m'`. */
+/** A duration, in milliseconds or as a string such as `'30s'` or `'1h30m'`. */
 export type ClockStep = number | string;
 
-/** The clock of every node of a fake. It runs with real time, and the test can move it forward or freeze it. */
+/** The clock that all nodes of a fake share. It follows real time, and a test can advance or freeze it. */
 export class FakeClock {
   readonly #source: () => number;
   #offset = 0;
@@ -17,18 +17,24 @@ export class FakeClock {
   readonly #sleepers = new Map<() => void, number>();
   readonly #life: Life;
 
-  /** Reads `Date` again each time by default, because fake timers may replace it at any moment. */
+  /**
+   * Creates a clock. The default source looks up `Date` on every call, because fake timers may replace it at
+   * any time.
+   */
   constructor(source: () => number = () => Date.now(), life: Life = new Life()) {
     this.#source = source;
     this.#life = life;
   }
 
-  /** Milliseconds since 1970. */
+  /** Returns the current time in milliseconds since the epoch. */
   now(): number {
     return (this.#frozenAt ?? this.#source()) + this.#offset;
   }
 
-  /** For the servers: how far the time was set back since the last call. */
+  /**
+   * Returns how many milliseconds the clock has moved backwards since the last call. Used internally by the
+   * fake.
+   */
   takeStepBack(): number {
     const now = this.now();
     const backMs = Math.max(0, this.#lastMs - now);
@@ -36,7 +42,9 @@ export class FakeClock {
     return backMs;
   }
 
-  /** Moves the clock forward. What falls due happens at the next request. */
+  /**
+   * Advances the clock. Anything that becomes due, such as a lease expiry, takes effect at the next request.
+   */
   advance(by: ClockStep): void {
     this.#life.check('clock.advance');
     checkArgument('clock.advance', by, aStep);
@@ -44,7 +52,10 @@ export class FakeClock {
     this.wake();
   }
 
-  /** Moves the clock forward in steps of 100 ms until `done` returns true. Throws a `RangeError` after `max`. */
+  /**
+   * Advances the clock in steps of 100 ms until `done` returns true. Throws a `RangeError` if that takes
+   * longer than `max`.
+   */
   advanceUntil(done: () => boolean, max: ClockStep = '5m'): void {
     checkArgument('clock.advanceUntil', done, aFunction);
     checkArgument('clock.advanceUntil max', max, aStep);
@@ -72,8 +83,8 @@ export class FakeClock {
   }
 
   /**
-   * This clock for the `clock` option of a `VaultClient`. Its renewals, cache expiry and due backups then follow `advance`.
-   * Its timers do not keep the process alive.
+   * An adapter for the `clock` option of a `VaultClient`. With it, the client's renewals, cache expiry and
+   * scheduled backups follow `advance`. Its timers do not keep the process alive.
    */
   get forClient(): Clock {
     return {
@@ -105,7 +116,7 @@ export class FakeClock {
     }, signal);
   }
 
-  /** Lets everything that waits look again, in the order of its times. */
+  /** Makes all pending timers check the clock again, in the order of their due times. */
   wake(): void {
     const inTurn = [...this.#sleepers].sort(([, one], [, other]) => one - other);
     for (const [look] of inTurn) if (this.#sleepers.has(look)) look();

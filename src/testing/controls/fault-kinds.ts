@@ -4,17 +4,23 @@ import { type ClockStep, stepMs } from './fake-clock.ts';
 import type { Fault } from './fault.ts';
 import type { Effect, ResetPhase } from './strike.ts';
 
-/** What can go wrong with the requests that match. */
+/** The faults that can be injected into matching requests. */
 export interface FaultKinds {
-  /** Answers in place of the server, which never sees the request. */
+  /** Returns this response instead of the server's. The server never sees the request. */
   respond(status: number, body?: unknown, headers?: Readonly<Record<string, string>>): Fault;
-  /** Serves the request at once and answers late. Adds up to `jitter` at random. */
+  /**
+   * Processes the request immediately, but delays the response by `by`, plus a random amount of up to
+   * `jitter`.
+   */
   delay(by: ClockStep, jitter?: ClockStep): Fault;
-  /** Resets the connection: before the request is served, after it was served, or in the middle of the answer's body. */
+  /**
+   * Resets the connection before the request is processed, after it was processed, or in the middle of the
+   * response body.
+   */
   reset(phase: ResetPhase): Fault;
-  /** Never answers. The server does not see the request. */
+  /** Never responds. The server does not see the request. */
   hang(): Fault;
-  /** Changes the bytes of the answer's body. */
+  /** Modifies the bytes of the response body. */
   corrupt(change: (body: Uint8Array) => Uint8Array): Fault;
 }
 

@@ -4,19 +4,19 @@ import { type ClockStep, type FakeClock, stepMs } from './fake-clock.ts';
 import type { Life } from './life.ts';
 import type { Random } from './seeded-random.ts';
 
-/** A fault that was set. Each method limits it further and returns it. */
+/** An injected fault. The methods that restrict when it triggers can be chained. */
 export interface Fault {
-  /** Strikes at most this many times. */
+  /** Triggers the fault at most this many times. */
   times(count: number): Fault;
-  /** Spares this many requests first. */
+  /** Lets this many matching requests pass before the fault triggers. */
   skip(count: number): Fault;
-  /** Strikes with this probability. Chance comes from the seed. */
+  /** Triggers the fault with this probability, from 0 to 1. The outcome is determined by the fake's seed. */
   probability(chance: number): Fault;
-  /** Ends after this time on the fake's clock. */
+  /** Makes the fault expire after this duration on the fake's clock. */
   until(step: ClockStep): Fault;
-  /** Ends the fault now. Requests that it has already affected stay affected. */
+  /** Removes the fault. Requests that it has already affected stay affected. */
   remove(): void;
-  /** How many times it has struck. */
+  /** The number of times that the fault has triggered. */
   readonly struck: number;
 }
 

@@ -25,10 +25,11 @@ interface FaultyServers {
 /** How a server stores its data, which decides what a broken disk does. */
 export type Disk = 'raft' | 'files' | 'none';
 
+/** Options of {@link Faults.storage}. */
 export interface StorageFaultOptions {
-  /** For a slow disk: how much later writes are answered. Default one second. */
+  /** For a slow disk, how long the responses to writes are delayed. Default one second. */
   readonly by?: ClockStep;
-  /** The id of the node with this disk. Default: all nodes. */
+  /** The ID of the affected node. Default: all nodes. */
   readonly node?: string;
 }
 
@@ -53,7 +54,10 @@ type StorageFault = SetFault & {
   readonly ms: number;
 };
 
-/** Sets faults on requests, audit devices, disks and rates. If several match a request, the first that strikes counts. */
+/**
+ * Injects faults into requests, audit devices and disks, and sets rate limits. If several faults match a
+ * request, only the first one that triggers applies.
+ */
 export class Faults {
   #requestFaults: readonly RequestFault[] = [];
   #auditFaults: readonly AuditFault[] = [];
@@ -73,10 +77,11 @@ export class Faults {
   }
 
   /**
-   * Sets a fault on the requests that match: `vault.faults.on({ path: 'secret/*' }).respond(503).times(2)`.
+   * Injects a fault into matching requests, as in
+   * `vault.faults.on({ path: 'secret/*' }).respond(503).times(2)`.
    *
-   * @throws {@link InvalidInputError} for a node that does not exist, and for what no server could do, such as
-   * a status below 200.
+   * @throws {@link InvalidInputError} for an unknown node, and for a response that no server could send, such
+   * as a status below 200.
    */
   on(match: RequestMatch): FaultKinds {
     const { life, nodes } = this.#servers;
@@ -94,8 +99,8 @@ export class Faults {
   }
 
   /**
-   * Makes writes to an audit device fail, or to all of them. The server refuses requests when no device is left that
-   * works. `'all'` includes devices that are enabled later.
+   * Makes writes to one audit device fail, or to all of them. The server rejects requests when no working
+   * device is left. `'all'` includes devices that are enabled later.
    *
    * @throws {@link InvalidInputError} if the device is neither enabled nor declared in the configuration.
    */
@@ -113,28 +118,31 @@ export class Faults {
   }
 
   /**
-   * Breaks the disk of all servers, or of the one named by `node`. `'slow'` works on any storage: the server answers a
-   * request that writes `by` later, by default one second.
+   * Injects a disk fault on all servers, or on the one named by `node`. `'slow'` works with any storage, and
+   * delays the response to each request that writes by `by`, which defaults to one second.
    *
    * **Raft storage** behaves like OpenBao 2.7.2 and Vault 1.21.0 on a full or read-only file system:
    *
-   * - The active node refuses its first write: 500, for some endpoints 400, usually with `unable to store logs within log
-   *   store`. Until then it serves reads and requests that store nothing.
-   * - That write costs it the leadership. `sys/health` is 429, and requests get 500 `local node not active but active
-   *   cluster node not found`. OpenBao still answers reads.
-   * - `'full'`: the servers hold elections until one with a working disk wins, 5 to 10 seconds apart. A lone server
-   *   waits until there is space again. Nothing is sealed, and refused writes are not applied.
-   * - `'read-only'`: the process ends at its next election. Remove the fault, then call `restart`.
-   * - In a cluster, the other servers answer 307 to the former leader until a new one is elected. A server with a full disk
-   *   does not notice the new leader until it has space again.
-   * - A standby with a broken disk goes unnoticed: it answers reads with the data it had.
+   * - The active node rejects the first write with 500 (400 on some endpoints), usually with
+   *   `unable to store logs within log store`. Until then, it serves reads and other requests that store
+   *   nothing.
+   * - After that write, the node loses its leadership. `sys/health` returns 429, and requests fail with 500
+   *   `local node not active but active cluster node not found`. OpenBao still serves reads.
+   * - With `'full'`, the servers hold an election every 5 to 10 seconds until one with a working disk wins. A
+   *   single server waits until it has space again. No node is sealed, and rejected writes are not applied.
+   * - With `'read-only'`, the process exits at its next election. Remove the fault, then call `restart`.
+   * - In a cluster, the other servers redirect (307) to the former leader until a new one is elected. A
+   *   server with a full disk does not notice the new leader until it has space again.
+   * - A standby with a failed disk goes unnoticed, and serves reads from its stale data.
    *
-   * An election that fails counts as a strike, so `times(1)` is one refused write. The fake throws `UNSUPPORTED_BY_FAKE`
-   * where real servers were not observed: other endpoints, and writes while too many standbys have broken disks. A
-   * real full disk may still take small writes; the fake's takes none.
+   * A failed election counts as a trigger of the fault, so `times(1)` rejects exactly one write. The fake
+   * throws `UNSUPPORTED_BY_FAKE` where the behaviour of real servers is unknown: on other endpoints, and for
+   * writes while too many standbys have failed disks. A real full disk may still accept small writes, but the
+   * fake's accepts none.
    *
-   * **File storage** behaves like OpenBao 2.6.2: each write is refused with `write /vault/data/…: no space left on device`,
-   * and `sys/health` stays 200. A full disk still deletes.
+   * **File storage** behaves like OpenBao 2.6.2: each write is rejected with
+   * `write /vault/data/…: no space left on device`, and `sys/health` still returns 200. Deletes succeed on a
+   * full disk.
    *
    * @throws {@link InvalidInputError} for `'full'` and `'read-only'` on a fake without a disk. Create it with
    * `{ storage: 'raft' }`.
@@ -161,9 +169,9 @@ export class Faults {
   }
 
   /**
-   * Limits the requests per second from one client address. The active server refuses further ones as it does over a quota:
-   * 429 `rate limit quota exceeded`. As with a quota, `sys/health`, `sys/seal-status`, `sys/unseal` and other exempt
-   * paths are not limited.
+   * Limits the requests per second from each client address. The active server rejects excess requests as a
+   * rate limit quota does, with 429 `rate limit quota exceeded`. As with a quota, `sys/health`,
+   * `sys/seal-status`, `sys/unseal` and the other exempt paths are not limited.
    */
   rateLimit(perSecond: number): Fault {
     this.#servers.life.check('faults.rateLimit');
@@ -176,7 +184,7 @@ export class Faults {
     return made;
   }
 
-  /** Removes every fault, and ends `buggify`. */
+  /** Removes every fault, and turns off `buggify`. */
   clear(): void {
     this.#servers.life.check('faults.clear');
     this.#requestFaults = [];
@@ -186,12 +194,15 @@ export class Faults {
     this.#buggify?.calm();
   }
 
-  /** For the servers: whether a disk has a fault. */
+  /** Whether any disk fault is set. Used internally by the fake. */
   get onStorage(): boolean {
     return this.#storageFaults.length > 0;
   }
 
-  /** For the servers: why a write to a node's disk fails now. Counts. A full disk still deletes files. */
+  /**
+   * Returns the fault that makes this write to a node's disk fail, and counts it as triggered. Deleting a
+   * file succeeds on a full disk. Used internally by the fake.
+   */
   storageFails(node: string, change: 'put' | 'delete' = 'put'): StorageFaultMode | undefined {
     const deletesFile = change === 'delete' && this.#servers.disk === 'files';
     const struck = this.#storageFaults.find(
@@ -200,14 +211,20 @@ export class Faults {
     return struck?.mode === 'slow' ? undefined : struck?.mode;
   }
 
-  /** For the servers: why every write to a node's disk would fail now. */
+  /**
+   * Returns the fault that would currently make every write to a node's disk fail. Used internally by the
+   * fake.
+   */
   brokenDisk(node: string): StorageFaultMode | undefined {
     if (this.#storageFaults.length === 0) return undefined;
     const sure = this.#storageFaults.find(fault => isBroken(fault, node) && fault.isSure);
     return sure?.mode === 'slow' ? undefined : sure?.mode;
   }
 
-  /** For the servers: how much later a request that wrote is answered. */
+  /**
+   * Returns how long to delay the response to a request that wrote to a node's disk. Used internally by the
+   * fake.
+   */
   storageDelayMs(node: string): number {
     const slow = this.#storageFaults.find(
       fault => fault.mode === 'slow' && isOn(fault, node) && fault.strikes(),
@@ -215,7 +232,7 @@ export class Faults {
     return slow?.ms ?? 0;
   }
 
-  /** For the servers: the rate limits that were set as faults. */
+  /** The rate limits that were set with `rateLimit`. Used internally by the fake. */
   get rateLimits(): readonly RateFault[] {
     return this.#rateFaults;
   }
@@ -225,19 +242,25 @@ export class Faults {
     return this.#buggify !== undefined;
   }
 
-  /** For the servers: whether `buggify` makes this go wrong now. */
+  /** Returns whether `buggify` injects a fault at this site. Used internally by the fake. */
   buggifies(site: BuggifySite): boolean {
     return this.#buggify?.fires(site) ?? false;
   }
 
-  /** For the servers: what happens to this request. Counts. */
+  /**
+   * Returns the effect of the faults on a request, and counts the fault as triggered. Used internally by the
+   * fake.
+   */
   strike(request: MatchedRequest): Strike {
     const fault = this.#requestFaults.find(one => requestMatches(one.match, request) && one.strikes());
     if (fault !== undefined) return strikeOf(fault.effect, this.#random);
     return this.#buggify === undefined ? noStrike : strikeByChance(this.#buggify);
   }
 
-  /** For the servers: whether a write to this audit device fails now. Counts. */
+  /**
+   * Returns whether this write to an audit device fails, and counts the fault as triggered. Used internally
+   * by the fake.
+   */
   auditFails(device: string, phase: 'request' | 'response'): boolean {
     const struck = this.#auditFaults.some(
       fault =>

@@ -4,19 +4,19 @@ import { checkArgument } from './check-argument.ts';
 import { secretFinder } from './find-secret.ts';
 import { checkMatch, decodePath, type RequestMatch, requestMatches } from './request-match.ts';
 
-/** One request that reached a node, and its status. */
+/** A request that reached a node, with the status of its response. */
 export interface LoggedRequest {
   readonly atMs: number;
   readonly node: string;
   readonly method: string;
-  /** Decoded, with `/v1/`, without the query. */
+  /** The decoded path, including `/v1/` and without the query string. */
   readonly path: string;
   readonly query: string;
-  /** Lower-case names. */
+  /** The request headers, with lower-case names. */
   readonly headers: Readonly<Record<string, string>>;
-  /** Empty for a snapshot. */
+  /** The request body. It is empty for a snapshot. */
   readonly body: string;
-  /** The status of the answer. `undefined` if the connection was cut, or nothing was answered. */
+  /** The response status, or `undefined` if the connection was dropped or no response was sent. */
   readonly status: number | undefined;
 }
 
@@ -27,7 +27,7 @@ export interface ServedRequest extends LoggedRequest {
 
 /** What a policy must grant for one request. */
 export interface NeededAccess {
-  /** As in a policy of the token's namespace. Ends with `/` for list and scan. */
+  /** The path as a policy in the token's namespace would name it. It ends with `/` for list and scan. */
   readonly path: string;
   readonly capabilities: readonly (
     | 'create'
@@ -78,7 +78,7 @@ function utf8({ buffer, byteOffset, length }: Uint8Array): string {
   return Buffer.from(buffer, byteOffset, length).toString();
 }
 
-/** Every request, in order, with its tokens and keys. */
+/** Records every request in order, including the tokens and keys that it carried. */
 export class RequestLog {
   #entries: LoggedRequest[] = [];
   #keeps = true;
@@ -113,7 +113,10 @@ export class RequestLog {
     this.#entries = [];
   }
 
-  /** Keeps no requests. For a server in its own process, where nobody could read them. */
+  /**
+   * Turns off recording and clears the log. Use it when the fake runs in its own process, where no test can
+   * read the log.
+   */
   keepNothing(): void {
     this.#keeps = false;
     this.clear();
@@ -125,10 +128,10 @@ export class RequestLog {
   }
 
   /**
-   * Throws if a secret was sent in a path, query, header or body: as it is, percent-encoded, in a form, with JSON
-   * escapes, in base64, base64url or hex, or in several of these inside each other. Compressed and encrypted data is not
-   * searched. `except` names requests that may contain it: for an unseal share, `{ path: '/v1/sys/unseal' }`. The error
-   * does not show the secret.
+   * Throws if a secret was sent in a path, query, header or body. It finds the secret as plain text,
+   * percent-encoded, form-encoded, JSON-escaped, in base64, base64url or hex, and in nested combinations of
+   * these. Compressed and encrypted data is not searched. `except` selects requests that may contain the
+   * secret, such as `{ path: '/v1/sys/unseal' }` for a key share. The error does not include the secret.
    */
   assertNeverSent(secret: string, except?: RequestMatch): void {
     checkArgument('assertNeverSent', secret, {

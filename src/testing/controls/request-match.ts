@@ -2,17 +2,18 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { parseGoBool } from '../wire/weak-decode.ts';
 import { aString, checkMembers, either, type Rule, type Rules } from './check-argument.ts';
 
-/** Selects requests. What is left out matches everything. */
+/** Selects requests. An omitted field matches every request. */
 export interface RequestMatch {
   /** An HTTP method. `PUT` and `POST` are the same. `LIST` and `SCAN` also match a GET with `list=true` or `scan=true`. */
   readonly method?: string;
   /**
-   * The path, with or without `/v1/`. A string must match all of it: `*` stands for any text, and a segment `+` for one
-   * segment. Parameters after a `?` must be among those of the request. A regular expression is tested against the
-   * decoded path with `/v1/`; if it begins with `^` and a name, also against the path without.
+   * The path, with or without `/v1/`. A string must match the whole path: `*` matches any text, and a `+`
+   * segment matches one segment. Query parameters after a `?` must be present in the request. A regular
+   * expression is tested against the decoded path including `/v1/`. If it begins with `^` followed by a name,
+   * it is also tested against the path without that prefix.
    */
   readonly path?: string | RegExp;
-  /** A node's id. */
+  /** The ID of the node that receives the request. */
   readonly node?: string;
 }
 

@@ -17,16 +17,24 @@ import { localNames, serverTls, type TlsFiles } from './tls-files.ts';
 
 export type { TlsFiles } from './tls-files.ts';
 
+/** Options of a fake's `listen` method. */
 export interface ListenOptions {
-  /** The port of the first node. Each further node has the tenth port after it. Default: free ports. */
+  /**
+   * The port of the first node. It increases by `portStep` for each further node. Default: any free ports.
+   */
   readonly port?: number;
-  /** The `api_addr` that a single server names in its answers. Default: its open port. */
+  /**
+   * The `api_addr` that a single server advertises in its responses. Default: the address that it listens on.
+   */
   readonly advertise?: string;
-  /** The distance between the ports of two nodes. Default 10. */
+  /** The difference between the ports of consecutive nodes. Default 10. */
   readonly portStep?: number;
-  /** `true` creates a certificate for 127.0.0.1 and localhost. Clients trust it with `caPem` of the result. */
+  /**
+   * Enables TLS. `true` generates a certificate for 127.0.0.1 and localhost, which clients can trust through
+   * `caPem` of the result.
+   */
   readonly tls?: boolean | TlsFiles;
-  /** Another loopback address of this machine. Default 127.0.0.1. Other addresses are refused. */
+  /** The loopback address to listen on. Other addresses are rejected. Default 127.0.0.1. */
   readonly host?: string;
 }
 
@@ -43,7 +51,7 @@ export interface Listening extends AsyncDisposable {
   /** The URL of the first node. */
   readonly url: string;
   readonly urls: readonly string[];
-  /** The authority that clients must trust, if `tls` was `true`. */
+  /** The CA certificate that clients must trust, if `tls` was `true`. */
   readonly caPem?: string;
   /** Closes every connection and port. */
   close(): Promise<void>;

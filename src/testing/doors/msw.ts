@@ -1,6 +1,6 @@
-/** The part of MSW's `http` that is used. */
+/** The part of MSW's `http` object that `mswHandlers` uses. */
 export interface MswHttp<Handler> {
-  /** Makes a handler for requests of every HTTP method to `path`. */
+  /** Creates a handler for requests to `path` with any HTTP method. */
   all(path: string, resolver: (info: { readonly request: Request }) => Promise<Response>): Handler;
 }
 
@@ -11,14 +11,15 @@ export interface MswNode {
 }
 
 /**
- * Returns handlers for MSW's `setupServer` that answer every request to the fake's URLs. Pass `http` from your own
- * `msw`.
+ * Returns handlers for MSW's `setupServer` that pass every request for the fake's URLs to the fake. Pass
+ * `http` from your own copy of `msw`.
  *
- * MSW does not answer LIST and SCAN requests from `http.request` (axios, got). Give those clients `fake.agent()`.
- * With `fetch` they work.
+ * MSW does not handle LIST and SCAN requests from `http.request` (axios, got), so give those clients
+ * `fake.agent()` instead. These methods do work with `fetch`.
  *
- * @param origin - Where the code under test expects the server, for example `https://vault.internal:8200`. In a
- * cluster, it leads to the first node; the nodes keep their own URLs.
+ * @param origin - The origin at which the code under test expects the server, such as
+ *   `https://vault.internal:8200`. In a cluster, it maps to the first node, and the nodes keep their own
+ *   URLs.
  */
 export function mswHandlers<Handler>(
   fake: MswNode | { readonly nodes: readonly MswNode[] },

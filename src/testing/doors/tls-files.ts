@@ -3,11 +3,13 @@ import { createSecureContext, type TlsOptions } from 'node:tls';
 import { InvalidInputError } from '../../core/errors.ts';
 import { makeCertificate } from './certificate.ts';
 
-/** Each is a path to a PEM file, or the PEM string itself. */
+/**
+ * The TLS certificate and key of a listener. Each field is the path of a PEM file, or the PEM text itself.
+ */
 export interface TlsFiles {
   readonly cert: string;
   readonly key: string;
-  /** Clients must show a certificate signed by this authority. */
+  /** If set, clients must present a certificate that this CA has signed. */
   readonly clientCa?: string;
 }
 

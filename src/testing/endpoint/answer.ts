@@ -27,7 +27,7 @@ export interface LoginGrant {
   readonly alias?: { readonly name: string; readonly metadata?: Readonly<Record<string, string>> };
   /** Aliases of external groups on this mount. The entity becomes a member of exactly these. */
   readonly groupAliases?: readonly string[];
-  /** Seconds. 0 or absent: the mount's. */
+  /** The token's TTL in seconds. If it is 0 or omitted, the mount's default applies. */
   readonly ttl?: number;
   readonly maxTtl?: number;
   readonly explicitMaxTtl?: number;

@@ -1,11 +1,14 @@
 import type { AuditedLine } from '../cluster/world.ts';
 import type { Harness } from '../front/harness.ts';
 
-/** What the audit devices of all nodes wrote. The fake writes no files: this is the content of its file devices. */
+/** The output of the audit devices of all nodes. The fake writes no files, so read its file devices here. */
 export interface AuditTap {
-  /** The lines, oldest first, without newlines. `which` limits them to one device (`file/`) or one node. */
+  /**
+   * Returns the lines, oldest first, without newlines. `which` filters them by device (such as `file/`) or by
+   * node.
+   */
   lines(which?: AuditWhich): readonly string[];
-  /** The same lines, parsed. */
+  /** Returns the same lines as `lines`, parsed as JSON. */
   entries(which?: AuditWhich): readonly Readonly<Record<string, unknown>>[];
   /** Calls `listener` for every new line. Returns a function that unsubscribes it. */
   on(listener: (line: AuditedLine) => void): () => void;
@@ -13,6 +16,7 @@ export interface AuditTap {
   clear(): void;
 }
 
+/** Filters audit lines by device path and by node ID. */
 export interface AuditWhich {
   readonly device?: string;
   readonly node?: string;

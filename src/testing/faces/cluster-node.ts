@@ -8,11 +8,11 @@ import type { FakeFlavor } from '../wire/flavor.ts';
 export interface FakeClusterNode {
   readonly id: string;
   readonly url: string;
-  /** `host:port` of the cluster port. */
+  /** The `host:port` that the node uses for traffic between nodes. */
   readonly clusterAddress: string;
-  /** Reaches the whole cluster. A path without a host goes to this node. */
+  /** A `fetch` that can reach every node of the cluster. A path without a host goes to this node. */
   readonly fetch: typeof globalThis.fetch;
-  /** The version that it runs. Every node of a fake has it. */
+  /** The product and version that the node runs. It is always set on the nodes of a fake. */
   readonly flavor?: FakeFlavor;
   readonly alive: boolean;
   readonly sealed: boolean;

@@ -33,7 +33,7 @@ export interface FakeInitResult {
   readonly rootToken: string;
 }
 
-/** A cluster on integrated storage in this process. */
+/** A fake cluster with integrated storage that runs in this process. */
 export class FakeCluster<F extends FakeFlavor = Flavor> extends Fake<F> {
   readonly #handles = new WeakMap<FakeNode, FakeClusterNode>();
   readonly #basePort: number;
@@ -54,19 +54,19 @@ export class FakeCluster<F extends FakeFlavor = Flavor> extends Fake<F> {
     return this.world.nodes.map(node => this.#handle(node));
   }
 
-  /** The node with this id: `node1`, `node2`, … */
+  /** Returns the node with this ID, such as `node1` or `node2`. */
   node(id: string): FakeClusterNode {
     return this.#handle(this.#find('node', id));
   }
 
-  /** The active node, or `undefined` while there is none. */
+  /** Returns the active node, or `undefined` if there is none. */
   leader(): FakeClusterNode | undefined {
     settle(this.world);
     const active = this.world.nodes.find(node => node.isActive);
     return active && this.#handle(active);
   }
 
-  /** Adds an uninitialized node. It does not join by itself. */
+  /** Adds an uninitialized node. It does not join the cluster automatically. */
   add(): FakeClusterNode {
     this.world.life.check('add');
     const { id, url } = placeOf(this.world.nodes.length, this.#basePort);
@@ -75,7 +75,10 @@ export class FakeCluster<F extends FakeFlavor = Flavor> extends Fake<F> {
     return this.#handle(node);
   }
 
-  /** Initializes the first node, joins and unseals the others, and makes them voters. Default: 5 shares, threshold 3. */
+  /**
+   * Initializes the first node, then joins and unseals the others and promotes them to voters. Default: 5
+   * shares with a threshold of 3.
+   */
   initAndUnseal(config: { readonly shares?: number; readonly threshold?: number } = {}): FakeInitResult {
     this.world.life.check('initAndUnseal');
     const { shares = 5, threshold = 3 } = config;
@@ -92,17 +95,18 @@ export class FakeCluster<F extends FakeFlavor = Flavor> extends Fake<F> {
     };
   }
 
-  /** Ends a node's process at once, like a power cut. */
+  /** Kills a node's process immediately, as a power failure would. */
   kill(id: string): void {
     this.#changeNode('kill', id, node => node.kill());
   }
 
   /**
-   * Starts a node on its data. It is sealed, unless it has an auto-unseal.
+   * Restarts a node with its existing data. It comes back sealed, unless it uses auto-unseal.
    *
-   * @param changes - `flavor` installs another version of the same product. `seal` and `previousSeal` replace the seals
-   *   of its configuration, for a migration; `seal` is Shamir by default. With `flavor` alone, the seals stay. A node
-   *   whose data is of an auto-unseal that is neither of the two does not start.
+   * @param changes - `flavor` installs another version of the same product. `seal` and `previousSeal` replace
+   *   the seals in the node's configuration, for a seal migration; `seal` defaults to Shamir. If only
+   *   `flavor` is given, the seals are kept. A node does not start if its data was sealed with an auto-unseal
+   *   that is neither of the two.
    */
   restart(
     id: string,
@@ -125,27 +129,27 @@ export class FakeCluster<F extends FakeFlavor = Flavor> extends Fake<F> {
     this.#changeNode('restart', id, node => node.restart(keepsSeals ? undefined : configured, flavor));
   }
 
-  /** Ends a node, deletes its data and starts it as a new one. */
+  /** Stops a node, deletes its data and starts it again uninitialized. */
   wipe(id: string): void {
     this.#changeNode('wipe', id, node => node.wipe());
   }
 
-  /** Seals one node. It takes no requests until it has enough key shares again. */
+  /** Seals one node. It rejects requests until it is unsealed again. */
   seal(id: string): void {
     this.#changeNode('seal', id, node => node.sealNow());
   }
 
-  /** Freezes a process: its connections stay open, and it does not answer. */
+  /** Freezes a node's process. Its connections stay open, but it does not respond. */
   pause(id: string): void {
     this.#changeNode('pause', id, node => node.pause());
   }
 
-  /** Lets a paused node run again. */
+  /** Resumes a paused node. */
   resume(id: string): void {
     this.#changeNode('resume', id, node => node.resume());
   }
 
-  /** Makes the active node step down. Another one is elected. */
+  /** Makes the active node step down, which triggers an election. */
   stepDown(): void {
     this.#change('stepDown', () => {
       const active = this.world.nodes.find(node => node.isActive);
@@ -153,7 +157,7 @@ export class FakeCluster<F extends FakeFlavor = Flavor> extends Fake<F> {
     });
   }
 
-  /** Makes a node the active one. It must be an unsealed voter with a quorum. */
+  /** Makes a node the active one. It must be an unsealed voter that can reach a quorum. */
   elect(id: string): void {
     this.#changeNode('elect', id, node => {
       const { group } = node;
@@ -168,8 +172,8 @@ export class FakeCluster<F extends FakeFlavor = Flavor> extends Fake<F> {
   }
 
   /**
-   * Splits the network: nodes in different groups do not reach each other. Nodes that are not named form one more group.
-   * Clients still reach all nodes.
+   * Partitions the network, so that nodes in different groups cannot reach each other. Unlisted nodes form
+   * one more group. Clients can still reach all nodes.
    */
   partition(...groups: readonly (readonly string[])[]): void {
     checkArgument('partition', groups, arrayOf(arrayOf(aString)));
@@ -186,8 +190,9 @@ export class FakeCluster<F extends FakeFlavor = Flavor> extends Fake<F> {
   }
 
   /**
-   * Holds up the traffic between a node and the others for this time, by default until `heal()`. Requests that are forwarded
-   * over these connections are late, not lost. Clients still reach the node.
+   * Stalls the traffic between a node and its peers for the given time, or by default until `heal()`.
+   * Requests that are forwarded over these connections are delayed, not lost. Clients can still reach the
+   * node.
    */
   clog(id: string, step?: ClockStep): void {
     if (step !== undefined) checkArgument('clog step', step, aStep);
@@ -197,8 +202,9 @@ export class FakeCluster<F extends FakeFlavor = Flavor> extends Fake<F> {
   }
 
   /**
-   * Makes the data of a standby late, by a number of writes or by a time such as `'2s'`. `Infinity` stops it at the present
-   * state. 0 and `heal()` end it. OpenBao's standbys answer reads from this data and check writes against it.
+   * Makes a standby lag behind the leader, by a number of writes or by a duration such as `'2s'`. `Infinity`
+   * freezes its data at the current state, and 0 or `heal()` removes the lag. OpenBao standbys serve reads
+   * from this stale data, and validate writes against it.
    */
   lag(id: string, behind: number | string): void {
     checkArgument('lag behind', behind, aLag);
@@ -209,7 +215,7 @@ export class FakeCluster<F extends FakeFlavor = Flavor> extends Fake<F> {
     });
   }
 
-  /** Ends partitions, clogs, pauses and lags. */
+  /** Removes all partitions, clogs, pauses and lags. */
   heal(): void {
     this.#change('heal', () => {
       for (const node of this.world.nodes) {
@@ -224,8 +230,8 @@ export class FakeCluster<F extends FakeFlavor = Flavor> extends Fake<F> {
   }
 
   /**
-   * Returns a `fetch` that goes through a load balancer in front of all nodes. It takes paths, and every address that is
-   * not a node's own, such as `https://vault.internal/v1/sys/health`.
+   * Returns a `fetch` that goes through a load balancer in front of all nodes. It accepts paths, and any URL
+   * that is not a node's own, such as `https://vault.internal/v1/sys/health`.
    */
   lb(strategy: LoadBalancing = 'health'): typeof globalThis.fetch {
     this.world.life.check('lb');
@@ -277,13 +283,17 @@ function placeOf(index: number, basePort: number): { readonly id: string; readon
 }
 
 /**
- * Creates a Vault or OpenBao cluster on integrated storage in this process. Its nodes are uninitialized; `initAndUnseal()`
- * brings the cluster up in one step. They can be killed, partitioned, healed and joined like real ones.
+ * Creates a fake Vault or OpenBao cluster with integrated storage in this process. Its nodes are
+ * uninitialized, and `initAndUnseal()` brings the cluster up in one step. Nodes can be killed, partitioned,
+ * healed and joined like real ones.
  */
 export function createFakeCluster<F extends FakeFlavor = Flavor>(
   options?: FakeClusterOptions<F>,
 ): FakeCluster<Flavor | F>;
-/** The same, for the flavors of the first release. `ReturnType` and `Parameters` read this signature. */
+/**
+ * Creates a fake Vault or OpenBao cluster in this process. This overload accepts only a {@link Flavor}, and
+ * is the signature that `ReturnType` and `Parameters` see.
+ */
 export function createFakeCluster(options?: FakeClusterOptions): FakeCluster;
 export function createFakeCluster(options: FakeClusterOptions<FakeFlavor> = {}): FakeCluster<FakeFlavor> {
   return new FakeCluster(options);

@@ -6,61 +6,79 @@ import type { FakeFlavor, Flavor } from '../wire/flavor.ts';
 export interface FakeOptions<F extends FakeFlavor = Flavor> {
   /** The server to imitate. Default `openbao-2.7`. */
   readonly flavor?: F;
-  /** The source of everything random: the same seed gives the same ids and keys. Default: a new one each time. */
+  /**
+   * Seeds all randomness, so that the same seed produces the same IDs and keys. Default: a new random seed.
+   */
   readonly seed?: number | string;
-  /** Returns the time in milliseconds since 1970. Default `Date.now`, so that fake timers work. */
+  /**
+   * Returns the current time in milliseconds since the epoch. Default `Date.now`, so that fake timers work.
+   */
   readonly now?: () => number;
   /**
-   * What happens to a request for something the fake does not support. Default `throw`: the call rejects with
+   * How to handle a request that the fake does not support. With `throw`, the default, the call rejects with
    * `UNSUPPORTED_BY_FAKE`.
    */
   readonly unsupported?: 'throw' | 'respond-501';
-  /** OpenBao: audit devices in the server's configuration. */
+  /** The audit devices declared in the server's configuration. OpenBao only. */
   readonly audit?: readonly DeclaredAudit[];
-  /** OpenBao: `unsafe_allow_api_audit_creation`. */
+  /** Sets `unsafe_allow_api_audit_creation`. OpenBao only. */
   readonly unsafeAllowApiAudit?: boolean;
   /**
-   * `ui = true`: paths outside `/v1/` lead to the web interface, which the fake does not support. Default: true in
-   * dev mode.
+   * Sets `ui = true`, which routes paths outside `/v1/` to the web UI. The fake does not support the UI
+   * itself. Default: true in dev mode.
    */
   readonly ui?: boolean;
   /** Diagnostic endpoints that the configuration enables. Default: all in dev mode, otherwise none. */
   readonly diagnostics?: Partial<Diagnostics>;
-  /** `default_lease_ttl` and `max_lease_ttl` of the configuration: seconds, or a string such as `1h`. Default 768h. */
+  /** The server's `default_lease_ttl`, in seconds or as a string such as `1h`. Default 768h. */
   readonly defaultLeaseTtl?: number | string;
+  /** The server's `max_lease_ttl`, in seconds or as a string such as `1h`. Default 768h. */
   readonly maxLeaseTtl?: number | string;
-  /** OpenBao: `disable_standby_reads`. */
+  /** Sets `disable_standby_reads`. OpenBao only. */
   readonly disableStandbyReads?: boolean;
   /**
-   * Makes things go wrong at random, the same for the same seed: lost connections and answers, slow answers, failing
-   * audit devices, elections without a winner. Each kind affects one fake in four. `faults.clear()` ends it.
+   * Injects random faults, reproducibly for a given seed: dropped connections, lost or slow responses,
+   * failing audit devices and elections without a winner. Each kind of fault is enabled in one of four fakes.
+   * `faults.clear()` turns it off.
    */
   readonly buggify?: boolean;
-  /** How long elections, promotions, restores and others take. Default: as on real servers. */
+  /** How long elections, promotions, restores and similar operations take. Default: as on real servers. */
   readonly timing?: Partial<Timing>;
 }
 
+/** Options of `createFakeVault`. */
 export interface FakeVaultOptions<F extends FakeFlavor = Flavor> extends FakeOptions<F> {
-  /** `dev`: unsealed, with KV 2 at `secret/`. `sealed`: initialized and sealed. Default `dev`. */
+  /**
+   * The initial state. `dev`, the default, is unsealed with KV v2 mounted at `secret/`. `sealed` is
+   * initialized and sealed.
+   */
   readonly state?: 'dev' | 'uninitialized' | 'sealed';
   /** The root token of a `dev` server, for example `root`. Default: a generated one. */
   readonly rootToken?: string;
-  /** Default 1 share for `dev`, otherwise 5 with threshold 3. */
+  /** The number of key shares. Default 1 for `dev`, otherwise 5. */
   readonly shares?: number;
+  /** The number of key shares needed to unseal. Default 1 for `dev`, otherwise 3. */
   readonly threshold?: number;
-  /** Default `inmem`: no raft, no standbys. */
+  /** The storage backend. Default `inmem`, which has no raft and no standbys. */
   readonly storage?: StorageType;
   /** The raft `node_id`. Default `node1`. */
   readonly nodeId?: string;
-  /** Default `http://127.0.0.1:8200`. Nothing listens there until `listen` is called. */
+  /** The server's URL. Default `http://127.0.0.1:8200`. No port is opened until you call `listen`. */
   readonly url?: string;
 }
 
+/** Options of `createFakeCluster`. */
 export interface FakeClusterOptions<F extends FakeFlavor = Flavor> extends FakeOptions<F> {
   /** How many nodes to create, all uninitialized. Default 3. */
   readonly nodes?: number;
-  /** The port of the first node on 127.0.0.1. Each further node has the tenth port after it. Default 8200. No port is opened. */
+  /**
+   * The port in the first node's URL on 127.0.0.1. It increases by 10 for each further node. No port is
+   * opened. Default 8200.
+   */
   readonly basePort?: number;
-  /** The seal of all nodes. With any type but `shamir` they unseal themselves, and the shares are recovery shares. */
+  /**
+   * The seal of all nodes. With any type other than `shamir`, the nodes auto-unseal, and the key shares are
+   * recovery shares.
+   */
   readonly seal?: FakeSeal;
 }

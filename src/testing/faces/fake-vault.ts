@@ -13,13 +13,13 @@ import { Fake, openDiagnostics } from './fake.ts';
 import type { FakeVaultOptions } from './fake-options.ts';
 import { vaultRules } from './option-rules.ts';
 
-/** Key shares in hex and the root token. Both are empty if the fake was created uninitialized. */
+/** The hex-encoded key shares and the root token. Both are empty if the fake was created uninitialized. */
 export interface FakeKeys {
   readonly unseal: readonly string[];
   readonly root: string;
 }
 
-/** One Vault or OpenBao server in this process. */
+/** A fake Vault or OpenBao server that runs in this process. */
 export class FakeVault<F extends FakeFlavor = Flavor> extends Fake<F> {
   readonly fetch: typeof globalThis.fetch;
   readonly keys: FakeKeys;
@@ -47,20 +47,20 @@ export class FakeVault<F extends FakeFlavor = Flavor> extends Fake<F> {
     this.made();
   }
 
-  /** Whether the server is sealed now. */
+  /** Whether the server is currently sealed. */
   get sealed(): boolean {
     settle(this.world);
     return this.#node.state.sealed;
   }
 
-  /** Ends the process and starts it again on the same data. It is sealed then. */
+  /** Simulates a restart of the server. It keeps its data and comes back sealed. */
   restart(): void {
     this.world.life.check('restart');
     this.#node.restart();
     this.clock.wake();
   }
 
-  /** The URL that the server was created with, or where it listens. */
+  /** The server's URL: the one it was created with, or the one it listens on. */
   get url(): string {
     return this.#node.url;
   }
@@ -113,16 +113,19 @@ export function checkShares(
 }
 
 /**
- * Creates a Vault or OpenBao server in this process, without a port, a timer or a file.
+ * Creates a fake Vault or OpenBao server in this process. It needs no ports, timers or files.
  *
- * Reach it with `vault.fetch`, with `vault.transport` for the client, with `vault.agent()` for `node:http`, through
- * MSW, or at a real port after `vault.listen()`. Control its time with `vault.clock` and make it fail with
- * `vault.faults`.
+ * Connect to it with `vault.fetch`, with `vault.transport` for the client, with `vault.agent()` for
+ * `node:http`, through MSW, or on a real port after `vault.listen()`. Control time with `vault.clock`, and
+ * inject failures with `vault.faults`.
  */
 export function createFakeVault<F extends FakeFlavor = Flavor>(
   options?: FakeVaultOptions<F>,
 ): FakeVault<Flavor | F>;
-/** The same, for the flavors of the first release. `ReturnType` and `Parameters` read this signature. */
+/**
+ * Creates a fake Vault or OpenBao server in this process. This overload accepts only a {@link Flavor}, and is
+ * the signature that `ReturnType` and `Parameters` see.
+ */
 export function createFakeVault(options?: FakeVaultOptions): FakeVault;
 export function createFakeVault(options: FakeVaultOptions<FakeFlavor> = {}): FakeVault<FakeFlavor> {
   return new FakeVault(options);

@@ -28,7 +28,7 @@ import { type SeedState, seedState } from './seed-state.ts';
 import { type DirectoryUsers, setDirectory } from './set-directory.ts';
 import { mountStub, type StubEngine, type StubHandler } from './stub-engine.ts';
 
-/** What a fake server and a fake cluster have in common. */
+/** The base class of `FakeVault` and `FakeCluster`. */
 export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
   /** @internal */
   protected readonly world: Harness;
@@ -37,11 +37,11 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
   readonly requests: RequestLog;
   readonly audit: AuditTap;
   readonly inspect: Inspector;
-  /** For the client's `transport` option. */
+  /** A transport that connects to this fake. Pass it as the client's `transport` option. */
   readonly transport: Transport;
-  /** The flavor that it was created with. */
+  /** The flavor that the fake was created with. */
   readonly flavor: Flavor | F;
-  /** The seed in use. Pass it as `seed` to repeat a run. */
+  /** The seed in use. Pass it as `seed` to reproduce a run. */
   readonly seedUsed: number | string;
   #first: StateMark | undefined;
   readonly #listening = new Set<Listening>();
@@ -79,13 +79,19 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
     Object.defineProperty(this, Symbol.for('nodejs.util.inspect.custom'), { value: () => this.toString() });
   }
 
-  /** @deprecated The inside of the fake, which changes with each flavor. Use `inspect`, `faults` and `stubEngine`. */
+  /**
+   * @deprecated Exposes the fake's internals, which change with each flavor. Use `inspect`, `faults` and
+   * `stubEngine`.
+   */
   // biome-ignore lint/suspicious/noExplicitAny: released subclasses must compile, whatever types they expect in there
   protected get harness(): any {
     return this.world;
   }
 
-  /** One line for the output of a failed test, with the seed that repeats it. */
+  /**
+   * Returns a one-line description for the output of a failed test, including the seed that reproduces the
+   * run.
+   */
   toString(): string {
     const { flavor, seedUsed, faults } = this;
     const chance = faults.isLeftToChance ? 'buggify is on, ' : '';
@@ -93,8 +99,7 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
   }
 
   /**
-   * Calls `listener` for everything that happens to the servers, as in `trace()`. Returns a function that
-   * unsubscribes it.
+   * Calls `listener` for every cluster event that `trace()` records. Returns a function that unsubscribes it.
    */
   onEvent(listener: (event: WorldEvent) => void): () => void {
     checkArgument('onEvent', listener, aFunction);
@@ -102,8 +107,9 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
   }
 
   /**
-   * Calls `listener` whenever a database engine creates, renews or revokes a user, or rotates a password. It stands for
-   * the database: if it throws, the change fails. It must not be async. Returns a function that unsubscribes it.
+   * Calls `listener` whenever a database engine creates, renews or revokes a user, or rotates a password. The
+   * listener acts as the database: if it throws, the change fails. It must be synchronous. Returns a function
+   * that unsubscribes it.
    */
   onDatabaseUser(listener: (change: DatabaseUserChange) => void): () => void {
     checkArgument('onDatabaseUser', listener, aFunction);
@@ -112,30 +118,38 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
   }
 
   /**
-   * Sets the users that an `ldap`, `radius`, `okta`, `github` or `aws` auth method finds, in place of the directory that
-   * a real server would ask. Enable the method at `path` first. Each call replaces the users of the last.
+   * Sets the users of an `ldap`, `radius`, `okta`, `github` or `aws` auth method, in place of the external
+   * directory that a real server would query. Enable the method at `path` first. Each call replaces the
+   * previous users.
    */
   setDirectory(path: string, users: DirectoryUsers): void {
     setDirectory(this.world, path, users);
   }
 
-  /** Remembers the whole state for `reset`. It is cheap, however much is stored. */
+  /**
+   * Saves a checkpoint of the fake's entire state for `reset`. This is cheap, regardless of how much data is
+   * stored.
+   */
   mark(): StateMark {
     this.world.life.check('mark');
     return markState(this.world);
   }
 
   /**
-   * Returns to a mark, by default to the state after creation. The clock, the logs and the random source go on.
+   * Restores a checkpoint from `mark()`, or by default the state right after creation. The clock, the logs
+   * and the random number generator are not reset.
    *
-   * @throws {@link InvalidInputError} for a mark of another fake.
+   * @throws {@link InvalidInputError} for a checkpoint of another fake.
    */
   reset(to: StateMark | undefined = this.#first): void {
     this.world.life.check('reset');
     if (to !== undefined) resetState(this.world, to);
   }
 
-  /** Creates mounts, policies, secrets, roles and tokens. This is neither logged nor audited. */
+  /**
+   * Creates mounts, policies, secrets, roles and tokens. The changes appear in neither the request log nor
+   * the audit log.
+   */
   seed(state: SeedState): void {
     this.world.life.check('seed');
     checkMembers<SeedState>('seed', state, {
@@ -150,12 +164,13 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
   }
 
   /**
-   * Mounts your own engine at a path such as `aws` or `auth/kerberos`, for what the fake does not support. The fake
-   * checks tokens and policies, audits and wraps; the handler answers. A `reset` to an earlier mark removes the
-   * engine. If a type without routes in the fake is mounted there already, the handler answers for that mount.
+   * Mounts your own engine at a path such as `aws` or `auth/kerberos`, to cover something that the fake does
+   * not support. The fake handles tokens, policies, auditing and response wrapping, and your handler produces
+   * the response. A `reset` to an earlier checkpoint removes the engine. If the path already has a mount of a
+   * type that the fake does not implement, the handler serves that mount.
    *
-   * With a path inside a mount, such as `identity/oidc`, the handler answers that path and all below it, and the fake
-   * answers the rest. A mount that exists keeps its type, description, options and TTLs.
+   * If the path is inside a mount, such as `identity/oidc`, the handler serves that path and everything below
+   * it, and the fake serves the rest. An existing mount keeps its type, description, options and TTLs.
    *
    * @throws {@link InvalidInputError} if the path is taken, or if no node is active.
    */
@@ -170,14 +185,15 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
     mountStub(this.world, path, engine);
   }
 
-  /** What happened to the cluster so far: elections, joins, promotions, ended processes. */
+  /** Returns the cluster events so far, such as elections, joins, promotions and process exits. */
   trace(): readonly WorldEvent[] {
     return this.world.events.entries;
   }
 
   /**
-   * Returns an agent for `http.request`, `https.request` and libraries that use them, such as axios, got and
-   * node-vault. Its connections reach this fake without a port. `options` are those of `http.Agent`.
+   * Returns an agent for `http.request`, `https.request` and libraries built on them, such as axios, got and
+   * node-vault. It connects to this fake in memory, without opening a port. `options` are those of
+   * `http.Agent`.
    */
   agent(options: AgentOptions = {}): Agent {
     this.world.life.check('agent');
@@ -185,8 +201,8 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
   }
 
   /**
-   * Listens on 127.0.0.1, each node on its own port, until `close()` or until the fake is disposed. `url`, redirects
-   * and `sys/leader` then name these ports. A node that is killed closes its port.
+   * Listens on 127.0.0.1, with one port per node, until you call `close()` or dispose the fake. While it
+   * listens, `url`, redirects and `sys/leader` use these ports. Killing a node closes its port.
    *
    * @throws {@link InvalidInputError} if a port is in use, or if certificate and key do not match.
    */
@@ -205,16 +221,18 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
   }
 
   /**
-   * Disposes the fake: closes its ports and connections. After that, requests, the clock, faults and everything that
-   * would change the fake throw {@link InvalidInputError}. `requests`, `audit`, `trace()` and `inspect` can still be
-   * read.
+   * Disposes the fake and closes its ports and connections. Afterwards, requests, clock changes, faults and
+   * all other changes throw {@link InvalidInputError}. You can still read `requests`, `audit`, `trace()` and
+   * `inspect`.
    */
   async [Symbol.asyncDispose](): Promise<void> {
     this.world.life.end();
     await Promise.all([...this.#listening].map(listening => listening.close()));
   }
 
-  /** Called at the end of each constructor. */
+  /**
+   * Saves the state that `reset` restores by default. Each subclass calls it at the end of its constructor.
+   */
   protected made(): void {
     this.#first = markState(this.world);
   }

@@ -11,36 +11,37 @@ import type { JsonObject } from '../wire/json.ts';
 
 /** A token in the server's storage. */
 export interface TokenView {
-  /** The token as its client sends it. */
+  /** The token value, as a client sends it. */
   readonly id: string;
   readonly accessor: string;
   readonly policies: readonly string[];
   readonly displayName: string;
   readonly path: string;
   readonly orphan: boolean;
-  /** Seconds left. 0 if it does not expire. */
+  /** The remaining TTL, or 0 if the token does not expire. */
   readonly ttlSeconds: number;
   readonly usesLeft: number;
   readonly entityId: string;
 }
 
+/** The raft term, leader and members of a fake. */
 export interface RaftView {
   readonly term: number;
   readonly leader: string | undefined;
   readonly servers: readonly { readonly id: string; readonly voter: boolean }[];
 }
 
-/** Reads the fake's state without a request: nothing is logged, audited or counted. */
+/** Reads the fake's state directly. No request is sent, so nothing is logged, audited or counted. */
 export interface Inspector {
-  /** Returns every token that is valid now, with its policies and its time left. */
+  /** Returns every valid token, with its policies and remaining TTL. */
   tokens(): readonly TokenView[];
-  /** Returns the members of the cluster and who leads, as the nodes know it. */
+  /** Returns the raft members and the leader, as the nodes know them. */
   raft(): RaftView;
-  /** How many shares of the unseal key a node has. Default: the first node. */
+  /** Returns how many unseal key shares a node has received so far. Default: the first node. */
   sealProgress(node?: string): number;
-  /** Whether a token may do this, and which rule of which policy decides it. */
+  /** Returns whether a token may perform an operation, and which policy rule decides that. */
   explain(token: string, operation: Operation, path: string, data?: JsonObject): Verdict;
-  /** Every stored key below a prefix, with its value. */
+  /** Returns every storage entry below a prefix, with its value. */
   storage(prefix?: string): Readonly<Record<string, unknown>>;
 }
 

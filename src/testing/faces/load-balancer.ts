@@ -3,7 +3,10 @@ import { settle } from '../cluster/settle.ts';
 import { fakeFetch } from '../doors/fetch.ts';
 import type { Harness } from '../front/harness.ts';
 
-/** `health` sends every request to the active node, `sticky` to the first that runs, `round-robin` to each in turn. */
+/**
+ * A load balancing strategy. `health` sends every request to the active node, `sticky` to the first running
+ * node, and `round-robin` to each running node in turn.
+ */
 export type LoadBalancing = 'round-robin' | 'health' | 'sticky';
 
 /** A `fetch` through a load balancer in front of all nodes. */

@@ -1,10 +1,10 @@
 import { InvalidInputError } from '../../core/errors.ts';
 
 /**
- * Returns the address that an identity provider sends the browser back to, after a person has followed the link of an OIDC
- * login at the fake. Fetch it to complete the login. Sends nothing.
+ * Returns the callback URL that an identity provider would redirect the browser to, after a user has followed
+ * the link of an OIDC login at the fake. Fetch that URL to complete the login. Sends no request.
  *
- * @param claims - Those of the person's ID token.
+ * @param claims - The claims of the user's ID token.
  * @example
  * ```ts
  * await openSession(vault, oidc({ role: 'app', onLink: link => fetch(oidcRedirect(link, { sub: 'ada' })) }));

@@ -7,7 +7,7 @@ import type { Json } from '../wire/json.ts';
 import type { WireRequest, WireResponse } from '../wire/message.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 
-/** What to create. Field names are Vault's. */
+/** The objects that `seed` creates. Field names are those of Vault's API. */
 export interface SeedState {
   /** Secrets engines by path: a type, or the body of `POST sys/mounts/…`. */
   readonly mounts?: Readonly<Record<string, string | Readonly<Record<string, unknown>>>>;
@@ -15,18 +15,18 @@ export interface SeedState {
   readonly auth?: Readonly<Record<string, string | Readonly<Record<string, unknown>>>>;
   /** ACL policies by name, in HCL or JSON. */
   readonly policies?: Readonly<Record<string, string>>;
-  /** Secrets by full path, such as `secret/app`. The engine must be mounted; KV 1 and 2 both work. */
+  /** Secrets by full path, such as `secret/app`. The engine must be mounted, and can be KV v1 or v2. */
   readonly kv?: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
   /** AppRole roles by name. `auth/approle/` is enabled if necessary. */
   readonly approle?: Readonly<Record<string, SeedRole>>;
-  /** Tokens by id. */
+  /** Tokens by token value, each with the body of `POST auth/token/create`. */
   readonly tokens?: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
 }
 
-/** The fields of a role, with the ids you choose. */
+/** The fields of an AppRole role, optionally with a fixed role ID and secret ID. */
 export interface SeedRole extends Readonly<Record<string, unknown>> {
   readonly role_id?: string;
-  /** A secret id to register with the role. */
+  /** A secret ID to register with the role. */
   readonly secret_id?: string;
 }
 

@@ -12,23 +12,24 @@ import { rawHandler } from '../sys/raw-handlers.ts';
 import type { Json, JsonObject } from '../wire/json.ts';
 import { Refusal } from '../wire/refusal.ts';
 
-/** A request to a stub engine. Its token was checked, and its policies allow it. */
+/** A request to a stub engine. The fake has already validated the token and checked its policies. */
 export interface StubRequest {
   readonly operation: Operation;
-  /** Below the mount: `creds/app`. Ends with `/` for list and scan. */
+  /** The path relative to the mount, such as `creds/app`. It ends with `/` for list and scan. */
   readonly path: string;
-  /** `database/`, `auth/ldap/`. */
+  /** The mount path, such as `database/` or `auth/ldap/`. */
   readonly mount: string;
-  /** The members of the body, or the query parameters as strings. */
+  /** The fields of the request body, or the query parameters as strings. */
   readonly data: JsonObject;
-  /** Lower-case names, without the token. */
+  /** The request headers, with lower-case names. The headers that carry the token are removed. */
   readonly headers: Readonly<Record<string, string>>;
-  /** The caller. Absent on a path that needs no token. */
+  /** The caller's token, or `undefined` on an unauthenticated path. */
   readonly token: StubCaller | undefined;
   /** The time on the fake's clock. */
   readonly nowMs: number;
 }
 
+/** The token that sent a request to a stub engine, and its entity. */
 export interface StubCaller {
   readonly accessor: string;
   readonly displayName: string;
@@ -39,67 +40,82 @@ export interface StubCaller {
     | undefined;
 }
 
-/** What a stub engine answers. `undefined` becomes 204 after a write or delete, and 404 after a read or list. */
+/**
+ * The response of a stub engine. Returning `undefined` instead produces 204 for a write or delete, and 404
+ * for a read or list.
+ */
 export type StubAnswer =
   | {
       readonly data?: Readonly<Record<string, unknown>> | null;
       readonly warnings?: readonly string[];
-      /** Gives the answer a lease. `sys/leases` renews and revokes it. */
+      /** Attaches a lease to the response. It can be renewed and revoked through `sys/leases`. */
       readonly lease?: StubLease;
-      /** A login: the caller gets a token. Only for mounts below `auth/`. */
+      /**
+       * Makes the response a login, which issues a token to the caller. Only allowed for mounts below
+       * `auth/`.
+       */
       readonly auth?: LoginGrant;
     }
-  /** An error in the server's form. Default status 400. */
+  /** An error response in Vault's format. The default status is 400. */
   | { readonly error: string; readonly status?: number };
 
+/** The lease of a stub engine's response. */
 export interface StubLease {
-  /** Seconds, or a string such as `1h`. Default: the mount's. */
+  /** The TTL, in seconds or as a string such as `1h`. Default: the mount's default TTL. */
   readonly ttl?: number | string;
-  /** The limit for renewals, counted from the start. Default: the mount's. */
+  /**
+   * The maximum lifetime including renewals, counted from when the lease was issued. Default: the mount's
+   * maximum TTL.
+   */
   readonly maxTtl?: number | string;
-  /** Default true. */
+  /** Whether the lease can be renewed. Default true. */
   readonly renewable?: boolean;
-  /** Kept with the lease and passed to `renew` and `revoke`. */
+  /** Data that is stored with the lease and passed to `renew` and `revoke`. */
   readonly internal?: JsonObject;
 }
 
-/** A lease of a stub engine that is renewed or has ended. */
+/** A lease of a stub engine, as passed to `renew` and `revoke`. */
 export interface StubLeaseView {
   readonly id: string;
-  /** The path of the request that created it: `database/creds/app`. */
+  /** The path of the request that created the lease, such as `database/creds/app`. */
   readonly path: string;
   readonly internal: JsonObject;
 }
 
+/** Handles a request to a stub engine. It must be synchronous. */
 export type StubHandler = (request: StubRequest) => StubAnswer | undefined;
 
+/** A secrets engine or auth method that a test implements itself. Mount it with `stubEngine`. */
 export interface StubEngine {
   /** The type in `sys/mounts` or `sys/auth`. Default: the mount's path. */
   readonly type?: string;
   readonly description?: string;
   readonly options?: Readonly<Record<string, string>>;
-  /** Seconds. Default: the system's. */
+  /** The mount's default lease TTL in seconds. Default: the system's. */
   readonly defaultLeaseTtl?: number;
+  /** The mount's maximum lease TTL in seconds. Default: the system's. */
   readonly maxLeaseTtl?: number;
   /**
    * Paths that need no token, written as in policies: `ca/pem`, `public/*`. Default for auth methods: `login`,
    * `login/*`.
    */
   readonly unauthenticated?: readonly string[];
-  /** Paths that need `sudo` besides the capability. */
+  /** Paths that require `sudo` in addition to the operation's capability. */
   readonly sudo?: readonly string[];
   /**
-   * Whether something exists at a written path. Then the operation is `update`, otherwise `create`. Default: always
-   * `update`.
+   * The existence check for writes. If it returns true, the operation is `update`, and otherwise `create`.
+   * Without it, every write is an `update`.
    */
   exists?(request: StubRequest): boolean;
-  /** Answers one request that token and policy allow. `undefined` is 204 after a write and 404 after a read. */
+  /** Handles an authorized request. Returning `undefined` produces 204 for a write and 404 for a read. */
   handle(request: StubRequest): StubAnswer | undefined;
-  /** Called when a lease is renewed. Returns new limits, or an error that refuses the renewal. */
+  /** Called when a lease is renewed. It can return new TTLs, or an error to reject the renewal. */
   renew?(
     lease: StubLeaseView & { readonly increment: number },
   ): Pick<StubLease, 'ttl' | 'maxTtl'> | { readonly error: string; readonly status?: number } | undefined;
-  /** Called when a lease has ended: it was revoked, its token or mount is gone, or it expired. */
+  /**
+   * Called when a lease expires or is revoked, including when its token is revoked or its mount is disabled.
+   */
   revoke?(lease: StubLeaseView): void;
 }
 

@@ -11,7 +11,7 @@ import type { Harness } from './harness.ts';
 // biome-ignore lint/suspicious/noExplicitAny: programs that name the type of a mark compile whatever is in it
 type Opaque = any;
 
-/** The whole state of a fake at one moment, for `reset`. Its content is internal. */
+/** A checkpoint of a fake's entire state, to pass to `reset`. Its content is internal. */
 export interface StateMark {
   readonly atMs: number;
   readonly groups: Opaque;

@@ -1,2 +1,2 @@
-/** Handlers for Mock Service Worker that are answered by a fake. It must not import msw. */
+/** Mock Service Worker handlers that are backed by a fake. This module must not import msw. */
 export { type MswHttp, type MswNode, mswHandlers } from '../doors/msw.ts';

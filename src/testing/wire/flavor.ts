@@ -1,6 +1,9 @@
 import type { JsonDialect } from './go-json-parse.ts';
 
-/** The flavors of the first release. This type never grows, so a table with a row for each keeps compiling. */
+/**
+ * The servers that the first release could imitate. This type never gains members, so code that handles each
+ * of them keeps compiling. {@link FakeFlavor} has all flavors.
+ */
 export type Flavor = 'openbao-2.7' | 'openbao-2.6' | 'vault-1.21';
 
 /** The servers that the fake can imitate. Later releases add members. */
