@@ -11,39 +11,48 @@ import type { Facts } from '../wire/flavor.ts';
 import type { FakeNode } from './fake-node.ts';
 import type { RaftGroup } from './raft-group.ts';
 
-/** How long things take on the fake's clock, in milliseconds. The defaults were measured on real servers. */
+/**
+ * The durations of cluster operations on the fake's clock, in milliseconds. The defaults were measured on
+ * real servers.
+ */
 export interface Timing {
-  /** From unsealing a lone node until it is active. */
+  /** The time from unsealing a single node until it is active. */
   readonly activationMs: number;
-  /** How long a follower waits for its leader before it misses it. */
+  /** The heartbeat timeout, after which a follower considers its leader lost. */
   readonly heartbeatMs: number;
-  /** The longest time from then until the election. */
+  /** The maximum time from the heartbeat timeout until the election. */
   readonly electionMs: number;
-  /** How long a leader without a quorum still serves. */
+  /** How long a leader keeps serving requests after it loses its quorum. */
   readonly leaseMs: number;
-  /** From a step-down until there is a new active node. */
+  /** The time from a step-down until a new node is active. */
   readonly stepDownMs: number;
   /** How long a node that stepped down does not stand for election. */
   readonly sitOutMs: number;
-  /** From the last share of a joining node until `sealed: false`. */
+  /** The time from submitting the last key share to a joining node until it reports `sealed: false`. */
   readonly joinUnsealMs: number;
-  /** From joining until a node's first report. */
+  /** The time from joining until a node's first heartbeat to the active node. */
   readonly firstReportMs: number;
-  /** The shortest time until a follower reports to a new active node, … */
+  /** The minimum time until a follower sends its first heartbeat to a new active node. */
   readonly reportMs: number;
-  /** … and how much longer it may take. */
+  /** The maximum random delay that is added to `reportMs`. */
   readonly reportSpreadMs: number;
   /** How often autopilot checks whether to promote or remove servers. */
   readonly autopilotMs: number;
-  /** From the 204 of a restore until it is applied. The node does not answer in between. */
+  /**
+   * The time from the 204 response to a restore until the restore is applied. The node does not respond in
+   * between.
+   */
   readonly restoreMs: number;
-  /** How long a standby of OpenBao lacks the newest write, unless another follows. 0: it has every write at once. */
+  /**
+   * How long an OpenBao standby lags behind the latest write, unless another write follows. With 0, it
+   * applies every write immediately.
+   */
   readonly standbyLagMs: number;
-  /** How long it takes a removed node to notice (Vault). */
+  /** How long a removed node takes to notice its removal. Vault only. */
   readonly removalMs: number;
-  /** How long until a standby without contact is unhealthy (Vault). */
+  /** How long a standby can be out of contact before it reports itself as unhealthy. Vault only. */
   readonly unhealthyMs: number;
-  /** How often a background join is repeated. */
+  /** The interval between the retries of a background join. */
   readonly joinRetryMs: number;
 }
 
@@ -80,16 +89,22 @@ export interface DeclaredAudit {
 
 /** Diagnostic endpoints that the configuration enables. Dev mode enables all of them. */
 export interface Diagnostics {
-  /** `prometheus_retention_time` in the telemetry stanza: metrics are also available in Prometheus' format. */
+  /**
+   * Serves metrics in the Prometheus format too, as `prometheus_retention_time` in the telemetry stanza does.
+   */
   readonly prometheus: boolean;
-  /** `unauthenticated_metrics_access`: metrics need no token. */
+  /** Serves metrics without a token, as `unauthenticated_metrics_access` does. */
   readonly openMetrics: boolean;
-  /** `introspection_endpoint` */
+  /** Sets `introspection_endpoint`. */
   readonly introspection: boolean;
-  /** `raw_storage_endpoint`. The fake does not support `sys/raw`, and says so. */
+  /**
+   * Sets `raw_storage_endpoint`. The fake does not implement `sys/raw`, and reports requests to it as
+   * unsupported.
+   */
   readonly rawStorage: boolean;
 }
 
+/** A line of an audit log, with the ID of the node that wrote it. */
 export interface AuditedLine extends AuditLine {
   readonly node: string;
 }
@@ -133,7 +148,7 @@ export interface World {
   buggifies(site: BuggifySite): boolean;
 }
 
-/** Something that happened to the cluster, as `trace()` lists it. */
+/** A cluster event, as returned by `trace()`. */
 export interface WorldEvent {
   readonly atMs: number;
   readonly kind:
