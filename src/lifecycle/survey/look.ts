@@ -114,7 +114,7 @@ export class Look {
       return keep(((reply.body as { readonly data?: unknown }).data ?? reply.body) as Data);
     });
     if (!(local && redirected)) return seen;
-    const reason = 'this server answers it only while it is the leader';
+    const reason = 'this server serves this path only while it is the leader';
     return this.#miss(node, path, { code: 'UNSUPPORTED_BY_SERVER', reason });
   }
 
@@ -161,7 +161,7 @@ export class Look {
     };
     await Promise.all(Array.from({ length: lanes }, lane));
     if (next < names.length) {
-      const reason = `no time for ${names.length - next} of ${names.length} entries; raise timeoutMs`;
+      const reason = `timed out before reading ${names.length - next} of ${names.length} entries; raise timeoutMs`;
       found.push({ path, ...this.#miss(node, path, { code: 'TIMEOUT', reason }) });
     }
     return found.sort((a, b) => (a.path < b.path ? -1 : 1));
@@ -191,10 +191,10 @@ export class Look {
     if (signal.aborted && wasLimited)
       return {
         code: 'RATE_LIMITED',
-        reason: 'a rate limit refused it until the time was up; raise timeoutMs',
+        reason: 'rate-limited until the survey timed out; raise timeoutMs',
       };
-    if (signal.aborted) return { code: 'TIMEOUT', reason: `no answer within ${timeoutMs} ms` };
-    if (!isVaultError(error)) return { code: 'PROTOCOL', reason: 'the answer has an unexpected shape' };
+    if (signal.aborted) return { code: 'TIMEOUT', reason: `no response within ${timeoutMs} ms` };
+    if (!isVaultError(error)) return { code: 'PROTOCOL', reason: 'the response has an unexpected shape' };
     return { code: error.code, reason: error.message.replace(/^[A-Z]+ \/.*?: /, '') };
   }
 }

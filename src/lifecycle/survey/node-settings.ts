@@ -58,7 +58,7 @@ export function nodeSettings(vault: VaultClient, node: SurveyedNode, look: Look)
       : { value: false },
     host: look.read(vault, 'sys/host-info', surveyedHost, local),
     logLevels: forwards
-      ? notAsked('sys/loggers: this server answers it only while it is the leader')
+      ? notAsked('sys/loggers: this server serves this path only while it is the leader')
       : look.read(
           vault,
           'sys/loggers',

@@ -39,7 +39,7 @@ export function situationOf(survey: ClusterSurvey, options: RecoveryOptions): Re
     if (surveyed.includes(node) && (node.state === 'active' || node.state === 'standby'))
       throw new InvalidInputError(
         `lost[${index}]`,
-        `${node.id} answers and is unsealed; stop it first if it is to be given up`,
+        `${node.id} is running and unsealed; stop it before you declare it lost`,
       );
   }
   return {

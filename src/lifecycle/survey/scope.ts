@@ -28,7 +28,7 @@ export function unaskedMembers({ nodes, storage, members, haNodes }: Roster): Se
 }
 
 function unasked(node: string): Gap {
-  const reason = `the member ${node} matches no node that answered; it is down, or its api_addr is not in "nodes"`;
+  const reason = `the member ${node} matches no node that responded; it is down, or its api_addr is not in "nodes"`;
   return { node, path: 'sys/health', code: 'NOT_ASKED', reason };
 }
 

@@ -24,5 +24,5 @@ export function notAsked(reason: string): { readonly unseen: Unseen } {
 
 /** A placeholder for a part that is missing from a stored survey, because an older release created it. */
 export function olderSurvey(part: string): { readonly unseen: Unseen } {
-  return notAsked(`${part}: an older version made this survey; make a new one`);
+  return notAsked(`${part}: this survey is from an older version; run a new one`);
 }

@@ -96,7 +96,7 @@ export async function surveyCluster(
 
   const ofCluster = async (look: Look): Promise<LeaderSurvey & Pick<ClusterSurvey, 'settings'>> => {
     if (source === undefined) {
-      const closed = notAsked('no unsealed node answers');
+      const closed = notAsked('no unsealed node responds');
       return { ...withoutLeader(closed), settings: closed };
     }
     const [said, value] = await Promise.all([

@@ -37,7 +37,7 @@ export function surveyNamespace(
       const list = await look.readAll(vault, path + folders[kind].get(type), keep);
       // A mount whose plugin is missing responds with 404, just like an empty list.
       const isDoubtful = list.length === 0 && answers?.value !== true;
-      lists.push(isDoubtful ? [{ path, ...notAsked(`${look.namespace}${path} did not answer`) }] : list);
+      lists.push(isDoubtful ? [{ path, ...notAsked(`${look.namespace}${path} did not respond`) }] : list);
     }
     return lists.flat();
   };

@@ -58,7 +58,7 @@ export async function surveyNode(client: VaultClient, look: Look): Promise<Surve
   return {
     address,
     state,
-    problem: state === 'unclear' ? `sys/health: answered with status ${said.status}` : undefined,
+    problem: state === 'unclear' ? `sys/health: unexpected status ${said.status}` : undefined,
     untrusted,
     product: productOf(said),
     version: said.version || undefined,

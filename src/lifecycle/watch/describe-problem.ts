@@ -31,7 +31,7 @@ export function keyOf(problem: WatchProblem): string {
 export function describeProblem(problem: WatchProblem): string {
   switch (problem.type) {
     case 'no-leader':
-      return problem.sealed ? 'all nodes are sealed' : 'no node that answers is active';
+      return problem.sealed ? 'all nodes are sealed' : 'no reachable node is active';
     case 'several-leaders':
       return `more than one node claims to be active: ${problem.nodes.join(', ')}`;
     case 'two-clusters':
@@ -41,7 +41,7 @@ export function describeProblem(problem: WatchProblem): string {
     case 'leader-failing':
       return `${problem.node} reports good health, but audited requests fail with a server error`;
     case 'node-down':
-      return `${problem.node} ${problem.state === 'unclear' ? 'gives no usable answer' : `is ${problem.state}`}`;
+      return `${problem.node} ${problem.state === 'unclear' ? 'returns no usable response' : `is ${problem.state}`}`;
     case 'voter-lost':
       return `the leader reports the voter ${problem.id} as unhealthy`;
     case 'quorum-at-risk':

@@ -24,6 +24,6 @@ function declare(core: FakeNode['core'], spec: AuditSpec): void {
     enableAudit(core, spec, true);
   } catch (refusal) {
     if (!(refusal instanceof Refusal)) throw refusal;
-    throw new InvalidInputError(`audit ${spec.path}`, `the server refuses this device: ${refusal.text}`);
+    throw new InvalidInputError(`audit ${spec.path}`, `the server rejects this device: ${refusal.text}`);
   }
 }

@@ -185,7 +185,7 @@ function timeoutText({ localAddress, localPort, remoteAddress, remotePort }: Soc
 function listenError(error: NodeJS.ErrnoException, { host, port }: Place): InvalidInputError {
   const problem =
     error.code === 'EADDRINUSE'
-      ? `${port} is in use on ${host}; take another, or leave it out for a free one`
+      ? `${port} is in use on ${host}; choose another port, or omit it to get a free one`
       : `${host}:${port} cannot be listened on (${error.code ?? 'error'})`;
   return new InvalidInputError('port', problem, { cause: error });
 }

@@ -140,5 +140,5 @@ function checkFields({ core }: FakeNode, path: string, body: Readonly<Record<str
 
 function errorText({ status, body }: WireResponse): string {
   const parsed = JSON.parse(Buffer.from(body).toString() || '{}') as { readonly errors?: readonly Json[] };
-  return `the server answered ${status} ${(parsed.errors ?? []).join('; ')}`.trimEnd();
+  return `the server responded with ${status} ${(parsed.errors ?? []).join('; ')}`.trimEnd();
 }

@@ -15,7 +15,7 @@ export type DirectoryUsers = Readonly<
 export function setDirectory(harness: Harness, path: string, users: DirectoryUsers): void {
   harness.life.check('setDirectory');
   if (typeof users !== 'object' || users === null || Array.isArray(users)) {
-    throw new InvalidInputError('setDirectory users', 'must be an object with a member for each user');
+    throw new InvalidInputError('setDirectory users', 'must be an object with a property for each user');
   }
   const accounts = Object.entries(users).map(([name, user]) => {
     const { password, groups = [] } = user ?? {};

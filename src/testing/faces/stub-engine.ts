@@ -160,12 +160,12 @@ function freeKey({ engines, facts, stubs }: Harness, mount: Mount, path: string)
   if (!isInside && (path !== mount.path || engines.serves(mount) || stubs.has(key)))
     throw new InvalidInputError(
       'stubEngine',
-      `${mount.path} is mounted there; unmount it, take another path, or stub a path inside it, such as "${mount.path}ROUTE"`,
+      `${mount.path} is mounted there; unmount it, choose another path, or stub a path inside it, such as "${mount.path}ROUTE"`,
     );
   if (stubs.has(key))
     throw new InvalidInputError('stubEngine', `${path} has a stub already; reset the fake first`);
   if (rawHandler(path.slice(0, -1), facts) !== undefined)
-    throw new InvalidInputError('stubEngine', `no engine answers ${path}; use faults.on({ path }).respond()`);
+    throw new InvalidInputError('stubEngine', `no engine serves ${path}; use faults.on({ path }).respond()`);
   return key;
 }
 
@@ -232,10 +232,10 @@ function callerOf(token: TokenEntry, { core }: Call): StubCaller {
 function answerOf(said: StubAnswer | undefined, call: Call): Answer | undefined {
   if (said === undefined) return undefined;
   if (said instanceof Promise)
-    throw new InvalidInputError('stubEngine', 'the handler must return its answer; it must not be async');
+    throw new InvalidInputError('stubEngine', 'the handler must return its response; it must not be async');
   if ('error' in said) throw new Refusal(said.status ?? 400, said.error);
   if (said.auth !== undefined && call.mount.class !== 'auth')
-    throw new InvalidInputError('stubEngine', 'only a mount below auth/ can answer with "auth"');
+    throw new InvalidInputError('stubEngine', 'only a mount below auth/ can respond with "auth"');
   const { data, warnings, lease, auth } = said;
   return {
     // copied as JSON: dates become strings, and later changes by the handler have no effect

@@ -119,7 +119,7 @@ export async function compareLoginRoles(root: VaultClient, method: Method, mount
     const renewed = total > first ? `, and ${inWords(total)} if it is renewed` : '';
     const wanted = [
       ...(total > 24 ? [`a token of ${role.path} lasts ${first}h${renewed}`] : []),
-      ...((await isPowerful(root, token)) ? [expect.stringContaining('hands out')] : []),
+      ...((await isPowerful(root, token)) ? [expect.stringContaining(' grants ')] : []),
     ];
     expect.soft(about(before, role.path), role.about).toEqual(wanted);
     measured.push({ ...role, first, total, faults: wanted.length });
@@ -168,7 +168,7 @@ export async function compareTokenRoles(root: VaultClient, count: number): Promi
     const said = about(before, `auth/token/roles/r${index}`).join('\n');
     expect
       .soft(
-        [/power: "ops"/.test(said), /every policy/.test(said), hours && /can last (.+)/.exec(said)?.[1]],
+        [/privileges: "ops"/.test(said), /every policy/.test(said), hours && /can last (.+)/.exec(said)?.[1]],
         JSON.stringify({ seed, role }),
       )
       .toEqual([

@@ -49,7 +49,7 @@ it('peers.json comes from an earlier survey, and is never guessed', async () => 
 it('an unknown or a running node as lost is refused, and so is the survey of another cluster', async () => {
   const { survey } = await after(() => {});
   expect(() => planRecovery(survey, { lost: ['node9'] })).toThrow('there are node1, node2, node3');
-  expect(() => planRecovery(survey, { lost: ['node2'] })).toThrow('node2 answers and is unsealed');
+  expect(() => planRecovery(survey, { lost: ['node2'] })).toThrow('node2 is running and unsealed');
   expect(() => planRecovery(survey, { earlier: { ...survey, clusterId: 'other' } })).toThrow(
     'the cluster other',
   );

@@ -49,7 +49,7 @@ it.each(['https://0.0.0.0:8200', 'https://[::]:8200', 'https://[0:0:0:0:0:0:0:0]
   api_address => {
     const value = stored.haNodes.value?.map(node => ({ ...node, api_address })) ?? [];
     expect(finding(auditCluster({ ...stored, haNodes: { value } }), 'TLS-4').evidence[0]).toContain(
-      'names no machine',
+      'other hosts cannot connect to',
     );
   },
 );

@@ -263,7 +263,7 @@ describe('seed', () => {
   it('reports what the server refused', () => {
     const vault = createFakeVault();
     expect(() => vault.seed({ policies: { bad: 'path "x" {' } })).toThrow(
-      'seed: sys/policies/acl/bad: the server answered 400 failed to parse policy: At 1:12: object expected closing RBRACE got: EOF',
+      'seed: sys/policies/acl/bad: the server responded with 400 failed to parse policy: At 1:12: object expected closing RBRACE got: EOF',
     );
   });
 
@@ -356,6 +356,6 @@ it('the request log has entries with plain members, so that tests can copy and c
 it('refuses a declared audit device that the server would refuse', () => {
   const audit = [{ type: 'file', path: 'file' }];
   expect(() => createFakeVault({ flavor: 'openbao-2.7', audit })).toThrow(
-    'audit file/: the server refuses this device: file_path is required',
+    'audit file/: the server rejects this device: file_path is required',
   );
 });

@@ -121,7 +121,7 @@ export const auditChecks: readonly Check[] = [
     id: 'AUD-8',
     needs: 'the cluster',
     severity: 'critical',
-    title: 'The leader answers audited requests',
+    title: 'The leader serves audited requests',
     advice:
       "An audit device or the storage probably hangs or is full. Read the leader's log, and check its disks.",
     run(it) {
@@ -143,7 +143,7 @@ export const auditChecks: readonly Check[] = [
         !autopilot.value &&
         (code === 'TIMEOUT' || code === 'SERVER_ERROR')
       )
-        it.fail(`${leader.address} tells its status, but fails requests that are audited: ${reason}`);
+        it.fail(`${leader.address} reports its status, but audited requests fail: ${reason}`);
       else it.see(auditDevices);
     },
   },

@@ -60,7 +60,7 @@ export const configurationChecks: readonly Check[] = [
     id: 'CFG-5',
     needs: 'the cluster',
     severity: 'high',
-    title: 'Not every web site may call the API',
+    title: 'CORS does not allow every origin',
     advice: 'Turn CORS off, or list your own sites in allowed_origins.',
     run(it) {
       if (it.see(it.settings?.corsOrigins)?.includes('*'))

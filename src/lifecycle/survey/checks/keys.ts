@@ -40,7 +40,7 @@ export const keyChecks: readonly Check[] = [
     run(it) {
       for (const [name, { withoutToken }, node] of it.ofNodes(({ settings }) => settings))
         for (const [path, answers] of it.each(withoutToken.filter(isCeremony), node))
-          if (answers) it.fail(`${name} answers ${path} without a token`);
+          if (answers) it.fail(`${name} serves ${path} without a token`);
     },
   },
   {

@@ -43,7 +43,7 @@ export const listenerChecks: readonly Check[] = [
     id: 'TLS-3',
     needs: 'every node',
     severity: 'medium',
-    title: 'Every certificate is trusted and far from its end',
+    title: 'Every certificate is trusted and not about to expire',
     advice: 'Put a new certificate into tls_cert_file and tls_key_file, and send the server SIGHUP.',
     run(it) {
       for (const node of it.nodes)
@@ -84,7 +84,8 @@ export const listenerChecks: readonly Check[] = [
       // A cluster on one machine works with loopback addresses.
       const isLocal = it.nodes.every(({ address }) => isLoopback(address) || address.startsWith('unix:'));
       for (const address of [...forClients, ...forNodes].map(bare)) {
-        if (isUnspecified(address)) it.fail(`a node advertises ${address}, which names no machine`);
+        if (isUnspecified(address))
+          it.fail(`a node advertises ${address}, which other hosts cannot connect to`);
         else if (isLoopback(address))
           it.fail(`a node advertises ${address}, which only its own machine reaches`, {
             severity: isLocal ? 'low' : 'high',
@@ -116,7 +117,7 @@ export const listenerChecks: readonly Check[] = [
     id: 'LSN-1',
     needs: 'every node',
     severity: 'medium',
-    title: 'No listener is configured to give diagnostics to everyone',
+    title: 'No listener is configured to allow unauthenticated diagnostics',
     advice: 'Remove the option from the listener, restart the node, and give the scraper a token.',
     run(it) {
       for (const [name, { switches }] of listeners(it))
@@ -128,7 +129,7 @@ export const listenerChecks: readonly Check[] = [
     id: 'LSN-2',
     needs: 'every node',
     severity: 'high',
-    title: 'No listener is configured to open key ceremonies to everyone',
+    title: 'No listener is configured to allow unauthenticated key ceremonies',
     advice: 'Remove the option from the listener, and restart the node.',
     run(it) {
       for (const [name, { switches }] of listeners(it))
@@ -140,7 +141,7 @@ export const listenerChecks: readonly Check[] = [
     id: 'LSN-3',
     needs: 'every node',
     severity: 'high',
-    title: 'Only your proxies may name the address of a client',
+    title: 'Only your proxies are trusted to report client addresses',
     advice:
       'List only your proxies in x_forwarded_for_authorized_addrs or proxy_protocol_authorized_addrs. Restart the node.',
     run(it) {
@@ -160,7 +161,7 @@ export const listenerChecks: readonly Check[] = [
           withoutToken.filter(entry => !isCeremony(entry)),
           node,
         ))
-          if (answers) it.fail(`${name} answers ${path} without a token`);
+          if (answers) it.fail(`${name} serves ${path} without a token`);
     },
   },
 ];

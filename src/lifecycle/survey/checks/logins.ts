@@ -26,7 +26,7 @@ import { loginTypes } from '../survey-namespace.ts';
 import type { SurveyedAppRole, SurveyedLoginRole } from '../types/credentials.ts';
 
 const shortAndNarrow =
-  'The service must log in again when its token ends. Narrow a powerful policy, or name it in adminPolicies.';
+  'The service must log in again when its token expires. Narrow a privileged policy, or list it in adminPolicies.';
 const replaceSecretIds =
   'Secret IDs that exist keep their limits. After changing the role, replace them with rotateSecretId, and destroy the old ones.';
 const replaceTokens =
@@ -136,7 +136,7 @@ export const loginChecks: readonly Check[] = [
     id: 'AUT-2',
     needs: 'every namespace',
     severity: 'low',
-    title: 'Auth methods are not listed publicly, and their tokens end',
+    title: 'Auth methods are not listed publicly, and their tokens expire',
     run(it) {
       for (const { path, config } of it.see(it.here.authMethods) ?? []) {
         if (config.listing_visibility === 'unauth')
@@ -206,7 +206,7 @@ function judgeTokens(
         onlyIf: role.secret_id_ttl || role.secret_id_num_uses ? rights.beforeLimiting(policies) : undefined,
       });
     const power = unintendedPower(rights, policies);
-    if (power !== undefined) it.fail(`${path} hands out ${power}`, { advice: replaceTokens });
+    if (power !== undefined) it.fail(`${path} grants ${power}`, { advice: replaceTokens });
   }
   for (const [token, role] of loginTokens(it, types, roles)) {
     if (isExempt(token.policies)) continue;

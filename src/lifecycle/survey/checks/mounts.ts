@@ -10,7 +10,7 @@ export const mountChecks: readonly Check[] = [
     needs: 'every namespace',
     severity: 'medium',
     title: 'Secrets engines have safe options',
-    advice: 'KV 2 has other API paths, and there is no way back. An exportable key must be replaced.',
+    advice: 'KV 2 has other API paths, and the upgrade cannot be undone. An exportable key must be replaced.',
     run(it) {
       for (const { path, version } of it.see(it.here.mounts)?.filter(isKv) ?? [])
         if (version !== '2')
@@ -41,14 +41,14 @@ export const mountChecks: readonly Check[] = [
     id: 'MNT-2',
     needs: 'every namespace',
     severity: 'high',
-    title: 'Everything that is mounted answers',
+    title: 'Every mount responds',
     advice:
       'Install and register the plugin, and restart the nodes. Do not disable the mount: that deletes its data.',
     run(it) {
       for (const table of [it.here.mounts, it.here.authMethods])
         for (const { path, type, answers } of it.see(table) ?? [])
-          if (it.see(answers ?? olderSurvey('whether mounts answer')) === false)
-            it.fail(`${path} is listed and does not answer: its plugin "${type}" is missing or fails`);
+          if (it.see(answers ?? olderSurvey('whether mounts respond')) === false)
+            it.fail(`${path} is mounted but does not respond: its plugin "${type}" is missing or fails`);
     },
   },
   {
@@ -71,7 +71,7 @@ export const mountChecks: readonly Check[] = [
         for (const { path, type, external } of it.see(table) ?? []) {
           const change = ahead.find(({ removed }) => removed[kind]?.includes(type));
           if (change && !external)
-            it.fail(`${path} stops answering in ${change.version}, which has no "${type}"`);
+            it.fail(`${path} stops working in ${change.version}, which has no "${type}"`);
         }
     },
   },

@@ -7,7 +7,7 @@ export const nodeChecks: readonly Check[] = [
     id: 'NODE-1',
     needs: 'every node',
     severity: 'high',
-    title: 'Every node answers and is part of the cluster',
+    title: 'Every node is reachable and part of the cluster',
     advice: 'Start the node or fix the network to it. planRecovery(survey) returns the steps.',
     run(it) {
       for (const node of it.nodes) {
@@ -23,7 +23,7 @@ export const nodeChecks: readonly Check[] = [
     severity: 'critical',
     title: 'The cluster has a leader',
     advice:
-      'Do not initialize, wipe or restore anything yet. planRecovery(survey) returns the mildest steps.',
+      'Do not initialize, wipe or restore anything yet. planRecovery(survey) returns the least destructive steps.',
     run(it) {
       const nodes = it.someNodes;
       const { autopilot } = it.survey;
@@ -37,7 +37,7 @@ export const nodeChecks: readonly Check[] = [
         it.unknown(`it follows ${named.follows}, which is not among the nodes of the client`, named);
       else
         it.fail(
-          `no node is active; ${nodes.filter(isOpen).length} of ${nodes.length} answer and are unsealed`,
+          `no node is active; ${nodes.filter(isOpen).length} of ${nodes.length} are reachable and unsealed`,
         );
     },
   },
@@ -50,7 +50,7 @@ export const nodeChecks: readonly Check[] = [
     run(it) {
       for (const node of it.nodes) {
         const skew = node.clockSkewSeconds;
-        if (skew === undefined) it.unknown('it did not tell its time', node);
+        if (skew === undefined) it.unknown('it did not report its time', node);
         else if (Math.abs(skew) > it.limits.clockSkewSeconds)
           it.fail(`${nameOf(node)} is ${Math.abs(skew)} s ${skew > 0 ? 'ahead of' : 'behind'} this machine`, {
             severity: Math.abs(skew) > 60 ? 'high' : 'medium',
@@ -62,7 +62,7 @@ export const nodeChecks: readonly Check[] = [
     id: 'HST-1',
     needs: 'every node',
     severity: 'medium',
-    title: 'Every disk has room',
+    title: 'Every disk has enough free space',
     advice: 'Free space or grow the disk. Look at the audit log and at old snapshots first.',
     run(it) {
       for (const [name, { disks }, node] of it.ofNodeSettings(({ host }) => host)) {

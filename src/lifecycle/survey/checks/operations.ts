@@ -12,7 +12,7 @@ export const operationChecks: readonly Check[] = [
     severity: 'medium',
     title: 'Leases are few, and can be revoked',
     advice:
-      'Find the mount that makes them. Shorten its TTLs, or fix its connection and revoke the leases again.',
+      'Find the mount that issues them. Shorten its TTLs, or fix its connection and revoke the leases again.',
     run(it) {
       const stuck = it.see(it.settings?.irrevocableLeases) ?? 0;
       if (stuck > 0) it.fail(`${stuck} ${stuck === 1 ? 'lease' : 'leases'} could not be revoked`);
@@ -66,7 +66,7 @@ export const operationChecks: readonly Check[] = [
         it.manual('check your backups, or pass the result of listBackups as "backups"');
       else if (clusterId === undefined) it.unknown('the id of the cluster');
       else if (newest === undefined) it.fail('there is no verified backup of this cluster');
-      else if (!isRecent(newest)) it.fail(`the newest backup is of ${newest}`);
+      else if (!isRecent(newest)) it.fail(`the newest backup was taken at ${newest}`);
       else {
         doubtIfAhead(it, 'the newest backup', newest);
         judgeShares(
@@ -80,11 +80,11 @@ export const operationChecks: readonly Check[] = [
     id: 'BKP-2',
     needs: 'the cluster',
     severity: 'high',
-    title: 'A restore was tried lately',
+    title: 'A restore was tested recently',
     advice: 'Restore the newest backup on a throw-away server with restoreDrill.',
     run(it) {
       const { lastDrillAt } = it.options;
-      const drill = it.survey.members.value === null ? 'try a restore of the storage' : 'run restoreDrill';
+      const drill = it.survey.members.value === null ? 'test a restore of the storage' : 'run restoreDrill';
       if (lastDrillAt === undefined) it.manual(`${drill}, and pass its date as "lastDrillAt"`);
       else if (it.daysSince(lastDrillAt) > it.limits.drillAgeDays)
         it.fail(`the last drill was ${Math.floor(it.daysSince(lastDrillAt))} days ago`);
@@ -117,7 +117,7 @@ export const operationChecks: readonly Check[] = [
     id: 'OUT-4',
     needs: 'the cluster',
     severity: 'info',
-    title: 'Restarts, load and the runbook were tried',
+    title: 'Restarts, load and the runbook were tested',
     run: it => it.manual('restart each node in turn, test with your peak load, and print the runbook'),
   },
 ];

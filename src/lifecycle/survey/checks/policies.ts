@@ -23,9 +23,9 @@ export const policyChecks: readonly Check[] = [
     id: 'POL-1',
     needs: 'every namespace',
     severity: 'high',
-    title: "Only your administrators' policies have their power",
+    title: 'Only administrator policies grant administrator privileges',
     advice:
-      'Narrow the policy, and revoke the tokens and secret IDs that were created with its power. If it is meant for administrators, name it in adminPolicies.',
+      'Narrow the policy, and revoke the tokens and secret IDs that were created with its privileges. If it is meant for administrators, name it in adminPolicies.',
     run(it) {
       const rights = new Rights(it);
       for (const name of rights.names()) {
@@ -38,7 +38,7 @@ export const policyChecks: readonly Check[] = [
     id: 'POL-2',
     needs: 'every namespace',
     severity: 'medium',
-    title: 'The default policy allows no more than it came with',
+    title: 'The default policy has no added permissions',
     advice: 'Move these rules into a policy of their own.',
     run(it) {
       for (const { path, capabilities } of new Rights(it).blocksOf('default') ?? []) {
@@ -53,7 +53,7 @@ export const policyChecks: readonly Check[] = [
     id: 'POL-3',
     needs: 'every namespace',
     severity: 'medium',
-    title: 'No role reads a whole KV mount',
+    title: 'No role can read an entire KV mount',
     advice:
       'Give each service a folder, and allow only that. If you take a policy from a role, revoke the tokens that have it.',
     run(it) {

@@ -38,8 +38,8 @@ export const raftChecks: readonly Check[] = [
     id: 'RFT-3',
     needs: 'the cluster',
     severity: 'high',
-    title: 'Every member is healthy, and one may fail',
-    advice: 'Restart no healthy node now. Bring back the others, or add voters.',
+    title: 'Every member is healthy, and the cluster tolerates a failure',
+    advice: 'Do not restart a healthy node now. Recover the unhealthy ones, or add voters.',
     run(it) {
       const state = it.see(it.survey.autopilot);
       if (state === null)
@@ -52,7 +52,8 @@ export const raftChecks: readonly Check[] = [
         const down = (node ? [node] : it.someNodes.filter(one => one.id === undefined)).find(
           one => !isOpen(one),
         );
-        if (!healthy) it.fail(`autopilot calls ${id} unhealthy; the last contact was ${last_contact} ago`);
+        if (!healthy)
+          it.fail(`autopilot reports ${id} as unhealthy; the last contact was ${last_contact} ago`);
         else if (down) it.unknown(`it is ${down.state}, and autopilot may not have noticed yet`, down);
       }
       if (state.failure_tolerance < 1) it.fail('the cluster stops if one more voter fails');
@@ -63,7 +64,8 @@ export const raftChecks: readonly Check[] = [
     needs: 'the cluster',
     severity: 'high',
     title: 'The members are the expected ones',
-    advice: 'Add a missing node with addNode. Find out whose a stranger is, then remove it with removeNode.',
+    advice:
+      'Add a missing node with addNode. Find out who owns an unexpected member, then remove it with removeNode.',
     run(it) {
       const { members } = it.survey;
       const { expectedMembers } = it.options;
@@ -136,13 +138,15 @@ export const raftChecks: readonly Check[] = [
     run(it) {
       reportDifferences(it, 'is in the cluster', node => node.clusterId);
       const active = it.nodes.filter(({ state }) => state === 'active');
-      if (active.length > 1) it.fail(`${active.map(nameOf).join(' and ')} each say that they lead`);
+      if (active.length > 1) it.fail(`${active.map(nameOf).join(' and ')} each claim to be the leader`);
       if (it.nodes.length === 1) return;
       const leader = it.leader?.follows;
       for (const node of it.nodes)
-        if (node.follows === undefined) it.unknown('whom it follows', node);
+        if (node.follows === undefined) it.unknown('which leader it follows', node);
         else if (node.state === 'standby' && leader && node.follows !== leader)
-          it.fail(`${nameOf(node)} follows ${node.follows}, and ${leader} leads`, { severity: 'high' });
+          it.fail(`${nameOf(node)} follows ${node.follows}, but the leader is ${leader}`, {
+            severity: 'high',
+          });
     },
   },
 ];
@@ -159,7 +163,8 @@ function reportDifferences(
   const { nodes } = it;
   const differ = new Set(nodes.flatMap(node => part(node) ?? [])).size > 1;
   for (const node of nodes) {
-    if (part(node) === undefined) it.unknown(`the node is ${node.state}, and did not tell`, node);
+    if (part(node) === undefined)
+      it.unknown(`the node is ${node.state}, and did not report this value`, node);
     else if (differ) it.fail(`${nameOf(node)} ${verb} ${part(node)}`);
   }
 }

@@ -11,7 +11,7 @@ export const sealChecks: readonly Check[] = [
     advice: 'Build a cluster with storage "raft", and copy the secrets over before this server stops.',
     run(it) {
       for (const [name, { storage_type }, node] of it.ofNodes(({ seal }) => seal)) {
-        if (storage_type === undefined) it.unknown('it did not tell its storage', node);
+        if (storage_type === undefined) it.unknown('it did not report its storage', node);
         else if (storage_type.startsWith('inmem')) it.fail(`${name} keeps its data in memory only`);
       }
     },
@@ -20,13 +20,14 @@ export const sealChecks: readonly Check[] = [
     id: 'SEAL-2',
     needs: 'every node',
     severity: 'critical',
-    title: 'No single key share opens the cluster',
+    title: 'No single key share can unseal the cluster',
     advice:
-      'Make 5 shares with a threshold of 3, with rekeyCluster. Snapshots that exist keep the old share: replace them.',
+      'Create 5 shares with a threshold of 3, with rekeyCluster. Snapshots that exist keep the old share: replace them.',
     run(it) {
       for (const { t, n, recovery_seal } of schemes(it)) {
         if (t !== 1 || n === 0) continue;
-        if (recovery_seal) it.fail('one recovery share is enough to make a root token', { severity: 'high' });
+        if (recovery_seal)
+          it.fail('one recovery share is enough to generate a root token', { severity: 'high' });
         else it.fail('one key share is enough to unseal');
       }
     },
@@ -36,7 +37,7 @@ export const sealChecks: readonly Check[] = [
     needs: 'every node',
     severity: 'medium',
     title: 'The cluster survives the loss of one key share',
-    advice: 'Make more shares than the threshold, with rekeyCluster.',
+    advice: 'Create more shares than the threshold, with rekeyCluster.',
     run(it) {
       for (const { t, n } of schemes(it)) if (n > 0 && t === n) it.fail(`${t} of ${n} shares are needed`);
     },
@@ -70,7 +71,7 @@ export const sealChecks: readonly Check[] = [
       const command = ['write', 'sys/rotate/recovery/init', 'secret_shares=5', 'secret_threshold=3'];
       for (const { n, recovery_seal } of schemes(it))
         if (recovery_seal && n === 0)
-          it.fail('there are no recovery keys, so nobody can make a root token', { command });
+          it.fail('there are no recovery keys, so nobody can generate a root token', { command });
     },
   },
   {
@@ -97,7 +98,7 @@ export const sealChecks: readonly Check[] = [
  */
 function schemes(it: NodesInspection): readonly Omit<SealStatus, 'nonce'>[] {
   const found = [...it.ofNodes(({ seal }) => seal)].flatMap(([, seal]) => (seal.initialized ? seal : []));
-  if (found.length === 0) it.unknown('no initialized node answers');
+  if (found.length === 0) it.unknown('no initialized node responds');
   const open = found.filter(({ sealed }) => !sealed);
   return open.length > 0 ? open : found;
 }

@@ -19,7 +19,7 @@ export const tokenChecks: readonly Check[] = [
     needs: 'every namespace',
     severity: 'critical',
     title: 'No root token exists',
-    advice: 'Revoking a token also revokes the tokens that it made.',
+    advice: 'Revoking a token also revokes the tokens that it created.',
     run(it) {
       const rights = new Rights(it);
       for (const token of tokens(it))
@@ -61,7 +61,7 @@ export const tokenChecks: readonly Check[] = [
     id: 'TOK-4',
     needs: 'every namespace',
     severity: 'high',
-    title: 'Token roles limit what they hand out',
+    title: 'Token roles limit what they grant',
     advice:
       'Add the policies that the role needs to allowed_policies. Tokens that exist keep their policies and expiry: revoke and replace them.',
     run(it) {
@@ -75,7 +75,7 @@ export const tokenChecks: readonly Check[] = [
         if (!token.role?.startsWith('auth/token/')) continue;
         const powerful = powerfulAmong(token.policies, rights);
         if (powerful.length > 0)
-          failToken(it, rights, token, `has an administrator's power: "${powerful.join('", "')}"`);
+          failToken(it, rights, token, `has administrator privileges: "${powerful.join('", "')}"`);
         // A renewal applies the role's current limits, so only the token's remaining TTL can exceed them.
         if (token.ttl > longestSeconds) failToken(it, rights, token, staysValidText(token.ttl), 'medium');
       }
@@ -88,7 +88,7 @@ export const tokenChecks: readonly Check[] = [
     title: 'The survey does not run as root',
     advice: 'Use a token with the policy that surveyPolicy() returns.',
     run(it) {
-      if (it.see(it.settings?.ownToken)?.isRoot) it.fail('the survey was made with a root token');
+      if (it.see(it.settings?.ownToken)?.isRoot) it.fail('the survey ran with a root token');
     },
   },
 ];
@@ -120,11 +120,11 @@ function judgePolicies(it: NamespaceInspection, rights: Rights, path: string, ro
     command: ['write', path, ...narrowerLists(role, powerful)],
     onlyIf: rights.beforeLimiting(granted),
   };
-  if (isOpenEnded(role)) it.fail(`${path} hands out every policy that it does not forbid`, fix);
+  if (isOpenEnded(role)) it.fail(`${path} grants every policy that it does not forbid`, fix);
   if (powerful.length > 0)
-    it.fail(`${path} hands out an administrator's power: "${powerful.join('", "')}"`, fix);
+    it.fail(`${path} grants administrator privileges: "${powerful.join('", "')}"`, fix);
   if (role.orphan && !hasLists(role))
-    it.fail(`${path} makes orphans with any policy of its caller`, {
+    it.fail(`${path} creates orphan tokens with any policy of its caller`, {
       command: ['write', path, 'allowed_policies=default'],
       onlyIf: anotherWayIn,
     });
@@ -135,7 +135,7 @@ function judgeLifetime(it: NamespaceInspection, rights: Rights, path: string, ro
   const seconds = Math.max(service, batch);
   if (seconds <= longestSeconds) return;
   const end = Math.min(role.token_explicit_max_ttl || month, month);
-  it.fail(`${path} makes tokens that can last ${spanText(seconds)}`, {
+  it.fail(`${path} issues tokens that can last ${spanText(seconds)}`, {
     severity: 'medium',
     command: [
       'write',

@@ -28,7 +28,7 @@ export const versionChecks: readonly Check[] = [
     run(it) {
       for (const node of it.nodes) {
         const version = /^\d+\.\d+\.\d+/.exec(node.version ?? '')?.[0];
-        if (version === undefined) it.unknown('it did not tell its version', node);
+        if (version === undefined) it.unknown('it did not report its version', node);
         for (const { product, fixedIn, what } of defects)
           if (version !== undefined && product === node.product && compareVersions(version, fixedIn) < 0)
             it.fail(`${nameOf(node)} runs ${node.version}; before ${fixedIn}, ${what}`);

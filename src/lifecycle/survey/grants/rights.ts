@@ -132,7 +132,9 @@ export class Rights {
 
   #read(name: string): readonly PolicyBlock[] | undefined {
     const path = `${folder}/${name}`;
-    const absent = name.includes('{{') ? notAsked(`which policy a login makes of ${name}`) : { value: '' };
+    const absent = name.includes('{{')
+      ? notAsked(`which policy the template ${name} resolves to at login`)
+      : { value: '' };
     // If the list of policies is incomplete, the survey has an `unseen` entry under the list's own path.
     const text = this.#it.see(this.#texts.get(path) ?? this.#texts.get(folder) ?? absent);
     if (text === undefined) return undefined;

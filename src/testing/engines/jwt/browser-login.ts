@@ -90,6 +90,6 @@ function claimsIn(code: string): JsonObject {
   try {
     return JSON.parse(Buffer.from(code, 'base64url').toString()) as JsonObject;
   } catch {
-    throw new UnsupportedByFake('an OIDC code that oidcRedirect did not make');
+    throw new UnsupportedByFake('an OIDC code that oidcRedirect did not create');
   }
 }

@@ -57,7 +57,8 @@ function isOid(text: string): boolean {
 function checkPolicies(items: readonly string[]): void {
   for (const oid of oidsInJson(items.join()) ?? items.filter(Boolean)) {
     // The server's message quotes Go's JSON parser.
-    if (!isOid(oid)) throw new UnsupportedByFake(`${goQuote(oid)}, which is no OID, in policy_identifiers`);
+    if (!isOid(oid))
+      throw new UnsupportedByFake(`${goQuote(oid)}, which is not an OID, in policy_identifiers`);
     const [first = 0, second] = oid.split('.').map(Number);
     if (second === undefined || first > 2 || (first < 2 && second >= 40))
       throw refuseMulti('asn1: structure error: invalid object identifier');

@@ -81,7 +81,7 @@ function readPkcs8(bytes: Uint8Array): KeyObject {
   try {
     return createPrivateKey({ key: Buffer.from(bytes), format: 'der', type: 'pkcs8' });
   } catch {
-    throw new UnsupportedByFake('an import of bytes that are no key in PKCS #8');
+    throw new UnsupportedByFake('an import of bytes that are not a PKCS #8 key');
   }
 }
 

@@ -36,7 +36,7 @@ const routes = endpoints({
     only: vaultFlavors,
     run({ core, input }) {
       if (Object.keys(input).length > 0)
-        throw new UnsupportedByFake('sys/internal/counters/activity of a time');
+        throw new UnsupportedByFake('sys/internal/counters/activity for a time range');
       return activity(core);
     },
   },
@@ -94,7 +94,7 @@ function setConfig(core: Core, enabled: string | undefined, months: number | und
   }
   if (enabled !== undefined && enabled !== 'default' && enabled !== 'enable' && enabled !== 'disable')
     throw refuse('enabled must be one of "default", "enable", "disable"');
-  if (enabled === 'enable') throw new UnsupportedByFake('an activity log that counts');
+  if (enabled === 'enable') throw new UnsupportedByFake('an enabled activity log');
   core.root.put(configKey, { enabled: enabled ?? before.enabled, retention_months });
   return warnings.length > 0 ? { data: null, warnings } : undefined;
 }
