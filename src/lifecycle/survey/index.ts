@@ -1,7 +1,4 @@
-/**
- * Surveys a cluster and audits the result. This module only reads, and must not depend on code that changes a
- * cluster.
- */
+/** Surveys a cluster and audits the result. It only reads, and must not use code that changes a cluster. */
 
 export { auditCluster } from './audit-cluster.ts';
 export type { AuditLimits, AuditOptions, Finding, FindingSeverity, IgnoredFinding } from './finding.ts';

@@ -40,7 +40,7 @@ type Covered =
   | EngineRoutes
   | UnsupportedRoutes;
 
-/** The routes of the engines. A test checks that they are complete. */
+/** The routes of the engines. The test "the engines and the contract" checks that the fake serves them. */
 type EngineRoutes =
   | `${string} /auth/token/${string}`
   | `${string} /auth/{+approle}/${string}`
