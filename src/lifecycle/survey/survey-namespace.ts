@@ -1,47 +1,20 @@
 import type { VaultClient } from '../../client.ts';
 import type { Policy } from '../../sys/routes.ts';
 import { allFields, type Look, type RequestBudget } from './look.ts';
-import { notAsked, type Seen, type SeenList } from './seen.ts';
-import { folders, type SurveyedMount, surveyMounts } from './survey-mounts.ts';
-import { type SurveyedSecretId, surveySecretIds } from './survey-secret-ids.ts';
-import { type IssuedToken, type SurveyedToken, surveyTokens } from './survey-tokens.ts';
-import {
-  type SurveyedAppRole,
-  type SurveyedLoginRole,
-  type SurveyedMfa,
-  type SurveyedTokenRole,
-  surveyedAppRole,
-  surveyedLoginRole,
-  surveyedMfa,
-  surveyedTokenRole,
-} from './surveyed-roles.ts';
-
-/** What each namespace has for itself. Paths are relative to it. */
-export interface NamespaceSettings {
-  readonly mounts: Seen<readonly SurveyedMount[]>;
-  readonly authMethods: Seen<readonly SurveyedMount[]>;
-  /** The text of each ACL policy. */
-  readonly policies: SeenList<string>;
-  /** Root tokens, and tokens that need never end. */
-  readonly tokens: SeenList<SurveyedToken>;
-  readonly issuedTokens?: SeenList<IssuedToken> | undefined;
-  readonly tokenRoles: SeenList<SurveyedTokenRole>;
-  readonly appRoles: SeenList<SurveyedAppRole>;
-  readonly secretIds?: SeenList<SurveyedSecretId> | undefined;
-  /** The roles of Kubernetes, JWT, OIDC and certificate logins. */
-  readonly loginRoles?: SeenList<SurveyedLoginRole> | undefined;
-  readonly mfa: SeenList<SurveyedMfa>;
-  /** For each transit key and PKI role: its risky options that are on. */
-  readonly transitKeys: SeenList<readonly string[]>;
-  readonly pkiRoles: SeenList<readonly string[]>;
-}
+import { notAsked, type SeenList } from './seen.ts';
+import { folders, surveyMounts } from './survey-mounts.ts';
+import { surveySecretIds } from './survey-secret-ids.ts';
+import { surveyTokens } from './survey-tokens.ts';
+import { surveyedAppRole, surveyedLoginRole, surveyedMfa, surveyedTokenRole } from './surveyed-roles.ts';
+import type { NamespaceSettings } from './types/settings.ts';
 
 export const loginTypes: readonly string[] = ['kubernetes', 'jwt', 'oidc', 'cert'];
 
 /**
- * Reads the namespace of `look`.
+ * Reads the settings of the namespace that `reader` is scoped to.
  *
- * @param lookups - The budget for secret IDs. Without one, neither they nor tokens are looked up.
+ * @param lookups - The budget for secret ID lookups. Without one, neither secret IDs nor tokens are looked
+ *   up.
  */
 export function surveyNamespace(
   vault: VaultClient,
@@ -62,9 +35,9 @@ export function surveyNamespace(
     const lists: SeenList<Value>[] = [];
     for (const { path, type, answers } of mounts.filter(({ type }) => types.includes(type))) {
       const list = await look.readAll(vault, path + folders[kind].get(type), keep);
-      // The 404 of a mount without its plugin looks like an empty list.
+      // A mount whose plugin is missing responds with 404, just like an empty list.
       const isDoubtful = list.length === 0 && answers?.value !== true;
-      lists.push(isDoubtful ? [{ path, ...notAsked(`${look.namespace}${path} did not answer`) }] : list);
+      lists.push(isDoubtful ? [{ path, ...notAsked(`${look.namespace}${path} did not respond`) }] : list);
     }
     return lists.flat();
   };
@@ -96,7 +69,8 @@ export function surveyNamespace(
 /**
  * Reads all namespaces below the root, one after the other.
  *
- * @param home - The namespace of the survey's token, which cannot list those above it.
+ * @param home - The namespace of the survey's token. It is added explicitly, because the token cannot list
+ *   the parent namespaces to discover it.
  */
 export async function surveyNamespaces(
   vault: VaultClient,

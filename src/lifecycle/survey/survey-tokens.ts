@@ -3,34 +3,9 @@ import type { VaultClient } from '../../client.ts';
 import { isVaultError } from '../../core/errors.ts';
 import type { Look } from './look.ts';
 import { notAsked, type Seen, type SeenList } from './seen.ts';
-import { folders, longestSeconds, type SurveyedMount } from './survey-mounts.ts';
-import type { SurveyedTokenRole } from './surveyed-roles.ts';
-
-/** A token, without the token itself. */
-export interface SurveyedToken {
-  readonly accessor: string;
-  readonly displayName: string;
-  readonly isRoot: boolean;
-  readonly expires: boolean;
-  /** True for a periodic token that has no parent and no `explicit_max_ttl`. */
-  readonly renewsForever: boolean;
-  /** In ISO 8601. */
-  readonly createdAt: string;
-  /** Its own, and those of its entity and groups. */
-  readonly policies?: readonly string[] | undefined;
-  /** Not set in the root namespace. */
-  readonly namespace?: string | undefined;
-}
-
-/** A token that a role has issued, or that has over 32 days left. */
-export interface IssuedToken extends SurveyedToken, Pick<TokenInfo, 'ttl' | 'explicit_max_ttl'> {
-  /** Only its own. */
-  readonly policies: readonly string[];
-  /** Such as `auth/approle/role/web`. The role may have been changed or deleted since. */
-  readonly role?: string | undefined;
-  readonly ageSeconds: number;
-  readonly renewable: boolean;
-}
+import { folders, longestSeconds } from './survey-mounts.ts';
+import type { IssuedToken, SurveyedToken, SurveyedTokenRole } from './types/credentials.ts';
+import type { SurveyedMount } from './types/settings.ts';
 
 export function surveyedToken(info: TokenInfo): SurveyedToken {
   return {
@@ -45,7 +20,7 @@ export function surveyedToken(info: TokenInfo): SurveyedToken {
   };
 }
 
-/** Looks up every token, and keeps only those that a check can be about. */
+/** Looks up every token, and keeps only those that are relevant to a check. */
 export async function surveyTokens(
   vault: VaultClient,
   look: Look,
@@ -78,7 +53,7 @@ export async function surveyTokens(
         const issued = issuedToken(data, authMethods.value ?? []);
         return lasting || issued ? { lasting, issued } : null;
       } catch (error) {
-        // It has ended since it was listed.
+        // The token has expired or was revoked since it was listed.
         if (isVaultError(error) && /invalid accessor|bad token/.test(error.message)) return null;
         throw error;
       }
@@ -97,7 +72,10 @@ export async function surveyTokens(
   };
 }
 
-/** The folders in which auth methods may have tokens, such as `auth/approle/`. The token of every login has a lease. */
+/**
+ * Returns the path prefixes of the auth methods that may have issued tokens, such as `auth/approle/`. Every
+ * token from a login has a lease, so the list of leases shows them.
+ */
 async function foldersWithTokens(
   vault: VaultClient,
   look: Look,
@@ -105,14 +83,15 @@ async function foldersWithTokens(
 ): Promise<readonly string[]> {
   if (!authMethods.some(({ type }) => folders.auth.has(type))) return ['auth/'];
   const { value: names } = await look.optional().list(vault, 'sys/leases/lookup/auth');
-  // A token of the token store may have no lease, as the first root token has none.
+  // The token store is always included, because its tokens may have no lease. The initial root token has
+  // none.
   return names === undefined ? ['auth/'] : [...new Set(['token/', ...names])].map(name => `auth/${name}`);
 }
 
 function issuedToken(info: TokenInfo, authMethods: readonly SurveyedMount[]): IssuedToken | undefined {
   const role = roleOf(info, authMethods);
   if (role === undefined && info.ttl <= longestSeconds) return undefined;
-  // All three times are the server's, so the client's clock does not matter.
+  // All three values come from the server, so the client's clock does not affect the age.
   const age = Date.parse(info.expire_time ?? '') / 1000 - info.ttl - info.creation_time;
   return {
     ...surveyedToken(info),
@@ -125,7 +104,10 @@ function issuedToken(info: TokenInfo, authMethods: readonly SurveyedMount[]): Is
   };
 }
 
-/** The type of the mount decides which metadata counts, because the metadata of a secret ID can have any key. */
+/**
+ * Returns the path of the role that issued a token. The mount type decides which metadata key names the role,
+ * because a secret ID can add arbitrary keys to the metadata.
+ */
 function roleOf({ path, role, meta }: TokenInfo, authMethods: readonly SurveyedMount[]): string | undefined {
   if (role) return `auth/token/roles/${role}`;
   const mount = authMethods.find(one => path.startsWith(one.path));
@@ -135,7 +117,10 @@ function roleOf({ path, role, meta }: TokenInfo, authMethods: readonly SurveyedM
   return `${mount.path}${folder}/${meta?.[key] ?? ''}`;
 }
 
-/** Each renewal takes these from the token's role, and a lookup does not show them. */
+/**
+ * Applies the period and explicit maximum TTL of the token's role. Every renewal uses them, but a token
+ * lookup does not show them.
+ */
 function withLimitsOf(role: SurveyedTokenRole | undefined, info: TokenInfo): TokenInfo {
   if (role === undefined || !info.renewable) return info;
   return { ...info, period: role.token_period, explicit_max_ttl: role.token_explicit_max_ttl };

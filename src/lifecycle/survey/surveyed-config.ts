@@ -1,32 +1,4 @@
-/** A listener, as far as the checks need it. The server sends its raw configuration, which can hold secrets. */
-export interface SurveyedListener {
-  readonly type: string;
-  readonly address: string;
-  /** Its `tls_disable`, `disable_unauthed_*` and `unauthenticated_*` switches, where they are set. */
-  readonly switches: Readonly<Record<string, boolean>>;
-  readonly tlsMinVersion: string | undefined;
-  readonly cipherSuites: readonly string[];
-  /** The networks that may name a client's address, by `X-Forwarded-For` or the PROXY protocol. */
-  readonly trustedProxies: readonly string[];
-  /** True if it replaces the server's own `Strict-Transport-Security` header by one without a lifetime. */
-  readonly turnsOffHsts: boolean;
-}
-
-/** The configuration file of a node, as far as the checks need it. */
-export interface SurveyedConfig {
-  readonly apiAddress: string;
-  readonly clusterAddress: string;
-  /** The top-level options that are `true`, such as `raw_storage_endpoint`. */
-  readonly enabled: readonly string[];
-  /** 0 is the server's default of 768 hours. */
-  readonly defaultLeaseSeconds: number;
-  readonly maxLeaseSeconds: number;
-  readonly seals: readonly { readonly type: string; readonly disabled: boolean }[];
-  readonly listeners: readonly SurveyedListener[];
-  readonly hasTelemetry: boolean;
-  /** Only Vault tells it. */
-  readonly storagePath: string | undefined;
-}
+import type { SurveyedConfig, SurveyedListener } from './types/node.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -78,7 +50,7 @@ function listener(stanza: Fields): SurveyedListener {
   };
 }
 
-/** Reads a switch as the servers do: `true`, `1` and `"true"` are all on. */
+/** Parses a boolean option as the servers do: `true`, `1` and `"true"` all enable it. */
 export function isOn(value: unknown): boolean {
   return /^(?:1|t|true)$/i.test(String(value));
 }
@@ -97,7 +69,7 @@ function blocks(value: unknown): readonly Fields[] {
   return [value].flat().filter((item): item is Fields => typeof item === 'object' && item !== null);
 }
 
-/** HCL makes a list of every block. */
+/** Merges a block's entries into one object, because HCL decodes every block as a list. */
 function block(value: unknown): Fields {
   return Object.fromEntries(blocks(value).flatMap(item => Object.entries(item)));
 }

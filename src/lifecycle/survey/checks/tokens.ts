@@ -9,8 +9,7 @@ import type { NamespaceInspection } from '../inspection.ts';
 import { olderSurvey } from '../seen.ts';
 import { longestSeconds } from '../survey-mounts.ts';
 import { loginTypes } from '../survey-namespace.ts';
-import type { SurveyedToken } from '../survey-tokens.ts';
-import type { SurveyedTokenRole } from '../surveyed-roles.ts';
+import type { SurveyedToken, SurveyedTokenRole } from '../types/credentials.ts';
 
 const month = 30 * 86_400;
 
@@ -20,7 +19,7 @@ export const tokenChecks: readonly Check[] = [
     needs: 'every namespace',
     severity: 'critical',
     title: 'No root token exists',
-    advice: 'Revoking a token also revokes the tokens that it made.',
+    advice: 'Revoking a token also revokes the tokens that it created.',
     run(it) {
       const rights = new Rights(it);
       for (const token of tokens(it))
@@ -45,10 +44,10 @@ export const tokenChecks: readonly Check[] = [
     title: 'No old token can be renewed forever',
     advice: 'First give its user a new token, or a way to log in.',
     run(it) {
-      // The period of a token can come from its role.
+      // A token's period can come from its role, so this records a gap if the roles could not be read.
       tokenRoles(it);
       const rights = new Rights(it);
-      // A lookup does not show a period that a login role got after the login.
+      // A token lookup does not show a period that was added to the login role after the token was issued.
       const periodic = loginTokens(it, ['approle', ...loginTypes], [...it.here.appRoles, ...loginRoles(it)])
         .filter(([token, role]) => !Number.isFinite(remainingLifetime(it, token, role)))
         .map(([token]) => token)
@@ -62,7 +61,7 @@ export const tokenChecks: readonly Check[] = [
     id: 'TOK-4',
     needs: 'every namespace',
     severity: 'high',
-    title: 'Token roles limit what they hand out',
+    title: 'Token roles limit what they grant',
     advice:
       'Add the policies that the role needs to allowed_policies. Tokens that exist keep their policies and expiry: revoke and replace them.',
     run(it) {
@@ -76,8 +75,8 @@ export const tokenChecks: readonly Check[] = [
         if (!token.role?.startsWith('auth/token/')) continue;
         const powerful = powerfulAmong(token.policies, rights);
         if (powerful.length > 0)
-          failToken(it, rights, token, `has an administrator's power: "${powerful.join('", "')}"`);
-        // A renewal applies the role's current limits, so only the time that it already has can exceed them.
+          failToken(it, rights, token, `has administrator privileges: "${powerful.join('", "')}"`);
+        // A renewal applies the role's current limits, so only the token's remaining TTL can exceed them.
         if (token.ttl > longestSeconds) failToken(it, rights, token, staysValidText(token.ttl), 'medium');
       }
     },
@@ -89,7 +88,7 @@ export const tokenChecks: readonly Check[] = [
     title: 'The survey does not run as root',
     advice: 'Use a token with the policy that surveyPolicy() returns.',
     run(it) {
-      if (it.see(it.settings?.ownToken)?.isRoot) it.fail('the survey was made with a root token');
+      if (it.see(it.settings?.ownToken)?.isRoot) it.fail('the survey ran with a root token');
     },
   },
 ];
@@ -121,11 +120,11 @@ function judgePolicies(it: NamespaceInspection, rights: Rights, path: string, ro
     command: ['write', path, ...narrowerLists(role, powerful)],
     onlyIf: rights.beforeLimiting(granted),
   };
-  if (isOpenEnded(role)) it.fail(`${path} hands out every policy that it does not forbid`, fix);
+  if (isOpenEnded(role)) it.fail(`${path} grants every policy that it does not forbid`, fix);
   if (powerful.length > 0)
-    it.fail(`${path} hands out an administrator's power: "${powerful.join('", "')}"`, fix);
+    it.fail(`${path} grants administrator privileges: "${powerful.join('", "')}"`, fix);
   if (role.orphan && !hasLists(role))
-    it.fail(`${path} makes orphans with any policy of its caller`, {
+    it.fail(`${path} creates orphan tokens with any policy of its caller`, {
       command: ['write', path, 'allowed_policies=default'],
       onlyIf: anotherWayIn,
     });
@@ -136,7 +135,7 @@ function judgeLifetime(it: NamespaceInspection, rights: Rights, path: string, ro
   const seconds = Math.max(service, batch);
   if (seconds <= longestSeconds) return;
   const end = Math.min(role.token_explicit_max_ttl || month, month);
-  it.fail(`${path} makes tokens that can last ${spanText(seconds)}`, {
+  it.fail(`${path} issues tokens that can last ${spanText(seconds)}`, {
     severity: 'medium',
     command: [
       'write',
@@ -144,7 +143,8 @@ function judgeLifetime(it: NamespaceInspection, rights: Rights, path: string, ro
       `token_explicit_max_ttl=${durationText(end)}`,
       ...(batch > longestSeconds ? ['token_type=service'] : []),
     ],
-    // It also ends tokens that exist. Without lists, they have the policies of whoever made them.
+    // The change also expires existing tokens. If the role has no policy lists, those tokens have their
+    // creator's policies, which may be an administrator's.
     onlyIf: hasLists(role) ? rights.beforeLimiting(policiesFor(role, rights)) : anotherWayIn,
   });
 }
