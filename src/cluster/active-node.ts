@@ -3,23 +3,25 @@ import { sleep } from '../core/wait.ts';
 import { leaderWentAway } from './find-leader.ts';
 import { searchLeader } from './leader-search.ts';
 
-/** What every procedure with keys takes. */
+/** The options that all key ceremonies (rekey, rehearsal, root token generation) have in common. */
 export interface CeremonyCall {
-  /** The procedure, for messages. */
+  /** The name of the public function, which prefixes error messages. */
   readonly where: string;
   readonly signal?: AbortSignal | undefined;
   /** How long to wait for an active node. Default 60 000, and 10 000 for a client of a single node. */
   readonly timeoutMs?: number | undefined;
 }
 
-/** Long enough for an election. A client of a single node may only know a standby. */
+/** Long enough for an election. A single-node client gives up sooner, because its node may be a standby. */
 const patienceMs = (vault: VaultClient): number => (vault.nodes.length > 1 ? 60_000 : 10_000);
 
 /**
- * A client of the active node alone. OpenBao keeps an open rekey on the node that was asked and passes on only its last
- * step, so a standby must never be asked.
+ * Waits for the active node, and returns a client that is pinned to it. Ceremonies must never talk to a
+ * standby: OpenBao keeps a pending rekey on the node that received the request, and forwards only the last
+ * step.
  *
- * @throws {@link VaultError} `NOT_CONVERGED` when no node is active in time, `SEALED` when all nodes that answer are sealed.
+ * @throws {@link VaultError} `NOT_CONVERGED` when no node is active in time, `SEALED` when all nodes that
+ *   respond are sealed.
  */
 export async function activeNode(vault: VaultClient, call: CeremonyCall): Promise<VaultClient> {
   const { where, signal, timeoutMs = patienceMs(vault) } = call;
@@ -35,7 +37,8 @@ export async function activeNode(vault: VaultClient, call: CeremonyCall): Promis
 }
 
 /**
- * Runs `work` on the active node, and again on the next one when that goes away meanwhile. For work that may be repeated.
+ * Runs `work` on the active node, and retries it on the next leader if that node fails or steps down. `work`
+ * must be idempotent.
  */
 export async function onActiveNode<Result>(
   vault: VaultClient,

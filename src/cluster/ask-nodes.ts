@@ -2,18 +2,21 @@ import type { VaultClient } from '../client.ts';
 import { isVaultError, VaultError } from '../core/errors.ts';
 import { runAtMost } from '../core/wait.ts';
 
-/** What one node answered, or the error that it gave instead. */
+/** The response of one node, or the error that its request failed with. */
 export type NodeAnswer<Answer> =
   | { readonly address: string; readonly answer: Answer; readonly error?: undefined }
   | { readonly address: string; readonly answer?: undefined; readonly error: VaultError };
 
 export interface AskNodesOptions {
   readonly signal?: AbortSignal | undefined;
-  /** How long one node may take for its whole answer. Default 1500. */
+  /** The time limit for all requests to one node. Default 1500. */
   readonly nodeTimeoutMs?: number | undefined;
 }
 
-/** Options for each request to a node. It is sent once: a look must not turn into a storm when a cluster is in trouble. */
+/**
+ * The options for each request to a node. Requests are not retried, so that polling does not add a retry
+ * storm to a cluster that is already in trouble.
+ */
 export interface NodeCall {
   readonly signal: AbortSignal;
   readonly timeoutMs: number;
@@ -23,24 +26,28 @@ export interface NodeCall {
 export const defaultNodeTimeoutMs = 1500;
 
 /**
- * For a look that is not repeated, where a slow node must not count as a dead one. A new TLS connection takes three round
- * trips, and this allows over 2 s for each.
+ * The time limit for a one-off check, in which a slow node must not be mistaken for a dead one. A new TLS
+ * connection takes three round trips, and this allows over 2 s for each.
  */
 export const patientNodeTimeoutMs = 8000;
 
-/** The limit for the next look, after a node has missed this one. Behind a slow link, a fixed limit would never be met. */
+/**
+ * Returns the time limit for the next poll after a node has timed out. The limit grows because a node behind
+ * a slow link might never meet a fixed one.
+ */
 export function longerNodeTimeoutMs(nodeTimeoutMs: number): number {
   return Math.min(Math.round(nodeTimeoutMs * 1.5), 10_000);
 }
 
 /**
- * Asks every node the same at the same time, and returns one answer for each, in their order. A node that is sealed, away or
- * hangs never makes it fail or wait longer than `nodeTimeoutMs`: its answer is the error.
+ * Runs the same query on all nodes concurrently, and returns one result for each, in the order of the nodes.
+ * A node that is sealed, unreachable or hanging yields an error result. It never makes the call fail or take
+ * longer than `nodeTimeoutMs`.
  *
- * @param nodes - One client that knows them all, or one client for each.
- * @param ask - Sends one request or several, with the options that it gets.
- * @throws {@link VaultError} `ABORTED` when the signal fires, and what says nothing about a node: `INVALID_INPUT`, and
- * what `ask` throws that is not a {@link VaultError}.
+ * @param nodes - One client for the whole cluster, or one client for each node.
+ * @param query - Sends one or more requests, using the options that it is given.
+ * @throws {@link VaultError} `ABORTED` when the signal fires. Errors that say nothing about the node are
+ *   rethrown too: `INVALID_INPUT`, and anything from `query` that is not a {@link VaultError}.
  */
 export async function askNodes<Answer>(
   nodes: VaultClient | readonly VaultClient[],
@@ -50,7 +57,7 @@ export async function askNodes<Answer>(
   return await Promise.all(eachNode(nodes).map(node => askNode(node, ask, options)));
 }
 
-/** Does the same for a single node. */
+/** Like {@link askNodes}, for a single node. */
 export async function askNode<Answer>(
   node: VaultClient,
   ask: (node: VaultClient, call: NodeCall) => Promise<Answer>,
@@ -70,7 +77,7 @@ export async function askNode<Answer>(
   }
 }
 
-/** One client for each node. */
+/** Returns one single-node client for each node. */
 export function eachNode(nodes: VaultClient | readonly VaultClient[]): readonly VaultClient[] {
   return 'nodes' in nodes ? nodes.nodes.map(address => nodes.withNode(address)) : nodes;
 }

@@ -1,6 +1,6 @@
 import { checkNumber } from '../core/check-number.ts';
 
-/** Refuses each of these options that is given and is not a time to wait: 0 or more milliseconds, or `Infinity`. */
+/** Checks that each named option, if present, is a valid duration: 0 or more milliseconds, or `Infinity`. */
 export function checkWaits<Options extends object>(
   options: Options,
   ...names: (keyof Options & `${string}Ms`)[]
@@ -8,7 +8,7 @@ export function checkWaits<Options extends object>(
   for (const name of names) {
     const value: unknown = options[name];
     if (value === undefined) continue;
-    // What is left of a deadline may be negative, and means one try.
+    // Callers pass the time that remains until a deadline. A negative value means a single attempt.
     if (name === 'timeoutMs' && typeof value === 'number' && value < 0) continue;
     checkNumber(name, value, { min: 0, max: Number.POSITIVE_INFINITY, unit: 'milliseconds' });
   }

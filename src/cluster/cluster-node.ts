@@ -2,13 +2,15 @@ import type { VaultClient } from '../client.ts';
 import { InvalidInputError } from '../core/errors.ts';
 import { oneNode } from './one-node.ts';
 
-/** One node of a cluster: its id, and a client that speaks to it alone. */
+/** One node of a cluster: its ID, and a client that connects only to that node. */
 export interface ClusterNode {
-  /** Its `node_id` as the server's configuration has it; membership is proven by this name. */
+  /** The `node_id` in the server's configuration. Raft membership is verified by this ID. */
   readonly id: string;
-  /** Speaks to this node and no other. */
+  /** A client whose only address is this node. */
   readonly vault: VaultClient;
-  /** Where the other nodes reach it for joining, when that is not the address of `vault`. */
+  /**
+   * The address at which other nodes reach this one to join it, if that differs from the address of `vault`.
+   */
   readonly apiAddress?: string | undefined;
 }
 
@@ -16,7 +18,7 @@ export function addressOf(node: ClusterNode): string {
   return node.vault.nodes[0] as string;
 }
 
-/** Refuses a list in which a node is missing, nameless, or there twice. */
+/** Rejects an empty list, a node without an ID, and duplicate IDs or addresses. */
 export function checkNodes(nodes: readonly ClusterNode[]): void {
   if (!Array.isArray(nodes) || nodes.length === 0)
     throw new InvalidInputError('nodes', 'must name at least one node');

@@ -4,18 +4,18 @@ import { VaultError } from '../core/errors.ts';
 import type { SealStatus } from '../sys/routes.ts';
 import { askNodes } from './ask-nodes.ts';
 
-/** What one node says of itself, or why it says nothing. */
+/** The seal status of one node, or the code of the error that its request failed with. */
 export interface NodeStatus {
   readonly address: string;
   readonly status: SealStatus | undefined;
   readonly problem: string | undefined;
-  /** How long its answer took, in real time. 0 without one. */
+  /** The response time, measured on the system clock. It is 0 if the request failed. */
   readonly tookMs: number;
 }
 
 /**
- * Checks that all nodes of a client belong to one cluster, and returns the seal status of each. A node that is sealed or away
- * names no cluster, and is accepted.
+ * Checks that all nodes of a client belong to one cluster, and returns the seal status of each. A sealed or
+ * unreachable node reports no cluster ID, and is accepted.
  *
  * Wire: `GET /sys/seal-status` on every node. Token: none.
  *

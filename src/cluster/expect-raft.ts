@@ -3,13 +3,13 @@ import { VaultError } from '../core/errors.ts';
 import type { SealStatus } from '../sys/routes.ts';
 import { type AskNodesOptions, askNodes } from './ask-nodes.ts';
 
-/** A node that does not name its storage counts as one with raft. */
+/** Returns whether a node uses integrated storage. A node that reports no storage type is assumed to. */
 export function storesInRaft({ storage_type }: SealStatus): boolean {
   return !storage_type || storage_type === 'raft';
 }
 
 /**
- * Refuses nodes that keep their data elsewhere than in raft. Sends nothing.
+ * Rejects nodes whose storage backend is not raft. Sends no request.
  *
  * @throws {@link VaultError} `UNSUPPORTED_BY_SERVER`, naming the node and its storage.
  */
@@ -28,8 +28,8 @@ export function expectRaftStorage(
 }
 
 /**
- * Refuses a cluster that has no raft members. Nodes that do not answer are ignored. A cluster that uses raft only as its
- * `ha_storage` has members, and passes.
+ * Rejects a cluster that has no raft members. Nodes that do not respond are ignored. A cluster that uses raft
+ * only as its `ha_storage` has members, and passes.
  *
  * Wire: `GET /sys/seal-status` on every node; `GET /sys/leader` too if one has another storage. Token: none.
  *

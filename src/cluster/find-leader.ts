@@ -8,35 +8,37 @@ import { type SealedCluster, sealedCluster } from './sealed-cluster.ts';
 
 export interface FindLeaderOptions {
   readonly signal?: AbortSignal | undefined;
-  /** How long to wait for an election to end. Default 0: ask once. */
+  /** How long to wait for an election to finish. Default 0, which polls once. */
   readonly timeoutMs?: number | undefined;
   /**
-   * Where the nodes are, called for each poll: for clusters whose nodes come and go, such as
-   * `() => nodesFromSrv('_vault._tcp.example.org')`. All of them may be sent the client's token. Default: the nodes
-   * of the client.
+   * Returns the addresses of the nodes, and is called before each poll. Use it for clusters whose membership
+   * changes, such as `() => nodesFromSrv('_vault._tcp.example.org')`. The client's token may be sent to any
+   * of these addresses. Default: the nodes of the client.
    */
   readonly discover?: (() => readonly string[] | Promise<readonly string[]>) | undefined;
   /**
-   * How long one node may take to answer; less when the poll has less time than that. Default: 1500 at first, and up to
-   * 10 000 while nodes time out. Without `timeoutMs`, nodes get 8000 more if one timed out and none leads.
+   * How long one node may take to respond, capped by the time that the poll has left. Default: 1500 at first,
+   * growing to 10 000 while nodes time out. Without `timeoutMs`, if a node timed out and no leader was found,
+   * the nodes are queried once more with a limit of 8000.
    */
   readonly nodeTimeoutMs?: number | undefined;
 }
 
 /**
- * Finds the active node among the nodes of a client, and returns a client for it alone, whose `nodes[0]` is its address.
- * All nodes are asked at the same time, and only one that says of itself that it is active counts: a standby keeps naming
- * a dead leader.
+ * Finds the active node among the nodes of a client, and returns a client that is pinned to it. `nodes[0]` of
+ * that client is the leader's address. All nodes are queried concurrently. Only a node that reports itself as
+ * active counts, because a standby keeps pointing to a leader that has died.
  *
- * An election is waited for, for `timeoutMs`. When all nodes are sealed there will be none until a person unseals them:
- * that is thrown at once, also while someone hands in key shares. Nodes that a KMS unseals get 15 s. When only some are
- * sealed and the others are unreachable, one that comes back may still lead, so the wait goes on.
+ * It waits up to `timeoutMs` for an election. If all nodes are sealed, no election can happen until someone
+ * unseals them, so it throws immediately, even while key shares are being entered. Nodes with auto-unseal get
+ * 15 s to unseal themselves. If some nodes are sealed and the others are unreachable, it keeps waiting,
+ * because a node that comes back may still become the leader.
  *
  * Wire: `GET /sys/leader` on every node, `GET /sys/seal-status` when all are sealed. Token: none. Retried: until
  * `timeoutMs`.
  *
- * @throws {@link VaultError} `SEALED` or `NOT_INITIALIZED` when that is so of all nodes; `NO_ACTIVE_NODE`, with what each
- *   node said.
+ * @throws {@link VaultError} `SEALED` or `NOT_INITIALIZED` when that applies to all nodes; `NO_ACTIVE_NODE`,
+ *   with the state of each node.
  *
  * @example
  * ```ts
@@ -61,15 +63,18 @@ export async function findLeader(
   return await waitForLeader(client, 'findLeader', options);
 }
 
-/** The leader among several nodes. A single one is taken as it is: standbys forward. */
+/**
+ * Returns a client of the leader. A single-node client is returned unchanged, because standbys forward
+ * requests.
+ */
 export async function leaderAmong(vault: VaultClient, options: FindLeaderOptions): Promise<VaultClient> {
   return vault.nodes.length === 1 ? vault : await findLeader(vault, options);
 }
 
 /**
- * The leader for a procedure that must not reach a standby: found among several nodes, or the one node that the
- * client has when that is the leader, or has no cluster. A standby alone is refused at once when it knows of a
- * leader elsewhere.
+ * Returns a client of the leader, for procedures that must not reach a standby. A single-node client is
+ * accepted only if its node is the leader or runs without HA. If that node is a standby that knows of a
+ * leader elsewhere, this fails immediately.
  */
 export async function leaderFor(
   vault: VaultClient,
@@ -81,7 +86,7 @@ export async function leaderFor(
   return vault;
 }
 
-/** Waits until a node leads, the time is over, or none of these nodes can lead before someone acts. */
+/** Waits until a node is active, the timeout expires, or no node can become active without an operator. */
 async function waitForLeader(
   vault: VaultClient,
   where: string,
@@ -121,7 +126,10 @@ async function waitForLeader(
   }
 }
 
-/** Whether a request failed because the leader died, stepped down, was sealed or hangs. The next leader may answer it. */
+/**
+ * Returns whether a request failed because the leader died, stepped down, was sealed or hangs. Such a request
+ * may succeed on the next leader.
+ */
 export function leaderWentAway(error: unknown): boolean {
   return (
     isVaultError(error, 'NO_ACTIVE_NODE') ||

@@ -1,8 +1,9 @@
 import { VaultError, type VaultErrorOptions } from '../core/errors.ts';
 
 /**
- * A server was stopped in the middle of an init or a join. Its storage holds the beginnings of a member that can neither
- * be finished nor opened, and no data that is not elsewhere. Start it again with an empty data directory.
+ * Thrown when a server was stopped in the middle of an initialization or a join. Its storage holds partial
+ * raft state that can be neither completed nor unsealed, and no data that exists only there. Restart the
+ * server with an empty data directory.
  */
 export class InitHalfDoneError extends VaultError {
   override readonly name: string = 'InitHalfDoneError';

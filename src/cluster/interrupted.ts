@@ -1,8 +1,9 @@
 import { isVaultError, VaultError } from '../core/errors.ts';
 
 /**
- * An error about one request to a node that went away, or lost its leader, does not say how a procedure stands; this one
- * does. Any other error is returned as it is.
+ * Wraps a connection failure, timeout or loss of the leader in an error that says that the procedure was
+ * interrupted and how to resume it. The original error describes only one request. Other errors are returned
+ * unchanged.
  */
 export function asInterrupted(error: unknown, what: string, again: string): unknown {
   const lostLeader = isVaultError(error, 'NO_ACTIVE_NODE') && 'status' in error;

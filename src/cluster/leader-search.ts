@@ -13,15 +13,18 @@ import type { LeaderView } from './no-leader.ts';
 type Nodes = VaultClient | readonly VaultClient[];
 
 export interface LeaderSearch extends Omit<PollOptions<unknown>, 'intervalMs' | 'onLook'> {
-  /** Returns the nodes to ask. Called for each poll. */
+  /** Returns the nodes to query. Called before each poll. */
   readonly nodes: () => Nodes | Promise<Nodes>;
   /** Default: 1500 at first, and more while nodes time out. */
   readonly nodeTimeoutMs?: number | undefined;
 }
 
-/** What the nodes said in one poll. */
+/** The result of one poll of all nodes. */
 export interface LeaderPoll {
-  /** The address of the only node that calls itself active. Of two, one was deposed and does not know it yet. */
+  /**
+   * The address of the only node that reports itself as active. It is `undefined` if two do, because one of
+   * them has been deposed and does not know it yet.
+   */
   readonly leader: string | undefined;
   readonly views: readonly LeaderView[];
   /** For further requests within this poll. */
@@ -29,9 +32,9 @@ export interface LeaderPoll {
 }
 
 /**
- * Asks all nodes who leads, until `choose` returns something or throws.
+ * Polls `sys/leader` on all nodes until `choose` returns a value or throws.
  *
- * @throws {@link VaultError} `NOT_CONVERGED` when the time is over.
+ * @throws {@link VaultError} `NOT_CONVERGED` when the timeout expires.
  */
 export async function searchLeader<Found>(
   search: LeaderSearch,
@@ -42,11 +45,11 @@ export async function searchLeader<Found>(
   const poll = async (signal: AbortSignal, limitMs: number): Promise<Found | undefined> => {
     const endsMs = clock.monotonicMs() + limitMs;
     const nodes = await search.nodes();
-    // A node that hangs must not use up the time of the whole poll: the other answers would be lost.
+    // A node that hangs must not use up the time of the whole poll: the other responses would be lost.
     const mostMs = (endsMs - clock.monotonicMs()) * 0.8;
     const limits = { signal, nodeTimeoutMs: Math.max(1, Math.min(fixedMs ?? growingMs, mostMs)) };
     let views = await askForLeader(nodes, limits);
-    // There is no next poll that could wait longer for a slow leader.
+    // With `timeoutMs: 0` there is no second poll, so a slow leader gets its longer time limit here.
     if (timeoutMs === 0 && fixedMs === undefined && !views.some(leads) && views.some(timedOut))
       views = await askForLeader(nodes, { signal, nodeTimeoutMs: patientNodeTimeoutMs });
     if (views.some(timedOut)) growingMs = longerNodeTimeoutMs(growingMs);
@@ -56,7 +59,7 @@ export async function searchLeader<Found>(
   return (await pollUntil(poll, found => found !== undefined, { ...search, intervalMs: 200 })) as Found;
 }
 
-/** Asks every node who leads. A node that does not answer is a view too. */
+/** Queries `sys/leader` on every node. A node whose request fails yields a view with the error. */
 export async function askForLeader(
   nodes: Nodes,
   options: AskNodesOptions = {},
@@ -70,7 +73,9 @@ export async function askForLeader(
   }));
 }
 
-/** Storage without a cluster has no leader, and its only node is always the right one. */
+/**
+ * Returns whether a node is active. Without HA there is no leader, and the only node always counts as active.
+ */
 export function isActive(leader: Leader): boolean {
   return leader.is_self === true || !leader.ha_enabled;
 }

@@ -1,7 +1,7 @@
 import { VaultError } from '../core/errors.ts';
 import type { Leader } from '../sys/routes.ts';
 
-/** Who leads according to one node, or the code of the error that it returned. */
+/** The leader according to one node, or the code of the error that its request failed with. */
 export interface LeaderView {
   readonly address: string;
   readonly leader: Leader | undefined;
@@ -10,7 +10,7 @@ export interface LeaderView {
 }
 
 export function noLeader(where: string, views: readonly LeaderView[]): VaultError {
-  // A node that joined later, perhaps, and leads.
+  // The leader may be a node that the client does not know, such as one that joined later.
   const unknown = views.some(({ leader }) => {
     const named = (leader?.leader_address ?? '').replace(/\/+$/, '');
     return named !== '' && views.every(({ address }) => address !== named);

@@ -2,8 +2,8 @@ import type { VaultClient } from '../client.ts';
 import { InvalidInputError } from '../core/errors.ts';
 
 /**
- * The address of the one node that a client speaks to. Seals belong to nodes: a client that may move on to
- * another node would hand some shares to one and some to the other.
+ * Returns the address of a single-node client, and rejects any other client. Each node has its own seal, so a
+ * client that can fail over might send some key shares to one node and the rest to another.
  */
 export function oneNode(vault: VaultClient, where: string): string {
   const [address, ...others] = vault.nodes;

@@ -1,11 +1,16 @@
 import type { SealStatus } from '../sys/routes.ts';
 
-/** Returns `undefined` for an auto-unseal of OpenBao 2.3 or older, which reports the type of its recovery seal. */
+/**
+ * Returns the seal type of a node. It is `undefined` for auto-unseal on OpenBao 2.3 or older, which reports
+ * the type of its recovery seal instead.
+ */
 export function sealTypeOf({ type, recovery_seal }: SealStatus): string | undefined {
   return recovery_seal && type === 'shamir' ? undefined : type;
 }
 
-/** An auto-unseal of an unknown type matches every auto-unseal. */
+/**
+ * Returns whether two nodes have the same seal type. An auto-unseal of unknown type matches any auto-unseal.
+ */
 export function isSameSeal(one: SealStatus, other: SealStatus): boolean {
   const [left, right] = [one, other].map(sealTypeOf);
   return left === undefined || right === undefined
@@ -13,7 +18,7 @@ export function isSameSeal(one: SealStatus, other: SealStatus): boolean {
     : left === right;
 }
 
-/** Returns whether key shares unseal the node, and not a KMS. */
+/** Returns whether the node is unsealed with key shares rather than by a KMS. */
 export function isShamir(status: SealStatus): boolean {
   return sealTypeOf(status) === 'shamir';
 }

@@ -4,10 +4,12 @@ import type { SealStatus } from '../sys/routes.ts';
 import { expectOneCluster } from './expect-one-cluster.ts';
 import { isShamir } from './seal-type.ts';
 
-/** How long all nodes may be sealed when a KMS unseals them: after a restart each tries every 5 s. */
+/**
+ * How long to wait for auto-unseal when all nodes are sealed. After a restart, each node retries every 5 s.
+ */
 const selfUnsealMs = 15_000;
 
-/** Why no node can lead until someone acts. */
+/** The reason why no node can become active without an operator. */
 export interface SealedCluster {
   readonly error: VaultError;
   /** False while the nodes may still unseal themselves. */
@@ -15,8 +17,8 @@ export interface SealedCluster {
 }
 
 /**
- * Asks nodes that all refused a request as sealed what they wait for. Returns `undefined` when one of them has been
- * unsealed or has gone away since: then an election may follow.
+ * Diagnoses a cluster in which every node has rejected a request as sealed. Returns `undefined` if a node has
+ * since been unsealed or become unreachable, because an election may then follow.
  *
  * Wire: `GET /sys/seal-status` on every node. Token: none.
  */
@@ -30,7 +32,7 @@ export async function sealedCluster(
     status?.sealed === true ? [{ address, status }] : [],
   );
   if (sealed.length < nodes.length) return undefined;
-  // An empty server that is about to join says that it is sealed, too.
+  // An uninitialized server that is about to join also reports that it is sealed.
   const members = sealed.filter(({ status }) => status.initialized);
   if (members.length === 0) {
     const message = `${where}: no node is initialized: ${vault.nodes.join(', ')}. If a cluster was here, check the addresses and the data directories; if not, initialize it first`;
@@ -49,7 +51,7 @@ export async function sealedCluster(
   };
 }
 
-/** Tells an operator that a colleague is unsealing already. */
+/** Describes the unseal progress, so that an operator sees when a colleague is already entering shares. */
 function progressOf({ progress, t, removed_from_cluster }: SealStatus): string {
   if (removed_from_cluster === true) return ' (removed from its cluster)';
   return progress > 0 ? ` (has ${progress} of ${t} key shares)` : '';

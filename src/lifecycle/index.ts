@@ -1,4 +1,8 @@
-/** Procedures: many requests, one goal, each proven before it returns. Knows every room below it; nothing below knows of it. */
+/**
+ * Procedures for the lifecycle of a cluster. Each sends many requests toward one goal, and verifies the
+ * result before it returns. This is the top layer: it imports the modules below it, and none of them imports
+ * it.
+ */
 
 export type { ClusterNode } from '../cluster/cluster-node.ts';
 export { type FindLeaderOptions, findLeader } from '../cluster/find-leader.ts';

@@ -1,9 +1,9 @@
-/** What happens while people supply their key shares. Holds no secret. */
-export type CeremonyEvent = { readonly at?: Date } /** A share was taken. */ & (
+/** An event of a key ceremony, in which people supply their key shares. It contains no secret. */
+export type CeremonyEvent = { readonly at?: Date } /** A share was received. */ & (
   | { readonly type: 'share'; readonly holder: string; readonly taken: number; readonly needed: number }
-  /** The input cannot be a share of this cluster, and was not sent; the source is asked for another. */
+  /** The input cannot be a share of this cluster and was not sent. Another share is read from the source. */
   | { readonly type: 'unusable'; readonly problem: string; readonly taken: number; readonly needed: number }
-  /** A step of the procedure was done. */
+  /** A step of the procedure was completed. */
   | { readonly type: 'step'; readonly step: CeremonyStep; readonly detail: string }
 );
 

@@ -20,15 +20,16 @@ export function ceremonyCall<Options extends CeremonyOptions>(
   return { ...options, where, onEvent };
 }
 
-/** Returns whether a request was refused for its token, and so had no effect. */
+/** Returns whether a request was denied because of its token, in which case it had no effect. */
 export function isDenied(error: unknown): boolean {
   return isVaultError(error, 'PERMISSION_DENIED') || isVaultError(error, 'SESSION_EXPIRED');
 }
 
 /**
- * People take time, and tokens expire meanwhile. Returns an error that says so if that is the case, and `error` otherwise.
+ * Returns an error that explains that the token stopped working during the ceremony, or `error` if that is
+ * not the cause. Ceremonies wait for people, so they can outlast a token.
  *
- * @param findRoutes - What the server allowed when the ceremony began.
+ * @param findRoutes - The permission check that passed when the ceremony began.
  * @param state - Which shares are valid, and what to do.
  */
 export async function explainEndedToken(

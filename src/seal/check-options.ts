@@ -1,7 +1,7 @@
 import { checkWaits } from '../cluster/check-waits.ts';
 import { checkOptions } from '../http/request/check-options.ts';
 
-/** Checks what all procedures with keys have in common. None has a dry run, and none wraps its result. */
+/** Checks the options that all key procedures share. None supports a dry run or response wrapping. */
 export function checkSealOptions(options: {
   readonly signal?: unknown;
   readonly timeoutMs?: number | undefined;

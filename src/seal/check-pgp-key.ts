@@ -1,7 +1,7 @@
 import { fromBase64 } from '../core/bytes.ts';
 import { InvalidInputError } from '../core/errors.ts';
 
-/** Algorithms that encrypt: RSA, Elgamal, ECDH, X25519, X448. */
+/** The IDs of the OpenPGP algorithms that can encrypt: RSA, Elgamal, ECDH, X25519 and X448. */
 const encrypting = new Set([1, 2, 16, 18, 25, 26]);
 const encryptCommunications = 0x04;
 
@@ -10,23 +10,24 @@ interface Packet {
   readonly body: Uint8Array;
 }
 
-/** What the signatures below one key say of it. */
+/** The properties of one key or subkey, taken from its packet and the signatures that follow it. */
 interface KeyFacts {
   readonly algorithm: number;
   readonly createdSeconds: number;
   flags: number | undefined;
-  /** Seconds after creation; 0 or absent means for ever. */
+  /** Seconds from creation to expiry. If it is 0 or absent, the key never expires. */
   lifeSeconds: number | undefined;
   signedSeconds: number;
   revoked: boolean;
 }
 
 /**
- * Refuses a PGP public key that a server could not encrypt to. The server would find that out only after it has
- * written its barrier, and then nobody holds a key: the cluster has to be wiped. Checks structure, algorithm,
- * key flags, expiry and revocation as they are written in the key; not the signatures.
+ * Rejects a PGP public key that a server could not encrypt to. The server would notice only after it has
+ * initialized its barrier. Nobody would then hold a key, and the cluster would have to be wiped. This checks
+ * the structure, algorithm, key flags, expiry and revocation as the key states them, but does not verify
+ * signatures.
  *
- * @param key - standard base64 of the binary (not armored) public key, as the server wants it.
+ * @param key - The binary (not armored) public key in standard base64, as the server expects it.
  */
 export function checkPgpKey(key: unknown, where: string, nowMs: number = Date.now()): void {
   const refusal = (problem: string): InvalidInputError => new InvalidInputError(where, problem);
@@ -88,7 +89,7 @@ function readPackets(bytes: Uint8Array): Packet[] | undefined {
     let length: number | undefined;
     if (fresh) {
       const first = bytes[at] ?? 224;
-      if (first >= 224 && first < 255) return undefined; // partial lengths are not for keys
+      if (first >= 224 && first < 255) return undefined; // Keys never use partial lengths.
       const size = first < 192 ? 1 : first < 224 ? 2 : 5;
       length = readLength(bytes, at);
       at += size;
@@ -114,7 +115,8 @@ function readKeys(packets: readonly Packet[]): KeyFacts[] {
       const version = body[0];
       const createdSeconds = bigEndian(body, 1, 4);
       const algorithm = body[5];
-      // A key of another version has no place in the order that signatures rely on; it ends what can be read.
+      // Signatures apply to the key that precedes them. Skipping a key of an unknown version would attribute
+      // its signatures to the previous key, so parsing stops here.
       if ((version !== 4 && version !== 6) || createdSeconds === undefined || algorithm === undefined)
         return keys;
       keys.push({
@@ -133,7 +135,7 @@ function readKeys(packets: readonly Packet[]): KeyFacts[] {
   return keys;
 }
 
-/** The newest self-signature of a key says what it is for and how long it lives. */
+/** Applies a signature packet to `key`. The newest self-signature determines the key's usage and expiry. */
 function readSignature(body: Uint8Array, key: KeyFacts): void {
   const version = body[0];
   if (version !== 4 && version !== 6) return;
@@ -165,7 +167,7 @@ function readSignature(body: Uint8Array, key: KeyFacts): void {
   Object.assign(key, { signedSeconds, flags, lifeSeconds });
 }
 
-/** A length as new packets and subpackets write it. */
+/** Reads a length in the encoding of new-format packets and of subpackets. */
 function readLength(bytes: Uint8Array, at: number): number | undefined {
   const first = bytes[at] as number;
   if (first < 192) return first;

@@ -2,11 +2,11 @@ import type { VaultClient } from '../client.ts';
 import { type CeremonyCall, onActiveNode } from '../cluster/active-node.ts';
 import { VaultError } from '../core/errors.ts';
 
-/** How many key shares a cluster has now, and how many open it. */
+/** The current number of key shares of a cluster, and their threshold. */
 export interface CurrentScheme {
   readonly secret_shares: number;
   readonly secret_threshold: number;
-  /** A KMS unseals the nodes, and the shares are those of the recovery key. */
+  /** The cluster uses auto-unseal, so the shares are recovery key shares. */
   readonly byKms: boolean;
 }
 

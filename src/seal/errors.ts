@@ -1,6 +1,9 @@
 import { VaultError, type VaultErrorCode, type VaultErrorOptions } from '../core/errors.ts';
 
-/** The node refused the key: at least one of the shares it combined is not of this cluster, or not of this generation. */
+/**
+ * Thrown when a node rejects a set of key shares. At least one of them belongs to another cluster or to
+ * another key generation.
+ */
 export class SharesRejectedError extends VaultError {
   override readonly name: string = 'SharesRejectedError';
   readonly node: string;
@@ -11,7 +14,10 @@ export class SharesRejectedError extends VaultError {
   }
 }
 
-/** A procedure ended before its goal. `missing` says what is left, in order; running it again goes on from there. */
+/**
+ * Thrown when a procedure stops before reaching its goal. `missing` lists the remaining steps in order. Run
+ * the procedure again to resume it.
+ */
 export class NotConvergedError extends VaultError {
   override readonly name: string = 'NotConvergedError';
   readonly missing: readonly string[];

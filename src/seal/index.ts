@@ -1,4 +1,7 @@
-/** Procedures with keys: many requests, one goal. Knows nothing of how a cluster is formed. */
+/**
+ * Procedures that work with keys: unseal, rekey, seal migration and root token generation. They do not depend
+ * on how a cluster is formed.
+ */
 export type { GenerateRootApi, GenerateRootPath } from '../sys/generate-root.ts';
 export type { RekeyApi, RekeyPath } from '../sys/rekey.ts';
 export type { RotateApi } from '../sys/rotate.ts';

@@ -15,56 +15,68 @@ import { RefusedSets } from './shares/refused-sets.ts';
 import type { ShareSource } from './shares/share-source.ts';
 import { unsealOnce } from './unseal-node.ts';
 
-/** What happened to a node. Holds no secret. */
+/** An event about one node that {@link keepUnsealed} watches. It contains no secret. */
 export type KeepUnsealedEvent = { readonly at?: Date } & (
   | { readonly type: 'opened'; readonly node: string; readonly wrongShares: readonly string[] }
-  /** It is sealed and stays so, until someone unseals it by hand. */
+  /** The node is sealed, and is left sealed until someone unseals it manually. */
   | { readonly type: 'held'; readonly node: string; readonly reason: HoldReason }
-  /** It could not be unsealed, or the client could not send the poll. The next poll tries again, and reads the shares again. */
+  /**
+   * The node could not be unsealed, or the client could not send the poll. The next poll reads the shares
+   * again and retries.
+   */
   | { readonly type: 'failed'; readonly node: string; readonly error: unknown }
 );
 
 export type HoldReason =
-  /** It was sealed while its process ran: by a person, or by the server itself for its protection. */
+  /**
+   * The node was sealed while its process kept running: by an operator, or by the server to protect itself.
+   */
   | 'sealed-while-running'
-  /** `hold` said so, or failed. */
+  /** The `hold` callback returned true, or threw. */
   | 'hold';
 
 export interface KeepUnsealedOptions {
   /**
-   * Where the shares are. A function is called each time a node is opened, so that they need not stay in memory. A source
-   * that can be read only once, such as `storedShares(store)`, must come from a function.
+   * The source of the key shares. A function is called each time a node is unsealed, so the shares need not
+   * stay in memory. A source that can be read only once, such as `storedShares(store)`, must be wrapped in a
+   * function.
    */
   readonly shares: ShareSource | (() => ShareSource | Promise<ShareSource>);
   /**
-   * Returns true to leave a sealed node alone. Asked before each opening, and the only protection for a node that was
-   * sealed on purpose before this began: keep the answer where it outlives both, such as a file or a flag in your alerting.
+   * Returns true to leave a node sealed. It is called before each unseal, and is the only protection for a
+   * node that was sealed deliberately before `keepUnsealed` started. Keep that decision somewhere that
+   * survives a restart of both the node and this process, such as a file or a flag in your alerting.
    */
   readonly hold: (node: string) => boolean | Promise<boolean>;
-  /** Stops it, as `close()` does. */
+  /** Stops watching, as `close()` does. */
   readonly signal?: AbortSignal | undefined;
-  /** Time between two polls. Default 1000; a restart that is shorter than that is taken for a seal on purpose. */
+  /**
+   * The time between polls. Default 1000. A restart that takes less time is mistaken for a deliberate seal.
+   */
   readonly intervalMs?: number | undefined;
   readonly onEvent?: ((event: KeepUnsealedEvent) => void) | undefined;
 }
 
 /**
- * Unseals nodes that were restarted, until it is closed or aborted. Nodes that were sealed on purpose stay sealed.
+ * Watches nodes and unseals those that were restarted, until it is closed or aborted. Nodes that were sealed
+ * deliberately stay sealed.
  *
- * The server does not say whether a node was sealed or restarted. Its process shows the difference: a node that was open,
- * then was gone, and came back sealed was restarted. Gone means that its port, host or name was not there, or that it did
- * not answer for 10 s. One that is sealed and still accepts new connections was sealed on purpose; it is held until it
- * was open again. A node that is sealed at the first poll, or while it is cut off from this process, or that is sealed and
- * stopped between two polls, is protected only by `hold`.
+ * The server does not report why it is sealed, so this infers the reason from its process. A node that was
+ * unsealed, went down and came back sealed was restarted. It counts as down if its port, host or DNS name is
+ * unreachable, or if it does not respond for 10 s. A node that becomes sealed while it still accepts new
+ * connections was sealed deliberately, and is left alone until someone has unsealed it. Only `hold` protects
+ * a node that is already sealed at the first poll, that is sealed while this process cannot reach it, or that
+ * is sealed and stopped between two polls.
  *
- * Shares that a node has refused are sent again only after a restart, or after five minutes while nobody is unsealing it.
- * The result is a promise that also has `close()`. It keeps the process alive.
+ * Shares that a node has rejected are sent again only after it restarts, or after five minutes if nobody else
+ * is unsealing it. The result is a promise that also has `close()`. It keeps the process alive.
  *
- * Whoever can run this can open the cluster: keep it, and the shares, away from the machines of the nodes.
+ * Anyone who can run this can unseal the cluster, so keep it and the shares off the machines that run the
+ * nodes.
  *
  * Wire: `GET /sys/seal-status` on each node, and what {@link unsealNode} sends. Token: none. Retried: at the next poll.
  *
- * @param nodes - one client for each node, or one that knows them all.
+ * @param nodes - One client for each node, or one client for the whole cluster.
  *
  * @example
  * ```ts
@@ -125,13 +137,21 @@ async function keepAllUnsealed(
   await Promise.all(clients.map(node => keepOneUnsealed(node, options, signal))).finally(forget);
 }
 
-/** A host that reboots may just drop packets. A shorter silence may be a node that is busy sealing itself. */
+/**
+ * How long a node must be unresponsive to count as restarted. A rebooting host may silently drop packets, but
+ * a shorter gap may be a node that is busy sealing itself.
+ */
 const rebootMs = 10_000;
 
-/** Good shares are refused too when somebody enters a wrong one between them, so a refusal is not final. */
+/**
+ * Rejected shares are retried after this time, because correct shares also fail if someone enters a wrong one
+ * between them.
+ */
 const retryRefusedMs = 300_000;
 
-/** No process listens, the host is down, or its name is gone, as that of a deleted pod is. */
+/**
+ * These codes mean that no process listens, the host is down, or its name no longer resolves (a deleted pod).
+ */
 const goneCodes: readonly unknown[] = ['ECONNREFUSED', 'EHOSTUNREACH', 'EHOSTDOWN', 'ENOTFOUND'];
 
 /** What is known of a node from earlier polls. */
@@ -184,7 +204,7 @@ async function keepOneUnsealed(
       seen = 'open';
       heldFor = undefined;
     } else if (state === 'away' || silentMs >= rebootMs) {
-      // A restart does not undo a seal on purpose.
+      // A deliberately sealed node stays held, even across a restart.
       if (seen === 'open') seen = 'away';
     } else if (state === 'sealed' || state === 'unsealing') {
       if (seen === 'open') seen = 'held';
@@ -201,7 +221,9 @@ async function keepOneUnsealed(
   }
 }
 
-/** `away` is a process that is not there. A `silent` one may be running. */
+/**
+ * Polls one node. `down` means that its process is not running, while a `silent` one may still be running.
+ */
 async function lookAt(
   vault: VaultClient,
   signal: AbortSignal | undefined,
@@ -224,7 +246,7 @@ async function lookAt(
       return 'unclear';
     }
     if (isGone(error)) return 'away';
-    // From 502 on it is a proxy that answers in place of the node.
+    // A status of 502 or higher comes from a proxy in front of the node.
     const { status } = error as { readonly status?: number };
     return status === undefined || status >= 502 ? 'silent' : 'unclear';
   }

@@ -2,31 +2,35 @@ import { VaultError } from '../core/errors.ts';
 import { isBlocked } from '../http/errors/intermediary.ts';
 import type { CallOptions } from '../routes.ts';
 
-/** Two families of routes for one job: OpenBao's needs a token, Vault's does not. */
+/**
+ * The two sets of endpoints for one operation: OpenBao's authenticated ones, and Vault's unauthenticated
+ * ones.
+ */
 export interface RouteFamilies<Api> {
   readonly withToken: Api;
   readonly withoutToken: Api;
-  /** What the token must be allowed to do. */
+  /** The policy path that the token needs on OpenBao. */
   readonly policyPath: string;
-  /** The same on Vault, which needs a token too from 2.0 on. */
+  /** The policy path on Vault, which also requires a token from version 2.0 on. */
   readonly vaultPolicyPath: string;
-  /** What turns the routes without a token on, in the configuration of each product. */
+  /** The configuration option that enables the unauthenticated endpoints, for each product. */
   readonly openbaoOption: string;
   readonly vaultOption: string;
 }
 
 export interface OfferedRoutes<Api> {
   readonly api: Api;
-  /** True where the node that was asked keeps the attempt for itself. */
+  /** Whether the attempt lives only on the node that received the request. */
   readonly keptByNode: boolean;
 }
 
 const serverCodes: ReadonlySet<string> = new Set(['PERMISSION_DENIED', 'UNSUPPORTED_BY_SERVER', 'NOT_FOUND']);
 
 /**
- * Chooses the routes that this server offers to this client, by asking it.
+ * Probes both sets of endpoints, and returns the one that this client can use on this server.
  *
- * @throws {@link VaultError} `UNSUPPORTED_BY_SERVER` when both are refused: it names the policy and the option.
+ * @throws {@link VaultError} `UNSUPPORTED_BY_SERVER` when both are rejected. The message names the policy
+ *   path and the configuration option.
  */
 export async function offeredRoutes<Api extends { status(options?: CallOptions): Promise<unknown> }>(
   where: string,
@@ -55,7 +59,10 @@ export async function offeredRoutes<Api extends { status(options?: CallOptions):
   );
 }
 
-/** Why these routes cannot be used, or `undefined` when they can. Throws what has nothing to do with them. */
+/**
+ * Returns the error with which these endpoints are rejected, or `undefined` if they work. Throws any other
+ * error.
+ */
 async function refusalOf(
   api: { status(options?: CallOptions): Promise<unknown> },
   options: CallOptions,

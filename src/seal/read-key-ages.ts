@@ -9,29 +9,35 @@ import {
 import { readShareDate } from './shares/share-date.ts';
 
 export interface ReadKeyAgesOptions extends FindRootTokensOptions {
-  /** The policy that {@link RekeyPlan.datePolicy} names. Without it, the age of the shares is not known. */
+  /**
+   * The name of the policy that was passed as {@link RekeyPlan.datePolicy}. Without it, the age of the shares
+   * is unknown.
+   */
   readonly datePolicy?: string | undefined;
 }
 
 /** How old the keys of a cluster are. */
 export interface KeyAges {
-  /** Encrypts what is written. `rotateKeyring` replaces it, and so does the server after many encryptions. */
+  /**
+   * The key that encrypts new data. `rotateKeyring` replaces it, and so does the server after many
+   * encryptions.
+   */
   readonly encryptionKey: {
     readonly term: number;
     readonly madeAt: Date;
     readonly encryptions: number;
   };
-  /** `undefined` when no rekey has recorded it: servers do not keep it. */
+  /** `madeAt` is `undefined` unless a rekey has recorded the date, because servers do not keep it. */
   readonly shares: { readonly madeAt: Date | undefined };
-  /** The root tokens that are alive, the oldest first. There should be none. */
+  /** The root tokens that are still valid, oldest first. There should be none. */
   readonly rootTokens: readonly RootTokenInfo[];
 }
 
 /**
  * Returns how old the encryption key, the key shares and the root tokens are.
  *
- * Wire: `GET /sys/key-status`, `GET /sys/policies/acl/{name}`, and what {@link findRootTokens} sends. Token: read, and
- * what that one needs. Retried: yes.
+ * Wire: `GET /sys/key-status`, `GET /sys/policies/acl/{name}`, and what {@link findRootTokens} sends. Token:
+ * read on these paths, and what {@link findRootTokens} needs. Retried: yes.
  */
 export async function readKeyAges(
   source: ClientOrSession<VaultClient>,

@@ -1,7 +1,7 @@
 import type { VaultError } from '../core/errors.ts';
 import type { NoWorkingShares } from './shares/find-working-shares.ts';
 
-/** Explains why a server refused a set of shares, and what would show more. */
+/** Explains why a server rejected a set of shares, and how to narrow down the cause. */
 export function explainRejection(
   given: number,
   threshold: number,
@@ -20,11 +20,14 @@ export function explainRejection(
     : `${which}, and no ${threshold} of them work together; add shares`;
 }
 
-/** A sealed node knows only its own disk, which may be behind the cluster. */
+/** A sealed node checks shares against its own storage, which may be behind the rest of the cluster. */
 export const missedRekeyAdvice =
   'A node that missed a rekey or a restore needs the previous shares once. If it was running during a rekey to another threshold, restart its process first. Keep its data and all shares';
 
-/** Whether the server itself looked at the shares: OpenBao refuses them by 400, Vault by 500, and proxies fail by others. */
+/**
+ * Returns whether the error can be the server's own rejection of the shares. OpenBao rejects them with 400
+ * and Vault with 500, while proxies fail with other statuses.
+ */
 export function isJudgement(error: VaultError & { readonly status?: number }): boolean {
   const { status, code } = error;
   return (status === 400 || status === 500) && code !== 'SEALED' && code !== 'NO_ACTIVE_NODE';

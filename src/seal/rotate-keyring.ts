@@ -14,9 +14,9 @@ export interface RotateKeyringOptions {
 }
 
 /**
- * Makes a new encryption key for everything written from now on, and returns when it is in use. What was written before
- * stays readable, and the key shares stay valid. A raft member that is down or sealed misses the key: `nextSteps` names
- * it, and says what it needs.
+ * Rotates the encryption key for all new writes, and returns when the new key is in use. Existing data stays
+ * readable, and the key shares stay valid. A raft member that is down or sealed misses the new key;
+ * `nextSteps` names it and says how to recover it.
  *
  * Wire: `POST /sys/rotate`, `GET /sys/key-status`; then `GET /sys/leader` to each node. Token: update and sudo on
  * `sys/rotate`, read on `sys/key-status`; to name members that the client does not know, read on the raft configuration
@@ -40,7 +40,10 @@ export async function rotateKeyring(
   }
 }
 
-/** Servers hand the new key to their standbys for two minutes. One that comes later reads it only when it is unsealed. */
+/**
+ * Returns the next steps after a rotation. Servers offer the new key to their standbys for two minutes. A
+ * node that returns later loads it only the next time it is unsealed.
+ */
 export function stepsAfterRotation({ missed, isComplete }: Replication): string[] {
   const cure =
     'Let such a node catch up. Then restart and unseal it, while the others have a quorum. Until then it looks healthy, but cannot read new data or lead.';

@@ -17,51 +17,58 @@ import type { ShareSource } from './shares/share-source.ts';
 
 export interface UnsealProgress {
   readonly node: string;
-  /** Shares that count so far: those the node holds, or those taken from a source that supplies them one by one. */
+  /** The shares counted so far: those that the node holds, or those that were read from an async source. */
   readonly progress: number;
   readonly threshold: number;
-  /** The shares that count; `total` once the node is unsealed. */
+  /** The shares counted so far. It equals `total` once the node is unsealed. */
   readonly done?: number;
   /** The threshold. */
   readonly total?: number;
   readonly sealed: boolean;
-  /** Why the last share from the source could not be used. It was not sent; the source is asked for another. */
+  /**
+   * Why the last share from the source was unusable. It was not sent, and another one is read from the
+   * source.
+   */
   readonly refused?: string | undefined;
 }
 
 export interface UnsealNodeOptions {
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((progress: UnsealProgress) => void) | undefined;
-  /** How long to wait for the node to open after the last share. Default 60 000. */
+  /** How long to wait for the node to unseal after the last share. Default 60 000. */
   readonly timeoutMs?: number | undefined;
-  /** Confirms a seal migration that the server's configuration asks for. */
+  /** Confirms the seal migration that the server's configuration calls for. */
   readonly migrate?: boolean | undefined;
 }
 
-/** The status of an open node. */
+/** The seal status of an unsealed node. */
 export interface UnsealedNode extends SealStatus {
-  /** Holders whose share is wrong, or positions such as `shares[0]`. Known when more shares were given than needed. */
+  /**
+   * The holders whose share is wrong, or positions such as `shares[0]`. Wrong shares can be identified only
+   * if more than the threshold were given.
+   */
   readonly wrongShares: readonly string[];
 }
 
 /**
- * Unseals one node with the key shares of its cluster, and returns when it is open. Does nothing when the node is open
- * already.
+ * Unseals one node with the key shares of its cluster, and returns when it is unsealed. Does nothing if the
+ * node is already unsealed.
  *
- * Give all the shares you have: when one is wrong, the others still open the node, and the result names the wrong one.
- * A source is asked for one share at a time, until the node is open; a share that cannot be one is reported to
- * `onProgress`, and the source is asked again.
+ * Pass all the shares that you have: if one is wrong, the others still unseal the node, and the result names
+ * the wrong one. An async source is read one share at a time until the node is unsealed. A malformed share is
+ * reported to `onProgress`, and the next one is read.
  *
- * Shares that someone else has sent to the node count too. If they prove wrong, this starts again with its own.
- * A node that is joining a cluster takes the shares of that cluster and opens about a second after the last one.
+ * Shares that someone else has already sent to the node count too. If they turn out to be wrong, this starts
+ * again with only its own. A node that is joining a cluster takes the shares of that cluster, and unseals
+ * about a second after the last one.
  *
  * Wire: `GET /sys/seal-status`, `PUT /sys/unseal`. Token: none. Retried: a share only if nothing was sent.
  *
  * @param source - A client of exactly one node.
- * @param shares - hex or base64, at least as many as the threshold.
- * @throws {@link InvalidInputError} before anything is sent: a share that cannot be one, the same holder twice,
- *   too few.
- * @throws {@link SharesRejectedError} when no set of the shares opens the node.
+ * @param shares - At least as many shares as the threshold, in hex or base64.
+ * @throws {@link InvalidInputError} before any share is sent, for a malformed share, a duplicate, or too few
+ *   shares.
+ * @throws {@link SharesRejectedError} when no set of the shares unseals the node.
  * @throws {@link VaultError} `NOT_INITIALIZED`, `NOT_CONVERGED` when it stays sealed, `ABORTED`.
  *
  * @example
@@ -90,7 +97,7 @@ interface UnsealOnceOptions extends UnsealNodeOptions {
   readonly whileSealed?: (signal: AbortSignal) => Promise<void>;
 }
 
-/** Does the work of {@link unsealNode}. It sends no set of shares that is `known` to be refused. */
+/** Implements {@link unsealNode}. It skips the sets of shares that `known` has recorded as rejected. */
 export async function unsealOnce(
   vault: VaultClient,
   shares: ShareSource,
@@ -99,7 +106,7 @@ export async function unsealOnce(
 ): Promise<UnsealedNode> {
   const { signal, onProgress, timeoutMs = 60_000 } = options;
   const node = oneNode(vault, 'unsealNode');
-  // A node that hangs would keep the caller for minutes, since reads are retried.
+  // Reads are retried, so without a short timeout a hanging node would block the caller for minutes.
   const look = { signal, timeoutMs: 5000 };
   const before = await vault.sys.sealStatus(look);
   if (!before.sealed) return { ...before, wrongShares: [] };
@@ -133,7 +140,7 @@ export async function unsealOnce(
     const fromSource = !Array.isArray(shares);
     const attempt = new UnsealAttempt(vault, fromSource ? await vault.sys.sealStatus(look) : before, {
       ...options,
-      // Shares from a source were counted when they came.
+      // Shares from an async source were already reported as they arrived.
       onProgress: progress => (fromSource && progress.sealed ? undefined : onProgress?.(progress)),
     });
     const found = await findWorkingShares(
@@ -197,7 +204,7 @@ class UnsealAttempt {
   readonly #vault: VaultClient;
   readonly #options: UnsealNodeOptions;
   status: SealStatus;
-  /** What the node said when it refused the last set. */
+  /** The error with which the node rejected the last set of shares. */
   refusal: unknown;
 
   constructor(vault: VaultClient, status: SealStatus, options: UnsealNodeOptions) {
@@ -209,7 +216,8 @@ class UnsealAttempt {
   async submit(shares: readonly TakenShare[]): Promise<Tried> {
     const { signal } = this.#options;
     const look = { signal, timeoutMs: 5000 };
-    // The second round is for shares of others that proved wrong: the server has forgotten them by then.
+    // If someone else's shares caused a rejection, the server has discarded them, so a second round sends
+    // only ours.
     for (let round = 1; ; round++) {
       const foreign = this.status.progress > 0;
       try {
@@ -253,7 +261,7 @@ class UnsealAttempt {
   }
 }
 
-/** What servers say when the shares they combined do not open the seal; the words differ, the sense does not. */
+/** Returns whether the server rejected the combined shares. Servers word this error in several ways. */
 function isRejection(error: unknown): boolean {
   if (!isVaultError(error) || !('status' in error) || (error.status !== 400 && error.status !== 500))
     return false;
@@ -263,8 +271,9 @@ function isRejection(error: unknown): boolean {
 }
 
 /**
- * A new member that took its shares a moment ago, from an earlier run perhaps, and has no data of the cluster yet. It
- * can make nothing of any key then, and opens by itself when the data is there.
+ * Returns whether the error comes from a joining node that has just accepted its shares, perhaps from an
+ * earlier run, and has no cluster data yet. It cannot check any key in that state, and unseals by itself when
+ * the data arrives.
  */
 function waitsForData(error: unknown): boolean {
   return isError(error) && /invalid key size 0\b/.test(error.message);

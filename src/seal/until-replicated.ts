@@ -5,24 +5,29 @@ import { pollUntil } from '../core/poll.ts';
 import type { Leader } from '../sys/routes.ts';
 
 export interface Replication {
-  /** The addresses of nodes that have not confirmed the new keys. Also ids, if the client does not know all members. */
+  /**
+   * The addresses of nodes that have not confirmed the new keys. It has node IDs too if the client does not
+   * know all members.
+   */
   readonly missed: readonly string[];
-  /** `false` if there may be members that nobody asked. */
+  /** `false` if there may be members that could not be checked. */
   readonly isComplete: boolean;
 }
 
 /**
- * Waits until the members of a raft cluster have applied what was written before, and returns those that have not. A node
- * that is killed between the new keys and the new threshold has a mix of both.
+ * Waits until the members of a raft cluster have applied all earlier writes, and returns those that have not.
+ * A rekey writes the new keys and the new threshold separately, so a node that is killed in between has a mix
+ * of old and new.
  *
- * Wire: `GET /sys/leader`; with a token that may, the raft configuration and autopilot's state.
+ * Wire: `GET /sys/leader`; if the token is allowed to read them, the raft configuration and autopilot's
+ * state.
  *
  * @throws only when `signal` fires.
  */
 export async function untilReplicated(vault: VaultClient, signal?: AbortSignal): Promise<Replication> {
   let nodes = eachNode(vault);
   const indexes = async (indexOf: (status: Leader) => bigint) => {
-    // A node that is unreachable or sealed is not waited for, and one that hangs only once.
+    // An unreachable or sealed node is not waited for, and a node that times out is not queried again.
     const answers = await askNodes(nodes, (node, call) => node.sys.leader(call), {
       nodeTimeoutMs: patientNodeTimeoutMs,
       signal,
@@ -51,7 +56,10 @@ export async function untilReplicated(vault: VaultClient, signal?: AbortSignal):
   return { missed: [...missed, ...(others ?? [])], isComplete: others !== undefined };
 }
 
-/** Asks the leader if the cluster has more members than the client knows. Returns `undefined` if it does not say. */
+/**
+ * Returns the lagging members according to the leader, if the cluster has more members than the client knows.
+ * Returns `undefined` if the leader does not tell.
+ */
 async function unknownMembersBehind(
   vault: VaultClient,
   written: bigint,
@@ -74,7 +82,10 @@ async function unknownMembersBehind(
   );
 }
 
-/** Polls for 10 s at most, and returns the last answer. The keys have changed by now, so no failure may hide that. */
+/**
+ * Polls for at most 10 s, and returns the last result instead of throwing. The keys have already changed, and
+ * no error may hide that from the caller.
+ */
 async function pollBriefly<Seen>(
   vault: VaultClient,
   look: (signal: AbortSignal) => Promise<Seen>,

@@ -6,7 +6,10 @@ export function isBytes(value: unknown): value is Uint8Array {
   return value instanceof Uint8Array || Object.prototype.toString.call(value) === '[object Uint8Array]';
 }
 
-/** Refuses what cannot be a list of shares of one secret, and copies the list. x coordinates are not judged. */
+/**
+ * Rejects anything that cannot be a list of shares of one secret, and copies the list. It does not check x
+ * coordinates.
+ */
 export function checkShares(shares: readonly Uint8Array[], least: number): Uint8Array[] {
   if (!Array.isArray(shares)) throw new InvalidInputError('shares', 'must be an array of Uint8Array');
   const rows = shares.slice() as Uint8Array[];
@@ -42,7 +45,7 @@ export function checkShares(shares: readonly Uint8Array[], least: number): Uint8
   return rows;
 }
 
-/** The x coordinates of the shares, refused when one is 0 or comes twice. */
+/** Returns the x coordinates of the shares, and rejects a zero or a duplicate. */
 export function distinctCoordinates(rows: readonly Uint8Array[]): number[] {
   const xs: number[] = [];
   for (let index = 0; index < rows.length; index++) {

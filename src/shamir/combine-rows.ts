@@ -4,7 +4,10 @@ const LANES = 0x01010101;
 const LONGEST_ROW = 1024;
 /** For more sums than this, tables are faster than multiplying. */
 const MANY_SUMS = 32;
-/** `words` holds two tables of 16 words, then from here the row in work, the last row and the sums. */
+/**
+ * The layout of `words`: two tables of 16 words, then from this offset the current row, the last row and the
+ * sums.
+ */
 const ROW = 32;
 const SHORT = 64;
 
@@ -13,11 +16,12 @@ const words: Int32Array = /* @__PURE__ */ new Int32Array(16_384);
 const bytes: Uint8Array = /* @__PURE__ */ new Uint8Array(words.buffer);
 
 /**
- * The one kernel: every output is a sum of `weights[output][row]` times the row, over the first `length` bytes.
+ * The kernel of all share arithmetic. Each output is the sum of `weights[output][row]` times each row, over
+ * the first `length` bytes.
  *
- * Weights are public and may steer; bytes of rows never choose a branch or an index. The last row is added to
- * the others first and then counts with the sum of all weights, which is 1 for an interpolation and 0 for a
- * parity check: one product less.
+ * Weights are public and may affect control flow, but the bytes of a row never select a branch or an index.
+ * The last row is first added to the others, and then weighted with the sum of all weights. That sum is 1 for
+ * an interpolation and 0 for a parity check, which saves one multiplication.
  */
 export function combineRows(
   rows: readonly Uint8Array[],
@@ -56,8 +60,8 @@ export function combineRows(
 }
 
 /**
- * Adds the row to every sum, times that sum's weight in `column`. Each word's multiples are computed once, for all values
- * of both hex digits of a weight. Only weights choose among them.
+ * Adds the row to every sum, times that sum's weight in `column`. Each word's multiples are computed once,
+ * for all values of both hex digits of a weight. Only the public weights are used as table indexes.
  */
 function addByTables(weights: readonly number[], column: number, count: number, stride: number): void {
   for (let at = ROW; at < ROW + stride; at++) {
@@ -91,8 +95,9 @@ function addProduct(source: number, target: number, count: number, weight: numbe
   const w5 = double(w4);
   const w6 = double(w5);
   const w7 = double(w6);
-  // Bit b of four bytes at once, as 0 or 1 per byte, times weight * x^b. Each of these is below 256, so nothing carries
-  // into the neighbour. Not a function: the compiler does not always inline it, which halves the speed.
+  // Bit b of four bytes at once, as 0 or 1 per byte, times weight * x^b. Each of these is below 256, so
+  // nothing carries into the neighbour. This is not a separate function, because the compiler does not always
+  // inline it, which halves the speed.
   for (let at = 0; at < count; at++) {
     const word = words[source + at]!;
     words[target + at] =
@@ -108,18 +113,21 @@ function addProduct(source: number, target: number, count: number, weight: numbe
   }
 }
 
-/** Few words are cleared faster by hand than by a call of `fill`. */
+/** Zeroes a range of words. For short ranges, a loop is faster than a call of `fill`. */
 function clear(from: number, to: number): void {
   if (to - from > SHORT) words.fill(0, from, to);
   else for (let at = from; at < to; at++) words[at] = 0;
 }
 
-/** Words that hold so many bytes. */
+/** Returns the number of words that hold `size` bytes. */
 function wordsFor(size: number): number {
   return (size + 3) >>> 2;
 }
 
-/** Puts bytes of the row at a word. A short row is quicker in by hand than through a view of it. */
+/**
+ * Copies bytes of a row into `words`, starting at index `word`. For short rows, a loop is faster than
+ * creating a view.
+ */
 function load(row: Uint8Array, from: number, size: number, word: number): void {
   if (size > SHORT) {
     bytes.set(row.subarray(from, from + size), word * 4);
@@ -134,7 +142,10 @@ function load(row: Uint8Array, from: number, size: number, word: number): void {
   for (; at < size; at++) bytes[word * 4 + at] = row[from + at]!;
 }
 
-/** The way back. Words are taken apart as they were put together, so the order of bytes in memory is no matter. */
+/**
+ * The inverse of `load`. Words are unpacked in the same way as they were packed, so endianness does not
+ * matter.
+ */
 function store(row: Uint8Array, to: number, size: number, word: number): void {
   if (size > SHORT) {
     row.set(bytes.subarray(word * 4, word * 4 + size), to);

@@ -6,16 +6,17 @@ import { requireConsistent } from './parity.ts';
 import { ShamirError } from './shamir-error.ts';
 
 /**
- * Gives the secret back from at least as many shares as the threshold was, in any order.
+ * Reconstructs the secret from at least a threshold of shares, in any order.
  *
- * Say the `threshold` when it is known. Without it every share given is taken as needed, as the server does:
- * too few shares, or one wrong share, then give a wrong secret and nobody notices. With it too few are refused,
- * and every share beyond the threshold is a check: all must fit one secret. With exactly `threshold` shares
- * nothing can be checked. `threshold: 1` reads the only share of a scheme of 1 and 1, which is the secret.
+ * Pass `threshold` if you know it. Without it, all given shares are combined, as the server does, so too few
+ * shares or one wrong share silently produce a wrong secret. With it, too few shares are rejected, and any
+ * shares beyond the threshold must be consistent with the others. Exactly `threshold` shares cannot be
+ * checked. `threshold: 1` reads the only share of a 1-of-1 scheme, which is the secret itself.
  *
- * @throws {@link InvalidInputError} when an argument is not what it should be.
- * @throws {@link ShamirError} `SHARES_INVALID`: too few, too short, unequal lengths, an x coordinate of 0 or
- * one that comes twice. `SHARES_INCONSISTENT`: they do not fit one secret; `diagnose` tells which.
+ * @throws {@link InvalidInputError} when an argument is invalid.
+ * @throws {@link ShamirError} `SHARES_INVALID` for too few shares, a share that is too short, unequal
+ *   lengths, or a zero or duplicate x coordinate. `SHARES_INCONSISTENT` when the shares do not belong to one
+ *   secret; `diagnose` finds the wrong ones.
  *
  * @example
  * ```ts
@@ -41,7 +42,7 @@ export function combine(
   return secret;
 }
 
-/** The share of a scheme of 1 and 1 is the secret itself, without an x coordinate. */
+/** The share of a 1-of-1 scheme is the secret itself, without an x coordinate. */
 function onlyShare(shares: readonly Uint8Array[]): Uint8Array {
   const share: unknown = Array.isArray(shares) ? shares[0] : undefined;
   if (!isBytes(share) || share.length === 0) {

@@ -2,13 +2,15 @@ import { examineShares } from './examine-shares.ts';
 import type { Diagnosis } from './verdict.ts';
 
 /**
- * Tells which of the shares are wrong, and how far that is proven, without ever forming the secret.
+ * Identifies the wrong shares in a set and reports how certain that result is, without ever computing the
+ * secret.
  *
- * Give all shares there are: every share beyond the threshold counts. With as many as the threshold nothing can
- * be told. One more shows that something is wrong; `2 e` more name `e` wrong ones even if they were made to
- * deceive; up to `threshold - 1` fewer are enough for accidents, and then nobody is accused.
+ * Pass all available shares, because each one beyond the threshold adds information. Exactly `threshold`
+ * shares reveal nothing. One extra share detects an error. `2 * e` extra shares identify `e` wrong ones, even
+ * if those were forged deliberately. Accidental errors can be located with up to `threshold - 1` fewer
+ * shares, but that result is only `probable` and is no evidence against a holder.
  *
- * @throws {@link InvalidInputError} when an argument is not what it should be.
+ * @throws {@link InvalidInputError} when an argument is invalid.
  * @throws {@link ShamirError} `SHARES_INVALID` for fewer shares than the threshold, a share that is too short,
  * or unequal lengths.
  */

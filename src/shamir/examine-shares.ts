@@ -13,9 +13,9 @@ export interface Examination {
   readonly verdict: Diagnosis;
 }
 
-/** The shares sorted by what their x coordinates say before any of their bytes is looked at. */
+/** The shares grouped by x coordinate, before their values are checked for consistency. */
 interface Sorted {
-  /** Positions of the shares that are alone with their x coordinate. */
+  /** The positions of the shares whose x coordinate is unique. */
   readonly alone: number[];
   /** Positions of shares with different bytes for one x coordinate: at most one of them can be right. */
   readonly rivals: number[];
@@ -23,8 +23,8 @@ interface Sorted {
 }
 
 /**
- * Tells which of the shares agree. Only sums are formed in which the secret cancels out, and shares at other
- * x coordinates; never the secret.
+ * Determines which shares are consistent. It never computes the secret, only sums in which the secret cancels
+ * out and shares at other x coordinates.
  */
 export function examineShares(
   shares: readonly Uint8Array[],
@@ -66,7 +66,10 @@ function judge(rows: readonly Uint8Array[], { alone, rivals, facts }: Sorted, th
   return { status, good, bad, bound, summary: summarizeAgreement(status, good.length, bad, bound) };
 }
 
-/** Positions of the rows to leave out so that the others agree; undefined when there is no single answer. */
+/**
+ * Returns the positions of the rows to leave out so that the others agree, or `undefined` if there is no
+ * unique solution.
+ */
 function findWrong(
   rows: readonly Uint8Array[],
   xs: readonly number[],

@@ -3,12 +3,12 @@ import { startsWith } from './parity.ts';
 import { lagrangeWeights } from './public-weights.ts';
 import type { BadShare } from './verdict.ts';
 
-// So many bytes at once tell a right x coordinate from a chance hit; fewer would not.
+// The number of bytes to compare. Fewer could match a wrong x coordinate by chance.
 const PROBE = 8;
 
 /**
- * Compares doubtful shares with what the shares of `basis` say belongs at their x coordinate, and tells how the
- * misfits differ. The true bytes of a share are not formed, only their difference to the bytes given.
+ * Compares each doubtful share with the value that the `basis` shares predict at its x coordinate, and
+ * classifies the mismatches. It computes only the difference from the correct share, not that share itself.
  */
 export function explainMisfits(
   rows: readonly Uint8Array[],
@@ -44,7 +44,7 @@ export function explainMisfits(
   }
 }
 
-/** Puts the row minus what belongs at `x` into `difference`. */
+/** Writes the row minus the value predicted at `x` into `difference`. */
 function subtract(
   known: readonly Uint8Array[],
   xs: readonly number[],
@@ -62,7 +62,10 @@ function differing(difference: Uint8Array): number[] {
   return bytes;
 }
 
-/** The first bytes of the share at every x coordinate from 1 to 255; none when shares are shorter than that. */
+/**
+ * Predicts the first `PROBE` bytes of the share at every x coordinate from 1 to 255. Returns none if the
+ * shares are shorter than that.
+ */
 function predictEverywhere(known: readonly Uint8Array[], xs: readonly number[]): Uint8Array[] {
   const probes: Uint8Array[] = [];
   if (known[0]!.length <= PROBE) return probes;

@@ -1,4 +1,4 @@
-// GF(2^8) modulo x^8 + x^4 + x^3 + x + 1, the field of the server. Addition is xor.
+// GF(2^8) modulo x^8 + x^4 + x^3 + x + 1, the field that Vault uses. Addition is xor.
 const REDUCTION = 0x11b;
 
 /** `value` times x, for a public or a secret byte: no branch, no table. */
@@ -6,7 +6,7 @@ export function double(value: number): number {
   return (value << 1) ^ (-(value >>> 7) & REDUCTION);
 }
 
-/** The product of two bytes in the same number of steps whatever they are. For bytes that must stay secret. */
+/** Multiplies two bytes in constant time. Use it for bytes that must stay secret. */
 export function multiply(a: number, b: number): number {
   let product = 0;
   let power = a;
@@ -17,7 +17,7 @@ export function multiply(a: number, b: number): number {
   return product;
 }
 
-/** `a` to the power 254, which is 1/a (and 0 for 0), in the same number of steps whatever it is. */
+/** Returns `a` to the power 254, which is 1/a (and 0 for 0), in constant time. */
 export function invert(a: number): number {
   let power = a;
   let inverse = 1;

@@ -1,4 +1,5 @@
-// Splits a key into shares and puts it together again; pure bytes, so it must not know Node, the network or a server.
+// Shamir's secret sharing. This module works only on bytes, and must not depend on Node, the network or a
+// server.
 export { combine } from './combine.ts';
 export { diagnose } from './diagnose.ts';
 export { recover } from './recover.ts';

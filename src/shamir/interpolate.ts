@@ -1,7 +1,10 @@
 import { combineRows } from './combine-rows.ts';
 import { lagrangeWeights } from './public-weights.ts';
 
-/** Puts what the first `count` rows say belongs at x coordinate `target` into `output`; at 0 that is the secret. */
+/**
+ * Interpolates the first `count` rows at the x coordinate `target`, into `output`. The value at 0 is the
+ * secret.
+ */
 export function interpolate(
   rows: readonly Uint8Array[],
   xs: readonly number[],

@@ -13,9 +13,9 @@ interface Earlier extends Recurrence {
 const NOTHING_EARLIER: Earlier = { taps: /* @__PURE__ */ new Uint8Array(0), length: 0, step: 0, inverse: 0 };
 
 /**
- * Finds the rows whose errors explain the syndromes, when fewer rows than syndromes do and only one such set of
- * the smallest size exists; else undefined. Up to half as many wrong rows as syndromes are always found, more
- * when their errors are not related to each other.
+ * Finds the rows whose errors explain the syndromes. Returns `undefined` unless the smallest such set is
+ * unique and has fewer rows than there are syndromes. Up to half as many wrong rows as syndromes are always
+ * found, and more if their errors are independent.
  *
  * The syndromes of one column are a sum of powers of the wrong x coordinates, so they obey a linear recurrence
  * whose roots are those coordinates, and all columns obey the same one. This is the Berlekamp-Massey algorithm
@@ -35,7 +35,10 @@ export function locateErrors(syndromes: readonly Uint8Array[], xs: readonly numb
   }
 }
 
-/** The shortest recurrence; undefined when another is as short, as it always is once it is as long as the sequences. */
+/**
+ * Returns the shortest recurrence, or `undefined` if it is not unique. It never is once it is as long as the
+ * sequences.
+ */
 function shortestRecurrence(syndromes: readonly Uint8Array[], buffers: Uint8Array[]): Recurrence | undefined {
   const count = syndromes.length;
   const columns = syndromes[0]!.length;
@@ -66,7 +69,10 @@ function shortestRecurrence(syndromes: readonly Uint8Array[], buffers: Uint8Arra
   return { taps, length };
 }
 
-/** How far the recurrence misses the next syndrome of the column; 0 while it does not predict it yet. */
+/**
+ * Returns the difference between the column's next syndrome and its prediction, or 0 while there are too few
+ * terms to predict it.
+ */
 function discrepancy(
   syndromes: readonly Uint8Array[],
   column: number,

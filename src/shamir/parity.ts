@@ -3,8 +3,9 @@ import { parityWeights } from './public-weights.ts';
 import { ShamirError } from './shamir-error.ts';
 
 /**
- * The `rows.length - threshold` syndromes of the shares: rows that are all zero when the shares fit one secret,
- * and else are made of the errors only. The secret cancels out, so whoever looks at them learns nothing of it.
+ * Computes the `rows.length - threshold` syndromes of the shares. They are all zero if the shares belong to
+ * one secret, and otherwise depend only on the errors. The secret cancels out, so they reveal nothing about
+ * it.
  */
 export function syndromes(
   rows: readonly Uint8Array[],
@@ -32,7 +33,7 @@ export function startsWith(other: Uint8Array, bytes: Uint8Array): boolean {
   return any === 0;
 }
 
-/** Refuses shares beyond the threshold that do not fit the secret of the others. */
+/** Throws if the shares beyond the threshold are inconsistent with the others. */
 export function requireConsistent(
   rows: readonly Uint8Array[],
   xs: readonly number[],

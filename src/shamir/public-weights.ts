@@ -1,6 +1,7 @@
 import { double } from './gf256.ts';
 
-// Everything here is a function of x coordinates, which are public. Only therefore may it read tables.
+// Everything here is a function of x coordinates, which are public. That is the only reason why it may use
+// lookup tables.
 const [EXP, LOG] = /* @__PURE__ */ makeTables();
 const denominators: Int32Array = /* @__PURE__ */ new Int32Array(256);
 
@@ -16,7 +17,7 @@ function makeTables(): readonly [Uint8Array, Uint8Array] {
   return [exp, log];
 }
 
-/** Puts log of the product of (x_i - x_j) over all j but i into `denominators[i]`. */
+/** Sets `denominators[i]` to the logarithm of the product of (x_i - x_j) over all j other than i. */
 function computeDenominators(nodes: readonly number[]): void {
   const count = nodes.length;
   denominators[0] = 0;
@@ -34,13 +35,13 @@ function computeDenominators(nodes: readonly number[]): void {
 }
 
 /**
- * Lagrange weights: row after row, one row for each target, one weight for each node, so that the value at the
- * target is the sum of weight times value at the node, for every polynomial of degree below `nodes.length`.
- * Nodes are distinct.
+ * Returns the Lagrange weights in row-major order, with one row for each target and one weight for each node.
+ * For every polynomial of degree below `nodes.length`, the value at a target is the weighted sum of the
+ * values at the nodes. The nodes must be distinct.
  */
 export function lagrangeWeights(nodes: readonly number[], targets: readonly number[]): number[] {
   const count = nodes.length;
-  const weights = new Array<number>(targets.length * count); // made faster than a typed array
+  const weights = new Array<number>(targets.length * count); // It allocates faster than a typed array.
   computeDenominators(nodes);
   for (let row = 0; row < targets.length; row++) {
     const target = targets[row]!;

@@ -1,12 +1,12 @@
 /**
- * Takes `count` distinct x coordinates from 1..255 off a random permutation, each order equally likely.
+ * Returns the first `count` x coordinates of a uniformly random permutation of 1..255.
  *
- * `next` gives one uniform byte. A byte is cut to the bits the range needs and thrown away when it is still out
- * of range, so no coordinate is likelier than another.
+ * `next` returns one uniform byte. Each byte is masked to the bits that the range needs, and discarded if it
+ * is still out of range (rejection sampling), so no coordinate is more likely than another.
  */
 export function randomCoordinates(count: number, next: () => number): number[] {
   const picks: number[] = [];
-  // A place that the shuffle has not touched holds its own number, counted from 1.
+  // The shuffle is sparse: an index that it has not touched implicitly holds that index plus 1.
   const moved = new Array<number>(255);
   for (let at = 0; at < count; at++) {
     const range = 255 - at;

@@ -3,12 +3,13 @@ import { interpolate } from './interpolate.ts';
 import type { Recovery } from './verdict.ts';
 
 /**
- * Gives the secret back although some shares are wrong, names those, and says how far that is proven.
+ * Reconstructs the secret even if some shares are wrong. It identifies those shares, and reports how certain
+ * the result is.
  *
- * The secret is there unless the status is `undecided`. That includes exactly as many shares as the threshold:
- * any of them fit some secret, nothing is proven, and `combine` is the call that takes them on trust.
+ * The result has the secret unless its status is `undecided`. Exactly `threshold` shares are always
+ * undecided, because any such set combines to some secret. Use `combine` to accept them unchecked.
  *
- * @throws {@link InvalidInputError} when an argument is not what it should be.
+ * @throws {@link InvalidInputError} when an argument is invalid.
  * @throws {@link ShamirError} `SHARES_INVALID` for fewer shares than the threshold, a share that is too short,
  * or unequal lengths.
  */

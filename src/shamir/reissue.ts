@@ -4,14 +4,14 @@ import { interpolate } from './interpolate.ts';
 import { requireConsistent } from './parity.ts';
 
 /**
- * Makes the share at one x coordinate again from enough other shares, without forming the secret: byte for byte
- * the share its holder lost, or a further share at an x coordinate that nobody has.
+ * Computes the share at one x coordinate from enough other shares, without computing the secret. Use it to
+ * recreate a lost share byte for byte, or to issue an additional share at an unused x coordinate.
  *
- * Shares beyond the threshold are a check: all must fit one secret. With exactly `threshold` shares a wrong one
- * makes a wrong share, and nobody notices.
+ * Any shares beyond the threshold must be consistent with the others. With exactly `threshold` shares, a
+ * wrong one silently produces a wrong result.
  *
  * @param scheme - `x` is 1 to 255: the last byte of the lost share.
- * @throws {@link InvalidInputError} when an argument is not what it should be.
+ * @throws {@link InvalidInputError} when an argument is invalid.
  * @throws {@link ShamirError} `SHARES_INVALID` or `SHARES_INCONSISTENT`, as `combine`.
  */
 export function reissue(

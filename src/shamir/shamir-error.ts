@@ -1,15 +1,18 @@
 import { VaultError } from '../core/errors.ts';
 
 /**
- * The shares given cannot be used, or contradict each other.
+ * Thrown when shares are unusable or contradict each other.
  *
- * `SHARES_INVALID`: a share cannot be right whatever the others say (too short, x of zero, another length, an
- * x that came twice) or there are too few. `SHARES_INCONSISTENT`: each looks right, together they do not fit
- * one secret; `diagnose` tells which.
+ * `SHARES_INVALID` means that there are too few shares, or that one is malformed: it is too short, has a
+ * different length, or has a zero or duplicate x coordinate. `SHARES_INCONSISTENT` means that each is
+ * well-formed, but they do not belong to one secret; `diagnose` finds the wrong ones.
  */
 export class ShamirError extends VaultError {
   override readonly name: string = 'ShamirError';
-  /** Positions in the list of shares that the message talks about, counted from 0. Empty: the list as a whole. */
+  /**
+   * The zero-based positions of the shares that the message refers to. It is empty if the error concerns the
+   * whole list.
+   */
   readonly positions: readonly number[];
 
   constructor(

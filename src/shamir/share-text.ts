@@ -3,20 +3,20 @@ import { isBytes } from './check-arguments.ts';
 
 export type ShareFormat = 'hex' | 'base64';
 
-// As many characters as a 33-byte share has in base64, which could also be 22 bytes in hex.
+// A 33-byte share has this many characters in base64, but so does a 22-byte value in hex.
 const AMBIGUOUS = 44;
 // A text this long with at most an eighth of its characters outside hex was meant as hex.
 const CLEARLY_HEX = 32;
 
 /**
- * Reads one key share from hex or base64, as it was printed by the server. White space and case of hex digits
- * do not matter.
+ * Parses one key share from hex or base64, as the server prints it. Whitespace and the case of hex digits are
+ * ignored.
  *
- * Hex is tried first, as the server does. A text of exactly 44 hex digits is refused: it reads as 22 bytes of
- * hex and as a 33-byte share in base64. Digits are turned into bits by arithmetic, without a table.
+ * Hex is tried first, as on the server. Exactly 44 hex digits are rejected as ambiguous, because they could
+ * be 22 bytes in hex or a 33-byte share in base64. Digits are decoded arithmetically, without a lookup table.
  *
- * @throws {@link InvalidInputError} with the position of the first wrong character, counted from 1 without
- * white space; never the character.
+ * @throws {@link InvalidInputError} with the position of the first invalid character, counted from 1 and
+ *   ignoring whitespace. The message never includes the character.
  */
 export function parseShare(text: string): Uint8Array {
   if (typeof text !== 'string') throw new InvalidInputError('share', 'must be a string');
@@ -43,7 +43,7 @@ export function parseShare(text: string): Uint8Array {
   }
 }
 
-/** Writes a share as lower-case hex, which every server reads without doubt, or as padded base64. */
+/** Formats a share as lower-case hex, which is unambiguous for every server, or as padded base64. */
 export function formatShare(share: Uint8Array, format: ShareFormat): string {
   if (!isBytes(share) || share.length === 0) {
     throw new InvalidInputError('share', 'must be a Uint8Array that is not empty');

@@ -5,7 +5,7 @@ import { combineRows } from './combine-rows.ts';
 import { lagrangeWeights } from './public-weights.ts';
 import { randomCoordinates } from './random-coordinates.ts';
 
-/** How many shares are made, and how many of them are needed. */
+/** How many shares to create, and how many of them are needed to reconstruct the secret. */
 export interface Scheme {
   /** 1 to 255. */
   readonly shares: number;
@@ -17,7 +17,10 @@ export interface Scheme {
 export type Random = (bytes: Uint8Array) => void;
 
 export interface SplitOptions {
-  /** Default: `crypto.getRandomValues`. Called once for each split. For tests: a bad source gives the secret away. */
+  /**
+   * The source of randomness, which is called once for each split. Default: `crypto.getRandomValues`.
+   * Override it only in tests, because a weak source reveals the secret.
+   */
   readonly random?: Random | undefined;
 }
 
@@ -28,13 +31,14 @@ const SHORT = 64;
 /**
  * Splits a secret into shares. Any `threshold` of them restore it; fewer reveal nothing about it.
  *
- * A share is one byte for each byte of the secret, then its x coordinate, as the server's own shares are: any
- * Vault or OpenBao combines them. A scheme of 1 and 1 gives, as the server does, the secret itself as its only
- * share, without an x coordinate.
+ * A share has one byte for each byte of the secret, followed by its x coordinate. This is the server's own
+ * format, so any Vault or OpenBao can combine the shares. As on the server, a 1-of-1 scheme returns the
+ * secret itself as its only share, without an x coordinate.
  *
- * The first `threshold - 1` shares are random bytes and the others follow from them and the secret: the same
- * distribution as random coefficients, every one of them uniform. The coordinates are the first of a random
- * permutation of 1..255. The time taken depends on lengths and coordinates, never on the secret.
+ * The first `threshold - 1` shares are random bytes, and the others are interpolated from them and the
+ * secret. This gives the same distribution as uniformly random coefficients. The coordinates are the first
+ * elements of a random permutation of 1..255. The running time depends on lengths and coordinates, but never
+ * on the secret.
  *
  * @throws {@link InvalidInputError} naming the argument, before anything is drawn or computed.
  *
@@ -109,7 +113,10 @@ function checkSplit(
   return { shares, threshold, random };
 }
 
-/** Bytes set aside for the coordinates: enough that a second call of the source is a matter of 1 in 2^60. */
+/**
+ * Returns how many random bytes to reserve for the coordinates. The chance of needing more is about 1 in
+ * 2^60.
+ */
 function poolSize(shares: number): number {
   return 2 * shares + 16;
 }
@@ -121,7 +128,7 @@ function draw(random: Random, bytes: Uint8Array): void {
   }
 }
 
-/** Gives the bytes of `pool` from `start` on, one by one, and draws them again when they are used up. */
+/** Returns a function that yields the bytes of `pool` from `start` on, and refills them when they run out. */
 function byteSource(pool: Uint8Array, start: number, random: Random): () => number {
   let at = start;
   let refills = 0;
@@ -144,7 +151,7 @@ function systemRandom(bytes: Uint8Array): void {
   }
 }
 
-/** Copies to the start of `target`. Short runs go by hand: a view costs more than they do. */
+/** Copies to the start of `target`. For short runs, a loop is faster than creating a view. */
 function copyBytes(source: Uint8Array, from: number, target: Uint8Array, length: number): void {
   if (length > SHORT) target.set(source.subarray(from, from + length));
   else for (let at = 0; at < length; at++) target[at] = source[from + at]!;

@@ -1,6 +1,9 @@
 import type { Agreement, BadShare, UndecidedReason } from './verdict.ts';
 
-/** Says an agreement in words. Positions only, no bytes; and with `probable` nobody is called wrong. */
+/**
+ * Describes an agreement for the operator. It gives positions but no bytes, and calls no share wrong if the
+ * status is `probable`.
+ */
 export function summarizeAgreement(
   status: Agreement['status'],
   good: number,
@@ -25,7 +28,7 @@ export function summarizeAgreement(
   }
 }
 
-/** Says in words why there is no verdict and what would help. */
+/** Describes why there is no verdict, and what would help. */
 export function summarizeUndecided(why: UndecidedReason, compared: number, threshold: number): string {
   switch (why) {
     case 'too-few':

@@ -1,19 +1,22 @@
-/** What is known about one share that does not count. */
+/** A share that was left out, and the reason. */
 export interface BadShare {
-  /** Position in the list given, from 0. */
+  /** Its zero-based position in the input. */
   readonly index: number;
   /** Its x coordinate as given, the last byte. */
   readonly x: number;
   readonly reason: BadReason;
-  /** With `few-bytes-differ`: which bytes of the share differ from what the others say, from 0. */
+  /**
+   * With `few-bytes-differ`, the zero-based offsets of the bytes that differ from what the other shares
+   * predict.
+   */
   readonly bytes?: readonly number[];
 }
 
 /**
- * Why a share does not count. Facts that need no other share: `x-is-zero`, `copy` (the same share as an earlier
- * one of the list, counted once). Against the shares that agree: `few-bytes-differ` (at most an eighth, as after
- * mistyping), `fits-another-x` (its bytes are right for another x coordinate, its last byte is not),
- * `does-not-fit` (another generation, another cluster, or damaged).
+ * Why a share was left out. Two reasons are certain: `x-is-zero`, and `copy` (a duplicate of an earlier
+ * share, which counts once). The others come from a comparison with the consistent shares: `few-bytes-differ`
+ * (at most an eighth of the bytes, as after a typo), `fits-another-x` (only its last byte, the x coordinate,
+ * is wrong), and `does-not-fit` (it is from another key generation or cluster, or is corrupt).
  */
 export type BadReason = 'x-is-zero' | 'copy' | 'few-bytes-differ' | 'fits-another-x' | 'does-not-fit';
 
@@ -21,7 +24,7 @@ export type BadReason = 'x-is-zero' | 'copy' | 'few-bytes-differ' | 'fits-anothe
 export type UndecidedReason = 'too-few' | 'no-surplus' | 'too-many-wrong';
 
 /**
- * The shares that count agree on one secret.
+ * A diagnosis in which the good shares agree on one secret.
  *
  * - `consistent`: all of them fit. Certain if at most `bound` are wrong.
  * - `unique`: some do not fit, and there is no other way to read them. Certain if at most `bound` are wrong,
@@ -33,18 +36,19 @@ export interface Agreement {
   readonly status: 'consistent' | 'unique' | 'probable';
   /** Positions of the shares that agree. */
   readonly good: number[];
-  /** The shares to leave out. With `probable` they are suspects, nothing more. */
+  /** The shares to leave out. With `probable`, they are only suspected to be wrong. */
   readonly bad: BadShare[];
   /** How many of the shares compared may be wrong without making this verdict wrong. */
   readonly bound: number;
-  /** The verdict in words for the operator, with positions, without bytes. */
+  /** The verdict as text for the operator. It gives positions, but no share bytes. */
   readonly summary: string;
 }
 
 /**
- * Nothing can be said about the shares: there is no surplus share to check with (`no-surplus`: any `threshold`
- * shares fit some secret), not even enough (`too-few`), or they contradict each other in more than one way
- * (`too-many-wrong`, or another threshold). `bad` holds only what is a fact without the others.
+ * A diagnosis without a verdict. There is no extra share to check against (`no-surplus`: any `threshold`
+ * shares combine to some secret), there are not enough shares (`too-few`), or they contradict each other in
+ * more than one way (`too-many-wrong`, which a wrong threshold also causes). `bad` lists only duplicates and
+ * shares whose x coordinate is zero.
  */
 export interface Undecided {
   readonly status: 'undecided';
@@ -55,10 +59,10 @@ export interface Undecided {
   readonly summary: string;
 }
 
-/** What `diagnose` says. */
+/** The result of `diagnose`. */
 export type Diagnosis = Agreement | Undecided;
 
-/** What `recover` says: the same, and the secret when there is an agreement. */
+/** The result of `recover`: a diagnosis, with the secret if the shares agree. */
 export type Recovery =
   | (Agreement & { readonly secret: Uint8Array })
   | (Undecided & { readonly secret?: undefined });

@@ -5,16 +5,16 @@ import { isBlocked } from '../../http/errors/intermediary.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import { howToGetRootToken } from './errors.ts';
 
-/** Why the administrator will not always be able to log in. */
+/** A limit that will eventually prevent the administrator from logging in. */
 export interface AdminLimit {
-  /** True when the next login fails already. */
+  /** True if the limit is already reached, so that the next login fails. */
   readonly reached: boolean;
   readonly message: string;
 }
 
 /**
- * Finds out when the administrator's access ends. Returns `undefined` if it does not, or if the server cannot know, as
- * with OIDC.
+ * Finds out when the administrator's access expires. Returns `undefined` if it never does, or if the server
+ * cannot know, as with OIDC.
  *
  * Wire: `GET /auth/token/lookup-self` as `admin`; the role and its secret_id accessors as `reader`.
  */
@@ -39,7 +39,8 @@ export async function findAdminLimit(
     if ((await reader.sys.auth.list(run.call))[`${mount}/`]?.type !== 'approle') return undefined;
     return await limitOfRole(run, reader.auth.approle(mount), role);
   } catch (error) {
-    // An administrator need not be allowed to read this. The run that revoked the root token has reported it.
+    // The administrator may lack permission to read this. The run that revoked the root token has already
+    // reported the limit.
     if (reader === admin && isBlocked(error)) return undefined;
     throw error;
   }

@@ -7,12 +7,13 @@ import { applyAppRoles } from './changes/roles.ts';
 import { deliverCredentials } from './deliver-credentials.ts';
 
 /**
- * Makes audit devices, engines, policies and roles as the plan has them, hands out credentials, and calls `configure`.
+ * Applies the plan's audit devices, secrets engines, policies and roles, delivers credentials, and calls
+ * `configure`.
  *
- * @throws {@link NotConvergedError} with everything that cannot be made as the plan has it.
+ * @throws {@link NotConvergedError} listing the differences from the plan that cannot be resolved.
  */
 export async function applyConfiguration(run: BootstrapRun, client: VaultClient): Promise<void> {
-  // Old values from a standby would hide a difference.
+  // Stale reads from a standby could hide a difference.
   const vault = client.withReads('leader');
   const { audit, mounts, policies, appRoles, configure } = run.plan;
   const done = (step: 'audit' | 'mounts' | 'policies' | 'approle', names: readonly string[]): void =>
@@ -37,7 +38,7 @@ export async function applyConfiguration(run: BootstrapRun, client: VaultClient)
       Object.values(appRoles).flatMap(roles => Object.keys(roles)),
     );
   }
-  // The root token stays alive: whoever fixes this needs it.
+  // Throwing here leaves the root token valid, because the operator needs it to resolve the conflict.
   ledger.throwIfStopped();
   await deliverCredentials(run, vault, appRoles);
   if (configure === undefined) return;

@@ -35,10 +35,10 @@ export type { BootstrappedNode, BootstrapReport } from './bootstrap-report.ts';
 export type { BootstrapEvent, BootstrapOptions, BootstrapStep } from './bootstrap-run.ts';
 
 /**
- * Returns what a bootstrap would create or change, with old and new values, and what the cluster has beside the plan.
- * Changes nothing: it sends only reads, apart from the login of `admin`.
+ * Does a dry run of a bootstrap. It reports what a run would create or change, with old and new values, and
+ * what the cluster has that is not in the plan. It sends only reads, apart from the login of `admin`.
  *
- * Token: one that may read and list what a plan can have; see docs/bootstrap.md.
+ * Token: one that can read and list everything that a plan can contain; see docs/bootstrap.md.
  *
  * @throws {@link VaultError} `SEALED` when every node is sealed, `PERMISSION_DENIED` when something cannot be compared.
  */
@@ -48,22 +48,22 @@ export function bootstrapCluster(
   options: BootstrapOptions & { readonly planOnly: true },
 ): Promise<Required<BootstrapReport>>;
 /**
- * Makes a cluster out of servers that were just started: initializes one, has the keys stored, unseals it, joins and
- * unseals the others, waits until all vote, and applies the plan. When the plan's `admin` has proven that someone else
- * can administer the cluster, the root token is revoked.
+ * Bootstraps a cluster from newly started servers. It initializes one node, stores the keys, unseals that
+ * node, joins and unseals the others, waits until all are voters, and applies the plan. It revokes the root
+ * token once the plan's `admin` has shown that someone else can administer the cluster.
  *
- * Run the same script again after a failure, after a power cut or with a changed plan: it does what is left. It finds the
- * keys in the plan's key store, or takes them as `shares` and `token`. It never makes a new cluster when it knows of an
- * old one.
+ * It is idempotent: run the same script again after a failure, after a power cut or with a changed plan, and
+ * it does only what is left. It reads the keys from the plan's key store, or takes them as `shares` and
+ * `token`. It never initializes a new cluster if there is any sign of an existing one.
  *
- * On a storage other than raft, such as file or Consul, nodes are unsealed and do not join.
+ * With a storage backend other than raft, such as file or Consul, nodes are only unsealed and do not join.
  *
  * Token: none to begin with. Takes 20 to 40 s on three nodes, most of it autopilot's own stabilization time.
  *
  * @throws {@link InvalidInputError} before anything is sent, {@link NotConvergedError} with what is missing,
- *   {@link VaultError} `NOT_INITIALIZED` when the cluster that the keys belong to is not there, `ALREADY_INITIALIZED` when
- *   another caller was faster, {@link InitHalfDoneError}, {@link InitResultLostError}, {@link KeysNotHandedOverError}, and
- *   what the steps throw.
+ *   {@link VaultError} `NOT_INITIALIZED` when the cluster that the keys belong to does not exist,
+ *   `ALREADY_INITIALIZED` when another caller initialized it first, {@link InitHalfDoneError},
+ *   {@link InitResultLostError}, {@link KeysNotHandedOverError}, and the errors of the individual steps.
  *
  * @example
  * ```ts
@@ -147,7 +147,7 @@ export async function bootstrapCluster(
   }
 }
 
-/** The keys of the cluster that exists, or of a new one, which is made here. */
+/** Returns the keys of the existing cluster, or initializes a new cluster and returns its keys. */
 async function findKeys(run: BootstrapRun, options: BootstrapOptions, fresh: boolean): Promise<KnownKeys> {
   const stored = await keyStoreOf(run.plan)?.load();
   const { openShares } = run.plan;
@@ -176,7 +176,7 @@ async function openCluster(
   return await findActiveNode(run, member, empty);
 }
 
-/** Does what the plan says, on a cluster that one node leads. */
+/** Applies the plan to a cluster that has an active node. */
 async function build(
   run: BootstrapRun,
   active: ClusterNode,
@@ -186,7 +186,7 @@ async function build(
   const { vault } = login;
   const { planOnly } = run.ledger;
   try {
-    // First, so that a run that is killed while nodes join has left a way in.
+    // This comes first, so that a run that is killed while nodes join still leaves a break-glass login.
     await applyEmergencyLogin(run, vault);
     const before = await compareMembers(run, vault);
     await applyAutopilot(run, vault);
@@ -217,7 +217,7 @@ async function endRoot(
     if (outcome.rootTokenRevoked || planOnly || !isNewCluster || !dropsRootToken(run.plan)) return outcome;
     return { ...outcome, nextSteps: stepsWithoutRootToken(run.plan, outcome.nextSteps) };
   }
-  // A secret_id is looked up with a POST.
+  // A dry run skips this check, because looking up a secret_id takes a POST.
   const limit = planOnly ? undefined : await findAdminLimit(run, login.vault, login.vault);
   return {
     rootTokenRevoked: token !== undefined && !(await isAlive(run, active.vault.withToken(token))),
@@ -225,7 +225,7 @@ async function endRoot(
   };
 }
 
-/** An error about shares does not know where they came from. */
+/** Adds the name of the key store to an error about shares, which does not know where they came from. */
 function nameStore(error: unknown, plan: BootstrapPlan): void {
   const tooFew = error instanceof InvalidInputError && error.where === 'shares';
   if (tooFew || isVaultError(error, 'SHARES_REJECTED'))

@@ -8,41 +8,50 @@ import type { AuditRequest, InitRequest, InitResult, MountRequest } from '../../
 import { checkTrust, type JoinPlan } from '../members/join-node.ts';
 import { checkInitPlan, type KeySink } from './init-cluster.ts';
 
-/** What a service needs to log in by AppRole. */
+/** The credentials with which a service logs in through AppRole. */
 export interface AppRoleCredentials {
   /** Where AppRole is mounted, below `auth/`. */
   readonly mount: string;
   readonly role: string;
   readonly role_id: string;
-  /** Works as soon as `deliver` has returned. */
+  /** It becomes valid right after `deliver` has returned. */
   readonly secret_id: string;
 }
 
-/** What a cluster should be in the end. */
+/** The desired state of a cluster. */
 export interface BootstrapPlan {
-  /** How the keys are made: `{ secret_shares: 5, secret_threshold: 3 }`, or recovery keys with auto-unseal. */
+  /**
+   * The parameters of the initialization, such as `{ secret_shares: 5, secret_threshold: 3 }`, or those of
+   * the recovery keys with auto-unseal.
+   */
   readonly init: InitRequest;
   /**
-   * Where the keys are kept. They are written right after `init`, before anything else happens. Later runs read them there,
-   * and make no new cluster beside the keys of an old one.
+   * Stores the keys. They are written right after `init`, before anything else happens. Later runs read them
+   * from this store, and never initialize a new cluster while it holds keys.
    */
   readonly keyStore?: KeyStore | undefined;
   /**
-   * Stores the key shares and the root token. Called right after `init`, before anything else happens, and awaited.
-   * Required without `keyStore`. A key store that is also a function, as `keyFile` returns it, is used as `keyStore`.
-   * Any other function is called once, and does not count as storing a root token that `keyStore` drops.
+   * Stores the key shares and the root token. It is called right after `init`, before anything else happens,
+   * and is awaited. It is required if there is no `keyStore`. A key store that is also a function, such as
+   * the result of `keyFile`, is used as `keyStore`. Any other function is called once, and does not count as
+   * storing a root token that `keyStore` drops.
    */
   readonly onKeys?: KeySink | undefined;
   /**
-   * Turns what `init` gave into shares that unseal, when PGP keys are used and the holders must open theirs first.
-   * Default: `keys` as they came.
+   * Converts the result of `init` into usable key shares. It is needed with PGP keys, where the holders must
+   * decrypt their shares first. Default: `keys`, unchanged.
    */
   readonly openShares?: ((keys: InitResult) => ShareSource | Promise<ShareSource>) | undefined;
-  /** How joining nodes trust the others: with a private CA they need it as `leader_ca_cert`. */
+  /**
+   * The TLS settings with which joining nodes connect to the leader. With a private CA, set `leader_ca_cert`.
+   */
   readonly join?: JoinPlan['tls'] | undefined;
-  /** Autopilot settings, made before the others join. */
+  /** The autopilot settings, which are applied before the other nodes join. */
   readonly autopilot?: AutopilotUpdate | undefined;
-  /** Audit devices by path. On OpenBao they must be declared in the server's configuration; there this only checks. */
+  /**
+   * Audit devices by path. OpenBao requires them to be declared in the server's configuration, so there they
+   * are only checked.
+   */
   readonly audit?: Readonly<Record<string, AuditRequest>> | undefined;
   /** ACL policies by name. */
   readonly policies?: Readonly<Record<string, string>> | undefined;
@@ -51,34 +60,35 @@ export interface BootstrapPlan {
   /** AppRole, by mount and role: `{ approle: { app: { token_policies: ['app'] } } }`. */
   readonly appRoles?: Readonly<Record<string, Readonly<Record<string, AppRoleRequest>>>> | undefined;
   /**
-   * Stores the credentials of a role for the service that logs in with them. Called for each role that has no secret_id
-   * yet; the secret_id works as soon as this returns. It may be called again for the same role after a run that was cut
-   * off: the last call counts.
+   * Stores the credentials of a role for the service that logs in with them. It is called for each role that
+   * has no secret_id yet, and the secret_id becomes valid right after it returns. After an interrupted run it
+   * may be called again for the same role, and only the last credentials are valid.
    */
   readonly deliver?: ((credentials: AppRoleCredentials) => void | Promise<void>) | undefined;
   /**
-   * Adds a login that may only generate a root token: the AppRole role `emergency` on the mount `emergency`. `deliver` gets
-   * its credentials. OpenBao and Vault 2 need such a token as well as the key shares.
+   * Adds a break-glass login whose only permission is to generate a root token: the AppRole role `emergency`
+   * on the mount `emergency`. `deliver` receives its credentials. OpenBao and Vault 2 require such a token in
+   * addition to the key shares.
    */
   readonly emergencyLogin?: boolean | undefined;
-  /** Does what only this cluster needs. Runs again when the bootstrap does. */
+  /** Applies any further configuration. It is called on every run, so it should be idempotent. */
   readonly configure?: ((root: VaultClient) => void | Promise<void>) | undefined;
   /**
-   * Logs in as an administrator and returns that client, for example with credentials that `deliver` stored. Its token
-   * must be able to write policies and enable logins without the root token; this is proven before the root token is
-   * revoked. Later runs, when the root token is dead, call it with a client without a token and do their work as this
-   * administrator.
+   * Logs in as an administrator and returns that client, for example with credentials that `deliver` stored.
+   * Its token must be able to write policies and enable auth methods, which is verified before the root token
+   * is revoked. After that, later runs call this function with an unauthenticated client, and do their work
+   * as this administrator.
    */
   readonly admin?: ((vault: VaultClient) => VaultClient | Promise<VaultClient>) | undefined;
   /**
-   * Whether to revoke the root token in the end. Default: when `admin` has proven that someone else can administer the
-   * cluster. `false` keeps it. `true` without `admin` revokes it when there is a `configure`: you vouch that people can log
-   * in by what it made, such as OIDC.
+   * Whether to revoke the root token at the end. By default, it is revoked once `admin` has shown that
+   * someone else can administer the cluster. `false` keeps it. `true` without `admin` revokes it if there is
+   * a `configure`: you then vouch that it has set up a working login, such as OIDC.
    */
   readonly revokeRootToken?: boolean | undefined;
 }
 
-/** Refuses, before anything is sent, a plan that cannot end well. */
+/** Rejects a plan that cannot succeed, before any request is sent. */
 export function checkPlan(plan: BootstrapPlan): void {
   checkInitPlan(plan.init);
   checkTrust(plan.join);
@@ -125,7 +135,8 @@ export function checkPlan(plan: BootstrapPlan): void {
 function checkEmergencyLogin({ deliver, appRoles = {} }: BootstrapPlan): void {
   if (deliver === undefined)
     throw new InvalidInputError('emergencyLogin', 'needs "deliver" to store its credentials');
-  // `deliver` often names its file after the role alone.
+  // `deliver` often derives a file name from the role alone, so two roles of that name would overwrite each
+  // other.
   if (Object.values(appRoles).some(roles => 'emergency' in roles))
     throw new InvalidInputError(
       'emergencyLogin',

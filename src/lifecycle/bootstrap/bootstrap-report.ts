@@ -3,12 +3,12 @@ import type { RaftConfiguration } from '../../raft/routes.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import type { BootstrapChange, Conflict, Subject } from './changes/change.ts';
 
-/** One node as the leader and the node itself describe it in the end. */
+/** The state of one node at the end of a bootstrap, according to the leader and to the node itself. */
 export interface BootstrappedNode {
   readonly id: string;
   readonly address: string;
   readonly state: 'active' | 'standby';
-  /** False on a storage other than raft. */
+  /** Always false with a storage backend other than raft. */
   readonly voter: boolean;
   readonly version: string;
 }
@@ -16,19 +16,21 @@ export interface BootstrappedNode {
 export interface BootstrapReport {
   readonly clusterId: string | undefined;
   readonly clusterName: string | undefined;
-  /** With `planOnly`, only those that are unsealed. */
+  /** The nodes of the cluster. With `planOnly`, only the unsealed ones are listed. */
   readonly nodes: readonly BootstrappedNode[];
-  /** False when the cluster was initialized before, and with `planOnly`. */
+  /** Whether this run initialized the cluster. It is always false with `planOnly`. */
   readonly initialized: boolean;
-  /** True when the root token was revoked, now or by an earlier run, and was seen to be dead. */
+  /**
+   * True if the root token was revoked, by this run or an earlier one, and the server was seen to reject it.
+   */
   readonly rootTokenRevoked: boolean;
   /** What was created or changed. With `planOnly`, what a run would create or change. */
   readonly changes?: readonly BootstrapChange[];
-  /** What differs from the plan, and a run cannot change. */
+  /** The differences from the plan that a run cannot resolve. */
   readonly conflicts?: readonly Conflict[];
   /** With `planOnly`: what the cluster has and the plan does not. A run never deletes it. */
   readonly unplanned?: readonly Subject[];
-  /** What is left for you to do, each as a sentence. Empty when nothing is. */
+  /** The remaining manual steps, one sentence each. It is empty if there are none. */
   readonly nextSteps: readonly string[];
 }
 

@@ -29,10 +29,10 @@ const steps = [
   'revoke-root',
 ] as const;
 
-/** The steps, in their order. */
+/** The steps of a bootstrap, in the order in which they run. */
 export type BootstrapStep = (typeof steps)[number];
 
-/** What a bootstrap is doing. Contains no secret. */
+/** A progress event of a bootstrap. It contains no secret. */
 export interface BootstrapEvent {
   readonly type?: 'step';
   readonly at?: Date;
@@ -43,27 +43,30 @@ export interface BootstrapEvent {
 }
 
 export interface BootstrapOptions {
-  /** Changes nothing, and reports what a run would do. Sends only reads, apart from the login of `admin`. */
+  /**
+   * Does a dry run, which changes nothing and reports what a run would do. It sends only reads, apart from
+   * the login of `admin`.
+   */
   readonly planOnly?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly onEvent?: ((event: BootstrapEvent) => void) | undefined;
-  /** Counts the steps. Those that the plan does not need count as done. */
+  /** Reports how many steps are complete. Steps that the plan does not need count as complete. */
   readonly onProgress?: ((progress: { readonly done: number; readonly total: number }) => void) | undefined;
-  /** Longest time for each wait. Default 180 000. */
+  /** The time limit for each wait. Default 180 000. */
   readonly timeoutMs?: number | undefined;
   /**
-   * The key shares of a cluster that exists, to unseal its nodes. Not needed when the plan has a key store that can read
-   * them. Whoever gives them says that the cluster exists: no new one is made.
+   * The key shares of an existing cluster, to unseal its nodes. They are not needed if the plan's key store
+   * can read them. Passing them asserts that the cluster exists, so no new one is initialized.
    */
   readonly shares?: ShareSource | undefined;
   /**
-   * The root token of a cluster that exists, or a token that may do what the plan says. Whoever gives it says that the
-   * cluster exists: no new one is made.
+   * The root token of an existing cluster, or another token with permission to apply the plan. Passing it
+   * asserts that the cluster exists, so no new one is initialized.
    */
   readonly token?: string | Secret | undefined;
 }
 
-/** Refuses options that would be dropped: scripts run without a type check. */
+/** Rejects options that would be silently ignored, because scripts often run without a type check. */
 export function checkBootstrapOptions(plan: BootstrapPlan, options: BootstrapOptions): void {
   checkWaits(options, 'timeoutMs');
   for (const argument of [plan, options]) {
@@ -87,19 +90,27 @@ export function checkBootstrapOptions(plan: BootstrapPlan, options: BootstrapOpt
 
 type Waiting = Omit<PollOptions<unknown>, 'missing' | 'onLook'>;
 
-/** What the steps of one bootstrap share: the nodes, the plan, the time that is left, and who is told of progress. */
+/**
+ * The state that the steps of one bootstrap share: the nodes, the plan, the timeout and the progress
+ * listeners.
+ */
 export class BootstrapRun {
-  /** Sorted by id, so that two callers who list them in another order or by other addresses begin with the same one. */
+  /**
+   * Sorted by ID, so that concurrent callers initialize the same node even if they list the nodes in another
+   * order or by other addresses.
+   */
   readonly nodes: readonly ClusterNode[];
   readonly plan: BootstrapPlan;
   readonly call: { readonly signal: AbortSignal | undefined };
   readonly timeoutMs: number;
   readonly ledger: Ledger;
-  /** What the nodes said before anything was changed. */
+  /** The seal status of each node before anything was changed. */
   statuses: readonly SealStatus[] = [];
-  /** Known once the nodes have answered. */
+  /** Set once the nodes have responded. */
   hasRaft = true;
-  /** True once the root token is revoked: a failure after that has no token to hand over. */
+  /**
+   * True once the root token is revoked. An error after that point need not carry the token to the caller.
+   */
   rootRevoked = false;
   readonly #options: BootstrapOptions;
   #done = 0;
@@ -119,7 +130,10 @@ export class BootstrapRun {
     return { ...this.call, clock, timeoutMs: this.timeoutMs, intervalMs, where: 'bootstrapCluster' };
   }
 
-  /** Right after an election a node may turn a request away once or twice. */
+  /**
+   * Sends a request, and retries it while no node is active. Right after an election, a node may reject one
+   * or two requests.
+   */
   async pastElection<Answer>(what: string, send: (call: CallOptions) => Promise<Answer>): Promise<Answer> {
     const [answer] = await pollUntil(
       async signal => {
@@ -150,7 +164,7 @@ export class BootstrapRun {
     });
   }
 
-  /** Options for whatever unseals a node. */
+  /** Returns the options that forward the progress of `unsealNode` and `joinNode` as bootstrap events. */
   unsealing(): Pick<UnsealNodeOptions, 'signal' | 'onProgress'> {
     return {
       ...this.call,
@@ -162,7 +176,7 @@ export class BootstrapRun {
     };
   }
 
-  /** Reports that the first `done` steps are over. */
+  /** Reports that the first `done` steps are complete. */
   advance(done: number = steps.length): void {
     if (done <= this.#done) return;
     this.#done = done;

@@ -10,8 +10,9 @@ import type { BootstrapRun } from './bootstrap-run.ts';
 import { roleName } from './changes/roles.ts';
 
 /**
- * Hands the credentials of each role that has no secret_id yet to the plan's `deliver`. The server learns of a
- * secret_id only after it was stored: a run that is cut off leaves none that nobody has, and the next one makes another.
+ * Passes the credentials of each role that has no secret_id yet to the plan's `deliver`. A secret_id is
+ * registered with the server only after it has been stored. An interrupted run therefore leaves no valid
+ * secret_id that nobody has, and the next run creates a new one.
  *
  * Wire: `LIST /auth/{approle}/role/{role}/secret-id`, `GET .../role-id`, `POST .../custom-secret-id`.
  */
@@ -41,7 +42,10 @@ export async function deliverCredentials(
   }
 }
 
-/** Past an election. A try whose answer was lost may have worked: then the server knows this secret_id. */
+/**
+ * Registers a secret_id, retrying through an election. "Already registered" means that an attempt whose
+ * response was lost has succeeded.
+ */
 async function register(
   run: BootstrapRun,
   approle: AppRoleApi,

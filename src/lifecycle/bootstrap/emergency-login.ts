@@ -20,7 +20,7 @@ path "auth/token/renew-self"  { capabilities = ["update"] }
 path "auth/token/revoke-self" { capabilities = ["update"] }
 `;
 
-/** On a mount of its own, so that it still works when someone disables the administrator's. */
+/** The role has its own mount, so that it still works if someone disables the administrator's auth method. */
 const roles = {
   emergency: {
     emergency: {
@@ -38,7 +38,7 @@ const policies = { [policyName]: policy };
 /** What `emergencyLogin` adds to a plan. */
 export const emergencyPlan: Pick<BootstrapPlan, 'policies' | 'appRoles'> = { policies, appRoles: roles };
 
-/** Creates the login that may only generate a root token, if the plan has it, and delivers its credentials. */
+/** Creates the break-glass login if the plan asks for it, and delivers its credentials. */
 export async function applyEmergencyLogin(run: BootstrapRun, vault: VaultClient): Promise<void> {
   if (run.plan.emergencyLogin !== true) return;
   await applyPolicies(run, vault, policies);

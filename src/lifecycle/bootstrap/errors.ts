@@ -4,9 +4,10 @@ import type { InitResult } from '../../sys/routes.ts';
 import type { BootstrapPlan } from './bootstrap-plan.ts';
 
 /**
- * The node is initialized, and the answer with its keys never arrived here. Unless someone else initialized it
- * at the same time, they exist nowhere, and the node needs an empty data directory. `sealed` is false when it has opened
- * already: by a KMS, or because someone does have keys.
+ * Thrown when a node was initialized, but the response with its keys was lost. Unless someone else
+ * initialized it at the same time, the keys exist nowhere, and the node must be restarted with an empty data
+ * directory. `sealed` is false if the node is already unsealed, either by a KMS or by someone who does have
+ * the keys.
  */
 export class InitResultLostError extends VaultError {
   override readonly name: string = 'InitResultLostError';
@@ -30,8 +31,8 @@ export class InitResultLostError extends VaultError {
 }
 
 /**
- * The keys were made, and could not be stored. They are in this error and nowhere else:
- * `takeKeys()` returns them. Neither the message nor JSON nor `util.inspect` shows them.
+ * Thrown when keys were generated but could not be stored. This error holds the only copy, which `takeKeys()`
+ * returns. The keys do not appear in the message, in JSON or in `util.inspect`.
  */
 export class KeysNotHandedOverError extends VaultError {
   override readonly name: string = 'KeysNotHandedOverError';
@@ -54,7 +55,10 @@ export class KeysNotHandedOverError extends VaultError {
   }
 }
 
-/** A first run failed, and its key store keeps no root token. The shares are with their holders, and not in this error. */
+/**
+ * Returns the error for a failed first run whose key store does not keep the root token. It carries only that
+ * token, because the holders already have their shares.
+ */
 export function rootTokenNotStored(
   { onKeys }: BootstrapPlan,
   node: string,
@@ -71,20 +75,26 @@ export function rootTokenNotStored(
   return new KeysNotHandedOverError(node, { keys: [], keys_base64: [], root_token }, cause, message);
 }
 
-/** A first run succeeded, its key store keeps no root token, and no administrator has taken over. */
+/**
+ * Returns the next steps for a successful first run whose key store does not keep the root token, and in
+ * which no administrator has taken over.
+ */
 export function stepsWithoutRootToken(plan: BootstrapPlan, usual: readonly string[]): readonly string[] {
   const lost = `nobody has the root token: ${plan.keyStore?.name ?? plan.onKeys?.name} does not store it ("rootTokenTo"), and no "admin" has taken over. Check that someone can log in before you store data. ${howToGetRootToken(plan)}`;
   return plan.onKeys === undefined ? [lost] : [...usual, `unless "onKeys" stored it, ${lost}`];
 }
 
-/** The way back in when nobody can log in. */
+/** Returns advice on how to regain access when nobody can log in. */
 export function howToGetRootToken({ emergencyLogin }: Pick<BootstrapPlan, 'emergencyLogin'>): string {
   return emergencyLogin
     ? 'The emergency login and the key shares can generate a root token (withRootToken); without that login, see docs/keys.md#make-a-root-token'
     : 'To generate a root token from key shares alone (withRootToken), OpenBao and Vault 2 need a changed configuration and a restart: see docs/keys.md#make-a-root-token';
 }
 
-/** What a sink failed with, as far as it can be shown: errors of HTTP libraries carry the body that was sent. */
+/**
+ * Returns a copy of the error with the keys redacted, because the errors of HTTP libraries carry the request
+ * body.
+ */
 function withoutKeys(cause: unknown, keys: InitResult): Error {
   const shown = new Error(hideKeys(cause, keys));
   const { code } = (cause ?? {}) as { code?: unknown };

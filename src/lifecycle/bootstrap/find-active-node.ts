@@ -3,10 +3,11 @@ import { searchLeader } from '../../cluster/leader-search.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 
 /**
- * Waits for the node that leads, by its own word: after an election standbys go on naming the old leader for a moment,
- * and redirect to it. When they name one that is none of the nodes given, `member` serves, which forwards.
+ * Waits for a node that reports itself as active. Standbys cannot be trusted for this: right after an
+ * election they still name the old leader, and redirect to it. If the leader is not among the given nodes,
+ * this returns `member`, which forwards requests.
  *
- * @param empty - nodes that are not initialized though others are.
+ * @param empty - The nodes that are not initialized although others are.
  */
 export async function findActiveNode(
   run: BootstrapRun,
@@ -35,7 +36,10 @@ function isGiven(run: BootstrapRun, leaderAddress: string): boolean {
   return run.nodes.some(node => address === addressOf(node) || address === node.apiAddress);
 }
 
-/** Members that lost their disks look like servers that are yet to join. */
+/**
+ * Describes a missing leader. It mentions empty nodes, because members that lost their disks look like
+ * servers that have yet to join.
+ */
 function noLeader(empty: readonly ClusterNode[]): string {
   const advice =
     empty.length === 0

@@ -7,21 +7,21 @@ import { howToGetRootToken } from './errors.ts';
 import { keyStoreOf } from './init-seed.ts';
 import type { KnownKeys } from './known-keys.ts';
 
-/** The token that applies the plan. */
+/** The authenticated clients that apply the plan. */
 export interface Login {
-  /** Speaks to the active node. */
+  /** A client of the active node. */
   readonly vault: VaultClient;
-  /** The same, speaking to one node. */
+  /** Returns a client of the given node, with the same token. */
   readonly at: (node: ClusterNode) => VaultClient;
-  /** False when the root token is dead and the plan's administrator logged in instead. */
+  /** False if no valid token was known, and the plan's administrator logged in instead. */
   readonly hasGivenToken: boolean;
 }
 
 /**
- * Chooses the client that applies the plan: with the token that is known, while it lives; afterwards as the plan's
- * administrator. So one script serves the first run and every later one.
+ * Chooses the client that applies the plan. It uses the known token while that is valid, and logs in as the
+ * plan's administrator afterwards. One script therefore serves the first run and all later ones.
  *
- * @throws {@link NotConvergedError} when neither is there.
+ * @throws {@link NotConvergedError} when neither is available.
  */
 export async function findLogin(run: BootstrapRun, active: ClusterNode, keys: KnownKeys): Promise<Login> {
   const { admin } = run.plan;
@@ -31,7 +31,8 @@ export async function findLogin(run: BootstrapRun, active: ClusterNode, keys: Kn
     return { vault: active.vault, at: node => node.vault, hasGivenToken: true };
   if (token !== undefined) {
     const vault = active.vault.withToken(token);
-    // Without another way in, the first refusal tells more: the token may live and not be allowed to look itself up.
+    // Without `admin` to fall back on, the token is used unchecked. It may be valid but lack permission for
+    // lookup-self, so the first denied request says more.
     if (admin === undefined || (await isAlive(run, vault))) {
       return { vault, at: node => node.vault.withToken(token), hasGivenToken: true };
     }
@@ -51,7 +52,8 @@ export async function findLogin(run: BootstrapRun, active: ClusterNode, keys: Kn
     run.report('active', 'progress', active, 'logged in as the administrator');
     return { vault, at: node => vault.withNodes([addressOf(node)]), hasGivenToken: false };
   } catch (cause) {
-    // Words of other errors may repeat what was read, such as a secret_id that is no JSON.
+    // The messages of other errors are left out, because they may quote a secret, such as a secret_id that
+    // failed to parse as JSON.
     const { code } = (cause ?? {}) as { code?: unknown };
     const reason = isVaultError(cause) ? `: ${cause.message}` : typeof code === 'string' ? ` (${code})` : '';
     throw new NotConvergedError(
@@ -64,12 +66,15 @@ export async function findLogin(run: BootstrapRun, active: ClusterNode, keys: Kn
   }
 }
 
-/** With auto-unseal, a cluster whose keys were lost during its init is open, and looks like any other. */
+/**
+ * Returns advice on how to regain access. With auto-unseal, a cluster whose keys were lost during
+ * initialization is unsealed and looks like any other, so that case is explained too.
+ */
 async function wayIn({ plan, statuses }: BootstrapRun, keys: KnownKeys): Promise<string> {
   const store = keyStoreOf(plan);
   const usual = howToGetRootToken(plan);
   if (store === undefined || !keys.none || !statuses.some(status => status.recovery_seal)) return usual;
-  // A store that cannot read its shares still has their mark.
+  // A store whose shares only the holders can decrypt still has their mark, which shows that they were saved.
   if (await store.loadMark?.().catch(() => true)) return usual;
   return (
     `${usual}. No keys could be read from ${store.name}. If the cluster may be in use, find its keys and leave its data alone. ` +

@@ -11,10 +11,10 @@ import { checkInit } from '../../sys/check-init.ts';
 import type { InitRequest, InitResult } from '../../sys/routes.ts';
 import { InitResultLostError, KeysNotHandedOverError } from './errors.ts';
 
-/** Stores the keys of a new cluster. What it returns is awaited; nothing else happens before that. */
+/** A function that stores the keys of a new cluster. Its result is awaited before anything else happens. */
 export type KeySink = (keys: InitResult) => void | Promise<void>;
 
-/** Finds, before the one request that cannot be repeated, whatever would make it lose the keys. */
+/** Rejects a request that would lose the keys. Initialization cannot be retried, so this runs before it. */
 export function checkInitPlan(request: InitRequest): void {
   checkInit(request);
   for (const where of ['pgp_keys', 'recovery_pgp_keys'] as const) {
@@ -24,10 +24,10 @@ export function checkInitPlan(request: InitRequest): void {
 }
 
 /**
- * Initializes one node, hands its keys to `onKeys`, and returns them when that is done. The request is sent once;
- * when its answer is lost, this finds out what the node made of it.
+ * Initializes one node, passes its keys to `onKeys`, and then returns them. The request is sent only once. If
+ * the response is lost, this checks whether the node was initialized.
  *
- * Wire: `PUT /sys/init`, and `GET /sys/seal-status` when the answer was lost. Token: none. Retried: never.
+ * Wire: `PUT /sys/init`, and `GET /sys/seal-status` when the response was lost. Token: none. Retried: never.
  *
  * @throws {@link InitHalfDoneError}, {@link InitResultLostError}, {@link KeysNotHandedOverError}: each says what to do.
  */
@@ -42,7 +42,8 @@ export async function initCluster(
   if (options.signal?.aborted) throw abortedError(options.signal, 'initCluster');
   let keys: InitResult;
   try {
-    // Without the signal: an init that is aborted continues inside the server and loses its keys.
+    // The signal is not passed on, because an aborted init continues on the server and its keys would be
+    // lost.
     keys = await node.vault.sys.init(request);
   } catch (error) {
     throw await whatBecameOf(node, error);
@@ -59,13 +60,14 @@ async function whatBecameOf(node: ClusterNode, error: unknown): Promise<unknown>
   if (!isVaultError(error)) return error;
   if (/cluster already has state/.test(error.message))
     return new InitHalfDoneError(addressOf(node), { cause: error });
-  // Only the server's own 4xx says that nothing was made; a 5xx may come from a proxy that gave up waiting.
+  // Only a 4xx from the server proves that nothing was initialized. A 5xx may come from a proxy that timed
+  // out.
   const { status = 0 } = error as VaultError & { status?: number };
   const refused =
     status >= 400 && status < 500 && !/setting up encryption|parsing given PGP key/.test(error.message);
   const unsent = status === 0 && (error as VaultError & { unsent?: boolean }).unsent === true;
   if (refused || unsent || error.code === 'INVALID_INPUT') return error;
-  // A server finishes an init whose client has gone; that takes up to 10 s on raft.
+  // A server finishes the initialization even if the client has disconnected, which takes up to 10 s on raft.
   const { clock } = node.vault;
   const endsMs = clock.monotonicMs() + 20_000;
   do {
@@ -73,7 +75,7 @@ async function whatBecameOf(node: ClusterNode, error: unknown): Promise<unknown>
       const { initialized, sealed } = await node.vault.sys.sealStatus();
       if (initialized) return new InitResultLostError(addressOf(node), { sealed, cause: error });
     } catch {
-      // it may be restarting; the end of the wait decides
+      // The node may be restarting, so polling continues until the deadline.
     }
     await sleep(clock, 500);
   } while (clock.monotonicMs() < endsMs);

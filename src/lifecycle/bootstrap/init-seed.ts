@@ -10,7 +10,7 @@ import { compareFields, count } from './changes/compare-fields.ts';
 import { initCluster, type KeySink } from './init-cluster.ts';
 import { areGiven } from './known-keys.ts';
 
-/** The plan's key stores: `onKeys` may be one too, as what `keyFile` returns is. */
+/** Returns the plan's key stores. `onKeys` can be one too, such as the result of `keyFile`. */
 export function keyStoresOf({ keyStore, onKeys }: BootstrapPlan): KeyStore[] {
   return [...new Set([...(keyStore ? [keyStore] : []), ...(isKeyStore(onKeys) ? [onKeys] : [])])];
 }
@@ -20,17 +20,21 @@ export function keyStoreOf(plan: BootstrapPlan): KeyStore | undefined {
   return keyStoresOf(plan)[0];
 }
 
-/** Whether the plan's key stores all drop the root token. An `onKeys` beside them proves nothing: it may only log. */
+/**
+ * Returns whether all of the plan's key stores drop the root token. A plain `onKeys` function does not count
+ * as storing it, because it may only log.
+ */
 export function dropsRootToken(plan: BootstrapPlan): boolean {
   const stores = keyStoresOf(plan);
   return stores.length > 0 && stores.every(store => store.keepsRootToken === false);
 }
 
 /**
- * Refuses to make a new cluster where the caller knows of an old one. Servers that lost their disks, and servers at
- * mistyped addresses, look like new ones; the keys of a cluster made there would take the place of the real ones.
+ * Prevents a new initialization when the caller has the keys of an existing cluster. Servers that lost their
+ * disks, and servers at mistyped addresses, look like new ones. The keys of a cluster initialized there would
+ * replace the real ones.
  *
- * @throws {@link VaultError} `NOT_INITIALIZED`. Nothing was sent that changes anything.
+ * @throws {@link VaultError} `NOT_INITIALIZED`. Nothing was changed.
  */
 export function expectNoEarlierCluster(
   run: BootstrapRun,
@@ -51,7 +55,9 @@ export function expectNoEarlierCluster(
   );
 }
 
-/** Makes the cluster on its first node and has its keys stored, before anything else happens. A dry run has no keys. */
+/**
+ * Initializes the first node and stores its keys, before anything else happens. A dry run returns no keys.
+ */
 export async function initSeed(run: BootstrapRun, seed: ClusterNode): Promise<InitResult | undefined> {
   const store = keyStoreOf(run.plan);
   if (!run.ledger.planOnly) for (const each of keyStoresOf(run.plan)) await each.prepare(run.call);
@@ -98,7 +104,10 @@ async function initOnce(run: BootstrapRun, seed: ClusterNode): Promise<InitResul
   }
 }
 
-/** Hands the keys to the store and to `onKeys`. When one of them fails, the other still gets them. */
+/**
+ * Returns a sink that passes the keys to both the store and `onKeys`. If one fails, the other still gets
+ * them.
+ */
 function sinkOf(plan: BootstrapPlan, retry: RetryOptions): KeySink {
   const store = keyStoreOf(plan);
   const { onKeys } = plan;

@@ -10,7 +10,9 @@ import { isAboutNodeId } from '../members/listing.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import type { KnownKeys } from './known-keys.ts';
 
-/** Joins and unseals every other node, and waits until all vote and autopilot says healthy. */
+/**
+ * Joins and unseals every other node, and waits until all are voters and autopilot reports a healthy cluster.
+ */
 export async function joinOthers(
   run: BootstrapRun,
   active: ClusterNode,
@@ -19,7 +21,7 @@ export async function joinOthers(
 ): Promise<RaftConfiguration> {
   const others = run.nodes.filter(node => node !== active);
   const statuses = await Promise.all(others.map(node => node.vault.sys.sealStatus(run.call)));
-  // Whoever holds the shares is asked for them only when a node needs them.
+  // The holders are prompted for their shares only if a node needs them.
   const needed = statuses.some(status => status.sealed && isShamir(status));
   const plan = {
     member,
@@ -27,7 +29,8 @@ export async function joinOthers(
     shares: needed ? await keys.shares() : undefined,
     tls: run.plan.join,
   };
-  // Of two new nodes with one node_id, either may be left sealed, and would wait until the timeout.
+  // If two new nodes have the same node_id, either may be left sealed and would wait until the timeout. So an
+  // error about an ID aborts all joins.
   const wrongId = new AbortController();
   const { signal, forget } = eitherSignal(wrongId.signal, run.call.signal);
   const joining = others.map(async node => {
@@ -40,7 +43,7 @@ export async function joinOthers(
     }
     run.report('join', 'done', node);
   });
-  // Waits for all, so that nothing goes on behind the caller's back.
+  // All joins are awaited, so that none keeps running after this function has thrown.
   const failed = (await Promise.allSettled(joining)).find(result => result.status === 'rejected');
   forget();
   if (wrongId.signal.aborted) throw wrongId.signal.reason;
@@ -48,7 +51,9 @@ export async function joinOthers(
   return await untilVoters(run, active, member);
 }
 
-/** The active node does not join, so nothing else checks its id. */
+/**
+ * Checks that the active node is a member under its given ID. It does not join, so nothing else checks that.
+ */
 function expectListed(active: ClusterNode, { servers }: RaftConfiguration): void {
   const ids = servers.map(server => server.node_id);
   if (ids.includes(active.id)) return;

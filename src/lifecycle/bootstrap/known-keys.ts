@@ -6,7 +6,7 @@ import type { InitResult } from '../../sys/routes.ts';
 import type { BootstrapPlan } from './bootstrap-plan.ts';
 import type { BootstrapOptions } from './bootstrap-run.ts';
 
-/** The keys that a bootstrap has to work with: given by its caller, read from the store, or just made. */
+/** The keys that a bootstrap works with: passed by the caller, read from the key store, or just generated. */
 export class KnownKeys {
   /** The root token, or another one that the caller gave. */
   readonly token: string | Secret | undefined;
@@ -28,7 +28,9 @@ export class KnownKeys {
     this.token = token ?? (stored?.root_token ? new Secret(stored.root_token) : undefined);
   }
 
-  /** True for a caller who knows of no cluster: one who wanted to make it and came too late. */
+  /**
+   * True if no key or token is known, as for a caller who meant to initialize the cluster and lost the race.
+   */
   get none(): boolean {
     return this.token === undefined && this.#given === undefined && this.stored === undefined;
   }
@@ -38,7 +40,10 @@ export class KnownKeys {
     return this.#given === undefined && this.stored !== undefined;
   }
 
-  /** The key shares, or `undefined` when there are none. Their holders are asked at the first call, and once. */
+  /**
+   * Returns the key shares, or `undefined` if there are none. The holders are prompted only once, on first
+   * use.
+   */
   shares(): Promise<ShareSource | undefined> {
     this.#shares ??= this.#read();
     return this.#shares;
@@ -63,7 +68,10 @@ export class KnownKeys {
   }
 }
 
-/** Scripts pass what they have: an empty list is nothing. */
+/**
+ * Returns whether any shares were passed. An empty array counts as none, because scripts pass whatever they
+ * have.
+ */
 export function areGiven(shares: ShareSource | undefined): boolean {
   return shares !== undefined && !(Array.isArray(shares) && shares.length === 0);
 }

@@ -10,10 +10,12 @@ import type { BootstrapRun } from './bootstrap-run.ts';
 import type { KnownKeys } from './known-keys.ts';
 
 /**
- * Unseals the nodes that are initialized. A cluster that lost its power needs a majority of them before one can lead.
+ * Unseals the initialized nodes. After a power cut, a majority of them must be unsealed before one can become
+ * the leader.
  *
- * @throws {@link NotConvergedError} `SEALED` when key shares are needed and none are known, `ALREADY_INITIALIZED` when
- *   someone else is making the cluster, and what `unsealNode` throws.
+ * @throws {@link NotConvergedError} `SEALED` when key shares are needed and none are known,
+ *   `ALREADY_INITIALIZED` when someone else is bootstrapping the cluster, and any error that `unsealNode`
+ *   throws.
  */
 export async function openMembers(
   run: BootstrapRun,
@@ -23,13 +25,14 @@ export async function openMembers(
   if (run.ledger.planOnly) return expectUnsealed(statuses);
   const failures: unknown[] = [];
   const members = run.nodes.filter((_, index) => statuses[index]?.initialized === true);
-  // Of a cluster that is being made at this moment, only the first node is initialized.
+  // While someone else is bootstrapping a cluster, only its first node is initialized.
   const beingMade = keys.none && members.length < run.nodes.length;
   await openEach(run, members, async node => {
     try {
       await openNode(run, node, keys, beingMade ? 'ALREADY_INITIALIZED' : 'SEALED');
     } catch (error) {
-      // One that was cut off while it joined cannot be opened before its leader is. Joining it again does that.
+      // A node whose join was interrupted cannot be unsealed before its leader is. It is unsealed later, when
+      // it joins again.
       if (!isVaultError(error, 'SERVER_ERROR') && !isSealedElsewhere(error)) throw error;
       failures.push(error);
     }
@@ -37,7 +40,10 @@ export async function openMembers(
   if (failures.length === members.length && failures.length > 0) throw failures[0];
 }
 
-/** Tries every node before it throws. Nodes with auto-unseal need no attempt, so there the first timeout ends the wait. */
+/**
+ * Unseals each node, and attempts all of them before it throws. With auto-unseal there is nothing to attempt,
+ * so the first timeout ends the wait.
+ */
 export async function openEach(
   run: BootstrapRun,
   nodes: readonly ClusterNode[],
@@ -83,7 +89,7 @@ function noShares(node: ClusterNode, code: VaultErrorCode): NotConvergedError {
   );
 }
 
-/** The answer of a leader that is sealed, passed on by the node that wants to join it. */
+/** Returns whether the error comes from a sealed leader, relayed by the node that is trying to join it. */
 function isSealedElsewhere(error: unknown): boolean {
   return isVaultError(error, 'SEALED') && !(error instanceof NotConvergedError);
 }

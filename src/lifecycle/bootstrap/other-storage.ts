@@ -9,7 +9,7 @@ import { openEach, openNode } from './open-members.ts';
 
 const where = 'bootstrapCluster';
 
-/** Refuses, before anything is changed, what the storage of these nodes cannot do. */
+/** Rejects nodes or a plan that their storage backend cannot support, before anything is changed. */
 export function checkStorage(run: BootstrapRun, statuses: readonly SealStatus[]): void {
   const nodes = run.nodes.map((node, index) => ({ address: addressOf(node), status: statuses[index] }));
   const kinds = new Set(statuses.flatMap(({ storage_type }) => storage_type || []));
@@ -26,7 +26,10 @@ export function checkStorage(run: BootstrapRun, statuses: readonly SealStatus[])
     expectRaftStorage(nodes, `${where}: joining nodes`, 'Bootstrap each server alone, or configure raft');
 }
 
-/** Nodes that share a storage, such as Consul, do not join. Each finds the cluster there, and only has to be unsealed. */
+/**
+ * Unseals the other nodes on shared storage, such as Consul. They do not join, because each finds the cluster
+ * in that storage.
+ */
 export async function openOthers(
   run: BootstrapRun,
   active: ClusterNode,

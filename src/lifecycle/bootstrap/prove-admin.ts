@@ -5,8 +5,9 @@ import type { Capabilities } from '../../sys/routes.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 
 /**
- * Tells what an administrator lacks who is to do all later runs of this plan: write policies, enable logins and engines,
- * change the plan's roles, and read who is a member. Asks only, and changes nothing.
+ * Lists the permissions that an administrator lacks for later runs of this plan: to write policies, enable
+ * auth methods and secrets engines, update the plan's roles, and read the raft configuration. It changes
+ * nothing.
  *
  * Wire: `POST /sys/capabilities-self` with the administrator's token.
  */
@@ -21,7 +22,10 @@ export async function whatAdminLacks(run: BootstrapRun, admin: VaultClient): Pro
   });
 }
 
-/** A standby may hear of a new token a moment later. */
+/**
+ * Reads the token's capabilities. A denial is retried, because a standby may not have replicated a new token
+ * yet.
+ */
 async function rightsOf(run: BootstrapRun, admin: VaultClient, paths: string[]): Promise<Capabilities> {
   const rights = await pollUntil(
     async signal => {
@@ -46,7 +50,7 @@ async function rightsOf(run: BootstrapRun, admin: VaultClient, paths: string[]):
   return rights as Capabilities;
 }
 
-/** What an administrator does, by path. `any` stands for every name. */
+/** Returns the capabilities that an administrator needs, by path. `any` stands for an arbitrary name. */
 function needsOf({ plan, hasRaft }: BootstrapRun): Readonly<Record<string, readonly string[]>> {
   const { appRoles = {}, audit, emergencyLogin } = plan;
   const roles = Object.entries(appRoles).flatMap(([mount, names]) =>

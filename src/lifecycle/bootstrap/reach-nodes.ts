@@ -6,8 +6,8 @@ import type { SealStatus } from '../../sys/routes.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 
 /**
- * Waits until every node answers, and returns what each says of itself. All must answer before anything is changed: a
- * node that is left out now would be initialized on its own later.
+ * Waits until every node responds, and returns their seal statuses. All must respond before anything is
+ * changed, because a node that is skipped now would later be initialized as a separate cluster.
  *
  * @throws {@link VaultError} `CLUSTER_MISMATCH` when they belong to several clusters, `NOT_CONVERGED`.
  */
@@ -36,7 +36,10 @@ export async function reachNodes(run: BootstrapRun): Promise<readonly SealStatus
   return statuses;
 }
 
-/** @throws an error that waiting does not fix. A proxy may answer before the node does. */
+/**
+ * @throws The first error that waiting cannot fix. Retryable errors are tolerated, because a proxy may be up
+ *   before its node is.
+ */
 function allAnswer(answers: readonly NodeAnswer<SealStatus>[]): boolean {
   const errors = answers.flatMap(({ error }) => error ?? []);
   const other = errors.find(({ code, retryable }) => !retryable && code !== 'NETWORK' && code !== 'TIMEOUT');

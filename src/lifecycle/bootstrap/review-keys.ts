@@ -2,7 +2,10 @@ import type { SealStatus } from '../../sys/routes.ts';
 import type { BootstrapPlan } from './bootstrap-plan.ts';
 import { keyStoresOf } from './init-seed.ts';
 
-/** `init` counts only once. Whoever edits it later must not believe that the cluster has followed. */
+/**
+ * Warns if the plan's `init` differs from the cluster's scheme. `init` applies only once, so editing it later
+ * has no effect.
+ */
 export function reviewScheme({ init }: BootstrapPlan, { t, n, recovery_seal }: SealStatus): string[] {
   const recovery = recovery_seal ? init.recovery_shares !== undefined : init.secret_shares === undefined;
   const kind = recovery ? 'recovery' : 'secret';
@@ -15,7 +18,7 @@ export function reviewScheme({ init }: BootstrapPlan, { t, n, recovery_seal }: S
   ];
 }
 
-/** Shares that are encrypted for their holders protect nothing while a second store has them all in clear. */
+/** Warns if a second store has the shares in plaintext, which defeats encrypting them for their holders. */
 export async function reviewClearCopy(plan: BootstrapPlan): Promise<string[]> {
   const stores = keyStoresOf(plan);
   const holders = stores.find(store => store.init !== undefined && store.init.pgp_keys === undefined);

@@ -11,15 +11,15 @@ import type { BootstrapRun } from './bootstrap-run.ts';
 import type { Login } from './find-login.ts';
 import { whatAdminLacks } from './prove-admin.ts';
 
-/** What became of the root token, and what its owner should do when it was kept. */
+/** Whether the root token was revoked, and what its owner should do if it was kept. */
 export interface RootOutcome {
   readonly rootTokenRevoked: boolean;
   readonly nextSteps: readonly string[];
 }
 
 /**
- * Revokes the root token when someone else has proven that they can administer the cluster, and waits until every
- * node refuses it.
+ * Revokes the root token once someone else is verified to be able to administer the cluster, and waits until
+ * every node rejects it.
  */
 export async function revokeRoot(run: BootstrapRun, login: Login): Promise<RootOutcome> {
   const root = login.vault;
@@ -51,7 +51,7 @@ async function revoke(run: BootstrapRun, { vault: root, at }: Login): Promise<Ro
   return { rootTokenRevoked: true, nextSteps: proof?.nextSteps ?? [] };
 }
 
-/** Has the administrator log in, and sees what they may do. */
+/** Logs in as the administrator, and checks their permissions and when their access expires. */
 async function proveAdmin(
   run: BootstrapRun,
   root: VaultClient,
@@ -92,7 +92,10 @@ function skipped(run: BootstrapRun, why: string): RootOutcome {
   return kept();
 }
 
-/** Standbys of OpenBao answer reads themselves, and learn of a revocation a moment later. */
+/**
+ * Waits until a node rejects the token. OpenBao standbys serve reads locally, and replicate a revocation with
+ * a short delay.
+ */
 async function untilDead(run: BootstrapRun, node: ClusterNode, root: VaultClient): Promise<void> {
   const dead = root.withReads('any');
   await pollUntil(

@@ -8,7 +8,9 @@ import { unsealKeyOf } from '../snapshots/unseal-key.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import { keyStoreOf, keyStoresOf } from './init-seed.ts';
 
-/** Records in the stores which cluster and generation their new keys belong to. Returns next steps for those that failed. */
+/**
+ * Records the cluster ID and key generation in each key store. Returns next steps for the stores that failed.
+ */
 export async function markNewKeys(run: BootstrapRun, leader: VaultClient): Promise<string[]> {
   const stores = keyStoresOf(run.plan).filter(store => store.saveMark !== undefined);
   if (stores.length === 0 || run.ledger.planOnly) return [];
@@ -22,21 +24,24 @@ export async function markNewKeys(run: BootstrapRun, leader: VaultClient): Promi
     );
 }
 
-/** Returns a next step if the plan's store has other shares than the cluster. Nobody would notice before a restart. */
+/**
+ * Returns a next step if the plan's store does not hold the cluster's current shares. Nobody would otherwise
+ * notice before a restart.
+ */
 export async function reviewStoredKeys(
   run: BootstrapRun,
   leader: VaultClient,
   stored: ClusterKeys | undefined,
 ): Promise<string[]> {
   const store = keyStoreOf(run.plan);
-  const mark = await store?.loadMark?.().catch(() => undefined); // a mark that cannot be read is unknown
+  const mark = await store?.loadMark?.().catch(() => undefined); // An unreadable mark is unknown.
   if (store === undefined || (stored === undefined && mark === undefined)) return [];
   const present = await readClusterMark(leader, run.call.signal);
   const byMark = compareShares(mark, present);
   const compared = byMark === 'unknown' ? await tryShares(run, leader, present, stored) : byMark;
   if (compared === 'same') return [];
   if (compared === 'unknown') {
-    // Without a snapshot or without marks, every run would say this.
+    // Without snapshots, or with a store that cannot keep a mark, this warning would appear on every run.
     if (present.generation === undefined || store.loadMark === undefined) return [];
     return [
       `${store.name} may be outdated: it does not say whether it has the cluster's shares (${describeMark(present)}). Prove them with rehearseShares`,
@@ -48,7 +53,10 @@ export async function reviewStoredKeys(
   ];
 }
 
-/** Without a mark, the shares themselves tell: with a Shamir seal they open the stored root key. None is sent. */
+/**
+ * Tests the stored shares locally when the marks are inconclusive. With a Shamir seal, the correct shares
+ * decrypt the root key in a snapshot. No share is sent.
+ */
 async function tryShares(
   run: BootstrapRun,
   leader: VaultClient,
@@ -59,7 +67,7 @@ async function tryShares(
   if (shares.length > present.shares) return 'different';
   if (present.seal !== 'shamir' || present.generation === undefined || run.plan.openShares !== undefined)
     return 'unknown';
-  // A store may hold only a part of the shares on purpose.
+  // A store may hold only some of the shares on purpose.
   if (shares.length < Math.min(present.threshold, run.plan.init.secret_threshold ?? present.threshold))
     return 'unknown';
   const rootKey = (await readCoreRecords(leader, run.call.signal))?.get('core/hsm/barrier-unseal-keys');
@@ -69,10 +77,10 @@ async function tryShares(
     const unsealKey = await importUnsealKey(bytes).finally(() => bytes.fill(0));
     const opened = await openSealedSums(rootKey, unsealKey);
     if ('code' in opened) return opened.code === 'sealed-sums-refused' ? 'different' : 'unknown';
-    opened.fill(0); // the root key
+    opened.fill(0); // This is the plaintext root key.
     return 'same';
   } catch (error) {
     if (!isVaultError(error)) throw error;
-    return 'unknown'; // not clear shares, so nothing is known of them
+    return 'unknown'; // These are not plaintext shares, so they cannot be tested.
   }
 }

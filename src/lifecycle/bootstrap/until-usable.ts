@@ -6,8 +6,8 @@ import { isKv2, isUpgraded } from './changes/mounts.ts';
 import type { Login } from './find-login.ts';
 
 /**
- * Waits until every node has what the plan made: standbys of OpenBao answer from a copy of their own, which lags, and take
- * another second before a new KV engine of version 2 can be used there.
+ * Waits until the plan's changes have replicated to every node. OpenBao standbys serve reads from their own
+ * lagging copy, and need another second before a new KV v2 engine is usable.
  *
  * Wire: `GET /sys/leader` and, for each engine, `GET /{kv2}/config` on every node.
  */
@@ -19,7 +19,7 @@ export async function untilUsable(run: BootstrapRun, active: ClusterNode, login:
   );
   await Promise.all(
     run.nodes.map(async node => {
-      // What the node itself has, not what it asks the leader for.
+      // The node must serve these reads itself, instead of forwarding them to the leader.
       const vault = login.at(node).withReads('any');
       await pollUntil(
         async signal => {

@@ -1,6 +1,9 @@
 import { InvalidInputError } from '../../core/errors.ts';
 
-/** Refuses unknown settings: a misspelt one would leave a server less protected than its operator thinks. */
+/**
+ * Rejects unknown settings, because a misspelt one would leave a server less protected than its operator
+ * thinks.
+ */
 export function checkKeys(where: string, value: unknown, known: readonly string[]): void {
   if (typeof value !== 'object' || value === null) throw new InvalidInputError(where, 'must be an object');
   const unknown = Object.keys(value).find(key => !known.includes(key));
@@ -28,13 +31,16 @@ export function checkChoice<const Choice>(where: string, value: unknown, choices
 }
 
 export interface Endpoint {
-  /** An IPv6 address has its brackets. */
+  /** The host name or IP address. An IPv6 address includes its brackets. */
   readonly host: string;
   readonly port: number;
   readonly url: string;
 }
 
-/** Parses `https://host:port`. Anything more is refused: servers would run braces in an address as a template. */
+/**
+ * Parses `https://host:port`. Anything else is rejected, because servers evaluate braces in an address as a
+ * template.
+ */
 export function checkEndpoint(where: string, value: unknown): Endpoint {
   const text = checkLine(where, value);
   const [, host, digits = '443'] = /^https:\/\/([\w.-]+|\[[\da-f:.]+\])(?::(\d+))?\/?$/i.exec(text) ?? [];

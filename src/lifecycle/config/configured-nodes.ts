@@ -8,7 +8,7 @@ export interface NodeEndpoints {
   readonly cluster: Endpoint;
 }
 
-/** Returns both addresses of every node. Refuses an id or an address that is used twice. */
+/** Returns both addresses of every node. Rejects an ID or an address that is used twice. */
 export function configuredNodes(nodes: readonly ConfiguredNode[]): readonly NodeEndpoints[] {
   if (!Array.isArray(nodes) || nodes.length === 0)
     throw new InvalidInputError('nodes', 'must name at least one node');

@@ -29,8 +29,8 @@ const pairs = [
 ] as const;
 
 /**
- * Returns the `seal` block of a server's configuration as HCL, or an empty string for Shamir, which needs none. Tokens and
- * keys are refused, so the result can be kept in version control. Sends no request.
+ * Returns the `seal` block of a server's configuration as HCL, or an empty string for Shamir, which needs
+ * none. Tokens and keys are rejected, so the result can be kept in version control. Sends no request.
  *
  * OpenBao 2.7 has `transit` and `static` built in, and needs a plugin for each cloud seal.
  *
@@ -76,7 +76,7 @@ export function sealBlock(where: string, seal: SealConfig, disabled: boolean): s
         'must say where the key is: "file://PATH" or "env://NAME"',
       );
   }
-  // The root key travels over this connection.
+  // The address must use HTTPS, because the root key travels over this connection.
   if (seal.type === 'transit') checkEndpoint(`${where}.address`, seal.address);
   return block(`seal "${type}"`, { ...values, disabled: disabled ? 'true' : undefined });
 }

@@ -33,9 +33,9 @@ const settings: readonly (keyof ServerConfig)[] = [
 ];
 
 /**
- * Returns the configuration file of one hardened node as HCL: integrated storage, TLS 1.3, short leases, metrics that need a
- * token, and on OpenBao an audit log. The same facts always produce the same text, and it contains no secret. Sends no
- * request.
+ * Returns the configuration file of one hardened node as HCL: integrated storage, TLS 1.3, short leases,
+ * metrics that need a token, and on OpenBao an audit log. The same input always produces the same text, and
+ * it contains no secret. Sends no request.
  *
  * @throws {@link InvalidInputError} for a setting that is missing, unknown, or not supported by the product.
  *

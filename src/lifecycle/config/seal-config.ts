@@ -1,6 +1,6 @@
 /**
- * What protects the root key. The fields have the names of the server's `seal` block. Credentials are not among them: the
- * server takes those from its environment or from the identity of its machine.
+ * The seal that protects the root key. The fields are named as in the server's `seal` block. Credentials are
+ * not among them, because the server takes those from its environment or from its machine identity.
  */
 export type SealConfig =
   | { readonly type: 'shamir' }
@@ -47,6 +47,6 @@ export type SealConfig =
     };
 
 export interface SealConfigOptions {
-  /** Marks the seal that a migration leaves. The server still needs it to read the old key. */
+  /** Renders the block as the old seal of a migration. The server still needs it to decrypt the root key. */
   readonly disabled?: boolean | undefined;
 }

@@ -11,7 +11,9 @@ export interface ConfiguredNode {
   readonly clusterAddress?: string | undefined;
 }
 
-/** The facts from which the configuration of a node is written. Paths are those on the server's machine. */
+/**
+ * The settings from which a node's configuration file is rendered. Paths refer to the server's file system.
+ */
 export interface ServerConfig {
   readonly product: 'openbao' | 'vault';
   /** Which of `nodes` this file is for. */
@@ -37,18 +39,20 @@ export interface ServerConfig {
   readonly httpReadTimeout?: Duration | undefined;
   /** Default: Shamir. */
   readonly seal?: SealConfig | undefined;
-  /** The seal that a migration leaves. Remove it when the migration is complete. */
+  /** The old seal during a migration. Remove it when the migration is complete. */
   readonly previousSeal?: SealConfig | undefined;
   /**
-   * Files for the audit log, or `stdout`; best two, on different disks. Required for OpenBao, where `[]` means no audit log.
-   * Vault enables audit devices only through its API: use `audit` of `bootstrapCluster`.
+   * Files for the audit log, or `stdout`. Two files on different disks are recommended. Required for OpenBao,
+   * where `[]` means no audit log. Vault enables audit devices only through its API: use `audit` of
+   * `bootstrapCluster`.
    */
   readonly auditFiles?: readonly string[] | undefined;
-  /** Whether an empty node joins the others by itself. Default `true`. */
+  /** Whether an uninitialized node joins the others by itself. Default `true`. */
   readonly retryJoin?: boolean | undefined;
   /**
-   * Lets the key shares alone make a root token, for the day when nobody can log in. Set it on every node, and remove it
-   * afterwards: anyone who reaches the port can then start or cancel an attempt. Default `false`.
+   * Allows generating a root token with key shares alone, to regain access when nobody can log in. Set it on
+   * every node, and remove it afterwards, because anyone who can reach the port can then start or cancel an
+   * attempt. Default `false`.
    */
   readonly generateRootWithoutToken?: boolean | undefined;
   readonly clusterName?: string | undefined;

@@ -12,8 +12,9 @@ interface Fresh {
 }
 
 /**
- * Proves that a new secret_id works: by a login from here, or by looking it up when a login would spend it or can only
- * succeed elsewhere. No login is tried before the server says that it knows the secret_id, and never two.
+ * Verifies that a new secret_id works by logging in with it. It is looked up instead if a login would use it
+ * up or is allowed only from other addresses. At most one login is attempted, and only after the server
+ * reports that it knows the secret_id.
  */
 export async function proveSecretId(
   vault: VaultClient,
@@ -29,7 +30,8 @@ export async function proveSecretId(
     if (auth.token_type !== 'batch') await revoke(vault, auth.client_token, call);
     return 'login';
   } catch (error) {
-    // Behind a load balancer another node may have answered, which has yet to hear of what this one knows.
+    // Behind a load balancer, the login may have reached another node that has not replicated the secret_id
+    // yet.
     const lags = isVaultError(error, 'CREDENTIALS_REJECTED');
     const bound = isVaultError(error) && /unauthorized (?:through|by) CIDR restrictions/.test(error.message);
     if (known && (lags || bound)) return 'lookup';
@@ -38,8 +40,8 @@ export async function proveSecretId(
 }
 
 /**
- * Waits until the server knows a new secret_id: a standby of OpenBao hears of it a moment later. `false` when the token
- * may not look it up.
+ * Waits until the server knows a new secret_id, because OpenBao standbys replicate it with a short delay.
+ * Returns `false` if the token is not allowed to look it up.
  */
 export async function untilKnown(
   vault: VaultClient,
@@ -70,7 +72,10 @@ export async function untilKnown(
   return seen === 'known';
 }
 
-/** Whether only some addresses may use it. The role can be asked only with a token that may read it. */
+/**
+ * Returns whether the secret_id is bound to CIDR blocks. The role's bindings count only if the token can read
+ * the role.
+ */
 async function isBoundElsewhere(
   api: AppRoleApi,
   { role, request }: { readonly role: string; readonly request: SecretIdRequest | undefined },
@@ -89,7 +94,7 @@ async function isBoundElsewhere(
 
 async function revoke(vault: VaultClient, token: string, call: CallOptions): Promise<void> {
   const authority = { current: () => token };
-  // Where the role's policies do not allow it, the token of the proof ends by itself.
+  // If the role's policies do not allow revoke-self, the test token is left to expire.
   await vault
     .send({ ...call, route: 'POST /auth/token/revoke-self', authority, repeat: 'safe' })
     .catch(() => {});

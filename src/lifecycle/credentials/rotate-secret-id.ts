@@ -16,38 +16,48 @@ export interface RotateSecretIdOptions extends CallOptions {
   readonly role: string;
   /** Where AppRole is mounted, below `auth/`. Default `approle`. */
   readonly mount?: string | undefined;
-  /** The one to destroy at the end: itself, or its accessor. Without it, none is. */
+  /** The secret_id to destroy at the end, by value or by accessor. Without it, none is destroyed. */
   readonly old?: { readonly secretId: string | Secret } | { readonly accessor: string } | undefined;
-  /** How the new one is made: TTL, uses, metadata. */
+  /** The parameters of the new secret_id: TTL, number of uses and metadata. */
   readonly request?: SecretIdRequest | undefined;
-  /** Puts the new one where its users find it. Awaited; when it throws, the old one stays and the new one goes. */
+  /**
+   * Stores the new secret_id where its consumers read it. It is awaited. If it throws, the old secret_id is
+   * kept and the new one is destroyed.
+   */
   readonly store: (secretId: Secret, accessor: string) => void | Promise<void>;
 }
 
 export interface RotatedSecretId {
   readonly accessor: string;
-  /** `login`; or `lookup` when a login would have spent it, or is only allowed from other addresses. */
+  /**
+   * How the new secret_id was verified: by `login`, or by `lookup` if a login would have used it up or is
+   * allowed only from other addresses.
+   */
   readonly provedBy: 'login' | 'lookup';
-  /** False when there was no old one to destroy, and when it could not be destroyed: then `problem` says why. */
+  /**
+   * False if there was no old secret_id, or if it could not be destroyed, in which case `problem` says why.
+   */
   readonly oldDestroyed: boolean;
-  /** The accessor of the old one while that still lives. Destroy it with `destroySecretIdAccessor`. */
+  /** The accessor of the old secret_id, if that is still valid. Destroy it with `destroySecretIdAccessor`. */
   readonly oldAccessor?: string | undefined;
-  /** Why the old one could not be destroyed. */
+  /** Why the old secret_id could not be destroyed. */
   readonly problem?: string | undefined;
 }
 
 /**
- * Replaces a secret_id: makes a new one, proves that it works, has it stored, and only then destroys the old one.
- * When a step before that fails, the new one is destroyed and the old one goes on working. Once the new one is stored this
- * always returns: when only the old one could not be destroyed, the result says so, and both work.
+ * Rotates an AppRole secret_id. It creates a new one, verifies that it works, passes it to `store`, and only
+ * then destroys the old one. If an earlier step fails, the new one is destroyed and the old one keeps
+ * working. Once the new one is stored, this never throws: if the old one cannot be destroyed, the result says
+ * so, and both work.
  *
- * The proof is a login at the active node, whose token is revoked. A secret_id that may be used once, or only from other
- * addresses, is looked up instead.
+ * The new secret_id is verified by a login on the active node, whose token is then revoked. One that is
+ * single-use, or bound to other addresses, is looked up instead.
  *
- * Token: update on the role's `secret-id` paths and read on its `role-id`; with read on the role itself, no login is tried
- * that the role's addresses forbid. Tokens that the old secret_id gave out live on.
+ * Token: update on the role's `secret-id` paths, and read on its `role-id`. With read on the role itself, it
+ * avoids a login that the role's CIDR bindings would forbid. Tokens that were issued for the old secret_id
+ * stay valid.
  *
- * @throws what the failed step threw. `LOGIN_FAILED` when the new secret_id does not work.
+ * @throws The error of the step that failed. `LOGIN_FAILED` when the new secret_id does not work.
  */
 export async function rotateSecretId(
   source: ClientOrSession<VaultClient>,
@@ -63,7 +73,8 @@ export async function rotateSecretId(
     throw new InvalidInputError('old', 'must be { secretId } or { accessor }');
   if (timeoutMs !== undefined) checkTimeLimit('timeoutMs', timeoutMs);
   const call: CallOptions = { signal, timeoutMs };
-  // A standby of OpenBao refuses a secret_id that is younger than its copy, and five refusals lock the role there.
+  // An OpenBao standby rejects a secret_id that it has not replicated yet, and five failed logins lock the
+  // role out there.
   const leader = await leaderAmong(vault, { signal, timeoutMs: 30_000 });
   const api = new AppRoleApi(leader, mount);
   const oldAccessor = await accessorOf(api, role, old, call);
@@ -93,7 +104,10 @@ export async function rotateSecretId(
   }
 }
 
-/** Found out beforehand: it is needed when the old one can no longer be reached. */
+/**
+ * Looks up the accessor of the old secret_id in advance. It is needed when destroying that secret_id fails,
+ * and the server may be unreachable by then.
+ */
 async function accessorOf(
   api: AppRoleApi,
   role: string,
@@ -126,7 +140,10 @@ async function create(
   }
 }
 
-/** Destroys the new one, and returns what the rotation failed with. Has its own time: the caller's may be over. */
+/**
+ * Destroys the new secret_id, and returns the error to throw. It ignores the caller's signal and timeout,
+ * which may have expired.
+ */
 async function undo(
   leader: VaultClient,
   api: AppRoleApi,
@@ -135,7 +152,7 @@ async function undo(
 ): Promise<unknown> {
   const { role, secretId, accessor } = made;
   try {
-    // A standby that does not know it yet would say that it is destroyed.
+    // A standby that has not replicated the secret_id yet would report it as destroyed.
     await untilKnown(leader, api, { role, secretId }, {});
     await api.destroySecretId(role, secretId);
     return error;

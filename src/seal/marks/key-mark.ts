@@ -1,6 +1,6 @@
 /**
- * Says which cluster, seal and generation of key shares a backup or a key store belongs to. It is made without any share
- * and is not secret. A field that is missing is unknown.
+ * Identifies the cluster, seal and key generation that a backup or a key store belongs to. It is computed
+ * without any key share and is not secret. A missing field means that its value is unknown.
  */
 export interface KeyMark {
   /** The `cluster_id` of `sys/seal-status`. */
@@ -13,8 +13,9 @@ export interface KeyMark {
   readonly shares: number;
   readonly threshold: number;
   /**
-   * Equal generations have the same shares. Every rekey changes it. A migration to auto-unseal and a new version of the KMS
-   * key change its second half, although the shares stay. Reading it needs raft storage and the right to take a snapshot.
+   * Identifies the set of key shares: equal generations have the same shares, and every rekey changes it. A
+   * migration to auto-unseal or a new version of the KMS key changes its second half, although the shares
+   * stay the same. Reading it requires raft storage and permission to take a snapshot.
    */
   readonly generation?: string | undefined;
 }
@@ -27,18 +28,22 @@ export function compareShares(one?: KeyMark, other?: KeyMark): 'same' | 'differe
   if (one.clusterId && other.clusterId && one.clusterId !== other.clusterId) return 'different';
   if (one.generation === undefined || other.generation === undefined) return 'unknown';
   if (one.generation.split('-')[0] !== other.generation.split('-')[0]) return 'different';
-  // Only the stored recovery key differs. Another seal or KMS key encrypts it again, with or without a rekey.
+  // Only the stored recovery key differs. A new seal or KMS key re-encrypts that record even without a rekey,
+  // so the difference proves a rekey only if the KMS key is the same.
   const hasSameKms = one.seal !== 'shamir' && one.seal === other.seal && one.sealKey === other.sealKey;
   return hasSameKms ? 'different' : 'unknown';
 }
 
-/** For messages: `3 of 5 unseal shares, generation 1f0c9a7e-00000000`. */
+/** Formats a mark for messages, such as `3 of 5 unseal shares, generation 1f0c9a7e-00000000`. */
 export function describeMark({ seal, shares, threshold, generation }: KeyMark): string {
   const kind = seal === 'shamir' ? 'unseal' : 'recovery';
   return `${threshold} of ${shares} ${kind} shares${generation ? `, generation ${generation}` : ''}`;
 }
 
-/** Reads a mark from parsed JSON. A missing or damaged one is `undefined`: it must never keep a file from opening. */
+/**
+ * Reads a mark from parsed JSON. Returns `undefined` for a missing or corrupt one, because that must never
+ * make a key file or backup unreadable.
+ */
 export function parseMark(value: unknown): KeyMark | undefined {
   const { clusterId, seal, sealKey, shares, threshold, generation } = Object(value) as Record<
     string,

@@ -20,7 +20,7 @@ export const rootKeyCopies: readonly string[] = ['core/root-key', 'core/master']
 /** A node writes a record below this prefix when it becomes active and after a restore, with its newest key at that time. */
 export const leaderPrefix = 'core/leader/';
 
-/** Returns whether a record tells something about the key shares or the keyring. */
+/** Returns whether a storage record holds information about the key shares or the keyring. */
 export function isKeyRecord(key: string): boolean {
   return (
     markRecords.includes(key) ||
@@ -30,7 +30,7 @@ export function isKeyRecord(key: string): boolean {
   );
 }
 
-/** Returns the mark of a snapshot, or `undefined` if its records have an unknown form. */
+/** Computes the key generation of a snapshot. Returns `undefined` if its records have an unknown format. */
 export function markOfRecords(
   records: ReadonlyMap<string, Uint8Array>,
   clusterId?: string,
@@ -48,7 +48,10 @@ export function markOfRecords(
   });
 }
 
-/** Part of the stored format. It hashes ciphertext with a random nonce, so it cannot confirm a guess of the key. */
+/**
+ * Fingerprints are stored, so this algorithm must not change. It hashes ciphertext that has a random nonce,
+ * so a fingerprint cannot be used to confirm a guess of the key.
+ */
 function fingerprint(record: Uint8Array | undefined): string {
   if (record === undefined) return '00000000';
   const hash = sha256();
@@ -56,7 +59,7 @@ function fingerprint(record: Uint8Array | undefined): string {
   return toHex(hash.digest().subarray(0, 4));
 }
 
-/** Field 5 of a sealed blob describes the key, and field 3 of that is its id. */
+/** Returns the KMS key ID of a sealed blob. Protobuf field 5 describes the key, and its field 3 is the ID. */
 function kmsKeyOf(blob: Uint8Array | undefined): string {
   return new TextDecoder().decode(bytesField(bytesField(blob, 5), 3));
 }

@@ -6,7 +6,7 @@ import type { KeyMark } from './key-mark.ts';
 import { isKeyRecord, markOfRecords } from './mark-records.ts';
 
 /**
- * Returns the mark that a cluster has now. It has no `generation` if no snapshot can be read.
+ * Returns the current key generation of a cluster. `generation` is missing if no snapshot can be read.
  *
  * @param leader - A client of the active node.
  */
@@ -14,7 +14,7 @@ export async function readClusterMark(leader: VaultClient, signal?: AbortSignal)
   return (await readClusterKeys(leader, signal)).mark;
 }
 
-/** Returns the mark together with the records that it was made from. */
+/** Returns the key generation together with the storage records that it was computed from. */
 export async function readClusterKeys(
   leader: VaultClient,
   signal: AbortSignal | undefined,

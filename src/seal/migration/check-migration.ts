@@ -3,7 +3,7 @@ import { VaultError } from '../../core/errors.ts';
 import type { MigratingNode } from './migrating-nodes.ts';
 import type { SealMigrationPlan } from './migration-plan.ts';
 
-/** Refuses nodes that are not what the plan describes. Runs before any of them gets a share. */
+/** Rejects nodes whose state or seal does not match the plan. It runs before any node is sent a key share. */
 export function checkSeals(nodes: readonly MigratingNode[], { from, to }: SealMigrationPlan): void {
   for (const { node, seal } of nodes) {
     if (seal === undefined) continue;
@@ -32,7 +32,10 @@ export function checkSeals(nodes: readonly MigratingNode[], { from, to }: SealMi
     );
 }
 
-/** Refuses a migration that would leave a member behind, or stop half-way because a permission is missing. Returns the number of voters. */
+/**
+ * Rejects a migration that would leave a member behind, or stop half-way because a permission is missing.
+ * Returns the number of voters.
+ */
 export async function checkMembers(
   leader: ClusterNode,
   nodes: readonly ClusterNode[],

@@ -12,23 +12,25 @@ import {
 import { MigrationRun } from './migration-run.ts';
 
 /**
- * Moves a running cluster to another type of seal, such as from Shamir to auto-unseal or back. Returns when every node has
- * started and opened with the new seal alone. The key shares stay the same. Take a backup first.
+ * Migrates a running cluster to another type of seal, such as from Shamir to auto-unseal or back. Returns
+ * when every node has been restarted and unsealed with only the new seal configured. The key shares stay the
+ * same. Take a backup first.
  *
- * It proves the shares before the first restart. Then it restarts one node at a time, the leader last, in two rounds: with
- * both seals, and with the new one alone. A working node is restarted only while all others are unsealed and up to date.
- * Clients notice one election in each round.
+ * It verifies the shares before the first restart. Then it does two rolling restarts, with the leader last:
+ * one with both seals configured, and one with only the new seal. A healthy node is restarted only while all
+ * others are unsealed and caught up. Clients notice one election in each round.
  *
- * If it is interrupted, run it again with the same plan. On a cluster that has migrated it repeats only the second round.
+ * If it is interrupted, run it again with the same plan. On a cluster that has already migrated, it runs only
+ * the second round.
  *
  * Wire: `sys/seal-status`, `sys/leader`, `sys/unseal`, `sys/step-down`, and those of {@link rehearseShares}.
  * Token: read on `sys/storage/raft/configuration`, update and sudo on `sys/step-down`, and what {@link rehearseShares}
  * needs. Retried: reads only; run it again to continue.
  *
  * @param nodes - All members of the cluster, each with a client that has the token.
- * @throws {@link VaultError} before any restart: `SHARES_REJECTED`, `PERMISSION_DENIED`, `CLUSTER_MISMATCH` when the nodes or
- *   their seals differ from the plan, `QUORUM_AT_RISK` for fewer than three voters. Later: `NOT_CONVERGED` with the state of
- *   every node, `ABORTED`, and what `restart` throws.
+ * @throws {@link VaultError} before any restart: `SHARES_REJECTED`, `PERMISSION_DENIED`, `CLUSTER_MISMATCH`
+ *   when the nodes or their seals differ from the plan, `QUORUM_AT_RISK` for fewer than three voters. Later:
+ *   `NOT_CONVERGED` with the state of every node, `ABORTED`, and any error that `restart` throws.
  *
  * @example
  * ```ts

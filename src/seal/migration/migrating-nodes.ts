@@ -8,14 +8,14 @@ export type NodeSeal = Pick<
   SealStatus,
   'type' | 'initialized' | 'sealed' | 'migration' | 'recovery_seal' | 'storage_type' | 'cluster_id'
 > & {
-  /** The type of seal in its storage, if it said that this differs from `type`. */
+  /** The seal type in the node's storage, if the node reported that it differs from `type`. */
   readonly storedType?: string;
 };
 
-/** What one node says during a seal migration. */
+/** The state of one node during a seal migration. */
 export interface MigratingNode {
   readonly node: ClusterNode;
-  /** `undefined` if it gave no usable answer; `problem` then says why. */
+  /** `undefined` if the node gave no usable response, in which case `problem` says why. */
   readonly seal: NodeSeal | undefined;
   readonly problem: string | undefined;
   readonly active: boolean;
@@ -38,7 +38,10 @@ export async function lookAtNode(node: ClusterNode, signal: AbortSignal | undefi
   };
 }
 
-/** An unsealed standby of OpenBao answers 500 instead of its status while the stored seal is not the configured one. */
+/**
+ * Extracts the seal state from an error. An unsealed OpenBao standby responds with 500 instead of its status
+ * while the stored seal type differs from the configured one.
+ */
 export function sealFromError(error: unknown): NodeSeal | undefined {
   const mismatch = /seal type of "([\w-]+)" does not match \w+ type of "([\w-]+)"/;
   const [, storedType, type] = mismatch.exec(isVaultError(error) ? error.message : '') ?? [];
@@ -53,13 +56,16 @@ export function sealFromError(error: unknown): NodeSeal | undefined {
   };
 }
 
-/** The active node, unless there is none, or a second one that has not noticed that it was deposed. */
+/** Returns the active node, or `undefined` if there is none or a deposed leader still claims to be active. */
 export function leaderAmong(nodes: readonly MigratingNode[]): MigratingNode | undefined {
   const active = nodes.filter(node => node.active);
   return active.length === 1 ? active[0] : undefined;
 }
 
-/** The node whose restart costs least: one that is sealed or away, then a standby, and the leader last. */
+/**
+ * Picks the least disruptive node to restart: one that is sealed or down, then a standby, and the leader
+ * last.
+ */
 export function nextToRestart(nodes: readonly MigratingNode[]): MigratingNode | undefined {
   return (
     nodes.find(({ seal }) => seal?.sealed) ??

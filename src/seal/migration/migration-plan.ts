@@ -2,26 +2,26 @@ import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import type { ShareSource } from '../shares/share-source.ts';
 
-/** How a node is to be configured for its next start. */
+/** Tells the `restart` callback how to configure a node for its next start. */
 export interface SealRestart {
   /**
-   * `true`: the new seal, and the old one with `disabled = "true"`. `false`: the new seal alone. Shamir has no block in
-   * either case.
+   * If `true`, configure the new seal, and the old one with `disabled = "true"`. If `false`, configure only
+   * the new seal. A Shamir seal never has a `seal` block.
    */
   readonly keepPreviousSeal: boolean;
   readonly signal: AbortSignal | undefined;
 }
 
 export interface SealMigrationPlan {
-  /** The type of the seal that the cluster has, such as `shamir`. */
+  /** The current seal type of the cluster, such as `shamir`. */
   readonly from: string;
   /** The type of the new seal, such as `transit` or `awskms`. It must differ from `from`. */
   readonly to: string;
-  /** The unseal shares, or the recovery shares of a cluster that unseals itself. They stay valid. */
+  /** The unseal key shares, or the recovery key shares of a cluster with auto-unseal. They stay valid. */
   readonly shares: ShareSource;
   /**
-   * Writes the node's configuration, ends its process if it runs, and starts it. It must not return while the old process
-   * still answers, and need not wait for the new one.
+   * Writes the node's configuration, stops its process if it is running, and starts it again. It must not
+   * return while the old process still responds, but need not wait for the new one.
    */
   readonly restart: (node: ClusterNode, how: SealRestart) => void | Promise<void>;
   /** Accepts a cluster of fewer than three voters, which is unavailable during each restart. */
@@ -30,7 +30,7 @@ export interface SealMigrationPlan {
 
 export interface SealMigrationProgress {
   readonly step: 'shares-proven' | 'stepping-down' | 'restarting' | 'unsealed' | 'migrated';
-  /** The id of the node. For `shares-proven` and `migrated`, that of the leader. */
+  /** The ID of the node. For `shares-proven` and `migrated`, it is the ID of the leader. */
   readonly node: string;
   /** How many steps were reported so far. The total depends on the state of the nodes. */
   readonly done?: number;
@@ -39,16 +39,25 @@ export interface SealMigrationProgress {
 export interface MigrateSealOptions {
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((progress: SealMigrationProgress) => void) | undefined;
-  /** How long each wait may take: for a node to answer, open or catch up, and for an election. Default 120 000. */
+  /**
+   * The time limit for each wait: for a node to respond, unseal or catch up, and for an election. Default
+   * 120 000.
+   */
   readonly timeoutMs?: number | undefined;
-  /** Cancels an open rekey, such as the proof of the shares that a killed run left behind. */
+  /**
+   * Cancels a rekey that is in progress, such as the one that an interrupted run started to verify the
+   * shares.
+   */
   readonly takeOver?: boolean | undefined;
 }
 
 export interface SealMigrationReport {
-  /** What the shares are now. Recovery shares cannot open a cluster whose KMS key is lost. */
+  /**
+   * The role of the key shares after the migration. Recovery shares cannot unseal a cluster whose KMS key is
+   * lost.
+   */
   readonly shares: 'unseal' | 'recovery';
-  /** Holders whose share is wrong, or positions such as `shares[0]`. */
+  /** The holders whose share is wrong, or positions such as `shares[0]`. */
   readonly wrongShares: readonly string[];
   /** What is left to do, in order. */
   readonly nextSteps?: readonly string[];

@@ -30,15 +30,21 @@ type Seen = readonly MigratingNode[];
 type RunOptions = MigrateSealOptions & { readonly timeoutMs: number };
 
 const where = 'migrateSeal';
-/** A node that steps down stays out of elections for 10 s. If it leads after that, it has won again. */
+/**
+ * A node that steps down stays out of elections for 10 s. If it still leads after this time, it was
+ * re-elected and must step down again.
+ */
 const stepDownAgainMs = 15_000;
 
-/** One run of `migrateSeal`. It stores nothing: the nodes themselves say how far an earlier run got. */
+/**
+ * One run of `migrateSeal`. It keeps no state between runs, because the nodes show how far an earlier run
+ * got.
+ */
 export class MigrationRun {
   readonly #nodes: readonly ClusterNode[];
   readonly #plan: SealMigrationPlan;
   readonly #options: RunOptions;
-  /** Nodes that this run has seen start and open with the new seal alone. */
+  /** The nodes that this run has seen start and unseal with only the new seal configured. */
   readonly #proven = new Set<ClusterNode>();
   #steps = 0;
 
@@ -93,7 +99,9 @@ export class MigrationRun {
     });
   }
 
-  /** Restarts each node that is due, one at a time, and only while all others work. */
+  /**
+   * Does a rolling restart of the nodes that `isDue` selects, each only while all other nodes are healthy.
+   */
   async #round(
     isDue: (node: MigratingNode) => boolean,
     { keepPreviousSeal, voters }: { readonly keepPreviousSeal: boolean; readonly voters: number },
@@ -104,7 +112,7 @@ export class MigrationRun {
       const next = nextToRestart(seen.filter(one => !done.has(one.node) && isDue(one)));
       if (next === undefined) return;
       const { node } = next;
-      // A sealed node does not vote, so its restart costs nothing.
+      // A sealed node does not vote, so restarting it cannot affect the quorum.
       if (next.seal?.sealed !== true) {
         const leader = await this.#untilInStep(node);
         if (leader === node && voters > 1) await this.#stepDown(node);
@@ -148,7 +156,7 @@ export class MigrationRun {
       );
     }
     await this.#open(node, seal, { keepPreviousSeal });
-    // Shamir leaves no block behind, so the configuration of the first round is the final one.
+    // Shamir has no `seal` block to remove later, so the first round already uses the final configuration.
     if (from === 'shamir' && !seal.migration) this.#proven.add(node);
   }
 
@@ -171,9 +179,9 @@ export class MigrationRun {
   }
 
   /**
-   * Waits until there is a leader and all nodes have applied what it had. Returns the leader.
+   * Waits until there is a leader and all nodes have caught up with its applied index. Returns the leader.
    *
-   * @param leaving - The node that is restarted next. It may be sealed or away.
+   * @param leaving - The node that is restarted next. It may be sealed or down.
    */
   #untilInStep(leaving?: ClusterNode): Promise<ClusterNode> {
     let goal: bigint | undefined;
@@ -188,7 +196,7 @@ export class MigrationRun {
     });
   }
 
-  /** Looks at all nodes until `find` returns something. */
+  /** Polls all nodes until `find` returns a value. */
   async #until<Found>(
     what: string,
     find: (seen: Seen, signal: AbortSignal) => Found | undefined | Promise<Found | undefined>,

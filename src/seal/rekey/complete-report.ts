@@ -11,7 +11,10 @@ import { stepsAfterRekey } from './next-steps.ts';
 import type { RekeyOutcome, RekeyReport } from './rekey-report.ts';
 import type { RekeyRun } from './rekey-run.ts';
 
-/** Records what a rekey has changed, and says what is left. Failures become next steps: they must not hide `valid`. */
+/**
+ * Records the new key generation and its date, and builds the report. Failures become next steps instead of
+ * errors, because the caller must always learn which shares are valid.
+ */
 export async function completeReport(
   run: RekeyRun,
   { valid, detail, earlier, isStoreUnproven }: RekeyOutcome,
@@ -26,7 +29,8 @@ export async function completeReport(
     return { valid, detail, mark: before, missedNodes: [], nextSteps };
   }
   const replication = run.isRaft ? await untilReplicated(vault) : undefined;
-  // Nodes that share their storage need nothing. Those that unseal themselves only need a new keyring.
+  // Nodes on shared storage cannot miss a rekey. With auto-unseal, a node can miss only a rotation of the
+  // keyring.
   const isNeeded = before.seal === 'shamir' || plan.compromised;
   const { missed = [], isComplete = true } = (isNeeded && replication) || {};
   const areNew = earlier !== 'finished';
@@ -61,7 +65,7 @@ async function recordMark(store: KeyStore | undefined, mark: KeyMark | undefined
     if ((await store.loadMark?.())?.generation === undefined) await store.saveMark(mark);
     return [];
   } catch {
-    // The error of a store may quote the keys.
+    // The store's error is left out because it may quote the keys.
     return [
       `${store.name} has the new shares, but could not save their mark. Keep "mark" of this report with it.`,
     ];

@@ -9,7 +9,7 @@ import type { RekeyPlan } from './rekey-plan.ts';
 
 const still = 'the old shares are still valid';
 
-/** Gives the new shares to everyone who keeps them. */
+/** Saves the new shares in the key store, and passes them to `onKeys`. */
 export async function handOver(
   plan: RekeyPlan,
   made: RekeyResult,
@@ -28,7 +28,10 @@ export async function handOver(
   }
 }
 
-/** A run that was cut off may have reached fewer stores than the plan demands. */
+/**
+ * Saves the stored shares again, because an interrupted run may have reached fewer stores than the plan
+ * requires.
+ */
 export async function saveAgain({ keyStore }: RekeyPlan, retry: RetryOptions): Promise<void> {
   const stored = await keyStore?.load();
   if (keyStore === undefined || stored === undefined) return;
@@ -45,10 +48,10 @@ function notStored(error: unknown, keys: ClusterKeys, end: string): VaultError {
   return new VaultError('KEYS_NOT_HANDED_OVER', message, { cause });
 }
 
-/** What the store has now. It must be what the server returned. */
+/** Reads the new shares back from the key store, and checks that they are those that the server returned. */
 export async function readBack(plan: RekeyPlan, made: RekeyResult): Promise<readonly string[]> {
   const stored = sharesOf(await plan.keyStore?.load());
-  // Where only the holders can open the store, nobody here can look.
+  // A store that only the holders can decrypt returns nothing, so the copy in memory is used.
   if (stored.length === 0) return made.keys;
   if (made.keys.every(key => stored.includes(key))) return stored;
   throw new VaultError(
@@ -58,9 +61,10 @@ export async function readBack(plan: RekeyPlan, made: RekeyResult): Promise<read
 }
 
 /**
- * Every holder shows their new share while the old ones are still valid.
+ * Checks that every holder has supplied their new share and that the shares are consistent. It runs while the
+ * old shares are still valid.
  *
- * @param end - what to say of the shares that are valid.
+ * @param end - The end of the error message, which says which shares are valid.
  */
 export function checkAllCame(taken: readonly TakenShare[], plan: RekeyPlan, end: string = still): void {
   const { secret_shares: shares, secret_threshold: threshold } = plan;
@@ -75,7 +79,7 @@ export function checkAllCame(taken: readonly TakenShare[], plan: RekeyPlan, end:
   throw new InvalidInputError('newShares', `do not fit each other${which}; ${end}`);
 }
 
-/** The unseal keys, or the recovery keys where a KMS unseals. */
+/** Returns the unseal key shares, or the recovery key shares of a cluster with auto-unseal. */
 export function sharesOf(keys: ClusterKeys | undefined): readonly string[] {
   const shamir = keys?.keys ?? [];
   return shamir.length > 0 ? shamir : (keys?.recovery_keys ?? []);

@@ -4,14 +4,17 @@ import type { Replication } from '../until-replicated.ts';
 import type { RekeyOutcome } from './rekey-report.ts';
 
 interface RekeyFacts extends Replication, Pick<RekeyOutcome, 'earlier'> {
-  /** The mark that the cluster had when this run began. */
+  /** The key generation of the cluster when this run began. */
   readonly before: KeyMark;
   readonly compromised: boolean;
-  /** The shares went to holders, and were proven without them. */
+  /**
+   * The shares were encrypted for their holders, but verified from memory, so no holder has decrypted one
+   * yet.
+   */
   readonly areUnopened: boolean;
 }
 
-/** Says what is left to do once the new shares are valid. */
+/** Returns the next steps for the operator once the new shares are valid. */
 export function stepsAfterRekey(facts: RekeyFacts): string[] {
   const { before, earlier, compromised, areUnopened } = facts;
   const byKms = before.seal !== 'shamir';

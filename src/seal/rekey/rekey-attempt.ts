@@ -14,31 +14,32 @@ import { rekeyRoutes } from './rekey-routes.ts';
 
 export interface RekeyCall extends CeremonyCall {
   readonly onEvent?: CeremonyListener | undefined;
-  /** Cancels a rekey that someone left open. */
+  /** Cancels a rekey that is already in progress. */
   readonly takeOver?: boolean | undefined;
 }
 
-/** A new scheme; it is always verified before it becomes valid. */
+/** The parameters of a rekey. The new shares always require verification before they become valid. */
 export type Scheme = Omit<RekeyRequest, 'require_verification' | 'backup'>;
 
 const mostLeaders = 10;
 
 /**
- * One rekey that outlives changes of the leader: while no new share exists, it starts again on the new one with the
- * shares that were supplied already. Never valid before its verification, so that it can be given up at any time.
+ * One rekey that survives leader changes. As long as no new shares exist, it restarts on the new leader with
+ * the shares that were already supplied. It takes effect only after verification, so it can be cancelled at
+ * any time.
  */
 export class RekeyAttempt {
   readonly #vault: VaultClient;
   readonly #scheme: Scheme;
   readonly #call: RekeyCall;
-  /** Of everything started here, so that what an old leader kept is known again. */
+  /** The nonces of all rekeys that this attempt started, to recognize one that a former leader has kept. */
   readonly #nonces = new Set<string>();
   #open: OpenRekey | undefined;
   #leaders = 0;
   #startIsUnclear = false;
-  /** What the server said when it refused the last set. */
+  /** The error with which the server rejected the last set of shares. */
   refusal: unknown;
-  /** The answer to the last share of an accepted set. */
+  /** The response to the last share of an accepted set. */
   result: RekeyResult | undefined;
 
   constructor(vault: VaultClient, scheme: Scheme, call: RekeyCall) {
@@ -84,24 +85,25 @@ export class RekeyAttempt {
     }
   }
 
-  /** The open rekey, for its verification. */
+  /** The endpoints of the pending rekey, for verifying its new shares. */
   get api(): RekeyApi {
     return (this.#open as OpenRekey).api;
   }
 
   /**
-   * Cancels the rekey wherever it is open. Without the signal of the caller: nothing is left open when they give up.
+   * Cancels the rekey on every node that has it pending. It ignores the caller's signal, so that an abort
+   * leaves no rekey behind.
    *
-   * @throws {@link VaultError} `NOT_CONVERGED` when the active node still has it open.
+   * @throws {@link VaultError} `NOT_CONVERGED` when the active node still has it pending.
    */
   async cancel(): Promise<void> {
     this.#open = undefined;
     if (this.#nonces.size === 0 && !this.#startIsUnclear) return;
     const { where } = this.#call;
     for (let round = 0; round < 5; round++) {
-      // A node that led before may have kept it, and would have it open again when it leads the next time.
+      // A former leader may have kept the rekey, and would resume it when it is elected again.
       await Promise.all(this.#vault.nodes.map(address => this.#cancelAt(this.#vault.withNode(address))));
-      // Without an active node there is no open rekey.
+      // Without an active node there is no pending rekey.
       const leader = await activeNode(this.#vault, { where, timeoutMs: 10_000 }).catch((error: unknown) => {
         if (isVaultError(error, 'NOT_CONVERGED') || isVaultError(error, 'SEALED')) return undefined;
         throw error;
@@ -115,8 +117,8 @@ export class RekeyAttempt {
   }
 
   /**
-   * Does the same where its failure must not hide what was found out. What stays open changes nothing, and the next rekey
-   * reports it.
+   * Like `cancel`, but reports a failure as an event, so that it does not hide the caller's result. A rekey
+   * that stays pending changes nothing, and the next rekey reports it.
    */
   async tryToCancel(): Promise<void> {
     try {
@@ -127,7 +129,10 @@ export class RekeyAttempt {
     }
   }
 
-  /** True when the node said that nothing of this attempt is open on it. */
+  /**
+   * Cancels this attempt on one node. Returns true if the node confirms that the attempt is not pending
+   * there.
+   */
   async #cancelAt(node: VaultClient): Promise<boolean> {
     const call = { timeoutMs: 3000 };
     const isOpen = (status: RekeyStatus): boolean => status.started && this.#isOwn(status);
@@ -177,13 +182,16 @@ export class RekeyAttempt {
       this.#startIsUnclear = false;
       return started;
     } catch (error) {
-      // Refused: what is open there is someone else's.
+      // The server rejected the start, so any pending rekey belongs to someone else.
       if (isVaultError(error, 'INVALID_REQUEST')) this.#startIsUnclear = false;
       throw error;
     }
   }
 
-  /** Also one whose start got no answer: it has this scheme and no share yet. */
+  /**
+   * Returns whether this attempt started the pending rekey. If the response to a start was lost, its nonce is
+   * unknown, so a rekey with the same scheme and no shares yet counts too.
+   */
   #isOwn({ nonce = '', n, t, progress = 0, verification_nonce }: RekeyStatus): boolean {
     if (this.#nonces.has(nonce)) return true;
     const { secret_shares, secret_threshold } = this.#scheme;
@@ -192,8 +200,9 @@ export class RekeyAttempt {
   }
 
   /**
-   * A refused set leaves the attempt open with no share in it. So does an accepted one whose answer was lost in a proxy,
-   * but that waits for its verification. Everything else is a leader that went away.
+   * Returns whether the server rejected the shares, which leaves the rekey pending with a progress of 0. An
+   * accepted set whose response was lost in a proxy does that too, but then the rekey awaits verification.
+   * Any other state means that the leader has changed.
    */
   async #isRefusal(error: VaultError): Promise<boolean> {
     if (!isJudgement(error)) return false;

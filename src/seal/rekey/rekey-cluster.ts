@@ -17,40 +17,49 @@ export type { RekeyPlan } from './rekey-plan.ts';
 export type { RekeyReport } from './rekey-report.ts';
 
 export interface RekeyOptions {
-  /** Ends the rekey until the verification of the new shares begins. After that, the result says which set is valid. */
+  /**
+   * Aborts the rekey, up to the point where verification of the new shares begins. After that, the result
+   * says which set is valid.
+   */
   readonly signal?: AbortSignal | undefined;
   readonly onEvent?: CeremonyListener | undefined;
   readonly onProgress?: ((progress: RekeyProgress) => void) | undefined;
   /** How long to wait for an active node, each time one is needed. Default 60 000. */
   readonly timeoutMs?: number | undefined;
-  /** Cancels a rekey that was left open, for example by an earlier run that was killed. Without it, that is an error. */
+  /**
+   * Cancels a rekey that is already in progress, such as one that a killed run left behind. Without this
+   * option, such a rekey is an error.
+   */
   readonly takeOver?: boolean | undefined;
 }
 
 const where = 'rekeyCluster';
 
 /**
- * Replaces the key shares of a cluster, and says which set opens it.
+ * Replaces the key shares of a cluster, and reports which set is valid afterwards.
  *
- * The new shares are stored before they become valid, and the old ones stay valid until the new ones were read back and
- * proven. At every moment one complete set works. Nodes that are open stay open, and clients notice nothing.
+ * The new shares are stored before they become valid, and the old ones stay valid until the new ones have
+ * been read back and verified. One complete set works at every moment. Unsealed nodes stay unsealed, and
+ * clients are not affected.
  *
  * Read `nextSteps`: older backups, and nodes that were stopped, still need the old shares.
  *
- * Run it again with the same plan after a crash: it finds the new shares in `keyStore`, finishes the rekey if the cluster
- * still waits for it, and returns which set is valid. `valid: 'old'` means that the new shares never became valid; start
- * again with an empty key store. With a KMS seal it replaces the recovery keys.
+ * After a crash, run it again with the same plan. It finds the new shares in `keyStore`, finishes the rekey
+ * if that is still pending, and reports which set is valid. `valid: 'old'` means that the new shares never
+ * became valid, so start again with an empty key store. With auto-unseal, it replaces the recovery keys.
  *
  * Wire: `sys/rotate/root/*` on OpenBao, `sys/rekey/*` on Vault. Token: on OpenBao create, read, update and delete on
  * `sys/rotate/root/*`; on Vault none before 2.0. Retried: as a new attempt, until new shares exist.
  *
- * @param source - knows all nodes.
+ * @param source - A client or session that has the addresses of all nodes.
  * @throws {@link InvalidInputError} for a plan that cannot work, before anything is changed.
- * @throws {@link VaultError} `PERMISSION_DENIED` when the token expires meanwhile. The message says which set is valid.
- * @throws {@link SharesRejectedError} when the current shares do not work. Nothing has changed then.
- * @throws {@link VaultError} `KEYS_NOT_HANDED_OVER` when the new shares could not be stored; the old ones are valid.
- * `NOT_CONVERGED` when the cluster is down, so that nobody can tell: both sets are stored, run it again. Also when
- * only the holders can read what is in `keyStore` and `shares` do not work: run it again with `newShares`.
+ * @throws {@link VaultError} `PERMISSION_DENIED` when the token expires during the rekey. The message says
+ *   which set is valid.
+ * @throws {@link SharesRejectedError} when the current shares do not work. Nothing was changed.
+ * @throws {@link VaultError} `KEYS_NOT_HANDED_OVER` when the new shares could not be stored; the old ones
+ *   stay valid. `NOT_CONVERGED` when the cluster is down and the outcome is unknown: both sets are stored, so
+ *   run it again. It is also thrown when only the holders can decrypt `keyStore` and `shares` do not work:
+ *   run it again with `newShares`.
  *
  * @example
  * ```ts
@@ -81,7 +90,7 @@ export async function rekeyCluster(
   checkRekeyPlan(plan, options);
   const call = ceremonyCall(vault, where, options);
   const stored = (plan.pgp_keys ?? []).length > 0 ? [] : sharesOf(await plan.keyStore?.load());
-  checkStoreScheme(plan.keyStore, plan); // a store that was still opening may have its scheme now
+  checkStoreScheme(plan.keyStore, plan); // A store that has just opened has a scheme to check.
   const { signal, onProgress } = call;
   const run = await onActiveNode(
     vault,

@@ -7,38 +7,46 @@ import type { ClusterKeys, KeyStore } from '../stores/key-store.ts';
 import { checkStoreScheme } from '../stores/store-scheme.ts';
 
 export interface RekeyPlan {
-  /** The current shares: as many as the threshold, or more. */
+  /** The current key shares: at least as many as the threshold. */
   readonly shares: ShareSource;
-  /** The new scheme: 1 to 255 shares. */
+  /** The number of new shares, from 1 to 255. */
   readonly secret_shares: number;
-  /** How many of the new shares will open the cluster. */
+  /** How many of the new shares are needed to unseal the cluster. */
   readonly secret_threshold: number;
-  /** Base64 of binary public keys, one for each new share. Needs `newShares`. */
+  /** One binary PGP public key for each new share, in base64. Requires `newShares`. */
   readonly pgp_keys?: readonly string[] | undefined;
-  /** Keeps the new shares. It must be empty: the current shares stay where they are until the new ones are valid. */
+  /**
+   * Stores the new shares. It must be empty, so that the current shares are not overwritten before the new
+   * ones are valid.
+   */
   readonly keyStore?: KeyStore | undefined;
-  /** Called with the new shares before they become valid. What it returns is awaited. Not called by a resumed run. */
+  /**
+   * Called with the new shares before they become valid. Its result is awaited. A resumed run does not call
+   * it.
+   */
   readonly onKeys?: ((keys: ClusterKeys) => void | Promise<void>) | undefined;
   /**
-   * The new shares as their holders read them back. All of them must come before the old ones become void. Default:
-   * what `keyStore` returns. Without a store that can be read, as with `holderFiles`, the copy in memory is used.
+   * The new shares, as their holders read them back. All of them must be supplied before the old ones are
+   * invalidated. Default: the shares that `keyStore` returns. If no store can be read, as with `holderFiles`,
+   * the copy in memory is used.
    */
   readonly newShares?: ShareSource | undefined;
   /**
-   * The name of a policy that is written at the end to keep the date of the new shares. It grants nothing; `readKeyAges`
-   * reads it. Needs a token that may read and write it. A policy with other content is never changed.
+   * The name of a policy in which to record the date of the new shares, for `readKeyAges`. The policy grants
+   * nothing. The token must be allowed to read and write it. A policy with other content is never changed.
    */
   readonly datePolicy?: string | undefined;
   /**
-   * Set this if the current shares may be in the wrong hands. It first rotates the keyring and waits about two minutes, so
-   * that the old shares and an old backup do not open later backups. Needs the rights of `rotateKeyring`.
+   * Set this if the current shares may be compromised. The rekey then first rotates the keyring and waits
+   * about two minutes, so that the old shares and an old backup cannot decrypt later backups. Requires the
+   * permissions of `rotateKeyring`.
    */
   readonly compromised?: boolean | undefined;
-  /** Allows a scheme of a single share. If it is lost, nobody can ever open the cluster again. */
+  /** Allows a scheme with a single share. If that share is lost, the cluster can never be unsealed again. */
   readonly allowSingleShare?: boolean | undefined;
 }
 
-/** Finds whatever would make a rekey fail or lose keys, before anything is sent. */
+/** Rejects a plan that would fail or lose keys, before any request is sent. */
 export function checkRekeyPlan(plan: RekeyPlan, options: object): void {
   checkOptions(plan, { rejects: ['planOnly', 'wrapTtl'] });
   for (const name of ['compromised', 'newShares', 'pgp_keys'] as const) {

@@ -3,17 +3,19 @@ import type { KeyMark } from '../marks/key-mark.ts';
 import type { RekeyCall } from './rekey-attempt.ts';
 
 export interface RekeyReport {
-  /** The shares that open the cluster now. Snapshots from before the rekey still need the old ones. */
+  /** Which set of shares is valid now. Snapshots from before the rekey still need the old shares. */
   readonly valid: 'old' | 'new';
-  /** What happened, in words. */
+  /** A human-readable description of the outcome. */
   readonly detail: string;
-  /** The mark of the valid shares. Manifests of backups have the same field. */
+  /** The key generation of the valid shares. Backup manifests have the same field. */
   readonly mark?: KeyMark | undefined;
-  /** The mark of the shares that this run replaced. Backups with its generation need those shares. */
+  /**
+   * The key generation of the shares that this run replaced. Backups of that generation need those shares.
+   */
   readonly previousMark?: KeyMark | undefined;
   /**
-   * Nodes that may need the old shares once, or with auto-unseal a second restart: their addresses, and also ids if the
-   * client does not know all members.
+   * The nodes that may have missed the rekey. Such a node needs the old shares once, or a second restart with
+   * auto-unseal. Nodes are listed by address, and also by ID if the client does not know all members.
    */
   readonly missedNodes?: readonly string[];
   /** What is left to do, in order. */
@@ -22,13 +24,16 @@ export interface RekeyReport {
 
 /** How a run ended. */
 export interface RekeyOutcome extends Pick<RekeyReport, 'valid' | 'detail'> {
-  /** What an earlier run had done with the new shares. */
+  /** How far an earlier, interrupted run had got with the new shares. */
   readonly earlier?: 'stored' | 'finished' | undefined;
-  /** Nothing shows that the valid shares are those of the key store, so it must not get their mark. */
+  /**
+   * There is no evidence that the key store holds the valid shares, so their key generation must not be saved
+   * in it.
+   */
   readonly isStoreUnproven?: boolean;
 }
 
-/** The end of a rekey that worked. */
+/** Emits the `new-shares-valid` event, and returns the outcome of a successful rekey. */
 export function newSharesAreValid(
   { onEvent }: RekeyCall,
   detail: string,

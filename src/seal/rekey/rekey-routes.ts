@@ -5,7 +5,9 @@ import { sysKeys } from '../../sys/sys-keys.ts';
 import { explainEndedToken } from '../ceremony.ts';
 import { offeredRoutes } from '../offered-routes.ts';
 
-/** New unseal keys, or new recovery keys where a KMS unseals; by the routes that the server offers. */
+/**
+ * Returns the rekey endpoints that the server offers: for unseal keys, or for recovery keys with auto-unseal.
+ */
 export async function rekeyRoutes(
   node: VaultClient,
   where: string,
@@ -38,7 +40,8 @@ export async function rekeyRoutes(
 }
 
 /**
- * Proves that the client may rekey before `work` asks anybody for a share, and explains a token that ends later.
+ * Checks that the client is allowed to rekey before `work` prompts anyone for a share. If the token expires
+ * later, the error says so.
  *
  * @param state - Says which shares are valid at that moment, and what to do.
  */

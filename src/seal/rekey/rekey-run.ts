@@ -27,36 +27,40 @@ export interface RekeyProgress {
   readonly remainingMs?: number;
 }
 
-/** What the steps of one `rekeyCluster` share. */
+/** The state that the steps of one `rekeyCluster` call share. */
 export interface RekeyRun {
   readonly vault: VaultClient;
   readonly plan: RekeyPlan;
   readonly call: RekeyCall;
-  /** The mark that the cluster had when this run began. */
+  /** The key generation of the cluster when this run began. */
   readonly before: KeyMark;
   readonly isRaft: boolean;
   readonly report: (progress: Omit<RekeyProgress, 'total'>) => void;
   /** Set as soon as the new shares may be valid. */
   mayBeValid: boolean;
-  /** The members that were away when this run rotated the keyring. They may be back before it ends. */
+  /** The members that were down when this run rotated the keyring. They may be back before it ends. */
   missedRotation?: readonly string[];
 }
 
-/** Makes new shares valid, or resumes the run whose shares are in the key store. */
+/** Runs a new rekey, or resumes the one whose shares are already in the key store. */
 export async function replaceShares(run: RekeyRun, stored: readonly string[]): Promise<RekeyOutcome> {
   const { vault, plan, call, before } = run;
   if (stored.length === 0) checkNewShares(plan.newShares ?? []);
   if (before.clusterId) await plan.keyStore?.excludeCluster?.(before.clusterId);
   if (stored.length === 0 && (await prepareStore(run))) return await makeShares(run);
   run.mayBeValid = true;
-  // Without stored shares, only their holders can read what is there.
+  // The store is not empty. If it returned no shares, only their holders can decrypt them and pass them as
+  // `newShares`.
   const fresh = stored.length > 0 ? stored : plan.newShares;
   return fresh === undefined
     ? await judgeByOldShares(vault, plan, call)
     : await resumeRekey(vault, plan, fresh, before, call);
 }
 
-/** They are read last. By then the store is used up, and the holders have their letters. */
+/**
+ * Validates `newShares` early. They are read last, when the key store is already filled and the holders have
+ * their letters.
+ */
 function checkNewShares(source: ShareSource): void {
   if (!Array.isArray(source) && !(Symbol.asyncIterator in Object(source)))
     throw new InvalidInputError('newShares', 'must be an array or an async iterable of key shares');
@@ -71,7 +75,7 @@ async function prepareStore({ plan, call }: RekeyRun): Promise<boolean> {
     throw error;
   }
   await reserveSpace(plan.onKeys);
-  checkStoreScheme(plan.keyStore, plan); // stores that were still opening have their scheme now
+  checkStoreScheme(plan.keyStore, plan); // A store that has just opened has a scheme to check.
   return true;
 }
 
@@ -92,7 +96,7 @@ async function makeShares(run: RekeyRun): Promise<RekeyOutcome> {
     await takeShares(old, threshold, call.onEvent);
     if (old.taken.length < threshold) throw old.tooFew();
     if (plan.compromised) {
-      // A rehearsal first: nobody should wait two minutes to learn that a share is wrong.
+      // Rehearse first, so that nobody waits two minutes only to learn that a share is wrong.
       await submitOld();
       await attempt.cancel();
       await old.closeSource();
@@ -103,7 +107,8 @@ async function makeShares(run: RekeyRun): Promise<RekeyOutcome> {
     const made = await submitOld();
     await old.close();
     await handOver(plan, made, byKms, { clock: vault.clock, signal: call.signal });
-    // Letters leave before the generation exists. If this fails, the complete mark is tried and reported at the end.
+    // The letters are written before the rekey completes, so they cannot name the new key generation. A
+    // failure here is ignored, because the complete mark is saved at the end, where a failure is reported.
     const { clusterId, seal } = before;
     await plan.keyStore
       ?.saveMark?.({ clusterId, seal, shares: secret_shares, threshold: secret_threshold })
@@ -118,7 +123,10 @@ async function makeShares(run: RekeyRun): Promise<RekeyOutcome> {
   }
 }
 
-/** Proves the new shares to the server, which makes them valid, and finds out what is true when the answer is lost. */
+/**
+ * Verifies the new shares with the server, which makes them valid. If the response is lost, it tests which
+ * set is valid.
+ */
 async function makeValid(run: RekeyRun, source: ShareSource, attempt: RekeyAttempt): Promise<RekeyOutcome> {
   const { vault, plan, call } = run;
   const fresh = openIntake(source, plan.secret_threshold, call);

@@ -16,7 +16,7 @@ import { rekeyRoutes } from './rekey-routes.ts';
 import { checkEnvelopes, refuseCurrentShares, refuseExposedStore, refuseOtherPlan } from './used-store.ts';
 import { stopIfAborted, type Verification, verifyNewShares } from './verify-new-shares.ts';
 
-/** Resumes after a run that ended when the new shares were stored, with those shares. */
+/** Resumes a rekey that was interrupted after it had stored `newShares`. */
 export async function resumeRekey(
   vault: VaultClient,
   plan: RekeyPlan,
@@ -37,7 +37,8 @@ export async function resumeRekey(
     const signal = outcome === 'unknown' ? undefined : call.signal;
     const verdict = await judge(vault, plan, fresh, { ...call, signal });
     await fresh.closeSource();
-    // What holders supply says nothing about the store: they may have opened the wrong envelopes.
+    // Shares that holders supply prove nothing about the store, because they may come from another set of
+    // envelopes.
     const wereRead = newShares !== plan.newShares;
     if (typeof verdict === 'string')
       return await judgeByOldShares(vault, plan, call, wereRead && verdict === 'of another key');
@@ -56,7 +57,10 @@ export async function resumeRekey(
   }
 }
 
-/** Verifies the new shares of a rekey that still waits for it. All of them must come, as in a run that is not cut off. */
+/**
+ * Verifies the new shares of a rekey that is still pending. All of them must be supplied, as in an
+ * uninterrupted run.
+ */
 async function finishRekey(
   vault: VaultClient,
   plan: RekeyPlan,
@@ -79,8 +83,8 @@ async function finishRekey(
 }
 
 /**
- * Finds out whether shares open the cluster. Returns as many as are needed for that. `unclear` when one of them may just
- * be mistyped: nobody must take them for void then.
+ * Tests whether the shares are valid for the cluster, and if so returns a threshold of them. Returns
+ * `unclear` if one may merely be mistyped, in which case the set must not be treated as invalid.
  */
 async function judge(
   vault: VaultClient,
@@ -103,9 +107,10 @@ async function judge(
 }
 
 /**
- * Tries the current shares. If they fail, that proves nothing about any others.
+ * Determines the outcome by testing the plan's current shares. If they fail, that proves nothing about any
+ * other set.
  *
- * @param isStoreVoid - The shares of the store were read, and do not open the cluster.
+ * @param isStoreInvalid - The shares in the store were read, and are not valid for the cluster.
  */
 export async function judgeByOldShares(
   vault: VaultClient,

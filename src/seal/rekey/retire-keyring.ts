@@ -6,13 +6,14 @@ import { addEncryptionKey } from '../rotate-keyring.ts';
 import { untilReplicated } from '../until-replicated.ts';
 import type { RekeyCall } from './rekey-attempt.ts';
 
-/** Servers keep the record for two minutes, and each new leader counts from the start. */
+/** Servers keep the `core/upgrade/` record for two minutes, and each new leader restarts that timer. */
 const upgradeRecordMs = 130_000;
 
 /**
- * Rotates the keyring, and waits until the old encryption key no longer leads to the new one. For their standbys, servers
- * keep the new key in `core/upgrade/<term>`, encrypted with the old one. A snapshot confirms that it is gone, where one
- * can be read. Returns the raft members that did not get the new key at once.
+ * Rotates the keyring, and waits until the old encryption key can no longer decrypt the new one. Servers pass
+ * the new key to their standbys in `core/upgrade/<term>`, encrypted with the old key. If a snapshot can be
+ * read, it confirms that this record has been deleted. Returns the raft members that did not receive the new
+ * key right away.
  */
 export async function retireKeyring(
   {

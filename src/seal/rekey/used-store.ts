@@ -10,9 +10,10 @@ import type { Scheme } from './rekey-attempt.ts';
 import type { RekeyPlan } from './rekey-plan.ts';
 
 /**
- * Refuses shares that holders took from other envelopes than those of the store. Returns `false` if nobody can tell.
+ * Rejects shares from holders that are not the ones in the key store. Returns `false` if that cannot be
+ * determined.
  *
- * @param mark - Of these shares, if it is known. It decides where the store has no check codes.
+ * @param mark - The key generation of `shares`, if known. It is compared when the store has no check codes.
  */
 export async function checkEnvelopes(
   { keyStore }: RekeyPlan,
@@ -29,7 +30,10 @@ export async function checkEnvelopes(
   );
 }
 
-/** Only an interrupted rekey leaves a mark without a generation. After any other, the store has the exposed shares. */
+/**
+ * With `compromised`, rejects a store that holds the compromised shares. Only an interrupted rekey leaves a
+ * mark without a generation, so a store with any other mark is not from this rekey.
+ */
 export async function refuseExposedStore(plan: RekeyPlan, present: KeyMark): Promise<void> {
   if (!plan.compromised) return;
   const mark = await plan.keyStore?.loadMark?.();
@@ -38,7 +42,7 @@ export async function refuseExposedStore(plan: RekeyPlan, present: KeyMark): Pro
   if (!wasInterrupted) throw hasCurrentShares(plan);
 }
 
-/** The shares of an earlier rekey do not fulfil a plan that has changed since. */
+/** Rejects the stored shares of an earlier rekey if the plan has since changed its scheme or its holders. */
 export async function refuseOtherPlan(
   plan: RekeyPlan,
   { secret_shares, secret_threshold }: Scheme,
@@ -52,9 +56,13 @@ export async function refuseOtherPlan(
     );
 }
 
-/** A place with the current shares is the wrong one: they would be taken for the new ones, and proven valid. */
+/**
+ * Rejects a key store that holds the current shares. They would be mistaken for the new ones, and pass
+ * verification.
+ */
 export async function refuseCurrentShares(plan: RekeyPlan, set: readonly TakenShare[]): Promise<void> {
-  // One share is not enough to tell, because it may be mistyped. A source may be people, so it is not asked for all.
+  // One share is not enough to tell, because it may be mistyped. An async source may prompt people, so only a
+  // threshold of shares is read from it.
   let left = Array.isArray(plan.shares) ? plan.shares.length : set.length;
   for await (const share of plan.shares) {
     if (isOfSet(share, set)) throw hasCurrentShares(plan);

@@ -8,7 +8,7 @@ import { RekeyAttempt, type RekeyCall } from './rekey-attempt.ts';
 
 export type Verification = 'valid' | 'refused' | 'unknown';
 
-/** Call this just before {@link verifyNewShares}: it is the last moment at which a rekey can be given up. */
+/** Call this just before {@link verifyNewShares}: it is the last point at which a rekey can be aborted. */
 export function stopIfAborted({ signal, where }: RekeyCall): void {
   if (signal?.aborted !== true) return;
   const message = `${where}: aborted by the caller; the old shares are still valid`;
@@ -16,8 +16,9 @@ export function stopIfAborted({ signal, where }: RekeyCall): void {
 }
 
 /**
- * Sends the new shares that complete a rekey: `threshold` of them. `unknown` when an answer was lost or the leader
- * changed: they may be valid or not, and {@link opensCluster} tells. If it throws, they are not valid.
+ * Sends a threshold of the new shares, which completes the rekey. Returns `unknown` if a response was lost or
+ * the leader changed; {@link opensCluster} then determines whether they are valid. If it throws, they are not
+ * valid.
  */
 export async function verifyNewShares(api: RekeyApi, shares: readonly TakenShare[]): Promise<Verification> {
   let mayBeValid = false;
@@ -26,11 +27,11 @@ export async function verifyNewShares(api: RekeyApi, shares: readonly TakenShare
     try {
       let { started, nonce, progress } = await api.verifyStatus();
       if (!started) return 'unknown';
-      // Shares of an earlier round; OpenBao would count one of them twice.
+      // Discard the shares of an earlier round, because OpenBao would count one of them twice.
       if (progress > 0) ({ started, nonce, progress } = await api.restartVerification());
       for (const { bytes } of shares) {
         sent++;
-        // Never aborted: the last of these requests decides which shares are valid.
+        // These requests are never aborted, because the last of them decides which shares are valid.
         const update = await api.verify({ key: formatShare(bytes, 'hex'), nonce });
         if (update.complete === true) return 'valid';
       }
@@ -45,7 +46,10 @@ export async function verifyNewShares(api: RekeyApi, shares: readonly TakenShare
   return 'unknown';
 }
 
-/** A refused set leaves the verification open; a rekey that is gone leaves none. */
+/**
+ * Returns whether the verification is still pending, as it is after rejected shares but not after a lost
+ * rekey.
+ */
 async function isPending(api: RekeyApi): Promise<boolean> {
   try {
     return (await api.verifyStatus()).started;
@@ -55,9 +59,9 @@ async function isPending(api: RekeyApi): Promise<boolean> {
 }
 
 /**
- * Returns whether these shares open the cluster now, without changing anything.
+ * Returns whether these shares are currently valid for the cluster. It changes nothing.
  *
- * @param shares - exactly as many as their threshold.
+ * @param shares - Exactly as many shares as their threshold.
  */
 export async function opensCluster(
   vault: VaultClient,
@@ -67,7 +71,7 @@ export async function opensCluster(
   const scheme = { secret_shares: Math.max(shares.length, 1), secret_threshold: shares.length };
   const attempt = new RekeyAttempt(vault, scheme, call);
   try {
-    // Another threshold is another set of shares.
+    // If the cluster has a different threshold, it has a different set of shares.
     if ((await attempt.start()) !== shares.length) return false;
     return (await attempt.submit(shares)) === 'accepted';
   } finally {

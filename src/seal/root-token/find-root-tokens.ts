@@ -4,14 +4,16 @@ import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 
-/** A root token that is alive. Revoke it with `vault.auth.token.revokeAccessor`. */
+/** A root token that is still valid. Revoke it with `vault.auth.token.revokeAccessor`. */
 export interface RootTokenInfo {
   readonly accessor: string;
   readonly createdAt: Date;
-  /** `auth/token/root` for one from an init or from key shares; else how it was created. */
+  /**
+   * The path that created the token. It is `auth/token/root` for one from initialization or from key shares.
+   */
   readonly path: string;
   readonly displayName: string;
-  /** Seconds left; 0 when it never expires. */
+  /** The remaining TTL in seconds, or 0 if the token never expires. */
   readonly ttlSeconds: number;
 }
 
@@ -27,11 +29,11 @@ export interface FindRootTokensOptions {
     | undefined;
 }
 
-/** Lookups that are under way at the same time. */
+/** The number of concurrent lookups. */
 const lanes = 8;
 
 /**
- * Lists the root tokens that are alive, except the one of this client. A cluster should have none: root tokens never
+ * Lists all valid root tokens except the client's own. A cluster should have none, because root tokens do not
  * expire by themselves.
  *
  * Wire: `LIST /auth/token/accessors`, `POST /auth/token/lookup-accessor` for each. Token: list and sudo, update.
@@ -43,7 +45,7 @@ export async function findRootTokens(
 ): Promise<readonly RootTokenInfo[]> {
   const client = clientOf(source);
   const { signal, onProgress } = options;
-  // A standby of OpenBao does not know yet what others have just made, and refuses to look it up.
+  // An OpenBao standby may not have replicated a newly created token yet, and would reject its lookup.
   const vault = client.withReads('leader');
   const { token } = vault.auth;
   const own = (await token.lookupSelf({ signal })).accessor;
@@ -72,7 +74,7 @@ async function lookupIfAlive(
   try {
     return await vault.auth.token.lookupAccessor(accessor, { signal });
   } catch (error) {
-    // It has ended since it was listed.
+    // The token has expired or was revoked since it was listed.
     if (isVaultError(error) && 'status' in error && /invalid accessor|bad token/.test(error.message))
       return undefined;
     throw error;

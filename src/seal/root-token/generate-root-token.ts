@@ -16,18 +16,20 @@ import { type GenerateRootOptions, RootAttempt } from './root-attempt.ts';
 const where = 'generateRootToken';
 
 /**
- * Makes a new root token from key shares, for when nobody can log in any more or a job needs one. Revoke it when the job is
- * done; `withRootToken` does that by itself.
+ * Generates a root token from key shares, to regain access or for a task that needs one. Revoke it when the
+ * task is done, or use `withRootToken`, which does that for you.
  *
- * All shares are taken first and sent at once: nothing is open on the server while people type, and a change of the leader
- * costs no holder a second turn. With a KMS seal it takes the recovery keys.
+ * All shares are collected first and then sent together. No attempt is pending on the server while people
+ * type, and nobody has to enter a share twice if the leader changes. With auto-unseal, pass the recovery
+ * keys.
  *
  * Wire: `sys/generate-root-token/*` on OpenBao 2.6 and later, `sys/generate-root/*` elsewhere. Token: on OpenBao
  * create, read, update and delete on `sys/generate-root-token/*`, or none where its listener allows that; on Vault none
  * before 2.0. Retried: as a new attempt, if the leader changes.
  *
  * @throws {@link SharesRejectedError} when no set of the shares works.
- * @throws {@link VaultError} `UNSUPPORTED_BY_SERVER` when the server refuses this without a token: it names the option.
+ * @throws {@link VaultError} `UNSUPPORTED_BY_SERVER` when the server rejects the request without a token. The
+ *   message names the configuration option that allows it.
  *
  * @example
  * ```ts
@@ -86,7 +88,7 @@ export async function generateRootToken(
   return token;
 }
 
-/** A standby of OpenBao hears of a new token a moment later. */
+/** Waits until all nodes accept the new token, because OpenBao standbys replicate it with a short delay. */
 async function untilKnown(root: VaultClient, signal: AbortSignal | undefined): Promise<void> {
   await pollUntil(
     signal => askNodes(root, (node, call) => node.auth.token.lookupSelf(call), { signal }),

@@ -6,24 +6,24 @@ import { checkSealOptions } from '../check-options.ts';
 import { revokeSurely } from './with-root-token.ts';
 
 export interface RevokeRootTokenOptions {
-  /** A client of someone who can administer the cluster afterwards: a session, or a token of their own. */
+  /** A client or session of the administrator who takes over, with their own token. */
   readonly successor: VaultClient;
   readonly signal?: AbortSignal | undefined;
 }
 
 /**
- * Revokes a root token after its successor has proven that they can administer the cluster without it. Otherwise only the
- * holders of the key shares could get in again, and on OpenBao perhaps only after a restart.
+ * Revokes a root token, after verifying that its successor can administer the cluster without it. Otherwise
+ * only the holders of the key shares could regain access, and on OpenBao perhaps only after a restart.
  *
- * The successor must be able to change one of their own policies, with which they can do everything else, and their token
- * must be a service token of this cluster, with no limit on its uses and no parent that it could end with.
+ * The successor must be allowed to update one of their own policies, which lets them grant themselves any
+ * other permission. Their token must be an orphan service token of this cluster with unlimited uses.
  *
  * Wire: `GET /auth/token/lookup-self` and `POST /sys/capabilities-self` as the successor;
  * `POST /auth/token/lookup-accessor` and `POST /auth/token/revoke-self` as root. Token: root; the successor needs the
  * policy `default`. Retried: yes.
  *
- * @param source - a client with the root token.
- * @throws {@link InvalidInputError} when the successor cannot prove it. The root token is still valid then.
+ * @param source - A client with the root token.
+ * @throws {@link InvalidInputError} when the successor fails these checks. The root token stays valid.
  */
 export async function revokeRootToken(
   source: ClientOrSession<VaultClient>,

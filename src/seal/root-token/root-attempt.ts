@@ -21,30 +21,36 @@ export interface GenerateRootOptions {
   readonly onEvent?: CeremonyListener | undefined;
   /** How long to wait for an active node. Default 60 000. */
   readonly timeoutMs?: number | undefined;
-  /** Cancels a root token generation that someone left open. Without it, an open one is an error. */
+  /**
+   * Cancels a root token generation that is already in progress. Without this option, such an attempt is an
+   * error.
+   */
   readonly takeOver?: boolean | undefined;
 }
 
 interface OpenGeneration {
   readonly api: GenerateRootApi;
-  /** The address where it was begun. */
+  /** The address of the node on which it was started. */
   readonly node: string | undefined;
   readonly nonce: string;
   readonly otp: string;
 }
 
 /**
- * Nonces of generations that this process began and could not cancel. A leader that steps down keeps its generation out of
- * reach, and has it open again when it next leads.
+ * The nonces of attempts that this process started and could not cancel. A leader that steps down keeps its
+ * attempt where no request can reach it, and resumes it when it is elected again.
  */
 const abandoned = new Set<string>();
 
-/** One generation; it starts again when the leader changes before the last share was sent. */
+/** One root token generation. It restarts if the leader changes before the last share has been sent. */
 export class RootAttempt {
   readonly #vault: VaultClient;
   readonly #options: GenerateRootOptions;
   #open: OpenGeneration | undefined;
-  /** Where a start got no answer, so that it may be open. */
+  /**
+   * The endpoints to which a start request was sent without a response, so that an attempt may be pending
+   * there.
+   */
   #unclear: GenerateRootApi | undefined;
   refusal: unknown;
   token: Secret | undefined;
@@ -86,7 +92,7 @@ export class RootAttempt {
         this.#unclear = undefined;
         return { api, node: leader.nodes[0], nonce, otp };
       } catch (error) {
-        // Refused: what is open there is someone else's.
+        // The server rejected the start, so any pending attempt belongs to someone else.
         if (isVaultError(error, 'INVALID_REQUEST')) this.#unclear = undefined;
         throw error;
       }
@@ -106,7 +112,10 @@ export class RootAttempt {
     return (await offeredRoutes(where, families, { signal: this.#options.signal })).api;
   }
 
-  /** One that was abandoned, or whose start got no answer, is not someone else's. */
+  /**
+   * Throws if someone else's attempt is in progress. One that this process abandoned, or whose start got no
+   * response, is our own.
+   */
   #refuseOthers({ started, nonce = '', progress, required }: GenerateRootStatus): void {
     const isOwn = abandoned.has(nonce) || (this.#unclear !== undefined && progress === 0);
     if (started && !isOwn && this.#options.takeOver !== true) throw inProgress(progress, required);
@@ -150,7 +159,10 @@ export class RootAttempt {
     }
   }
 
-  /** True when a new leader says that it knows of no generation, or only of another: then the last share made no token. */
+  /**
+   * Returns true if a new leader reports no attempt, or a different one. The last share then cannot have
+   * created a token.
+   */
   async #hasMoved(error: VaultError, node: string | undefined): Promise<boolean> {
     if (!isJudgement(error) || !/no root generation in progress|incorrect nonce/.test(error.message))
       return false;
@@ -173,7 +185,7 @@ export class RootAttempt {
         abandoned.delete(nonce ?? '');
       }
     } catch {
-      // The node is unreachable. If it comes back with the generation, the next one cancels it.
+      // The node is unreachable. If it comes back with the attempt still pending, the next call cancels it.
     }
   }
 }

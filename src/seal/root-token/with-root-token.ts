@@ -8,12 +8,13 @@ import { generateRootToken } from './generate-root-token.ts';
 import type { GenerateRootOptions } from './root-attempt.ts';
 
 /**
- * Makes a root token from key shares, runs `work` with it, and revokes it, whether `work` succeeds, throws or is aborted.
- * Everything that was made as a child of the token, such as other tokens and leases, ends with it.
+ * Generates a root token from key shares, runs `work` with it, and revokes it, whether `work` succeeds,
+ * throws or is aborted. The token's child tokens and leases are revoked with it.
  *
  * Wire and token: as {@link generateRootToken}; then `POST /auth/token/revoke-self`.
  *
- * @throws what `work` throws. `NOT_CONVERGED` with the accessor of the token when it could not be revoked.
+ * @throws Any error that `work` throws. `NOT_CONVERGED`, with the token's accessor, when the token could not
+ *   be revoked.
  *
  * @example
  * ```ts
@@ -56,9 +57,12 @@ export async function withRootToken<Result>(
   return result;
 }
 
-/** Tries for a minute, past an election or a restart, and without the signal of the caller. */
+/**
+ * Revokes the token, retrying for a minute to outlast an election or a restart. It ignores the caller's
+ * signal.
+ */
 export async function revokeSurely(root: VaultClient, where: string, earlier?: unknown): Promise<void> {
-  // A standby that has not heard of the token yet refuses it just like a revoked one.
+  // A standby that has not replicated the token yet rejects it just as it would a revoked one.
   const { clock, auth } = root.withReads('leader');
   const endsMs = clock.monotonicMs() + 60_000;
   let accessor = '';
@@ -68,7 +72,7 @@ export async function revokeSurely(root: VaultClient, where: string, earlier?: u
       await auth.token.revokeSelf({ timeoutMs: 5000 });
       return;
     } catch (error) {
-      // Nobody knows it any more: an earlier try went through, or the work revoked it.
+      // The token is already revoked, either by an earlier attempt or by the caller's `work`.
       if (isVaultError(error, 'PERMISSION_DENIED')) return;
       if (clock.monotonicMs() < endsMs) {
         await sleep(clock, 500);

@@ -1,15 +1,18 @@
 import { diagnose } from '../../shamir/diagnose.ts';
 import type { ShareIntake, TakenShare } from './share-intake.ts';
 
-/** What became of a set of shares that a server combined. */
+/** The outcome of submitting a set of shares to a server. */
 export type Tried =
-  /** The key they make is the right one. */
+  /** The shares combine to the correct key. */
   | 'accepted'
-  /** The node opened, or the work was done, with shares of someone else among them: nothing is proven of these. */
+  /**
+   * The operation succeeded, but someone else's shares were mixed in, so this proves nothing about these
+   * shares.
+   */
   | 'done'
   | 'refused';
 
-/** Shares that work, and those that do not belong to them. */
+/** The shares that work, and those that are inconsistent with them. */
 export interface WorkingShares {
   readonly good: readonly TakenShare[];
   readonly wrong: readonly TakenShare[];
@@ -18,19 +21,23 @@ export interface WorkingShares {
 /** No set of shares was accepted. */
 export interface NoWorkingShares {
   readonly good?: undefined;
-  /** All of them fit one key, which is not the one of this cluster. */
+  /** All shares belong to one key, but not to the key of this cluster. */
   readonly ofAnotherKey: boolean;
-  /** They fit one key with this higher threshold, which the node does not know of. */
+  /** The shares belong to one key with this threshold, which is higher than the node's. */
   readonly ofThreshold?: number | undefined;
 }
 
-/** Each try costs `threshold` requests. Enough for 10 shares with a threshold of 5. */
+/**
+ * Each attempt costs `threshold` requests. This limit covers all combinations of 10 shares with a threshold
+ * of 5.
+ */
 const mostTries = 300;
 
 /**
- * Finds shares that work by having a server try them, and judges all others by those: any `threshold` right shares fix
- * what every other one must be. A refused set names nobody, so further sets are tried, and the source is asked for
- * one more share as long as it has any.
+ * Finds a working set by submitting combinations to a server, and then checks all other shares locally: any
+ * `threshold` correct shares determine what every other share must be. A rejection does not say which share
+ * is wrong, so it goes on with other combinations, and reads one more share from the source whenever they run
+ * out.
  */
 export async function findWorkingShares(
   intake: ShareIntake,
@@ -53,7 +60,10 @@ export async function findWorkingShares(
   }
 }
 
-/** Sets worth a try that hold at least one share from position `from` on; those that agree come first. */
+/**
+ * Yields the combinations that include at least one share at index `from` or later. A set that is known to be
+ * consistent comes first.
+ */
 function* candidates(
   shares: readonly TakenShare[],
   threshold: number,
@@ -79,8 +89,8 @@ function fitOneKey(shares: readonly TakenShare[], threshold: number): boolean {
 }
 
 /**
- * The threshold that these shares were made with, if it is more than `above`. `undefined` when they do not fit one key, or
- * are too few to tell.
+ * Returns the threshold that these shares were created with, if it is greater than `above`. Returns
+ * `undefined` if they do not belong to one key, or are too few to tell.
  */
 export function thresholdOf(shares: readonly TakenShare[], above = 1): number | undefined {
   for (let threshold = Math.max(above, 1) + 1; threshold < shares.length; threshold++)
@@ -92,13 +102,15 @@ function bytesOf(shares: readonly TakenShare[]): Uint8Array[] {
   return shares.map(share => share.bytes);
 }
 
-/** Sorts all shares by whether they belong to those that a server accepted. */
+/** Partitions all shares by whether they are consistent with the set that a server accepted. */
 function judgeBy(proven: readonly TakenShare[], all: readonly TakenShare[]): WorkingShares {
   const fits = (share: TakenShare): boolean => belongsTo(proven, share);
   return { good: all.filter(fits), wrong: all.filter(share => !fits(share)) };
 }
 
-/** Whether a share is of the same key as a set of exactly the threshold. */
+/**
+ * Returns whether a share belongs to the same key as `set`, which must have exactly a threshold of shares.
+ */
 export function belongsTo(set: readonly TakenShare[], share: TakenShare): boolean {
   const { bytes } = share;
   if (set.some(other => other.bytes.length !== bytes.length)) return false;
@@ -106,7 +118,7 @@ export function belongsTo(set: readonly TakenShare[], share: TakenShare): boolea
   return isTwin || fitOneKey([...set, share], set.length);
 }
 
-/** Every way to take `size` of the positions 0 to `count` - 1, in order. */
+/** Yields every combination of `size` indexes from 0 to `count` - 1, in lexicographic order. */
 function* choices(count: number, size: number): Generator<readonly number[]> {
   const at = Array.from({ length: size }, (_, index) => index);
   while (count >= size) {

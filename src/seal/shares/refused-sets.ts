@@ -5,8 +5,8 @@ import type { Tried } from './find-working-shares.ts';
 import type { TakenShare } from './share-intake.ts';
 
 /**
- * Remembers hashes of the sets of shares that one node has refused. Each refusal also discards the shares that people have
- * entered there, so a set that is sent again and again keeps the node sealed.
+ * Remembers the hashes of the sets of shares that one node has rejected. Each rejection also discards the
+ * shares that people have entered on that node, so resending a bad set over and over would keep it sealed.
  */
 export class RefusedSets {
   readonly #clock: Clock;
@@ -16,7 +16,7 @@ export class RefusedSets {
     this.#clock = clock;
   }
 
-  /** Calls `submit`, unless this set was refused before. */
+  /** Calls `submit`, unless this set was rejected before. */
   async unlessKnown(shares: readonly TakenShare[], submit: () => Promise<Tried>): Promise<Tried> {
     const hash = sha256();
     for (const { bytes } of shares) hash.update(bytes);
@@ -27,7 +27,7 @@ export class RefusedSets {
     return tried;
   }
 
-  /** Forgets the refusals that are at least this old. */
+  /** Forgets the rejections that are at least this old. */
   forget(ageMs = 0): void {
     for (const [id, atMs] of this.#refusedAtMs)
       if (this.#clock.monotonicMs() - atMs >= ageMs) this.#refusedAtMs.delete(id);

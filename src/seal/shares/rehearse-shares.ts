@@ -16,31 +16,39 @@ export interface RehearseOptions {
   readonly onEvent?: CeremonyListener | undefined;
   /** How long to wait for an active node. Default 60 000. */
   readonly timeoutMs?: number | undefined;
-  /** Cancels a rekey that someone left open. Without it, an open one is an error. */
+  /** Cancels a rekey that is already in progress. Without this option, such a rekey is an error. */
   readonly takeOver?: boolean | undefined;
 }
 
-/** Holders by name, or positions such as `shares[0]`. */
+/**
+ * The result of {@link rehearseShares}. Shares are identified by holder, or by a position such as
+ * `shares[0]`.
+ */
 export interface Rehearsal {
-  /** Their shares open the cluster. */
+  /** The holders whose shares are valid for the cluster. */
   readonly proven: readonly string[];
-  /** Their shares do not count: mistyped, cut short, a copy of another one, of another cluster, or older than the last rekey. */
+  /**
+   * The holders whose shares are invalid: mistyped, truncated, duplicated, from another cluster, or older
+   * than the last rekey.
+   */
   readonly wrong: readonly string[];
 }
 
 /**
- * Proves on the running cluster that each of these key shares works. Nothing is changed and nothing stays open.
+ * Verifies each of these key shares against the running cluster. It changes nothing and leaves no rekey
+ * pending.
  *
- * The server checks a set of shares as large as the threshold, by a rekey that is cancelled before it has any effect.
- * Those shares then prove or refute all others, without the server. With a KMS seal the recovery keys are rehearsed.
+ * The server checks a threshold of the shares, through a rekey that is cancelled before it takes effect. The
+ * other shares are then checked locally against that set. With auto-unseal, it verifies the recovery keys.
  *
  * Wire: `sys/rotate/root/*` on OpenBao, `sys/rekey/*` on Vault. Token: on OpenBao create, read, update and delete on
  * `sys/rotate/root/*`; on Vault none before 2.0. Retried: as a new attempt, if the leader changes.
  *
- * @param shares - all that there are: at least the threshold. A source is asked until it ends.
- * @throws {@link InvalidInputError} before anything is sent: too few shares; in an array also a share that cannot be
- * one, or the same one twice.
- * @throws {@link SharesRejectedError} when no set of them works, so that nothing is known of any single one.
+ * @param shares - All available shares, and at least the threshold. An async source is read to its end.
+ * @throws {@link InvalidInputError} before any share is sent, when there are too few shares, or when an array
+ *   has a malformed or duplicate share.
+ * @throws {@link SharesRejectedError} when no combination works, so that nothing is known about any single
+ *   share.
  *
  * @example
  * ```ts

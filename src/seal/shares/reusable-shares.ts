@@ -1,8 +1,8 @@
 import type { KeyShare, ShareSource } from './share-source.ts';
 
 /**
- * Lets several nodes, and several tries, take key shares from one source: whoever types a share is asked for it once. The
- * shares stay in memory until `close`.
+ * Caches the key shares of one source for several nodes and attempts, so that each holder is prompted only
+ * once. The shares stay in memory until `close` is called.
  */
 export class ReusableShares implements AsyncIterable<KeyShare> {
   readonly #iterator: AsyncIterator<KeyShare>;
@@ -31,7 +31,7 @@ export class ReusableShares implements AsyncIterable<KeyShare> {
     if (this.#ended) return;
     this.#ended = true;
     const closed = Promise.resolve(this.#iterator.return?.()).catch(() => {});
-    // A source that still waits for someone to type closes when they have; nobody waits for that.
+    // A source that is waiting for input closes only after it gets some, so its closing is not awaited.
     if (this.#asking === undefined) await closed;
   }
 
@@ -46,12 +46,12 @@ export class ReusableShares implements AsyncIterable<KeyShare> {
   }
 }
 
-/** Runs `work` with shares that can be read again and again, and closes their source afterwards. */
+/** Runs `work` with shares that can be read more than once, and closes their source afterwards. */
 export async function withReusableShares<Result>(
   source: ShareSource | undefined,
   work: (shares: ShareSource | undefined) => Promise<Result>,
 ): Promise<Result> {
-  // Whoever made it closes it.
+  // An existing `ReusableShares` is closed by the caller that created it.
   if (source === undefined || Array.isArray(source) || source instanceof ReusableShares)
     return await work(source);
   const shares = new ReusableShares(source as AsyncIterable<KeyShare>);

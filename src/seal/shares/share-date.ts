@@ -3,8 +3,8 @@ import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { compareShares, type KeyMark, parseMark } from '../marks/key-mark.ts';
 
 /**
- * Servers do not keep when key shares were made. A policy does: every cluster has them, they are in each backup, and this
- * one grants nothing.
+ * Servers do not record when key shares were created, so the date is kept in a policy that grants nothing.
+ * Every cluster supports policies, and every backup includes them.
  */
 const datePattern = /^# The key shares of this cluster were made at (\S+)\. This policy grants nothing\.$/m;
 const markPattern = /^# Their mark: (\{.*\})$/m;
@@ -12,8 +12,9 @@ const markPattern = /^# Their mark: (\{.*\})$/m;
 /**
  * Records today as the date of the shares.
  *
- * @param areNew - `false` if an earlier run made them valid. Then a date is replaced only if it is that of other shares.
- * @throws {@link InvalidInputError} if the policy has anything that was not written here.
+ * @param areNew - `false` if an earlier run made the shares valid. An existing date is then replaced only if
+ *   it belongs to other shares.
+ * @throws {@link InvalidInputError} if the policy has content that this function did not write.
  */
 export async function writeShareDate(
   vault: VaultClient,

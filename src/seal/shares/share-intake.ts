@@ -4,7 +4,7 @@ import { waitFor } from '../../core/wait.ts';
 import { parsePastedShare } from './pasted-share.ts';
 import type { KeyShare, ShareSource } from './share-source.ts';
 
-/** A share that was read and can be one of this cluster. */
+/** A share that was read and has passed the local checks. */
 export interface TakenShare {
   /** The holder, or `shares[0]` where none was named. */
   readonly name: string;
@@ -14,20 +14,24 @@ export interface TakenShare {
 export interface IntakeOptions {
   /** How many shares the cluster needs. */
   readonly threshold: number;
-  /** For messages. */
+  /** The name of the public function, which prefixes error messages. */
   readonly where: string;
   readonly signal?: AbortSignal | undefined;
   /**
-   * Called for a share that cannot be one, when the source can supply another. An array cannot: there it is an error.
+   * Called for a malformed share from an async source, which can supply another. In an array, such a share is
+   * an error.
    */
   readonly onUnusable?: ((problem: string) => void) | undefined;
 }
 
-/** A share of any cluster: 32 bytes of the key, and one for the position. A scheme of one has the bare key. */
+/**
+ * A share has 32 bytes of key material and one for its x coordinate. With a single share, it is the bare
+ * 32-byte key.
+ */
 const shareBytes = 33;
 
 /**
- * Takes key shares from their source, each one checked as far as that is possible without a server. `close` overwrites
+ * Reads key shares from a source, and validates each as far as possible without a server. `close` zeroes
  * them.
  */
 export class ShareIntake {
@@ -40,13 +44,13 @@ export class ShareIntake {
   #asking = false;
   #lastProblem = '';
 
-  /** @throws {@link InvalidInputError} when an array holds a share that cannot be one. */
+  /** @throws {@link InvalidInputError} when an array holds a malformed or duplicate share. */
   constructor(source: ShareSource, options: IntakeOptions) {
     this.#options = options;
     if (Array.isArray(source)) {
       this.#ended = true;
       try {
-        // An array has everything, and what it has beyond the threshold helps to find a wrong one.
+        // An array is read completely, because the shares beyond the threshold help to find a wrong one.
         for (const share of source as readonly KeyShare[]) this.#take(share);
       } catch (error) {
         this.#wipe();
@@ -60,17 +64,17 @@ export class ShareIntake {
     this.#iterator = (iterable as AsyncIterable<KeyShare>)[Symbol.asyncIterator]();
   }
 
-  /** What was taken so far. */
+  /** The shares that were accepted so far. */
   get taken(): readonly TakenShare[] {
     return this.#taken;
   }
 
-  /** Who supplied only what could not be taken. */
+  /** The holders who supplied only unusable input. */
   get refused(): readonly string[] {
     return [...this.#offered].filter(name => !this.#taken.some(share => share.name === name));
   }
 
-  /** Asks the source for one more share; `undefined` when it has none. */
+  /** Reads one more share from the source. Returns `undefined` when the source is exhausted. */
   async next(): Promise<TakenShare | undefined> {
     const { where, signal, onUnusable } = this.#options;
     while (!this.#ended && this.#iterator !== undefined) {
@@ -108,12 +112,12 @@ export class ShareIntake {
     await this.closeSource();
   }
 
-  /** Closes the source and keeps the shares: two prompts cannot share a terminal. */
+  /** Closes the source but keeps the shares. This frees the terminal, which two prompts cannot share. */
   async closeSource(): Promise<void> {
     if (this.#ended || this.#iterator === undefined) return;
     this.#ended = true;
     const closed = Promise.resolve(this.#iterator.return?.()).catch(() => {});
-    // A source that still waits for someone to type closes when they have; nobody waits for that.
+    // A source that is waiting for input closes only after it gets some, so its closing is not awaited.
     if (!this.#asking) await closed;
   }
 
@@ -150,7 +154,9 @@ function readShare(share: string | Secret, name: string): Uint8Array {
   }
 }
 
-/** What can be wrong with a share as far as it tells by itself and beside the others. */
+/**
+ * Returns what is wrong with a share, judging by its format and by the shares that were accepted before it.
+ */
 function problemOf(bytes: Uint8Array, taken: readonly TakenShare[], threshold: number): string | undefined {
   const { length } = bytes;
   if (threshold === 1) {

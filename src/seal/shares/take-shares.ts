@@ -3,7 +3,7 @@ import type { CeremonyListener } from '../ceremony-event.ts';
 import { ShareIntake } from './share-intake.ts';
 import type { ShareSource } from './share-source.ts';
 
-/** An intake that reports to the listener of a ceremony what cannot be used. */
+/** Creates a {@link ShareIntake} that reports unusable input to the ceremony's listener. */
 export function openIntake(
   source: ShareSource,
   threshold: number,
@@ -24,7 +24,7 @@ export function openIntake(
   return intake;
 }
 
-/** Asks for shares until there are `needed` or the source ends, and reports each one. */
+/** Reads shares until there are `needed` or the source ends, and emits an event for each. */
 export async function takeShares(
   intake: ShareIntake,
   needed: number,

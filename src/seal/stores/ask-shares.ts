@@ -5,14 +5,17 @@ import { ShareIntake } from '../shares/share-intake.ts';
 import type { HeldShare, KeyShare } from '../shares/share-source.ts';
 import { shareCheck } from './share-check.ts';
 
-/** What to ask one person, and how far the others are. Holds no secret. */
+/** Describes the prompt for one holder, and the progress so far. It contains no secret. */
 export interface ShareQuestion {
   readonly holder: string;
-  /** Whose shares were taken. */
+  /** The holders whose shares were accepted. */
   readonly answered: readonly string[];
-  /** How many shares are missing. 0 when more than the threshold are asked for: to check all, or to find a wrong one. */
+  /**
+   * How many shares are missing. It is 0 when shares beyond the threshold are requested, to check them all or
+   * to find a wrong one.
+   */
   readonly missing: number;
-  /** What was wrong with the last answer of this holder. */
+  /** What was wrong with this holder's previous input. */
   readonly problem: string | undefined;
 }
 
@@ -24,18 +27,19 @@ export interface AskSharesOptions {
   /** The check code of each holder's share, by name, as `holders.json` of `holderFiles` has them. */
   readonly checks?: Readonly<Record<string, string>> | undefined;
   /**
-   * Asks one person for their share. Returns an empty string when they are not there, to ask the next one first, and
-   * `undefined` to end.
+   * Prompts one person for their share. Return an empty string to skip an absent holder for now, or
+   * `undefined` to stop.
    */
   readonly ask: (question: ShareQuestion) => Promise<string | undefined>;
 }
 
 /**
- * Asks the holders of key shares one after the other, for procedures that take shares from a source. The form of each
- * share is checked at once; a holder who mistyped it is asked again. With `checks` that also finds a share of another
- * cluster or from before the last rekey.
+ * Creates a share source that prompts the holders one after another. The format of each share is checked
+ * immediately, and a holder who mistyped it is prompted again. With `checks`, it also detects a share from
+ * another cluster or from before the last rekey.
  *
- * `promptShares` asks on a terminal. Use this for another way to ask: a web page, or a chat with each holder.
+ * `promptShares` prompts on a terminal. Use this function for any other channel, such as a web page or a chat
+ * with each holder.
  */
 export async function* askShares({
   threshold,
@@ -54,7 +58,7 @@ export async function* askShares({
       problem = await findMismatch(share, holder, checks);
       if (share.trim() === '') waiting.push(holder);
       else if (problem === undefined) yield { holder, share };
-      // Set meanwhile by whoever took the share.
+      // The `onUnusable` callback below may have set `problem` during the `yield`.
       if (problem !== undefined) waiting.unshift(holder);
     }
   };
@@ -75,7 +79,7 @@ export async function* askShares({
   }
 }
 
-/** Says that a share is not the one its holder was given, where that is known. */
+/** Returns a message if the holder's check code shows that this is not the share they were given. */
 async function findMismatch(
   text: string,
   holder: string,
@@ -87,7 +91,7 @@ async function findMismatch(
   try {
     share = parsePastedShare(text);
   } catch {
-    return undefined; // whoever takes the share says what is wrong with it
+    return undefined; // `ShareIntake` reports malformed input.
   }
   const check = await shareCheck(share);
   const isWhole = share.length === 33;

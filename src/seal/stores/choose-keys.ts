@@ -10,7 +10,7 @@ export interface Found {
   readonly keys: ClusterKeys;
 }
 
-/** The keys that all, or else enough, stores agree on. */
+/** Returns the keys on which all stores agree, or at least `atLeast` of them, and the stores that differ. */
 export function chooseKeys(
   found: readonly Found[],
   atLeast: number,

@@ -2,7 +2,10 @@ import type { ClusterKeys } from './key-store.ts';
 
 const lists = { keys: 'key shares', recovery_keys: 'recovery keys' } as const;
 
-/** Says how `other` differs from `keys`; `undefined` when both open the same cluster. The order does not matter. */
+/**
+ * Describes how `other` differs from `keys`, ignoring the order of the shares. Returns `undefined` if they
+ * match.
+ */
 export function compareKeys(keys: ClusterKeys, other: ClusterKeys): string | undefined {
   for (const name of ['keys', 'recovery_keys'] as const) {
     const [mine, theirs] = [new Set(keys[name]), new Set(other[name])];
@@ -12,7 +15,8 @@ export function compareKeys(keys: ClusterKeys, other: ClusterKeys): string | und
       ? `has only ${theirs.size} of ${mine.size} ${lists[name]}`
       : `has other ${lists[name]}`;
   }
-  // Whoever revoked the root token may have taken it out of one of them.
+  // A missing root token is no difference, because it may have been removed from one store after it was
+  // revoked.
   const tokens = [keys.root_token, other.root_token];
   return !tokens.includes(undefined) && tokens[0] !== tokens[1] ? 'has another root token' : undefined;
 }

@@ -1,7 +1,10 @@
 import { messageOf } from '../../core/is-error.ts';
 import type { ClusterKeys } from './key-store.ts';
 
-/** What a store failed with, without the keys: errors of other libraries may quote what they were asked to write. */
+/**
+ * Returns the message of a store's error with the keys redacted. Other libraries may quote the data that they
+ * failed to write.
+ */
 export function hideKeys(error: unknown, keys: ClusterKeys): string {
   let message = messageOf(error);
   for (const secret of Object.values(keys).flat()) {

@@ -1,4 +1,4 @@
-/** Places that keep the keys of a cluster. Knows no file system; `node/keys` does. */
+/** Key stores, which keep the keys of a cluster. Those that use the file system are in `node/keys`. */
 export { type AskSharesOptions, askShares, type ShareQuestion } from './ask-shares.ts';
 export { type ClusterKeys, type KeyStore, type KeyStoreScheme, KeysExistError } from './key-store.ts';
 export { type KeyStoreProblem, type KeyStoresOptions, KeysNotStoredError, keyStores } from './key-stores.ts';

@@ -2,49 +2,66 @@ import { InvalidInputError } from '../../core/errors.ts';
 import type { InitResult } from '../../sys/routes.ts';
 import type { KeyMark } from '../marks/key-mark.ts';
 
-/** The keys of a cluster as servers return them. A rekey makes no root token; a KMS seal has recovery keys instead. */
+/**
+ * The keys of a cluster, as servers return them. A rekey returns no root token, and a cluster with
+ * auto-unseal has recovery keys instead of unseal keys.
+ */
 export type ClusterKeys = Partial<InitResult>;
 
-/** The shares that a store is made for. */
+/** The number of shares, threshold and PGP keys that a key store is set up for. */
 export interface KeyStoreScheme {
   readonly secret_shares: number;
   readonly secret_threshold: number;
   readonly pgp_keys?: readonly string[];
 }
 
-/** A durable place for the keys of one cluster. */
+/** Durable storage for the keys of one cluster. */
 export interface KeyStore {
-  /** For messages and reports: a path or an address, never a secret. */
+  /** Identifies the store in messages and reports. It is a path or an address, and never a secret. */
   readonly name: string;
-  /** Set by a store that can keep only one scheme. A plan with another one is refused before any keys are made. */
+  /**
+   * Set by a store that supports only one scheme. A plan with a different scheme is rejected before any keys
+   * are generated.
+   */
   readonly init?: KeyStoreScheme | undefined;
   /** `false` for a store that drops the root token. */
   readonly keepsRootToken?: boolean | undefined;
-  /** `true` while `prepare` or `save` would wait for a person. `keyStores` then sets no time limit. */
+  /**
+   * `true` while `prepare` or `save` would wait for a person's input. `keyStores` then applies no timeout.
+   */
   readonly asksPeople?: boolean | undefined;
   /**
-   * Proves that keys can be written here and read back, before they exist. Refuses a place that holds keys already:
-   * keys are never written over other keys.
+   * Verifies that keys can be written and read back, before they are generated. It rejects a store that
+   * already holds keys, because keys are never overwritten.
    *
-   * @throws {@link KeysExistError} when keys are there.
+   * @throws {@link KeysExistError} when the store already holds keys.
    */
   prepare(options?: { readonly signal?: AbortSignal | undefined }): Promise<void>;
   /**
-   * Returns only when the keys are durable and were read back. Saving the same keys again is no error: procedures retry
-   * after a transient error, such as one with `retryable: true`.
+   * Saves the keys, and returns only when they are durable and have been read back. It must be idempotent,
+   * because procedures retry after a transient error, such as one with `retryable: true`.
    */
   save(keys: ClusterKeys): Promise<void>;
-  /** The stored keys; `undefined` when there are none, or when only their holders can open them. */
+  /** Returns the stored keys, or `undefined` if there are none or only their holders can decrypt them. */
   load(): Promise<ClusterKeys | undefined>;
-  /** Records which cluster, seal and generation the saved keys belong to. It never changes the keys. */
+  /** Records which cluster, seal and key generation the saved keys belong to. It never changes the keys. */
   saveMark?(mark: KeyMark): Promise<void>;
-  /** The mark of the saved keys; `undefined` when it is unknown. */
+  /** Returns the key generation of the saved keys, or `undefined` if it is unknown. */
   loadMark?(): Promise<KeyMark | undefined>;
-  /** The `shareCheck` of each saved share, from a store that only holders can open. Empty when they are unknown. */
+  /**
+   * Returns the `shareCheck` of each saved share, for a store that only holders can decrypt. The list is
+   * empty if they are unknown.
+   */
   loadChecks?(): Promise<readonly string[]>;
-  /** Names the cluster that the keys will unseal. A store inside that cluster then refuses `prepare` and `save`. */
+  /**
+   * Tells the store which cluster the keys will unseal. A store inside that cluster then rejects `prepare`
+   * and `save`.
+   */
   excludeCluster?(clusterId: string): Promise<void>;
-  /** Returns whether the keys that are there were saved for other people than those of this store. */
+  /**
+   * Returns whether the existing keys were saved for other holders than those that this store is configured
+   * with.
+   */
   hasOtherHolders?(): Promise<boolean>;
 }
 
@@ -53,7 +70,7 @@ export function isKeyStore(value: unknown): value is KeyStore {
   return [prepare, save, load].every(method => typeof method === 'function');
 }
 
-/** The place holds keys already, so no others are written there. Nothing was changed. */
+/** Thrown when a key store already holds keys, which are never overwritten. Nothing was changed. */
 export class KeysExistError extends InvalidInputError {
   override readonly name: string = 'KeysExistError';
 }

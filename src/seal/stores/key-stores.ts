@@ -14,18 +14,18 @@ import { checkStoreScheme } from './store-scheme.ts';
 export type { KeyStoreProblem };
 
 export interface KeyStoresOptions {
-  /** So many stores must have the keys. Default: all of them. */
+  /** How many stores must have the keys. Default: all of them. */
   readonly atLeast?: number | undefined;
   /** How long to wait for one store. Default 30 000. */
   readonly timeoutMs?: number | undefined;
-  /** Called for each store that failed or differs while enough others did not. */
+  /** Called for each store that failed or has different keys, when enough other stores succeeded. */
   readonly onProblem?: ((problem: KeyStoreProblem) => void) | undefined;
   readonly clock?: Clock | undefined;
 }
 
 /**
- * Too few stores have the keys. `stored` names those that have them: nothing is taken back there. `unknown` names
- * those that did not answer in time and may still store them.
+ * Thrown when too few stores have saved the keys. `stored` lists those that have, and they are not rolled
+ * back. `unknown` lists those that timed out and may still save them.
  */
 export class KeysNotStoredError extends VaultError {
   override readonly name: string = 'KeysNotStoredError';
@@ -47,28 +47,30 @@ export class KeysNotStoredError extends VaultError {
 }
 
 /**
- * Keeps the keys of a cluster in several places at once, and succeeds when `atLeast` of them have the keys.
+ * Combines several key stores into one that replicates the keys to all of them. It succeeds when `atLeast` of
+ * them have the keys.
  *
- * All stores work at the same time, and none waits longer than `timeoutMs` for another. `prepare` fails when any
- * store holds keys already. While too few stores have the keys, `save` retries those with a transient error. When it
- * fails, the error names the stores that have the keys; call `save` again with the same keys to go on.
+ * The stores are called concurrently, each with a limit of `timeoutMs`. `prepare` fails if any store already
+ * holds keys. While too few stores have the keys, `save` retries those that had a transient error. If it
+ * still fails, the error lists the stores that have the keys; call `save` again with the same keys to resume.
  *
- * A store that asks people for passphrases comes after the others, and has no time limit.
+ * A store that prompts people for passphrases runs after the others, and has no timeout.
  *
- * `load` compares what the stores hold. It returns the keys when all that have some agree, or when at least `atLeast`
- * agree, and reports the others to `onProblem`.
+ * `load` compares the contents of the stores. It returns the keys if all non-empty stores agree, or if at
+ * least `atLeast` do, and reports the others to `onProblem`.
  *
- * A store may still be opening, as `keyFile(path)` without `await` is: a disk that is missing is then one store that
- * failed, and the others go on.
+ * You can pass the promise of a store, such as `keyFile(path)` without `await`. A missing disk then counts as
+ * one failed store, and the others continue.
  *
- * @throws {@link InvalidInputError} when two stores are the same place, or are made for different schemes.
+ * @throws {@link InvalidInputError} when two stores have the same location, or are set up for different
+ *   schemes.
  */
 export function keyStores(
   given: readonly (KeyStore | Promise<KeyStore>)[],
   options: KeyStoresOptions = {},
 ): KeyStore {
   const { atLeast = given.length, timeoutMs = 30_000, clock = systemClock } = options;
-  // Not instanceof: under Jest, the promises of Node's modules come from another realm.
+  // `instanceof Promise` would fail under Jest, where the promises of Node's modules come from another realm.
   const stores = given.map((store, at) =>
     typeof store === 'object' && 'then' in store ? opening(store, at) : store,
   );
@@ -80,7 +82,10 @@ export function keyStores(
 
   const ask = <Value>(work: (store: KeyStore) => Promise<Value>, these = stores): Promise<Answer<Value>[]> =>
     Promise.all(these.map(store => askOne(store, work, timeoutMs, clock)));
-  /** People need time, and share one terminal: their stores come last, one by one, unless an error `ends` it all. */
+  /**
+   * Calls all stores. Those that prompt run last and one at a time, because people need time and share one
+   * terminal. They are skipped once a result matches `isFatal`.
+   */
   const askInTurn = async (
     work: (store: KeyStore) => Promise<void>,
     ends?: (answer: Answer<void>) => boolean,
@@ -120,7 +125,10 @@ export function keyStores(
   /** After a save, only the stores that took the keys can have the root token. */
   let holding = stores;
 
-  /** Asks the stores that have the keys which `load` returns, or cannot be read. An outvoted store has another mark. */
+  /**
+   * Calls the stores whose keys match the result of `load`, and those that cannot be read. An outvoted store
+   * is skipped, because it has another key generation.
+   */
   const askAgreeing = async <Value>(
     work: (store: KeyStore, keys: ClusterKeys) => Promise<Value> | undefined,
   ) => {
@@ -147,7 +155,7 @@ export function keyStores(
       return stores.some(store => store.asksPeople);
     },
     async prepare(call) {
-      // Ctrl-C at a prompt is not one store that failed: nobody wants keys now.
+      // Ctrl-C at a prompt cancels the whole operation, instead of counting as one failed store.
       const isCancelled = ({ store, error }: Answer<void>): boolean =>
         isVaultError(error, 'ABORTED') &&
         (call?.signal?.aborted || stores.some(({ name, asksPeople }) => name === store && asksPeople));
@@ -157,7 +165,7 @@ export function keyStores(
       );
       const cancelled = answers.find(isCancelled);
       if (cancelled !== undefined) throw cancelled.error;
-      refuseSamePlace(stores); // those that were being opened have their names now
+      refuseSamePlace(stores); // Stores that were passed as promises have their names by now.
       refuseOtherSchemes(stores);
       const problems = problemsOf(answers, {});
       const taken = answers.find(isTaken);
@@ -189,7 +197,8 @@ export function keyStores(
       const problems = problemsOf(answers, {});
       const found = foundIn(answers);
       if (found.length === 0) {
-        // With fewer stores silent than that, no complete set can be hidden in them.
+        // A successful save reaches `atLeast` stores. If fewer than that failed, it cannot be hidden in them
+        // alone.
         if (problems.length < atLeast) {
           report(problems);
           return undefined;
@@ -233,14 +242,14 @@ function storedIn(answers: readonly Answer<void>[]): string[] {
   return answers.filter(answer => !('error' in answer)).map(({ store }) => store);
 }
 
-/** A store that is being opened. When that fails, it is one store that failed, and the others go on. */
+/** Wraps the promise of a store. If it rejects, that counts as one failed store, and the others continue. */
 function opening(store: Promise<KeyStore>, at: number): KeyStore {
   let open: KeyStore | undefined;
   store.then(
     opened => {
       open = opened;
     },
-    () => {}, // each method throws it
+    () => {}, // Each method rethrows this error.
   );
   return {
     get name() {
@@ -266,7 +275,7 @@ function opening(store: Promise<KeyStore>, at: number): KeyStore {
   };
 }
 
-/** Two copies in one place are lost together. */
+/** Rejects two stores with the same location, because both copies would be lost together. */
 function refuseSamePlace(stores: readonly KeyStore[]): void {
   for (const [at, { name }] of stores.entries()) {
     const first = stores.findIndex(other => other.name === name);

@@ -7,7 +7,7 @@ import { readText } from './init-output/read-text.ts';
 import { readYaml } from './init-output/read-yaml.ts';
 import type { ClusterKeys } from './key-store.ts';
 
-/** How the command line tools (`operator init -format=json`) name what the API returns. */
+/** The names that the CLI (`operator init -format=json`) uses for the fields of the API response. */
 const otherNames = {
   keys: 'unseal_keys_hex',
   keys_base64: 'unseal_keys_b64',
@@ -15,22 +15,25 @@ const otherNames = {
   recovery_keys_base64: 'recovery_keys_b64',
 } as const;
 
-/** The length of a clear key share. PGP messages are longer, and differ in length. */
+/** The length of an unencrypted key share. PGP messages are longer, and differ in length. */
 const shareBytes = 33;
 
-/** Makes the error for a problem. `near` is a text of the line that has it. */
+/**
+ * Creates the error for a problem. `near` is a piece of the offending line, which is used to find its number.
+ */
 type Reject = (problem: string, near?: string) => InvalidInputError;
 
 /**
- * Reads the keys of a cluster from the answer of `init`, or from what `bao operator init` and `vault operator init`
- * print, as text, JSON or YAML. Notes and other output around the keys are ignored. A key that cannot be read
- * completely is an error. If whole shares were removed, the others are returned with a process warning.
+ * Parses the keys of a cluster from the response of `sys/init`, or from the output of `bao operator init` or
+ * `vault operator init` as text, JSON or YAML. Notes and other output around the keys are ignored. An
+ * incomplete key is an error. If entire shares were removed, the remaining ones are returned with a process
+ * warning.
  *
  * JSON has every share twice, in hex and in base64. Both are compared, so that a damaged share is found here and
  * not by the server.
  *
- * @param where - names the file or the place, for errors.
- * @throws {@link InvalidInputError} that says what is wrong, and in which line. It never shows the text.
+ * @param where - The name of the file or location, for error messages.
+ * @throws {@link InvalidInputError} with the problem and its line number. The message never quotes the text.
  */
 export function parseClusterKeys(text: string, where: string): ClusterKeys {
   const file = new KeyLines(text, where);
@@ -45,13 +48,17 @@ export function parseClusterKeys(text: string, where: string): ClusterKeys {
     throw reject(text.trim() === '' ? 'is empty' : 'is not JSON, and not what "operator init" prints');
   }
   const keys = readKeys(value, reject);
-  // In a file that is JSON from end to end, other fields belong to whoever wrote it.
+  // If the whole file is JSON, its other fields were added on purpose and are not searched for misplaced
+  // keys.
   if (json === undefined) file.expectAllRead(keys);
   file.warnOfMissingShares(keys);
   return keys;
 }
 
-/** Does the same for JSON that is parsed already. */
+/**
+ * Validates and normalizes the keys of a cluster as {@link parseClusterKeys} does, for JSON that is already
+ * parsed.
+ */
 export function checkClusterKeys(value: unknown, where: string): ClusterKeys {
   return readKeys(value, problem => new InvalidInputError(where, problem));
 }
@@ -128,7 +135,7 @@ function decode(
   try {
     bytes = decoder(text.trim());
   } catch {
-    // reported below
+    // The error is reported below.
   }
   if (bytes === undefined || bytes.length === 0)
     throw reject(`${name} is damaged: it is not the text of a key share`, text);

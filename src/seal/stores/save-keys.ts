@@ -6,7 +6,7 @@ import { type ClusterKeys, isKeyStore, type KeyStore } from './key-store.ts';
 
 export interface RetryOptions {
   readonly clock: Clock;
-  /** Ends the pauses. The keys exist only once, so one last attempt is still made. */
+  /** Cuts the backoff short. One last attempt is still made, because this is the only copy of the keys. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -17,11 +17,11 @@ const pausesMs = [500, 1000, 2000, 4000, 8000];
 /** No retry begins after this time, because some stores retry each of their own requests too. */
 const retryForMs = 60_000;
 
-/** The codes that Node.js gives to failures of a disk or a connection that may pass. */
+/** The Node.js error codes of transient disk and connection failures. */
 const transientCode =
   /^(?:E(?:AGAIN|AI_AGAIN|BUSY|CONN(?:ABORTED|REFUSED|RESET)|(?:HOST|NET)UNREACH|INTR|IO|[MN]FILE|PIPE|STALE|TIMEDOUT)|UND_ERR_(?:SOCKET|\w+_TIMEOUT))$/;
 
-/** Saves keys that exist only once, and retries transient errors. */
+/** Saves the only copy of the keys, and retries transient errors. */
 export async function saveKeys(store: Destination, keys: ClusterKeys, options: RetryOptions): Promise<void> {
   let failure: unknown;
   try {
@@ -79,7 +79,10 @@ export async function* retries({ clock, signal }: RetryOptions): AsyncGenerator<
   }
 }
 
-/** A store may reject the retry because the attempt that seemed to fail was applied. What it returns decides. */
+/**
+ * Retries a save. A store may reject the retry because the attempt that seemed to fail was in fact applied,
+ * so a rejection is checked against what the store holds.
+ */
 export async function retrySave(store: Destination, keys: ClusterKeys): Promise<void> {
   try {
     await store.save(keys);

@@ -1,11 +1,11 @@
 import { toHex } from '../../core/bytes.ts';
 
-/** Part of the stored format: another text makes other codes. */
+/** Check codes are stored, so this text must not change: a different text gives different codes. */
 const purpose = 'vault-lifecycle: check code of a key share, version 1';
 
 /**
- * A code of 16 characters that tells whether somebody has the share they were given. It says nothing about the share
- * itself, which is 32 random bytes, so it may be public.
+ * Computes the 16-character check code of a key share, which verifies that someone has the share they were
+ * given. A share is 32 random bytes and the code reveals nothing about it, so the code may be public.
  */
 export async function shareCheck(share: Uint8Array): Promise<string> {
   const algorithm = { name: 'HMAC', hash: 'SHA-256' };

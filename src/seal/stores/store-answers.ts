@@ -5,7 +5,7 @@ import { hideKeys } from './hide-keys.ts';
 import type { ClusterKeys, KeyStore } from './key-store.ts';
 import type { KeyStoreProblem } from './store-problem.ts';
 
-/** What one store answered. */
+/** The result of calling one store. */
 export interface Answer<Value> {
   readonly store: string;
   readonly value?: Value;

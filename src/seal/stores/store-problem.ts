@@ -1,4 +1,4 @@
-/** What one of several stores did not do. Holds no secret. */
+/** A failure or mismatch of one store in `keyStores`. It contains no secret. */
 export interface KeyStoreProblem {
   readonly store: string;
   readonly problem: string;

@@ -3,10 +3,10 @@ import type { InitRequest } from '../../sys/routes.ts';
 import type { KeyStore } from './key-store.ts';
 
 /**
- * Refuses to make shares that the store could not save, or would describe wrongly to their holders.
+ * Rejects a request for shares that the store could not save, or would describe wrongly to their holders.
  *
  * @param kind - `recovery` for the init of a cluster with a KMS seal.
- * @param prefix - where the request is in the caller's input, for messages.
+ * @param prefix - The path of the request in the caller's input, for error messages.
  */
 export function checkStoreScheme(
   store: KeyStore | undefined,

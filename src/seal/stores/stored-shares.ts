@@ -4,10 +4,10 @@ import type { HeldShare } from '../shares/share-source.ts';
 import type { KeyStore } from './key-store.ts';
 
 /**
- * Supplies the key shares of a store to procedures that take shares from a source. Nothing is read before a share is
- * needed. With a KMS seal these are the recovery keys.
+ * Creates a share source from a key store. The store is not read until a share is needed. With auto-unseal,
+ * it yields the recovery keys.
  *
- * @throws {@link InvalidInputError} when the store has no shares, or only their holders can open them.
+ * @throws {@link InvalidInputError} when the store has no shares, or only their holders can decrypt them.
  */
 export async function* storedShares(store: KeyStore): AsyncGenerator<HeldShare, void, undefined> {
   const stored = await store.load();

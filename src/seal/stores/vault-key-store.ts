@@ -8,29 +8,29 @@ import { compareKeys } from './compare-keys.ts';
 import { type ClusterKeys, type KeyStore, KeysExistError, keysExist } from './key-store.ts';
 import { checkClusterKeys } from './parse-cluster-keys.ts';
 
-/** What `prepare` writes where the keys will be. */
+/** The placeholder that `prepare` writes to the path of the keys. */
 const reserved = { reserved_for: 'the keys of a cluster' } as const;
 
-/** What is at the path now. `keys` is undefined where nothing or only the reservation is. */
+/** The current content of the path. `keys` is `undefined` if it is empty or holds only the reservation. */
 interface Content {
-  /** For check-and-set; 0 when there never was anything. */
+  /** The version for check-and-set. It is 0 if the path was never written. */
   readonly version: number;
   readonly keys: ClusterKeys | undefined;
   readonly data?: Readonly<Record<string, unknown>>;
 }
 
 /**
- * Keeps the keys of a cluster in another Vault or OpenBao: in a KV engine of version 2, at one path. Every write uses
- * check-and-set, so that keys are never written over something else.
+ * Creates a key store that keeps the keys of a cluster in another Vault or OpenBao, at one path of a KV v2
+ * engine. Every write uses check-and-set, so existing data is never overwritten.
  *
- * `prepare` writes a reservation to the same path and reads it back. It refuses an engine that deletes versions after
- * some time.
+ * `prepare` writes a reservation to the same path and reads it back. It rejects an engine that has
+ * `delete_version_after` set.
  *
- * Wire: `POST /{kv2}/data/{path}`, `GET /{kv2}/data/{path}`. Token: create, update and read on that path. Retried: yes;
- * after a lost answer it reads first.
+ * Wire: `POST /{kv2}/data/{path}`, `GET /{kv2}/data/{path}`. Token: create, update and read on that path.
+ * Retried: yes; after a lost response, it reads the path before it writes again.
  *
- * @param source - A client or session of the other cluster, with a token. The cluster that the keys open cannot keep them: when it
- *   is sealed, nobody can read them. `rekeyCluster` refuses that.
+ * @param source - An authenticated client or session of the other cluster. A cluster cannot store its own
+ *   keys, because nobody can read them while it is sealed. `rekeyCluster` rejects such a store.
  */
 export function vaultKeyStore(source: ClientOrSession<VaultClient>, mount: string, path: string): KeyStore {
   const vault = clientOf(source);
@@ -57,7 +57,7 @@ export function vaultKeyStore(source: ClientOrSession<VaultClient>, mount: strin
     };
   };
 
-  /** Writes what may only take the place of a reservation, and returns when it can be read. */
+  /** Writes `data`, which may replace only a reservation, and returns when it can be read back. */
   const write = async (data: ClusterKeys | typeof reserved, isThere: (now: Content) => boolean) => {
     for (let attempt = 1; ; attempt++) {
       const before = await look();
@@ -71,7 +71,8 @@ export function vaultKeyStore(source: ClientOrSession<VaultClient>, mount: strin
         }
         break;
       } catch (error) {
-        // Someone else wrote at the same time, or the answer was lost and the write was not: look again.
+        // Someone else wrote concurrently, or the write was applied and its response was lost. Read the path
+        // again.
         if (isVaultError(error, 'INVALID_INPUT') || attempt === 3) throw error;
         if (!isVaultError(error, 'CHECK_AND_SET_FAILED') && !isThere(await look())) throw error;
       }
@@ -93,7 +94,7 @@ export function vaultKeyStore(source: ClientOrSession<VaultClient>, mount: strin
       .withNamespace('')
       .sys.sealStatus()
       .catch((error: unknown) => {
-        // A gateway may let only the secrets through.
+        // A gateway may allow only the paths of secrets.
         if (isBlocked(error)) return undefined;
         throw error;
       });
@@ -115,7 +116,8 @@ export function vaultKeyStore(source: ClientOrSession<VaultClient>, mount: strin
       if (keys !== undefined) throw keysExist(name);
       await write(reserved, now => now.keys === undefined && now.version > version);
       if (version > 0) return;
-      // That needed "create", and the keys will need "update". This write proves the right and changes nothing.
+      // The first write needed "create", but saving the keys will need "update". This write tests that
+      // capability, and its failing check-and-set changes nothing.
       await kv.write(path, reserved, { cas: 0 }).catch((error: unknown) => {
         if (!isVaultError(error, 'CHECK_AND_SET_FAILED')) throw error;
       });

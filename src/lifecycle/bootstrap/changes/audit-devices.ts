@@ -7,7 +7,10 @@ import type { BootstrapRun } from '../bootstrap-run.ts';
 import { type BootstrapChange, slashed } from './change.ts';
 import { compareFields, type Forms, flag, optionFields, text } from './compare-fields.ts';
 
-/** Not `uri`, `headers` and `prefix`, which can carry the key of a log service. */
+/**
+ * `uri`, `headers` and `prefix` are left out so that they stay hidden: they can contain the API key of a log
+ * service.
+ */
 const forms: Forms = {
   type: text,
   description: text,
@@ -26,7 +29,7 @@ const forms: Forms = {
   }),
 };
 
-/** Enables the devices that are missing. Servers cannot change one that exists. */
+/** Enables the audit devices that are missing. Servers cannot modify an existing one. */
 export async function applyAudit(
   run: BootstrapRun,
   vault: VaultClient,
@@ -51,7 +54,7 @@ export async function applyAudit(
       );
       continue;
     }
-    // The init has made it, from the server's configuration.
+    // Initialization created this device from the server's configuration.
     if (ledger.isNewCluster) ledger.record(creation);
     const fields = compareFields(forms, fieldsOf(device), fieldsOf(found));
     if (found.type === device.type)
@@ -69,7 +72,7 @@ export async function applyAudit(
   }
 }
 
-/** Returns false if the server takes devices from its configuration only. */
+/** Enables a device. Returns false if the server accepts audit devices only from its configuration file. */
 async function enable(
   run: BootstrapRun,
   vault: VaultClient,

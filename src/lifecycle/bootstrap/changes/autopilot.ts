@@ -2,7 +2,7 @@ import type { VaultClient } from '../../../client.ts';
 import type { BootstrapRun } from '../bootstrap-run.ts';
 import { compareFields, count, type Forms, flag, seconds, splitFields } from './compare-fields.ts';
 
-/** To a server, 0 means its default. */
+/** Servers treat 0 as their default value, so it is normalized to that. */
 const forms: Forms = {
   cleanup_dead_servers: flag,
   dead_server_last_contact_threshold: value => seconds(value) || 86_400,

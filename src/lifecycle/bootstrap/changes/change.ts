@@ -1,7 +1,7 @@
-/** One thing that a bootstrap creates or changes. Contains no secret. */
+/** One resource that a bootstrap creates or changes. It contains no secret. */
 export interface BootstrapChange {
   readonly action: 'create' | 'update' | 'revoke';
-  /** Later versions may have more kinds. */
+  /** The type of the resource. Later versions may add more. */
   readonly kind:
     | 'cluster'
     | 'member'
@@ -14,11 +14,14 @@ export interface BootstrapChange {
     | 'secret-id'
     | 'root-token'
     | (string & {});
-  /** Such as `node2`, `secret/` or `approle/shop`. Empty for what a cluster has only once. */
+  /**
+   * The name of the resource, such as `node2`, `secret/` or `approle/shop`. It is empty for those that a
+   * cluster has only one of.
+   */
   readonly name: string;
   /**
-   * The fields that differ, by Vault's names. Durations are seconds, and what may be secret is `(hidden)`. `from` is
-   * missing if there is no old value, or if it could not be read.
+   * The fields that differ, under Vault's names. Durations are in seconds, and values that may be secret are
+   * shown as `(hidden)`. `from` is missing if there is no old value, or if it could not be read.
    */
   readonly fields: Readonly<Record<string, { readonly from?: unknown; readonly to: unknown }>>;
 }
@@ -26,14 +29,16 @@ export interface BootstrapChange {
 export type Subject = Pick<BootstrapChange, 'kind' | 'name'>;
 export type Fields = BootstrapChange['fields'];
 
-/** A difference that a bootstrap cannot remove. */
+/** A difference from the plan that a bootstrap cannot resolve. */
 export interface Conflict extends Omit<BootstrapChange, 'action'> {
-  /** True if a run throws because of it. Otherwise it goes on, and has the message in `nextSteps`. */
+  /**
+   * True if a run throws because of it. Otherwise the run continues, and lists the message in `nextSteps`.
+   */
   readonly stopsRun: boolean;
   readonly message: string;
 }
 
-/** The path of a mount or a device, as servers list it. */
+/** Returns the path of a mount or an audit device as servers list it, with one trailing slash. */
 export function slashed(path: string): string {
   return `${path.replace(/^\/+|\/+$/g, '')}/`;
 }

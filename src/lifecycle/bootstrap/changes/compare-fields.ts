@@ -1,12 +1,18 @@
 import { type Duration, durationMs } from '../../../core/duration.ts';
 import type { Fields } from './change.ts';
 
-/** Turns every spelling of a value into one. */
+/** Normalizes a value, so that equivalent spellings compare as equal. */
 type Form = (value: unknown) => unknown;
-/** Only these fields are shown. Any other is compared as it is, and hidden: it may be a secret. */
+/**
+ * The normalizers by field name. Only these fields are shown in reports. Any other is compared unchanged and
+ * hidden, because it may be a secret.
+ */
 export type Forms = Readonly<Record<string, Form>>;
 
-/** Returns the fields that `wanted` sets and that differ from `found`. Without `found`, all of them. */
+/**
+ * Returns the fields that `wanted` sets and that differ from `found`. Without `found`, it returns all of
+ * them.
+ */
 export function compareFields(forms: Forms, wanted: object, found?: object): Fields {
   const old = new Map(Object.entries(found ?? {}));
   const different = Object.entries(wanted).flatMap(([name, value]) => {
@@ -51,7 +57,10 @@ export function count(value: unknown): unknown {
   return Number.isSafeInteger(Number(value ?? 0)) ? Number(value ?? 0) : text(value);
 }
 
-/** Servers cut off fractions of a second. What is no duration stays as it is, for the server to refuse. */
+/**
+ * Normalizes a duration to whole seconds, as servers do. An invalid one is left unchanged for the server to
+ * reject.
+ */
 export function seconds(value: unknown): unknown {
   try {
     return Math.trunc(durationMs((value || 0) as Duration) / 1000);
@@ -60,7 +69,7 @@ export function seconds(value: unknown): unknown {
   }
 }
 
-/** A list whose order means nothing. Servers also take a string with commas. */
+/** Returns a normalizer for an unordered list. Servers also accept a comma-separated string. */
 export function setOf(each: (item: string) => string = text): Form {
   return value => {
     const items: unknown[] = Array.isArray(value) ? value : text(value).split(',');

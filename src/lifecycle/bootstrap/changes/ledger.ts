@@ -4,13 +4,13 @@ import { NotConvergedError } from '../../../seal/errors.ts';
 import type { BootstrapChange, Conflict, Subject } from './change.ts';
 
 /**
- * Records what a bootstrap changes. A dry run and a run go through the same steps, which hand each write to `make`
- * together with its description.
+ * Records what a bootstrap changes. A dry run and a real run execute the same steps, which pass each write to
+ * `apply` together with its description.
  */
 export class Ledger {
   readonly changes: BootstrapChange[] = [];
   readonly conflicts: Conflict[] = [];
-  /** What the changes alone do not say, for `nextSteps`. */
+  /** Remarks that the list of changes does not convey. They are added to `nextSteps`. */
   readonly notes: string[] = [];
   readonly planOnly: boolean;
 
@@ -23,7 +23,7 @@ export class Ledger {
     return this.#find({ kind: 'cluster', name: '' }) !== undefined;
   }
 
-  /** Makes a change, unless this is a dry run. An update without fields is none. */
+  /** Records a change, and writes it unless this is a dry run. An update without fields is skipped. */
   async make<Result>(change: BootstrapChange, write: () => Promise<Result>): Promise<Result | undefined> {
     if (isEmpty(change)) return undefined;
     const result = this.planOnly ? undefined : await write();
@@ -31,24 +31,26 @@ export class Ledger {
     return result;
   }
 
-  /** For a change that is not one write, such as a node that comes to vote. */
+  /** Records a change that is not a single write, such as a node becoming a voter. */
   record(change: BootstrapChange): void {
     if (!isEmpty(change) && !this.isOnlyPlanned(change)) this.changes.push(change);
   }
 
-  /** Whether a run would have created this by now, and the dry run has not. */
+  /** Returns whether a real run would have created this resource by now, while the dry run has not. */
   isOnlyPlanned(subject: Subject): boolean {
     return this.planOnly && this.#find(subject)?.action === 'create';
   }
 
-  /** Returns `undefined` in the dry run of a new cluster, which cannot answer yet. */
+  /**
+   * Performs a read. Returns `undefined` in the dry run of a new cluster, which cannot serve requests yet.
+   */
   async read<Value>(read: () => Promise<Value>): Promise<Value | undefined> {
     return this.planOnly && this.isNewCluster ? undefined : await read();
   }
 
   /**
-   * Reads what a write will replace. A token may write what it may not read: then a run writes without comparing, and
-   * a dry run throws.
+   * Reads the value that a write will replace. A token may be allowed to write what it cannot read. A real
+   * run then writes without comparing, and a dry run throws.
    */
   async readOld<Value extends object>(
     read: () => Promise<Value | undefined>,
@@ -63,7 +65,7 @@ export class Ledger {
     }
   }
 
-  /** Records a difference that stays, if it has any fields. */
+  /** Records a conflict that does not stop the run, unless it has no fields. */
   leave(subject: Subject, fields: Conflict['fields'], advice: string): void {
     const names = Object.keys(fields).join(', ');
     if (names === '') return;
@@ -71,7 +73,7 @@ export class Ledger {
     this.conflicts.push({ ...subject, fields, stopsRun: false, message });
   }
 
-  /** Records a difference with which a run cannot finish. */
+  /** Records a conflict that prevents the run from finishing. */
   stop(subject: Subject, fields: Conflict['fields'], message: string): void {
     this.conflicts.push({ ...subject, fields, stopsRun: true, message });
   }
@@ -80,7 +82,9 @@ export class Ledger {
     return this.conflicts.some(({ stopsRun }) => stopsRun);
   }
 
-  /** Ends a run that cannot finish. A dry run goes on, to show the other differences. */
+  /**
+   * Throws if a conflict prevents the run from finishing. A dry run continues, to show the other differences.
+   */
   throwIfStopped(): void {
     if (this.planOnly || !this.isStopped) return;
     const missing = this.conflicts.filter(({ stopsRun }) => stopsRun).map(({ message }) => message);

@@ -6,7 +6,10 @@ import { readPolicy } from '../../../policy/read-policy.ts';
 import type { BootstrapRun } from '../bootstrap-run.ts';
 import { roleName } from './roles.ts';
 
-/** Warns if the changes of a dry run take the right to write policies from its own login. No later run could undo that. */
+/**
+ * Warns in a dry run if the planned changes would remove its own login's permission to write policies. No
+ * later run could undo that.
+ */
 export async function findLockout({ ledger, call }: BootstrapRun, vault: VaultClient): Promise<string[]> {
   const updates = ledger.changes.filter(
     ({ action, fields }) => action === 'update' && ('policy' in fields || 'token_policies' in fields),
@@ -31,7 +34,8 @@ export async function findLockout({ ledger, call }: BootstrapRun, vault: VaultCl
     const future = async (name: string) => String(planned('policy', name, 'policy') ?? (await present(name)));
     if (await writesPolicies([...next, ...inherited], future)) return [];
   } catch (error) {
-    // A login that may not read its policies, or a policy that has its own note.
+    // No warning is possible if the login cannot read its policies. An invalid policy already has a note of
+    // its own.
     if (isBlocked(error)) return [];
     if (error instanceof InvalidInputError && error.where === 'policy') return [];
     throw error;

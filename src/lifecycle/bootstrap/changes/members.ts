@@ -5,7 +5,10 @@ import type { SealStatus } from '../../../sys/routes.ts';
 import type { BootstrapRun } from '../bootstrap-run.ts';
 import { compareFields, flag } from './compare-fields.ts';
 
-/** Records which nodes have to join, be unsealed or come to vote. Returns the members as they are before that. */
+/**
+ * Records which nodes must join, be unsealed or become voters. Returns the raft configuration before those
+ * changes.
+ */
 export async function compareMembers(
   run: BootstrapRun,
   vault: VaultClient,
@@ -19,7 +22,7 @@ export async function compareMembers(
     const status = run.statuses[index] as SealStatus;
     const subject = { kind: 'member', name: node.id };
     const server = configuration?.servers.find(({ node_id }) => node_id === node.id);
-    // A run waits instead: the node may be on its way in.
+    // Only a dry run checks this. A real run waits instead, because the node may still be joining.
     const obstacle =
       ledger.planOnly &&
       !ledger.isNewCluster &&
@@ -36,7 +39,9 @@ export async function compareMembers(
   return configuration;
 }
 
-/** Why a run would wait for this node in vain. `votes` is `undefined` for a node that is no member. */
+/**
+ * Returns why a run would wait for this node in vain. `votes` is `undefined` for a node that is not a member.
+ */
 async function findObstacle(
   run: BootstrapRun,
   vault: VaultClient,

@@ -19,7 +19,7 @@ import {
 
 const ttl = (value: unknown): unknown => (value === 'system' ? 0 : seconds(value));
 
-/** What a run changes in an engine that exists. None of it touches the engine's data. */
+/** The settings that a run tunes on an existing engine. None of them affects the engine's data. */
 const tunable: Forms = {
   description: text,
   default_lease_ttl: ttl,
@@ -43,7 +43,7 @@ const forms: Forms = {
   allowed_managed_keys: setOf(),
 };
 
-/** Enables the engines that are missing, tunes those that differ, and waits until each answers. */
+/** Enables the engines that are missing, tunes those that differ, and waits until each is ready. */
 export async function applyMounts(
   run: BootstrapRun,
   vault: VaultClient,
@@ -91,7 +91,7 @@ async function tune(
       vault.sys.mounts.tune(subject.name, settings, call),
     );
   } catch (error) {
-    // The engine works as it is, and an administrator need not be allowed to tune it.
+    // The engine works without this change, and the administrator may lack permission to tune it.
     if (!isVaultError(error, 'PERMISSION_DENIED') && !isVaultError(error, 'INVALID_REQUEST')) throw error;
     ledger.leave(subject, fields, `tune it yourself, because the server refused (${error.message})`);
   }
@@ -115,15 +115,15 @@ function fieldsOf(mount: MountRequest | MountInfo): object {
   };
 }
 
-/** Tells whether a request makes a KV engine of version 2. */
+/** Returns whether a mount request creates a KV v2 engine. */
 export function isKv2(request: MountRequest): boolean {
   const { type, version } = asListed(request);
   return type === 'kv' && version === '2';
 }
 
 /**
- * Tells whether a KV engine of version 2 can be used on the node that `vault` speaks to. A new one refuses everything for
- * a moment, through a standby of OpenBao for about a second.
+ * Returns whether a KV v2 engine is ready on the node that `vault` connects to. A new engine briefly rejects
+ * all requests, and does so for about a second on an OpenBao standby.
  */
 export async function isUpgraded(vault: VaultClient, mount: string, options: CallOptions): Promise<boolean> {
   try {
@@ -132,9 +132,10 @@ export async function isUpgraded(vault: VaultClient, mount: string, options: Cal
   } catch (error) {
     const { errors = [] } = error as { readonly errors?: readonly string[] };
     if (errors.some(text => /[Uu]pgrad(?:ing|e from)|no handler for route/.test(text))) return false;
-    // These are the server's own word that no engine of version 2 is there.
+    // With these errors, the server itself states that there is no KV v2 engine at this path.
     if (isVaultError(error, 'UNSUPPORTED_BY_SERVER') || isVaultError(error, 'NOT_FOUND')) throw error;
-    // An administrator need not have access to secrets. The client repeats what a new engine refuses.
+    // The administrator may have no access to secrets. Assuming readiness is safe, because the client retries
+    // the requests that a new engine rejects.
     if (isBlocked(error)) return true;
     throw error;
   }
@@ -155,7 +156,10 @@ async function untilUpgraded(root: VaultClient, mount: string, options: CallOpti
   );
 }
 
-/** Type and version as the server will list them: it takes `kv-v2` for `kv` with version 2, whatever the options say. */
+/**
+ * Returns the type and version as the server will list them. It treats `kv-v2` as `kv` with version 2,
+ * regardless of the options.
+ */
 function asListed(mount: MountRequest | MountInfo): { type: string; version: string | undefined } {
   const type = (mount.type === 'plugin' && 'plugin_name' in mount && mount.plugin_name) || mount.type;
   const alias = /^kv-v([12])$/.exec(type);

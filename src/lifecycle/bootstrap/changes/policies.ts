@@ -7,10 +7,13 @@ import type { PolicyRequest } from '../../../sys/routes.ts';
 import type { BootstrapRun } from '../bootstrap-run.ts';
 import { compareFields, type Forms, flag, text } from './compare-fields.ts';
 
-/** The policies that servers make and list. */
+/** The policies that servers create themselves and include in their list. */
 export const builtInPolicies: readonly string[] = ['root', 'default', 'default-ceiling'];
 
-/** What OpenBao keeps beside the text, and resets at a write that does not set it. */
+/**
+ * The fields that OpenBao stores beside the policy text, with the values to which a write that omits them
+ * resets them.
+ */
 const unset = {
   expiration: '',
   allow_slashes_in_identity_templates: false,
@@ -53,7 +56,10 @@ export function policyName(name: string): string {
   return name.trim().toLowerCase();
 }
 
-/** Without what depends on the editor. Servers decode base64, which HCL never is. */
+/**
+ * Normalizes line endings and surrounding whitespace, which depend on the editor. It also decodes base64, as
+ * servers do; valid HCL is never valid base64.
+ */
 function policyText(value: unknown): string {
   const packed = text(value).replace(/[\r\n]/g, '');
   const isBase64 = packed.length % 4 === 0 && /^[a-z\d+/]+={0,2}$/i.test(packed);

@@ -17,7 +17,7 @@ import {
 } from './compare-fields.ts';
 import { policyName } from './policies.ts';
 
-/** Not `role_id`, which is half of a login, or all of it. */
+/** `role_id` is left out so that it stays hidden: it is half of a role's credentials, or all of them. */
 const forms: Forms = {
   bind_secret_id: flag,
   local_secret_ids: flag,
@@ -99,7 +99,7 @@ async function applyRole(
     checkLocal(run, planned, found);
   }
   const write = found === undefined ? planned : withoutLocal(planned);
-  // A role that could not be read may be missing, also if the plan sets nothing in it.
+  // A role that could not be read may not exist, so it is written even if the plan sets no fields.
   const isNew = old === 'absent' || (old === 'unknown' && Object.keys(fields).length === 0);
   await ledger.make({ action: isNew ? 'create' : 'update', ...subject, fields }, () =>
     writeRole(run, vault, write),
@@ -122,14 +122,14 @@ async function writeRole(run: BootstrapRun, vault: VaultClient, planned: Planned
   try {
     await approle.writeRole(role, request, run.call);
   } catch (error) {
-    // The role exists after all, for example from a try whose answer was lost.
+    // The role already exists, for example from an attempt whose response was lost.
     if (!isVaultError(error) || !/local_secret_ids can only be modified/.test(error.message)) throw error;
     await approle.writeRole(role, withoutLocal(planned).request, run.call);
     checkLocal(run, planned, await approle.readRole(role, run.call));
   }
 }
 
-/** Servers refuse `local_secret_ids` for a role that exists, also with the value that it has. */
+/** Servers reject `local_secret_ids` for an existing role, even if the value is unchanged. */
 function withoutLocal(planned: PlannedRole): PlannedRole {
   return { ...planned, request: { ...planned.request, local_secret_ids: undefined } };
 }
@@ -145,7 +145,7 @@ function checkLocal({ ledger }: BootstrapRun, { mount, role, request }: PlannedR
   );
 }
 
-/** Servers still take three older names. */
+/** Maps the three deprecated field names that servers still accept to their current names. */
 function withNewNames(request: AppRoleRequest): object {
   const { policies, period, bound_cidr_list, ...rest }: Record<string, unknown> = { ...request };
   return { token_policies: policies, token_period: period, secret_id_bound_cidrs: bound_cidr_list, ...rest };

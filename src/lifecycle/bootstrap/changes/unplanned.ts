@@ -11,7 +11,7 @@ import { roleName } from './roles.ts';
 
 const builtInType = /^(?:ns_)?(?:system|identity|cubbyhole|token|agent_registry)$/;
 
-/** Returns what the cluster has and the plan does not, without what servers make themselves. */
+/** Returns the resources that the cluster has and the plan does not, except for built-in ones. */
 export async function findUnplanned(
   { plan, nodes, call }: BootstrapRun,
   vault: VaultClient,
@@ -52,7 +52,9 @@ export async function findUnplanned(
   ];
 }
 
-/** The comments in which a rekey records its date. No plan can have them. */
+/**
+ * Returns whether this is the comment-only policy in which a rekey records its date. No plan can contain it.
+ */
 async function isDatePolicy(
   vault: VaultClient,
   name: string,

@@ -7,12 +7,15 @@ import { isShare, isToken, isUuid, looksRandom, wordsOf } from './key-text.ts';
 /** What `docker compose logs` and `kubectl logs` put before each line: a service or a pod, and a timestamp. */
 const logPrefix = /^(?:[a-z][a-z\d_.-]{0,39} +\| ?|\[pod\/\S+\] )?(?:\d{4}-\d\d-\d\dT[\d:.]+Z ?)?/;
 
-/** What precedes a token whose label is missing or mistyped. A token with a label of its own is another token. */
+/**
+ * Matches the text before a root token whose label is missing or mistyped. A token with any other label is
+ * not the root token.
+ */
 const lostLabel = /^\W*(?:(?:in\w+ \w+ \w+|root.token)\W+)?$/i;
 
 /** The lines of a saved output of `operator init`. Errors name a line and never quote it. */
 export class KeyLines {
-  /** Without colours, invisible characters, log prefixes and lines that are commented out. */
+  /** The lines, with colours, invisible characters, log prefixes and comments removed. */
   readonly lines: readonly string[];
   readonly where: string;
 
@@ -45,7 +48,10 @@ export class KeyLines {
     return pieces;
   }
 
-  /** Rejects a file in which a key that is missing may be in a line that was not read. Any other such line is a note. */
+  /**
+   * Rejects a file if a missing key may be on a line that the parser skipped. Any other skipped line is
+   * treated as a note.
+   */
   expectAllRead(keys: ClusterKeys): void {
     const known = Object.values(keys).flat().join(' ');
     const { found, made } = this.#count(keys);
@@ -56,7 +62,7 @@ export class KeyLines {
       const mayHaveShare = found < made || (made === 0 && isAbove) || /^\s*Key \d+:/.test(line);
       for (const word of wordsOf(line)) {
         if (known.includes(word)) continue;
-        // 32 bytes are too common in notes: checksums and other keys have that size.
+        // Values of 32 bytes are ignored, because notes often contain checksums and other keys of that size.
         const isWhole = isShare(word) && (looksRandom(word) || word.length > 64);
         const isPart = isAbove && found > 0 && found < made && looksRandom(word);
         if (mayHaveShare && !/^.{43}=$/.test(word) && (isWhole || isPart))
@@ -74,7 +80,10 @@ export class KeyLines {
     }
   }
 
-  /** Whole shares may have been taken out on purpose, and the rest may be all that unseals a cluster. So this only warns. */
+  /**
+   * Warns if shares are missing. This is not an error, because they may have been removed on purpose, and the
+   * rest may be the only way to unseal the cluster.
+   */
   warnOfMissingShares(keys: ClusterKeys): void {
     const { found, made, index } = this.#count(keys);
     if (found === 0 || found >= made) return;
@@ -83,7 +92,7 @@ export class KeyLines {
     );
   }
 
-  /** Returns how many shares were read, and how many the line at `index` says were made. */
+  /** Returns how many shares were read, and how many the line at `index` says were created. */
   #count({ keys = [], recovery_keys = [] }: ClusterKeys): Record<'found' | 'made' | 'index', number> {
     const field = keys.length > 0 ? 'unseal_shares' : 'recovery_keys_shares';
     const count = new RegExp(`(?:initialized with|${field}"?:) *(\\d{1,3})\\b`);

@@ -1,6 +1,8 @@
 import { fromBase64, toBase64 } from '../../../core/bytes.ts';
 
-/** More than a share in hex that is encrypted for an RSA key of 16,384 bits. */
+/**
+ * An upper bound on the length of a key. It exceeds a hex share that is encrypted for a 16,384-bit RSA key.
+ */
 const longestKey = 8192;
 
 export function fromHex(text: string): Uint8Array {
@@ -15,24 +17,30 @@ export function wordsOf(line: string): string[] {
   return line.match(/(?:hv)?s(?:\.[\w-]+)+|[\w+/]+(?:[.-][\w+/]+)*={0,2}/g) ?? [];
 }
 
-/** Returns whether a word is too long and too random to be part of a note. Notes have hex: fingerprints and commits. */
+/**
+ * Returns whether a word is too long and too random to be part of a note. Hex does not count, because notes
+ * contain fingerprints and commit hashes.
+ */
 export function looksRandom(word: string): boolean {
   return !/^[0-9a-f]+$/i.test(word) && /^(?=.{16})(?:[a-z\d+/_-]*[A-Z]){5}[\w+/=-]*$/.test(word);
 }
 
-/** Returns whether a person made this share up, so that it cannot be the beginning of a random one. */
+/**
+ * Returns whether this is a placeholder that a person wrote, rather than the beginning of a real, random
+ * share.
+ */
 export function isPlaceholderShare(text: string): boolean {
   return /^(.)\1{3,}$/.test(text) || /^[\w .:-]{6,}$/.test(new TextDecoder().decode(bytesOf(text)));
 }
 
-/** The same for a token that has the prefix of a real one. */
+/** Returns whether this is a placeholder, although it has the prefix of a real token. */
 export function isPlaceholderToken(text: string): boolean {
   return /^(?:hv)?s\.(?!CAES)\S*?(?:test|root|example|dummy|fake|mock|token|abc|123|[_-]|(.)\1{3})/i.test(
     text,
   );
 }
 
-/** Returns whether this is a whole share in hex or base64: in clear, or as a PGP message. */
+/** Returns whether this is a complete share in hex or base64, either in plaintext or as a PGP message. */
 export function isShare(text: string): boolean {
   const bytes = bytesOf(text);
   if (bytes === undefined) return false;
@@ -40,7 +48,7 @@ export function isShare(text: string): boolean {
   return startsAsPgp(bytes) ? isWholePgp(bytes) : bytes.length === 32 || bytes.length === 33;
 }
 
-/** Returns whether this may be a whole share of another kind, such as one that its owner has encrypted. */
+/** Returns whether this may be a complete share of another kind, such as one that its owner has encrypted. */
 export function isOtherShare(text: string): boolean {
   const bytes = bytesOf(text);
   return (
@@ -52,13 +60,16 @@ export function isUuid(text: string): boolean {
   return /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(text);
 }
 
-/** Vault's long tokens are a protocol buffer, whose last field follows a signature and states its own length. */
+/**
+ * Returns the length that a long Vault token declares. Such a token is a protocol buffer, whose last field
+ * follows a signature and encodes its own length.
+ */
 export function statedLength(token: string): number | undefined {
   const [, field] = /^hvs\.CAES[\w-]{44}(G[a-z][A-Za-z\d]K)/.exec(token) ?? [];
   return field === undefined ? undefined : 4 + Math.ceil(((38 + (fromBase64(field)[1] as number)) * 4) / 3);
 }
 
-/** Returns whether this is a whole token as servers issue them, or one that is encrypted with PGP. */
+/** Returns whether this is a complete token as servers issue them, or one that is encrypted with PGP. */
 export function isToken(text: string): boolean {
   if (/^(?:hv)?s\.[\w.-]{24,}$/.test(text)) return text.length >= (statedLength(text) ?? 0);
   if (isUuid(text)) return true;
@@ -85,7 +96,10 @@ export function joinPieces(words: readonly string[], isWhole: (text: string) => 
   return undefined;
 }
 
-/** The first piece of a long token looks like a whole token, so the length that it states comes first. */
+/**
+ * Joins a wrapped token. The first piece of a long token looks like a complete token, so its declared length
+ * is tried first.
+ */
 export function joinToken(words: readonly string[]): string | undefined {
   return joinPieces(words, text => text.length === statedLength(text)) ?? joinPieces(words, isToken);
 }
@@ -110,7 +124,10 @@ function startsAsPgp(bytes: Uint8Array): boolean {
   return bytes[0] === 0xc1 && bytes[body] === 3 && [1, 16, 18, 25].includes(bytes[body + 9] ?? 0);
 }
 
-/** Follows the lengths of the packets (RFC 9580, 4.2.1). The last one has the encrypted data, and ends with the bytes. */
+/**
+ * Returns whether a PGP message is complete, by following its packet lengths (RFC 9580, 4.2.1). The last
+ * packet holds the encrypted data, and must end exactly where the input ends.
+ */
 function isWholePgp(bytes: Uint8Array): boolean {
   let at = 0;
   const next = (): number => bytes[at++] ?? Number.NaN;

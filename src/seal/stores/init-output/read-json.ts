@@ -1,6 +1,9 @@
 import type { KeyLines } from './key-lines.ts';
 
-/** One token of JSON, if what follows may follow it. The parser's own errors quote the text, and often name no position. */
+/**
+ * Matches one JSON token, if the text after it is valid there. `JSON.parse` cannot locate damage for us: its
+ * errors quote the text, which has keys in it, and often give no position.
+ */
 const token =
   /\s*(?:[{[:]|,(?!\s*[\]}])|[\]}]|(?:"(?:[^"\\\n]|\\.)*"|-?[\d.eE+]+|true|false|null)(?=\s*[,:\]}]))/y;
 
@@ -54,7 +57,7 @@ function scan(text: string, start: number): { readonly end: number; readonly isC
   return { end, isComplete: true };
 }
 
-/** Returns `undefined` for what is not JSON. */
+/** Returns `undefined` if the text is not valid JSON. */
 export function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);

@@ -24,7 +24,7 @@ interface Entry {
   readonly label: string;
   readonly index: number;
   readonly rest: string;
-  /** Whether the label is written as printed. Any other may be part of a note. */
+  /** Whether the label is spelled exactly as the CLI prints it. Any other spelling may be part of a note. */
   readonly isExact: boolean;
 }
 
@@ -37,7 +37,7 @@ export function readText(file: KeyLines): ClusterKeys | undefined {
   const printed = new Set(entries.filter(entry => entry.isExact && read(entry)).map(({ label }) => label));
   for (const entry of entries) {
     const { label, index } = entry;
-    // Once a key is there as printed, whatever else mentions it is a note.
+    // If a key appears with its exact label, any other mention of that label is a note.
     const value = entry.isExact || !printed.has(label) ? read(entry) : undefined;
     if (value === undefined) continue;
     if ((found.get(label) ?? value) !== value)
@@ -86,7 +86,10 @@ function valueWords({ rest }: Entry): string[] {
   return wordsOf(withoutNotes(rest).replace(/^[^:]*:/, ''));
 }
 
-/** A share may be typed in groups. A note after a share that is too short is left out, because it could fill the gap. */
+/**
+ * Returns the pieces of a share, which may be typed in groups or wrapped. A note after a truncated share is
+ * left out, because its words could pad the share to a valid length.
+ */
 function piecesOf(file: KeyLines, entry: Entry): string[] {
   const [first = '', ...more] = valueWords(entry);
   const isGrouped = more.length > 2 && more.slice(0, -1).every(word => word.length === first.length);
@@ -94,7 +97,10 @@ function piecesOf(file: KeyLines, entry: Entry): string[] {
   return hasNote ? [first] : [first, ...more, ...file.wrappedAfter(entry.index)];
 }
 
-/** The text form never has hex, so 64 digits are more likely a share that lost its end than a single key. */
+/**
+ * The text format never has hex, so 64 digits are more likely a truncated share than the key of a
+ * single-share cluster.
+ */
 function isTextShare(text: string): boolean {
   if (text.length === 64) return false;
   // A PGP message states its own length, so it needs no padding.
@@ -109,7 +115,8 @@ function readShare(file: KeyLines, entry: Entry): string | undefined {
   if (share !== undefined) return asBase64(share);
   const isAlone = more.length === 0 && !file.wrappedAfter(entry.index).some(looksRandom);
   if (isAlone && (isOtherShare(first) || (entry.isExact && isPlaceholderShare(first)))) return first;
-  // Without its padding, a single key differs from a share that lost a character only by the count.
+  // Without its padding, the key of a single-share cluster looks like a share that lost a character. Only the
+  // line with the number of shares tells them apart.
   if (isAlone && isShare(`${first}=`) && file.lines.some(line => line.includes('initialized with 1 key')))
     return first;
   if (!entry.isExact && !looksRandom(first)) return undefined;
@@ -131,7 +138,8 @@ function readToken(file: KeyLines, entry: Entry): string | undefined {
     joinToken([first, ...below]) ??
     wordsOf(entry.isExact ? entry.rest : '').find(word => isToken(word) && !isUuid(word));
   if (token !== undefined) {
-    // A long token that does not state its length may go on in the next line, or after a damaged character.
+    // A long token that does not state its length may continue on the next line, or after a damaged
+    // character.
     const mayGoOn = token.startsWith('hvs.CAES') && statedLength(token) === undefined;
     const after = text.slice(text.indexOf(first) + first.length);
     if (!mayGoOn || (token === first && !/^\S+\w/.test(after) && !looksRandom(below[0] ?? ''))) return token;
