@@ -69,7 +69,7 @@ export async function askNode<Answer>(
       ask(node, { signal: during, timeoutMs, repeat: 'never' });
     const done = await runAtMost(timeoutMs, asking, { signal, where: address });
     if (done !== undefined) return { address, answer: done.value };
-    const message = `${address}: no complete answer within ${timeoutMs} ms`;
+    const message = `${address}: no complete response within ${timeoutMs} ms`;
     return { address, error: new VaultError('TIMEOUT', message, { retryable: true }) };
   } catch (error) {
     if (!isVaultError(error) || error.code === 'ABORTED' || error.code === 'INVALID_INPUT') throw error;

@@ -29,9 +29,9 @@ export function checkNodes(nodes: readonly ClusterNode[]): void {
       throw new InvalidInputError(`nodes[${index}].id`, "must be the node_id of the server's configuration");
     }
     const address = oneNode(node.vault, `nodes[${index}]`);
-    if (ids.has(node.id)) throw new InvalidInputError(`nodes[${index}].id`, `${node.id} is there twice`);
+    if (ids.has(node.id)) throw new InvalidInputError(`nodes[${index}].id`, `${node.id} is listed twice`);
     if (addresses.has(address))
-      throw new InvalidInputError(`nodes[${index}].vault`, `${address} is there twice`);
+      throw new InvalidInputError(`nodes[${index}].vault`, `${address} is listed twice`);
     ids.add(node.id);
     addresses.add(address);
   }

@@ -48,6 +48,6 @@ export async function expectOneCluster(
   const told = [...clusters].map(([id, addresses]) => `${addresses.join(', ')} to ${id}`).join('; ');
   throw new VaultError(
     'CLUSTER_MISMATCH',
-    `${where}: the nodes of this client belong to ${clusters.size} clusters: ${told}; nothing was done. Give it the nodes of one`,
+    `${where}: the nodes of this client belong to ${clusters.size} clusters: ${told}; nothing was done. Give it the nodes of one cluster`,
   );
 }

@@ -13,8 +13,8 @@ export class InitHalfDoneError extends VaultError {
     const { during = 'init' } = options;
     const what =
       during === 'init'
-        ? `${node} holds a half-made cluster ("cluster already has state"): an earlier init was cut off, or was given a PGP key that cannot encrypt. Nobody has keys to it and it holds no data`
-        : `${node} was stopped while it joined, and cannot go on from there ("cluster already has state"). It holds no data that the other nodes do not have`;
+        ? `${node} holds a partially initialized cluster ("cluster already has state"): an earlier init was interrupted, or was given a PGP key that cannot encrypt. Nobody has keys to it and it holds no data`
+        : `${node} was stopped while it was joining, and cannot resume ("cluster already has state"). It holds no data that the other nodes do not have`;
     super(
       'INIT_HALF_DONE',
       `${during}: ${what}. Stop this node, move its data directory aside, start it with an empty one, and run this again`,

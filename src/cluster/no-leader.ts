@@ -18,7 +18,7 @@ export function noLeader(where: string, views: readonly LeaderView[]): VaultErro
   const sealed = views.some(({ problem }) => problem === 'SEALED');
   const away = views.some(({ problem }) => problem !== undefined && problem !== 'SEALED');
   const missing = [
-    ...(away ? ['start those that do not answer'] : []),
+    ...(away ? ['start those that do not respond'] : []),
     ...(sealed ? ['unseal the sealed ones'] : []),
   ];
   const advice = [
@@ -27,7 +27,7 @@ export function noLeader(where: string, views: readonly LeaderView[]): VaultErro
       ? [`more than half of the members must be up and unsealed: ${missing.join(' and ')}`]
       : []),
     ...(away && views.length > 1 && !unknown
-      ? ['if they are lost for good, "planRecovery" says how to go on']
+      ? ['if they are lost for good, "planRecovery" says how to recover']
       : []),
   ];
   const message = [`${where}: no node is active: ${views.map(describe).join('; ')}`, ...advice].join('; ');
@@ -36,7 +36,7 @@ export function noLeader(where: string, views: readonly LeaderView[]): VaultErro
 
 export function describe({ address, leader, problem }: LeaderView): string {
   if (problem === 'SEALED') return `${address} is sealed`;
-  if (problem !== undefined) return `${address} did not answer (${problem})`;
+  if (problem !== undefined) return `${address} did not respond (${problem})`;
   const named = leader?.leader_address ?? '';
   return `${address} is a standby and names ${named === '' ? 'nobody' : named}`;
 }

@@ -10,6 +10,6 @@ export function oneNode(vault: VaultClient, where: string): string {
   if (address !== undefined && others.length === 0) return address;
   throw new InvalidInputError(
     'vault',
-    `${where} is about one node; this client has ${vault.nodes.length}: use vault.withNode(address)`,
+    `${where} works on a single node; this client has ${vault.nodes.length}: use vault.withNode(address)`,
   );
 }

@@ -51,7 +51,7 @@ export async function explainEndedToken(
     .then(findRoutes)
     .then(() => false, isRefusal);
   if (!hasEnded) return error;
-  const message = `${where}: the token expired, was revoked or lost its rights during the ceremony. ${state}`;
+  const message = `${where}: the token expired, was revoked or lost its permissions during the ceremony. ${state}`;
   const code = isVaultError(error, 'SESSION_EXPIRED') ? error.code : 'PERMISSION_DENIED';
   return new VaultError(code, message, { cause: error });
 }

@@ -44,7 +44,7 @@ export function checkPgpKey(key: unknown, where: string, nowMs: number = Date.no
     throw refusal('is not base64');
   }
   const packets = readPackets(bytes);
-  if (packets === undefined) throw refusal('is not a PGP key, or is cut off');
+  if (packets === undefined) throw refusal('is not a PGP key, or is truncated');
   if (packets.some(({ tag }) => tag === 5 || tag === 7))
     throw refusal('is a secret key; never hand that out, export the public one');
   if (packets[0]?.tag !== 6) throw refusal('does not begin with a public key');
@@ -54,7 +54,9 @@ export function checkPgpKey(key: unknown, where: string, nowMs: number = Date.no
   if (primary === undefined) throw refusal('does not begin with a public key of a version this server knows');
   if (primary.revoked) throw refusal('is revoked');
   if (primary.createdSeconds > nowSeconds)
-    throw refusal('is dated in the future; compare the clocks of this machine and of the one that made it');
+    throw refusal(
+      'is dated in the future; compare the clocks of this machine and of the one that created it',
+    );
   if (expired(primary, nowSeconds)) throw refusal('has expired');
   const usable = [primary, ...subkeys].some(
     candidate =>

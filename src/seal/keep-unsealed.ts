@@ -122,7 +122,7 @@ async function keepAllUnsealed(
   if (typeof options?.hold !== 'function') {
     throw new InvalidInputError(
       'hold',
-      'must be a function that returns true for a node that has to stay sealed; () => false opens every restarted one',
+      'must be a function that returns true for a node that has to stay sealed; () => false unseals every restarted node',
     );
   }
   if (typeof (options.shares as { readonly next?: unknown } | undefined)?.next === 'function') {

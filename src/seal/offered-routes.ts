@@ -52,7 +52,7 @@ export async function offeredRoutes<Api extends { status(options?: CallOptions):
     : `set ${vaultOption} in the configuration of the server and restart it`;
   throw new VaultError(
     'UNSUPPORTED_BY_SERVER',
-    `${where}: the token is missing, has expired or lacks the rights: ${token}, or ${option}`,
+    `${where}: the token is missing, has expired or lacks permission: ${token}, or ${option}`,
     {
       cause: refused,
     },

@@ -152,7 +152,7 @@ export async function unsealOnce(
       const why = explainRejection(intake.taken.length, threshold, found);
       throw new SharesRejectedError(
         node,
-        `unsealNode: ${node} refused the shares: ${why}. ${missedRekeyAdvice}`,
+        `unsealNode: ${node} rejected the shares: ${why}. ${missedRekeyAdvice}`,
         {
           cause: attempt.refusal,
         },
@@ -175,7 +175,7 @@ export async function unsealOnce(
         lookMs: 5000,
         signal,
         missing: () =>
-          `${node} took the shares and is still sealed; check its log. A node that joins after a rekey can try them before it has the new key: run this again`,
+          `${node} accepted the shares and is still sealed; check its log. A node that joins after a rekey can try them before it has the new key: run this again`,
       },
     );
     return { ...opened, wrongShares };

@@ -17,7 +17,7 @@ export function checkShares(shares: readonly Uint8Array[], least: number): Uint8
     if (!isBytes(rows[index])) {
       throw new InvalidInputError(
         `shares[${index}]`,
-        'must be a Uint8Array; parseShare makes one from hex or base64 text',
+        'must be a Uint8Array; parseShare creates one from hex or base64 text',
       );
     }
   }
@@ -34,7 +34,7 @@ export function checkShares(shares: readonly Uint8Array[], least: number): Uint8
     if (row.length !== length) {
       throw new ShamirError(
         'SHARES_INVALID',
-        `shares[${index}]: has ${row.length} bytes and shares[0] has ${length}; shares of one secret are equally long, so one is cut or of another secret`,
+        `shares[${index}]: has ${row.length} bytes and shares[0] has ${length}; shares of one secret are equally long, so one is truncated or belongs to another secret`,
         [0, index],
       );
     }

@@ -55,7 +55,10 @@ export function formatShare(share: Uint8Array, format: ShareFormat): string {
 
 function fromHexCodes(codes: Uint16Array, count: number): Uint8Array {
   if (count % 2 === 1) {
-    throw new InvalidInputError('share', `has ${count} hex digits, an odd number; one is missing or twice`);
+    throw new InvalidInputError(
+      'share',
+      `has ${count} hex digits, an odd number; one is missing or duplicated`,
+    );
   }
   if (count === AMBIGUOUS) {
     throw new InvalidInputError(

@@ -135,7 +135,7 @@ function byteSource(pool: Uint8Array, start: number, random: Random): () => numb
   return () => {
     if (at === pool.length) {
       if (++refills > MOST_REFILLS) {
-        throw new InvalidInputError('options.random', 'repeats itself; it is no source of random bytes');
+        throw new InvalidInputError('options.random', 'repeats itself; it is not a source of random bytes');
       }
       draw(random, pool.subarray(start));
       at = start;

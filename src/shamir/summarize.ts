@@ -21,8 +21,8 @@ export function summarizeAgreement(
       return `Wrong: ${names(others)}. The other ${good} fit one secret. ${certain}${repeated}`;
     case 'probable':
       return (
-        `Without ${names(others)} the other ${good} shares fit one secret. Accidents look like this, but it ` +
-        `proves nothing about anybody: false shares can make right ones look so. Read them in again, or add ` +
+        `Without ${names(others)} the other ${good} shares fit one secret. This is typical of a mistake, but it ` +
+        `proves nothing about anybody: forged shares can make correct ones look wrong. Enter them again, or add ` +
         `a share, before drawing a conclusion.${repeated}`
       );
   }
@@ -34,9 +34,9 @@ export function summarizeUndecided(why: UndecidedReason, compared: number, thres
     case 'too-few':
       return `Just ${compared} shares have an x coordinate of their own and ${threshold} are needed. Add shares.`;
     case 'no-surplus':
-      return `Just ${threshold} shares to compare, and any ${threshold} fit some secret: nothing is proven. One more share shows an error, two more name it.`;
+      return `Just ${threshold} shares to compare, and any ${threshold} fit some secret: nothing is proven. One more share detects an error, and two more identify the wrong share.`;
     case 'too-many-wrong':
-      return `The ${compared} shares contradict each other in more than one way: too many are wrong, or the threshold is not ${threshold}. Add right ones.`;
+      return `The ${compared} shares contradict each other in more than one way: too many are wrong, or the threshold is not ${threshold}. Add correct shares.`;
   }
 }
 

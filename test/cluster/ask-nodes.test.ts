@@ -28,7 +28,7 @@ it('a node that hangs is given up after its time, and its requests with it', asy
   expect(first?.answer).toBe('here');
   expect(second?.error).toMatchObject({
     code: 'TIMEOUT',
-    message: `${second?.address}: no complete answer within 20 ms`,
+    message: `${second?.address}: no complete response within 20 ms`,
   });
   expect(hanging?.aborted).toBe(true);
 });

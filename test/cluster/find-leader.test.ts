@@ -25,9 +25,9 @@ it('what a standby says of a dead leader is told, and not believed', async () =>
   const error = await findLeader(vault).catch((thrown: unknown) => thrown);
   expect(isVaultError(error, 'NO_ACTIVE_NODE') && error.retryable).toBe(true);
   expect((error as Error).message).toBe(
-    'findLeader: no node is active: http://10.0.0.1:8200 is a standby and names http://10.0.0.2:8200; http://10.0.0.2:8200 did not answer (NETWORK); ' +
-      'http://10.0.0.3:8200 is sealed; more than half of the members must be up and unsealed: start those that do not answer ' +
-      'and unseal the sealed ones; if they are lost for good, "planRecovery" says how to go on',
+    'findLeader: no node is active: http://10.0.0.1:8200 is a standby and names http://10.0.0.2:8200; http://10.0.0.2:8200 did not respond (NETWORK); ' +
+      'http://10.0.0.3:8200 is sealed; more than half of the members must be up and unsealed: start those that do not respond ' +
+      'and unseal the sealed ones; if they are lost for good, "planRecovery" says how to recover',
   );
 });
 
@@ -220,9 +220,9 @@ it('a node that stands still is named when there is no leader', async () => {
   await vi.advanceTimersByTimeAsync(5000);
   expect(await told).toEqual([
     expect.stringContaining(
-      'no node is active: http://10.0.0.1:8200 did not answer (TIMEOUT); http://10.0.0.2:8200 is a standby',
+      'no node is active: http://10.0.0.1:8200 did not respond (TIMEOUT); http://10.0.0.2:8200 is a standby',
     ),
-    expect.stringContaining('here: no node is active: http://10.0.0.1:8200 did not answer (TIMEOUT)'),
+    expect.stringContaining('here: no node is active: http://10.0.0.1:8200 did not respond (TIMEOUT)'),
   ]);
 });
 

@@ -36,7 +36,7 @@ async function bootstrap(plan: Partial<BootstrapPlan>, planOnly: boolean, token 
   const report = await bootstrapCluster(nodes, { ...base, ...plan }, { planOnly, token });
   const { changes = [], conflicts = [], unplanned = [], nextSteps } = report;
   expect(writes).toHaveLength(
-    planOnly ? 0 : changes.length + nextSteps.filter(step => step.includes('refused')).length,
+    planOnly ? 0 : changes.length + nextSteps.filter(step => step.includes('server rejected')).length,
   );
   return { changes, conflicts, unplanned, nextSteps };
 }

@@ -244,7 +244,7 @@ describe('bootstrapCluster', () => {
     );
     expect(report.rootTokenRevoked).toBe(false);
     expect(report.nextSteps).toEqual([
-      expect.stringMatching(/^the root token is still alive, .* Add "admin" to the plan/),
+      expect.stringMatching(/^the root token is still valid, .* Add "admin" to the plan/),
     ]);
   });
 

@@ -56,7 +56,7 @@ describe('checkPgpKey', () => {
     expect(() => checkPgpKey(key, 'k', Date.parse('2020-07-01T00:00:00Z'))).not.toThrow();
     expect(() => checkPgpKey(key, 'k', Date.parse('2022-07-01T00:00:00Z'))).toThrow('k: has expired');
     expect(() => checkPgpKey(key, 'k', Date.parse('2019-07-01T00:00:00Z'))).toThrow(
-      'k: is dated in the future; compare the clocks of this machine and of the one that made it',
+      'k: is dated in the future; compare the clocks of this machine and of the one that created it',
     );
   });
 
@@ -69,7 +69,7 @@ describe('checkPgpKey', () => {
     [
       'base64 of something else',
       toBase64(new TextEncoder().encode('hello, this is no key')),
-      'is not a PGP key, or is cut off',
+      'is not a PGP key, or is truncated',
     ],
     [
       'a signature without a key',

@@ -36,7 +36,7 @@ function clusterWith(route: RegExp, change: Change) {
 
 it.each([
   ['has no recovery keys', /seal-status$|attempt$/, { n: 0, required: 0 }],
-  ['took 3 shares and wants more', /update$/, { complete: false }],
+  ['accepted 3 shares and needs more', /update$/, { complete: false }],
 ])('a rehearsal and a root token end when the server %s', async (message, route, fields) => {
   for (const procedure of [rehearseShares, generateRootToken]) {
     const { vault, keys } = clusterWith(route, () => fields);
@@ -171,7 +171,7 @@ describe('a seal migration', () => {
       origin === cluster.fake.nodes[0]?.url ? 403 : undefined,
     );
     await expect(migrate(cluster, 3, 1000)).rejects.toThrow(
-      /waiting for an active node. node1 does not answer .*node2 is a standby at index \d+ \(shamir\)/,
+      /waiting for an active node. node1 does not respond .*node2 is a standby at index \d+ \(shamir\)/,
     );
   });
 
@@ -257,6 +257,6 @@ it('a rekey of recovery shares says what the old ones are still worth', async ()
   });
   const plan = { secret_shares: 3, secret_threshold: 2, shares, keyStore: memoryStore() };
   expect((await rekeyCluster(vault, plan)).nextSteps).toContainEqual(
-    expect.stringContaining('Without the KMS key the old recovery shares open no backup'),
+    expect.stringContaining('Without the KMS key the old recovery shares cannot decrypt any backup'),
   );
 });

@@ -43,7 +43,7 @@ it('says that stored shares are of another cluster, also when the source of the 
   const shares = (async function* (): AsyncGenerator<string> {})();
   expect(await rekeyCluster(vault, { ...scheme, shares, keyStore })).toMatchObject({
     valid: 'old',
-    detail: expect.stringContaining('do not open the cluster'),
+    detail: expect.stringContaining('are not valid for the cluster'),
   });
 });
 
@@ -186,7 +186,10 @@ it('reports a mark that cannot be saved, and still says that the new shares are 
   const { vault, keys } = openCluster();
   const keyStore = { ...memoryStore(), saveMark: () => Promise.reject(new Error('disk full')) };
   const { valid, nextSteps } = await rekeyCluster(vault, { ...scheme, shares: keys, keyStore });
-  expect([valid, nextSteps?.at(-1)]).toEqual(['new', expect.stringContaining('could not save their mark')]);
+  expect([valid, nextSteps?.at(-1)]).toEqual([
+    'new',
+    expect.stringContaining('could not record their key generation'),
+  ]);
 });
 
 it('tries once when nothing is left of a deadline', async () => {

@@ -103,7 +103,9 @@ it('does not replace compromised shares while the leader keeps changing', async 
     );
   });
   const plan = { ...scheme, shares: keys, keyStore: memoryStore(), compromised: true };
-  await expect(rekeyCluster(vault, plan)).rejects.toThrow('the old encryption key still opens the new one');
+  await expect(rekeyCluster(vault, plan)).rejects.toThrow(
+    'the old encryption key can still decrypt the new one',
+  );
   await expectValid(vault, keys);
 });
 

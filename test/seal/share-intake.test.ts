@@ -41,7 +41,7 @@ it('ShareIntake keeps the key of a single-share cluster and the shares of others
   const take = (share: string, threshold: number) => () =>
     new ShareIntake([{ holder: 'Anna', share }], { threshold, where: 'test' });
   expect(take('5a'.repeat(32), 3)).toThrow(
-    /^Anna: has 32 bytes: it is cut short, or the key of a cluster with a single/,
+    /^Anna: has 32 bytes: it is truncated, or the key of a cluster with a single/,
   );
   expect(take(one, 1)).toThrow(/^Anna: is one of several shares, and this cluster has a single one/);
   expect(take('5a'.repeat(32), 1)).not.toThrow();

@@ -50,7 +50,7 @@ describe('unsealNode', () => {
     const { vault, clock } = node(sealed(), sealed({ progress: 1 }), sealed());
     const failed = failure(unsealNode(vault, shares, { timeoutMs: 1000 }));
     await clock.advance(2000);
-    expect((await failed).message).toContain('took the shares and is still sealed');
+    expect((await failed).message).toContain('accepted the shares and is still sealed');
   });
 
   it.each([false, true])(

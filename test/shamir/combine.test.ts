@@ -71,7 +71,7 @@ describe('combine', () => {
       [fives[0], fives[1], fives[2]!.slice(1)],
       3,
       'SHARES_INVALID',
-      'shares[2]: has 32 bytes and shares[0] has 33; shares of one secret are equally long, so one is cut or of another secret',
+      'shares[2]: has 32 bytes and shares[0] has 33; shares of one secret are equally long, so one is truncated or belongs to another secret',
       [0, 2],
     ],
     [
@@ -103,7 +103,7 @@ describe('combine', () => {
       [fives[0], 'aabb'],
       2,
       'INVALID_INPUT',
-      'shares[1]: must be a Uint8Array; parseShare makes one from hex or base64 text',
+      'shares[1]: must be a Uint8Array; parseShare creates one from hex or base64 text',
       undefined,
     ],
     [
@@ -111,7 +111,7 @@ describe('combine', () => {
       [fives[0], undefined, fives[1]],
       2,
       'INVALID_INPUT',
-      'shares[1]: must be a Uint8Array; parseShare makes one from hex or base64 text',
+      'shares[1]: must be a Uint8Array; parseShare creates one from hex or base64 text',
       undefined,
     ],
     [

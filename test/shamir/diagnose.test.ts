@@ -80,7 +80,7 @@ describe('diagnose and recover', () => {
     expect(found).toMatchObject({ status: 'probable', secret, good: [1, 3, 4, 5], bound: 0 });
     expect(positions(found)).toEqual([0, 2, 6]);
     expect(found.summary).toBe(
-      'Without shares[0], shares[2], shares[6] the other 4 shares fit one secret. Accidents look like this, but it proves nothing about anybody: false shares can make right ones look so. Read them in again, or add a share, before drawing a conclusion.',
+      'Without shares[0], shares[2], shares[6] the other 4 shares fit one secret. This is typical of a mistake, but it proves nothing about anybody: forged shares can make correct ones look wrong. Enter them again, or add a share, before drawing a conclusion.',
     );
     expect(found.summary).not.toMatch(/wrong|bad|guilty|culprit|fault/i);
   });
@@ -179,7 +179,7 @@ describe('diagnose and recover', () => {
       bad: [],
       bound: 0,
       summary:
-        'Just 3 shares to compare, and any 3 fit some secret: nothing is proven. One more share shows an error, two more name it.',
+        'Just 3 shares to compare, and any 3 fit some secret: nothing is proven. One more share detects an error, and two more identify the wrong share.',
     });
     expect('secret' in found).toBe(false);
   });
@@ -191,7 +191,7 @@ describe('diagnose and recover', () => {
       good: [],
       bad: [],
       summary:
-        'The 4 shares contradict each other in more than one way: too many are wrong, or the threshold is not 3. Add right ones.',
+        'The 4 shares contradict each other in more than one way: too many are wrong, or the threshold is not 3. Add correct shares.',
     });
   });
 
@@ -224,14 +224,14 @@ describe('diagnose and recover', () => {
       'text for a share',
       [shares[0], 'ab'],
       2,
-      'shares[1]: must be a Uint8Array; parseShare makes one from hex or base64 text',
+      'shares[1]: must be a Uint8Array; parseShare creates one from hex or base64 text',
     ],
     ['no list', shares[0], 2, 'shares: must be an array of Uint8Array'],
     [
       'unequal lengths',
       [shares[0], shares[1], shares[2]!.slice(0, 9)],
       2,
-      'shares[2]: has 9 bytes and shares[0] has 33; shares of one secret are equally long, so one is cut or of another secret',
+      'shares[2]: has 9 bytes and shares[0] has 33; shares of one secret are equally long, so one is truncated or belongs to another secret',
     ],
   ])('refuse %s', (_, list, threshold, message) => {
     const scheme = { threshold: threshold as number };

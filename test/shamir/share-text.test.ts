@@ -63,7 +63,7 @@ describe('parseShare', () => {
   it.each([
     ['nothing', '', 'share: is empty'],
     ['white space only', ' \n ', 'share: is empty'],
-    ['an odd digit', 'a'.repeat(65), 'share: has 65 hex digits, an odd number; one is missing or twice'],
+    ['an odd digit', 'a'.repeat(65), 'share: has 65 hex digits, an odd number; one is missing or duplicated'],
     [
       'base64 that is also hex',
       'abcd'.repeat(11),

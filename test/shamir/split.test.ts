@@ -90,7 +90,7 @@ describe('split', () => {
   it('stops when the source of randomness only repeats itself', () => {
     const random = (bytes: Uint8Array): void => void bytes.fill(0xff);
     expect(() => split(Uint8Array.of(1), { shares: 5, threshold: 3 }, { random })).toThrow(
-      'options.random: repeats itself; it is no source of random bytes',
+      'options.random: repeats itself; it is not a source of random bytes',
     );
   });
 

@@ -199,7 +199,7 @@ async function build(
   } catch (error) {
     if (isVaultError(error, 'PERMISSION_DENIED') && !(await isAlive(run, vault))) throw deadToken(error);
     if (isVaultError(error, 'PERMISSION_DENIED') && !login.hasGivenToken)
-      error.message += `. "admin" may not do this: pass a token that may as "token". ${howToGetRootToken(run.plan)}`;
+      error.message += `. "admin" lacks permission for this: pass a token that has it as "token". ${howToGetRootToken(run.plan)}`;
     const keysNeeded = keyStoreOf(run.plan) === undefined ? ' with "shares" and "token"' : '';
     throw asInterrupted(error, 'bootstrapCluster', `run this again${keysNeeded} when all nodes are up`);
   }

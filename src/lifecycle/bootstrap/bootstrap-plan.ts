@@ -100,7 +100,7 @@ export function checkPlan(plan: BootstrapPlan): void {
   if (plan.init.secret_shares === undefined && plan.init.recovery_shares === undefined) {
     throw new InvalidInputError(
       'init.secret_shares',
-      'must say how many key shares to make (or recovery_shares, with auto-unseal)',
+      'must say how many key shares to create (or recovery_shares, with auto-unseal)',
     );
   }
   if (typeof plan.onKeys !== 'function' && (plan.onKeys !== undefined || plan.keyStore === undefined)) {
@@ -113,7 +113,7 @@ export function checkPlan(plan: BootstrapPlan): void {
   if (sealedKeys && plan.openShares === undefined) {
     throw new InvalidInputError(
       'openShares',
-      "is needed with pgp_keys: this library cannot open the holders' shares",
+      "is needed with pgp_keys: this library cannot decrypt the holders' shares",
     );
   }
   if (plan.init.root_token_pgp_key !== undefined) {

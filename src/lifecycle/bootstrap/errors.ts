@@ -20,7 +20,7 @@ export class InitResultLostError extends VaultError {
       : 'It is unsealed already: it unseals itself, or someone else has keys to it and may have written data';
     super(
       'INIT_RESULT_LOST',
-      `init: ${node} is initialized, and its answer with every key share and the root token was lost on the way here. ${state}. ` +
+      `init: ${node} is initialized, and its response with every key share and the root token was lost in transit. ${state}. ` +
         'Make sure that nobody else initialized it at the same time: that person would have the keys. If nobody did, ' +
         'stop it, move its data directory aside, start it with an empty one, and run this again',
       options,

@@ -50,8 +50,8 @@ export function expectNoEarlierCluster(
   throw new VaultError(
     'NOT_INITIALIZED',
     `bootstrapCluster: there is no cluster at ${run.nodes.map(addressOf).join(', ')}, but ${signs.join(' and ')}. Nothing was changed. ` +
-      'Either the addresses are wrong, or the servers lost their disks: then make a new cluster and restore the last snapshot into it. ' +
-      `To make a new cluster, ${stored === undefined ? 'run this without them' : 'first move the old keys to a safe place, and keep them: old snapshots need them'}`,
+      'Either the addresses are wrong, or the servers lost their disks: then initialize a new cluster and restore the last snapshot into it. ' +
+      `To initialize a new cluster, ${stored === undefined ? 'run this without them' : 'first move the old keys to a safe place, and keep them: old snapshots need them'}`,
   );
 }
 

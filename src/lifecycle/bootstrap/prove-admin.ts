@@ -44,7 +44,7 @@ async function rightsOf(run: BootstrapRun, admin: VaultClient, paths: string[]):
       timeoutMs: 5000,
       intervalMs: 250,
       missing: () =>
-        'the token of "admin" is refused, or may not ask for its capabilities (the policy "default" allows that). The root token was kept',
+        'the token of "admin" is rejected, or may not query its capabilities (the policy "default" allows that). The root token was kept',
     },
   );
   return rights as Capabilities;

@@ -49,5 +49,5 @@ function allAnswer(answers: readonly NodeAnswer<SealStatus>[]): boolean {
 
 function notAnswering(answers: readonly NodeAnswer<SealStatus>[] = []): string {
   const failed = answers.flatMap(({ address, error }) => (error ? [`${address} (${error.message})`] : []));
-  return failed.length === 0 ? 'no node answers' : `no answer from ${failed.join(', ')}`;
+  return failed.length === 0 ? 'no node responds' : `no response from ${failed.join(', ')}`;
 }

@@ -25,8 +25,8 @@ export async function reviewClearCopy(plan: BootstrapPlan): Promise<string[]> {
   const copy = stores.find(store => store.init === undefined);
   if (holders === undefined || copy === undefined || (await copy.load()) === undefined) return [];
   return [
-    `${copy.name} has key shares in clear. If they are the current ones, whoever reads it does not need the holders of ${holders.name}. ` +
-      "Prove the holders' shares with rehearseShares, then move it into a safe and take it out of the plan. " +
+    `${copy.name} has key shares in plaintext. If they are the current ones, whoever reads it does not need the holders of ${holders.name}. ` +
+      "Verify the holders' shares with rehearseShares, then move it into a safe and take it out of the plan. " +
       'Do not delete it while it has the only root token, or earlier shares that a backup needs',
   ];
 }

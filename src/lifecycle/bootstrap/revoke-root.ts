@@ -28,11 +28,11 @@ export async function revokeRoot(run: BootstrapRun, login: Login): Promise<RootO
   const own = run.ledger.isNewCluster ? undefined : await root.auth.token.lookupSelf(run.call);
   if (own && !own.policies.includes('root')) return skipped(run, 'the token given is not a root token');
   if (own && own.path !== 'auth/token/root')
-    return skipped(run, 'the token given is not the one that init made');
+    return skipped(run, 'the token given is not the one that init created');
   if (admin === undefined && (asked !== true || configure === undefined)) {
     skipped(run, 'nobody else has proven that they can administer');
     return kept(
-      'the root token is still alive, since nobody else has proven that they can administer the cluster. Add "admin" to the plan: a function that logs in as an administrator. Then run this again',
+      'the root token is still valid, since nobody else has proven that they can administer the cluster. Add "admin" to the plan: a function that logs in as an administrator. Then run this again',
     );
   }
   const change = { action: 'revoke', kind: 'root-token', name: '', fields: {} } as const;
@@ -115,7 +115,7 @@ async function untilDead(run: BootstrapRun, node: ClusterNode, root: VaultClient
       timeoutMs: 15_000,
       missing: denied =>
         denied === undefined
-          ? `the root token was revoked, and ${addressOf(node)} does not answer, so it may still accept it`
+          ? `the root token was revoked, and ${addressOf(node)} does not respond, so it may still accept it`
           : `the root token was revoked and still works on ${addressOf(node)}`,
     },
   );

@@ -20,7 +20,7 @@ export async function markNewKeys(run: BootstrapRun, leader: VaultClient): Promi
     .filter((_, at) => saved[at]?.status === 'rejected')
     .map(
       ({ name }) =>
-        `${name} has the keys, but could not record their generation. Note it there: ${describeMark(mark)}`,
+        `${name} has the keys, but could not record their key generation. Note it there: ${describeMark(mark)}`,
     );
 }
 
@@ -44,12 +44,12 @@ export async function reviewStoredKeys(
     // Without snapshots, or with a store that cannot keep a mark, this warning would appear on every run.
     if (present.generation === undefined || store.loadMark === undefined) return [];
     return [
-      `${store.name} may be outdated: it does not say whether it has the cluster's shares (${describeMark(present)}). Prove them with rehearseShares`,
+      `${store.name} may be outdated: it does not say whether it has the cluster's shares (${describeMark(present)}). Verify them with rehearseShares`,
     ];
   }
   return [
-    `${store.name} is outdated, or of another cluster: this one has other shares (${describeMark(present)}). ` +
-      'Before any node restarts, find those, prove them with rehearseShares, and put their store into the plan. Keep this one for the backups of its time',
+    `${store.name} is outdated, or belongs to another cluster: this one has other shares (${describeMark(present)}). ` +
+      'Before any node restarts, find those, verify them with rehearseShares, and put their store into the plan. Keep this one for the backups that were taken with its shares',
   ];
 }
 

@@ -24,7 +24,7 @@ export async function untilUsable(run: BootstrapRun, active: ClusterNode, login:
       await pollUntil(
         async signal => {
           if (appliedIndexOf(await node.vault.sys.leader({ signal })) < target)
-            return ['what the leader has'];
+            return ['the latest writes of the leader'];
           const ready = await Promise.all(engines.map(path => isUpgraded(vault, path, { signal })));
           return engines.filter((_, index) => !ready[index]);
         },

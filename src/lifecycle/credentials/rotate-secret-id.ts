@@ -133,7 +133,7 @@ async function create(
     if (!lost || (error as { unsent?: boolean }).unsent === true) throw error;
     throw new VaultError(
       error.code,
-      `rotateSecretId: the answer with the new secret_id was lost (${error.message}). The old one still works. ` +
+      `rotateSecretId: the response with the new secret_id was lost (${error.message}). The old one still works. ` +
         `If the server made one, nobody has its value; look for it with listSecretIdAccessors('${role}')`,
       { cause: error, retryable: true },
     );

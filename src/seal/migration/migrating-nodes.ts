@@ -76,7 +76,7 @@ export function nextToRestart(nodes: readonly MigratingNode[]): MigratingNode | 
 }
 
 export function describeNode({ node, seal, problem, active, appliedIndex }: MigratingNode): string {
-  if (seal === undefined) return `${node.id} does not answer (${problem})`;
+  if (seal === undefined) return `${node.id} does not respond (${problem})`;
   const role = seal.sealed ? 'sealed' : active ? 'active' : 'a standby';
   const index = appliedIndex === undefined ? '' : ` at index ${appliedIndex}`;
   return `${node.id} is ${role}${index} (${seal.type}${seal.migration ? ', migration pending' : ''})`;

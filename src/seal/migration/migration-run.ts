@@ -146,7 +146,7 @@ export class MigrationRun {
     this.#report('restarting', node);
     if (signal?.aborted) throw abortedError(signal, where);
     await waitFor(Promise.resolve(this.#plan.restart(node, { keepPreviousSeal, signal })), { signal, where });
-    const seal = await this.#until(`${node.id} to answer after its restart; check its log`, seen =>
+    const seal = await this.#until(`${node.id} to respond after its restart; check its log`, seen =>
       sealOf(seen, node),
     );
     if (seal.type !== to) {
@@ -243,10 +243,10 @@ function stepsAfter({ from, to }: SealMigrationPlan): string[] {
           'If the shares were replaced under auto-unseal, run rekeyCluster now, before any backup, join or root key rotation. Until then the servers use the unseal key of an earlier Shamir seal for those.',
         ]
       : []),
-    `Take a backup now. Older backups open only with the seal "${from}" and ${needs}: keep ${needs} as long as you keep them.`,
+    `Take a backup now. Older backups can be decrypted only with the seal "${from}" and ${needs}: keep ${needs} as long as you keep them.`,
     ...(to === 'shamir'
       ? []
-      : ['Never delete the KMS key: recovery shares cannot unseal the cluster or open a new backup.']),
-    `The migration did not rotate the keyring. Whoever can open an older backup has the encryption key of newer ones too.`,
+      : ['Never delete the KMS key: recovery shares cannot unseal the cluster or decrypt a new backup.']),
+    `The migration did not rotate the keyring. Anyone who can decrypt an older backup has the encryption key of newer ones too.`,
   ];
 }

@@ -67,7 +67,7 @@ async function recordMark(store: KeyStore | undefined, mark: KeyMark | undefined
   } catch {
     // The store's error is left out because it may quote the keys.
     return [
-      `${store.name} has the new shares, but could not save their mark. Keep "mark" of this report with it.`,
+      `${store.name} has the new shares, but could not record their key generation. Keep "mark" of this report with it.`,
     ];
   }
 }

@@ -76,7 +76,7 @@ export function checkAllCame(taken: readonly TakenShare[], plan: RekeyPlan, end:
   if (status === 'consistent') return;
   const names = bad.map(({ index }) => taken[index]?.name).join(', ');
   const which = names === '' ? '' : `; check ${names}`;
-  throw new InvalidInputError('newShares', `do not fit each other${which}; ${end}`);
+  throw new InvalidInputError('newShares', `do not belong to one key${which}; ${end}`);
 }
 
 /** Returns the unseal key shares, or the recovery key shares of a cluster with auto-unseal. */

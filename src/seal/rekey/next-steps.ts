@@ -19,18 +19,18 @@ export function stepsAfterRekey(facts: RekeyFacts): string[] {
   const { before, earlier, compromised, areUnopened } = facts;
   const byKms = before.seal !== 'shamir';
   const old = earlier === 'finished' ? 'the old shares' : `the old shares (${describeMark(before)})`;
-  const why = byKms ? 'restoring one makes them valid again' : 'only they open those';
+  const why = byKms ? 'restoring one makes them valid again' : 'only they can decrypt those backups';
   return [
     earlier === 'finished' &&
       'This run made no new shares. To replace the current ones, run it with an empty key store.',
     areUnopened &&
-      'No holder has shown a new share in this run. Have them open their files, and run rehearseShares before any restart.',
+      'No holder has shown a new share in this run. Have them decrypt their files, and run rehearseShares before any restart.',
     ...(byKms ? stepsAfterRotation(facts) : stepsForMissedNodes(facts)),
     `Take a backup now. Keep ${old} as long as you keep backups from before the rekey: ${why}.`,
     !byKms && 'Give the new shares to whatever unseals nodes, such as keepUnsealed.',
     worthOfOldShares(facts),
     compromised &&
-      'The old shares could make root tokens, and a backup has live tokens: run findRootTokens, and replace the tokens and secrets that may have been read.',
+      'The old shares could generate root tokens, and a backup has live tokens: run findRootTokens, and replace the tokens and secrets that may have been read.',
   ].filter(step => step !== false);
 }
 
@@ -39,18 +39,18 @@ function stepsForMissedNodes({ missed, isComplete }: Replication): string[] {
     missed.length > 0 &&
       `${missed.join(', ')} may have missed the rekey. Unseal such a node with the old shares once, and let it catch up. Then restart it, and unseal it with the new shares.`,
     !isComplete &&
-      'Check that every member was running and unsealed: only the nodes of this client could be asked. One that missed the rekey needs the old shares once.',
+      'Check that every member was running and unsealed: only the nodes of this client could be checked. One that missed the rekey needs the old shares once.',
   ].filter(step => step !== false);
 }
 
 function worthOfOldShares({ before, compromised, earlier }: RekeyFacts): string {
   if (before.seal !== 'shamir')
-    return 'Without the KMS key the old recovery shares open no backup, unless they once were unseal shares. Then they and a backup of that time still give the root key and the keyring.';
+    return 'Without the KMS key the old recovery shares cannot decrypt any backup, unless they once were unseal shares. Then they and a backup of that time still give the root key and the keyring.';
   if (compromised && earlier === undefined)
-    return 'The keyring was rotated first. Once you have a new backup, delete any that was taken during this run: the old shares open the new encryption key there. Data that was not written again keeps the old key.';
+    return 'The keyring was rotated first. Once you have a new backup, delete any that was taken during this run: in such a backup, the old shares can decrypt the new encryption key. Data that was not written again keeps the old key.';
   const unless =
     earlier === undefined
       ? 'The keyring was not rotated, so'
       : 'This run did not rotate the keyring. Unless the earlier run had "compromised",';
-  return `${unless} the old shares and one older backup also open every later backup. If they may be in the wrong hands, rekey again with "compromised" and an empty key store.`;
+  return `${unless} the old shares and one older backup can also decrypt every later backup. If they may be in the wrong hands, rekey again with "compromised" and an empty key store.`;
 }

@@ -70,7 +70,7 @@ export class RekeyAttempt {
         }
         throw new VaultError(
           'NOT_CONVERGED',
-          `${this.#call.where}: the server took ${sent} shares and wants more; another rekey has changed the threshold meanwhile. Run it again`,
+          `${this.#call.where}: the server accepted ${sent} shares and needs more; another rekey has changed the threshold meanwhile. Run it again`,
           { retryable: true },
         );
       } catch (error) {

@@ -59,7 +59,7 @@ export function checkRekeyPlan(plan: RekeyPlan, options: object): void {
   if (plan.secret_threshold === 1 && plan.allowSingleShare !== true) {
     throw new InvalidInputError(
       'secret_threshold',
-      'is 1 of 1: if this one share is lost, nobody can ever open the cluster again. Use 2 of 3 or more, or set "allowSingleShare"',
+      'is 1 of 1: if this one share is lost, the cluster can never be unsealed again. Use 2 of 3 or more, or set "allowSingleShare"',
     );
   }
   if (plan.keyStore === undefined && typeof plan.onKeys !== 'function')
@@ -70,7 +70,7 @@ export function checkRekeyPlan(plan: RekeyPlan, options: object): void {
   if ((plan.pgp_keys ?? []).length > 0 && plan.newShares === undefined) {
     throw new InvalidInputError(
       'newShares',
-      'is missing: with "pgp_keys" only the holders can read the new shares, and must prove it before the old ones become void',
+      'is missing: with "pgp_keys" only the holders can read the new shares, and must supply them before the old ones are invalidated',
     );
   }
 }

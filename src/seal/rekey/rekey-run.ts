@@ -89,7 +89,7 @@ async function makeShares(run: RekeyRun): Promise<RekeyOutcome> {
     const found = await findWorkingShares(old, threshold, set => attempt.submit(set));
     if (found.good !== undefined) return attempt.result as RekeyResult;
     const why = explainRejection(old.taken.length, threshold, found);
-    const message = `${call.where}: the server refused the current shares: ${why}; nothing has changed`;
+    const message = `${call.where}: the server rejected the current shares: ${why}; nothing has changed`;
     throw new SharesRejectedError(vault.nodes[0] as string, message, { cause: attempt.refusal });
   };
   try {
@@ -136,7 +136,7 @@ async function makeValid(run: RekeyRun, source: ShareSource, attempt: RekeyAttem
     const set = fresh.taken.slice(0, plan.secret_threshold);
     stopIfAborted(call);
     const outcome = await verifyNewShares(attempt.api, set);
-    const done = 'the new shares were proven and are valid';
+    const done = 'the new shares were verified and are valid';
     if (outcome === 'valid') return newSharesAreValid(call, done);
     if (outcome === 'refused') {
       throw new SharesRejectedError(

@@ -133,12 +133,12 @@ export async function judgeByOldShares(
       if (old.taken.length === 0) return ofAnotherKey(place);
       throw new SharesRejectedError(
         vault.nodes[0] as string,
-        `${call.where}: neither "shares" nor those in ${place} open the cluster. Keep both. Find the shares of the last rekey or restore, and prove them with rehearseShares before any restart`,
+        `${call.where}: neither "shares" nor those in ${place} are valid for the cluster. Keep both. Find the shares of the last rekey or restore, and verify them with rehearseShares before any restart`,
       );
     }
     throw new VaultError(
       'NOT_CONVERGED',
-      `${call.where}: ${place} is not empty, and "shares" were not proven to open the cluster. Keep both. If an earlier run stored new shares there, let all their holders open them, and pass them as "newShares". Otherwise check "shares", and use an empty key store`,
+      `${call.where}: ${place} is not empty, and "shares" could not be verified against the cluster. Keep both. If an earlier run stored new shares there, let all their holders decrypt them, and pass them as "newShares". Otherwise check "shares", and use an empty key store`,
     );
   } finally {
     await old.close();
@@ -149,13 +149,13 @@ export async function judgeByOldShares(
 function notEmpty(place: string): RekeyOutcome {
   return {
     valid: 'old',
-    detail: `the current shares still open the cluster. ${place} is not empty and may hold these shares: keep it, and start again with an empty key store`,
+    detail: `the current shares are still valid. ${place} is not empty and may hold these shares: keep it, and start again with an empty key store`,
   };
 }
 
 function ofAnotherKey(place: string): RekeyOutcome {
   return {
     valid: 'old',
-    detail: `the shares in ${place} do not open the cluster: they are from an interrupted rekey, an older one, or another cluster. Keep them, and start again with an empty key store`,
+    detail: `the shares in ${place} are not valid for the cluster: they are from an interrupted rekey, an older one, or another cluster. Keep them, and start again with an empty key store`,
   };
 }

@@ -45,7 +45,7 @@ export async function retireKeyring(
     timeoutMs: 600_000,
     intervalMs: 10_000,
     missing: () =>
-      'the old encryption key still opens the new one. The old shares are still valid; run this again when the leader is stable',
+      'the old encryption key can still decrypt the new one. The old shares are still valid; run this again when the leader is stable',
   });
   return missed;
 }

@@ -66,13 +66,13 @@ export async function generateRootToken(
       const why = explainRejection(intake.taken.length, threshold, found);
       throw new SharesRejectedError(
         vault.nodes[0] as string,
-        `${where}: the server refused the shares: ${why}`,
+        `${where}: the server rejected the shares: ${why}`,
         { cause: attempt.refusal },
       );
     }
   } catch (error) {
     const state =
-      'No root token was made, and the shares are still valid. Log in again, and repeat it with "takeOver"';
+      'No root token was generated, and the shares are still valid. Log in again, and run this again with "takeOver"';
     throw await explainEndedToken(error, vault, {
       where,
       state,

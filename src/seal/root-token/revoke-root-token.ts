@@ -54,13 +54,13 @@ async function whyNoAdministrator(
     const info = await successor.auth.token.lookupSelf({ signal });
     if (info.accessor === rootAccessor) return 'has the root token itself';
     if (!info.orphan) {
-      return 'has a token that is the child of another one and may end with it; log in, or create it with "orphan"';
+      return 'has a token that is the child of another one and would be revoked with it; log in, or create it with "orphan"';
     }
     if (info.num_uses !== 0) return 'has a token with a limited number of uses; use one without "num_uses"';
     if (!info.accessor)
       return 'has a batch token, which cannot be traced to this cluster; use a service token';
     if (!(await knowsToken(root, info.accessor, signal)))
-      return 'has a token that this cluster does not know: it is from another cluster, or has just ended';
+      return 'has a token that this cluster does not know: it is from another cluster, or has just expired';
     const policies = [...info.policies, ...(info.identity_policies ?? [])];
     if (policies.includes('root')) return undefined;
     const paths = policies.filter(name => name !== 'default').map(name => `sys/policies/acl/${name}`);

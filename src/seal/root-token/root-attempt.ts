@@ -135,7 +135,7 @@ export class RootAttempt {
           this.token = decode(status.encoded_token ?? '', otp);
           return 'accepted';
         }
-        throw new VaultError('NOT_CONVERGED', `${where}: the server took ${sent} shares and wants more`, {
+        throw new VaultError('NOT_CONVERGED', `${where}: the server accepted ${sent} shares and needs more`, {
           retryable: true,
         });
       } catch (error) {
@@ -197,7 +197,7 @@ function isUnsent(error: VaultError & { readonly unsent?: boolean }): boolean {
 function lost(cause: VaultError): VaultError {
   return new VaultError(
     'NOT_CONVERGED',
-    `${where}: the answer to the last share was lost (${cause.code}). There may be a root token now that nobody has: run this again, then find it with findRootTokens and revoke it`,
+    `${where}: the response to the last share was lost (${cause.code}). There may be a root token now that nobody has: run this again, then find it with findRootTokens and revoke it`,
     { retryable: true, cause },
   );
 }

@@ -73,7 +73,7 @@ export async function rehearseShares(
   const vault = clientOf(source);
   const call = ceremonyCall(vault, 'rehearseShares', options);
   const state = (): string =>
-    'The current shares are still valid. Log in again, and repeat it with "takeOver"';
+    'The current shares are still valid. Log in again, and run this again with "takeOver"';
   return await withRekeyRights(vault, call, state, () => rehearse(vault, shares, call));
 }
 
@@ -91,7 +91,7 @@ async function rehearse(vault: VaultClient, shares: ShareSource, call: RekeyCall
     if (found.ofAnotherKey) return { proven: [], wrong: [...intake.taken.map(nameOf), ...intake.refused] };
     const why = explainRejection(intake.taken.length, seal.secret_threshold, found);
     const node = vault.nodes[0] as string;
-    throw new SharesRejectedError(node, `rehearseShares: the server refused the shares: ${why}`, {
+    throw new SharesRejectedError(node, `rehearseShares: the server rejected the shares: ${why}`, {
       cause: attempt.refusal,
     });
   } catch (error) {

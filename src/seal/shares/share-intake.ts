@@ -99,7 +99,7 @@ export class ShareIntake {
   /** The error for a source that has fewer shares than the threshold. */
   tooFew(hint?: string): InvalidInputError {
     const { threshold } = this.#options;
-    const last = this.#lastProblem === '' ? '' : `; the last one refused was ${this.#lastProblem}`;
+    const last = this.#lastProblem === '' ? '' : `; the last one rejected was ${this.#lastProblem}`;
     return new InvalidInputError(
       'shares',
       `${this.#taken.length} given and ${threshold} needed; nothing was sent${last}${hint ? `. ${hint}` : ''}`,
@@ -169,7 +169,7 @@ function problemOf(bytes: Uint8Array, taken: readonly TakenShare[], threshold: n
   if (first !== undefined && length !== first.bytes.length)
     return `has ${length} bytes where ${first.name} has ${first.bytes.length}; shares of one key are equally long`;
   if (length === shareBytes - 1)
-    return `has ${length} bytes: it is cut short, or the key of a cluster with a single share; this one needs ${threshold} shares`;
+    return `has ${length} bytes: it is truncated, or the key of a cluster with a single share; this one needs ${threshold} shares`;
   if (length !== shareBytes) return `has ${length} bytes; a key share has ${shareBytes}`;
   if (bytes.at(-1) === 0)
     return 'has an x coordinate of 0 (its last byte), which no share has; enter it again';

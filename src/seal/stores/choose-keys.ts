@@ -31,7 +31,7 @@ export function chooseKeys(
     throw new VaultError(
       'SHARES_INCONSISTENT',
       `keyStores: the stores hold different keys. Compared with ${first.store}: ${listProblems(others)}. ` +
-        'Find out which set opens the cluster, and move the others away',
+        'Find out which set unseals the cluster, and move the others away',
     );
   }
   const token = best.find(({ keys }) => keys.root_token !== undefined)?.keys.root_token;

@@ -203,7 +203,7 @@ export function keyStores(
           report(problems);
           return undefined;
         }
-        const message = `keyStores: too few stores answered to know whether there are keys: ${listProblems(problems)}`;
+        const message = `keyStores: too few stores responded to know whether there are keys: ${listProblems(problems)}`;
         throw new VaultError('NOT_CONVERGED', message, { retryable: true });
       }
       const { keys, others } = chooseKeys(found, atLeast);

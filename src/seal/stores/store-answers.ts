@@ -43,7 +43,7 @@ export function problemsOf(answers: readonly Answer<unknown>[], keys: ClusterKey
     .filter(answer => 'error' in answer)
     .map(({ store, error, late }) => ({
       store,
-      problem: late ? 'did not answer in time' : hideKeys(error, keys),
+      problem: late ? 'did not respond in time' : hideKeys(error, keys),
     }));
 }
 

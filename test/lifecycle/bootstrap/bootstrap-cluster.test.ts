@@ -179,7 +179,7 @@ describe('a bootstrap of a cluster that works', () => {
     expect(await failing).toMatchObject({
       code: 'NOT_CONVERGED',
       message: expect.stringContaining(
-        `the root token was revoked, and ${nodes[2]?.vault.nodes[0]} does not answer`,
+        `the root token was revoked, and ${nodes[2]?.vault.nodes[0]} does not respond`,
       ),
     });
   });

@@ -196,7 +196,7 @@ describe('a plan that is applied again', () => {
     expect(await failure(run(cluster, other))).toMatchObject({
       missing: [
         'secrets engine one/ is of version 1, not 2',
-        'role app of approle/ has local_secret_ids: true, which can only be chosen when a role is made',
+        'role app of approle/ has local_secret_ids: true, which can only be chosen when a role is created',
       ],
     });
   });

@@ -144,7 +144,9 @@ it('a file that has all shares of the holders in clear is named', async () => {
     load: async () => stored,
   });
   const { nextSteps } = await server().run({ ...administrator()(everything), onKeys });
-  expect(nextSteps).toEqual([expect.stringMatching(/^clearFile has key shares in clear.*Do not delete it/)]);
+  expect(nextSteps).toEqual([
+    expect.stringMatching(/^clearFile has key shares in plaintext.*Do not delete it/),
+  ]);
 });
 
 it('a store that cannot save the mark is named, and the bootstrap finishes', async () => {
@@ -154,7 +156,7 @@ it('a store that cannot save the mark is named, and the bootstrap finishes', asy
     { ...administrator()(everything), keyStore },
     { onProgress: progress => done.push(progress.done / progress.total) },
   );
-  expect(report.nextSteps).toEqual([expect.stringContaining('could not record their generation')]);
+  expect(report.nextSteps).toEqual([expect.stringContaining('could not record their key generation')]);
   expect(done).toEqual([...new Set(done)].sort());
   expect(done.at(-1)).toBe(1);
 });

@@ -60,7 +60,7 @@ it('says exactly who has the keys when too few have them, and goes on when calle
   const error = await failure(store.save(keys));
   expect(error).toMatchObject({ name: 'KeysNotStoredError', stored: ['a'], unknown: ['c'] });
   expect(error.message).toBe(
-    'keyStores: only a has the keys, and 2 must: b: the disk is full; c: did not answer in time. ' +
+    'keyStores: only a has the keys, and 2 must: b: the disk is full; c: did not respond in time. ' +
       'Keep the keys, repair the stores and save the same keys again',
   );
   expect(JSON.stringify(error)).not.toContain('canary');

@@ -93,7 +93,11 @@ async function tune(
   } catch (error) {
     // The engine works without this change, and the administrator may lack permission to tune it.
     if (!isVaultError(error, 'PERMISSION_DENIED') && !isVaultError(error, 'INVALID_REQUEST')) throw error;
-    ledger.leave(subject, fields, `tune it yourself, because the server refused (${error.message})`);
+    ledger.leave(
+      subject,
+      fields,
+      `tune it yourself, because the server rejected the change (${error.message})`,
+    );
   }
 }
 

@@ -141,7 +141,7 @@ function checkLocal({ ledger }: BootstrapRun, { mount, role, request }: PlannedR
   ledger.stop(
     { kind: 'role', name: roleName(mount, role) },
     fields,
-    `role ${role} of ${slashed(mount)} has local_secret_ids: ${has}, which can only be chosen when a role is made`,
+    `role ${role} of ${slashed(mount)} has local_secret_ids: ${has}, which can only be chosen when a role is created`,
   );
 }
 
