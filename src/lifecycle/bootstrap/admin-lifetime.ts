@@ -3,7 +3,7 @@ import type { SecretIdInfo } from '../../auth/routes.ts';
 import type { VaultClient } from '../../client.ts';
 import { isBlocked } from '../../http/errors/intermediary.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
-import { howToGetRootToken } from './errors.ts';
+import { howToGetRootToken } from './root-token-advice.ts';
 
 /** A limit that will eventually prevent the administrator from logging in. */
 export interface AdminLimit {

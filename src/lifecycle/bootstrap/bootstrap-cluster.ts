@@ -16,7 +16,6 @@ import { findLockout } from './changes/lockout.ts';
 import { compareMembers } from './changes/members.ts';
 import { findUnplanned } from './changes/unplanned.ts';
 import { applyEmergencyLogin } from './emergency-login.ts';
-import { howToGetRootToken, rootTokenNotStored, stepsWithoutRootToken } from './errors.ts';
 import { findActiveNode } from './find-active-node.ts';
 import { findLogin, isAlive, type Login } from './find-login.ts';
 import { dropsRootToken, expectNoEarlierCluster, initSeed, keyStoreOf } from './init-seed.ts';
@@ -27,6 +26,7 @@ import { checkStorage, openOthers } from './other-storage.ts';
 import { reachNodes } from './reach-nodes.ts';
 import { reviewClearCopy, reviewScheme } from './review-keys.ts';
 import { type RootOutcome, revokeRoot } from './revoke-root.ts';
+import { howToGetRootToken, rootTokenNotStored, stepsWithoutRootToken } from './root-token-advice.ts';
 import { markNewKeys, reviewStoredKeys } from './stored-generation.ts';
 import { untilUsable } from './until-usable.ts';
 

@@ -3,9 +3,9 @@ import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { NotConvergedError } from '../../seal/errors.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
-import { howToGetRootToken } from './errors.ts';
 import { keyStoreOf } from './init-seed.ts';
 import type { KnownKeys } from './known-keys.ts';
+import { howToGetRootToken } from './root-token-advice.ts';
 
 /** The authenticated clients that apply the plan. */
 export interface Login {
