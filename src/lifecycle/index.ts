@@ -1,8 +1,4 @@
-/**
- * Procedures for the lifecycle of a cluster. Each sends many requests toward one goal, and verifies the
- * result before it returns. This is the top layer: it imports the modules below it, and none of them imports
- * it.
- */
+/** Cluster procedures that verify their results. This layer imports those below it, never the reverse. */
 
 export type { ClusterNode } from '../cluster/cluster-node.ts';
 export { type FindLeaderOptions, findLeader } from '../cluster/find-leader.ts';

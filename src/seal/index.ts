@@ -1,7 +1,4 @@
-/**
- * Procedures that work with keys: unseal, rekey, seal migration and root token generation. They do not depend
- * on how a cluster is formed.
- */
+/** Procedures with keys, such as unseal and rekey. They do not depend on how a cluster is formed. */
 export type { GenerateRootApi, GenerateRootPath } from '../sys/generate-root.ts';
 export type { RekeyApi, RekeyPath } from '../sys/rekey.ts';
 export type { RotateApi } from '../sys/rotate.ts';

@@ -222,7 +222,7 @@ async function keepOneUnsealed(
 }
 
 /**
- * Polls one node. `down` means that its process is not running, while a `silent` one may still be running.
+ * Polls one node. `away` means that its process is not running, while a `silent` one may still be running.
  */
 async function lookAt(
   vault: VaultClient,

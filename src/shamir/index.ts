@@ -1,5 +1,4 @@
-// Shamir's secret sharing. This module works only on bytes, and must not depend on Node, the network or a
-// server.
+// Shamir's secret sharing on plain bytes. It must not depend on Node, the network or a server.
 export { combine } from './combine.ts';
 export { diagnose } from './diagnose.ts';
 export { recover } from './recover.ts';

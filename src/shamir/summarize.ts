@@ -22,7 +22,7 @@ export function summarizeAgreement(
     case 'probable':
       return (
         `Without ${names(others)} the other ${good} shares fit one secret. This is typical of a mistake, but it ` +
-        `proves nothing about anybody: forged shares can make correct ones look wrong. Enter them again, or add ` +
+        `proves nothing about anybody: forged shares can make correct ones look suspect. Enter them again, or add ` +
         `a share, before drawing a conclusion.${repeated}`
       );
   }

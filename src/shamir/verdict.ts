@@ -26,11 +26,12 @@ export type UndecidedReason = 'too-few' | 'no-surplus' | 'too-many-wrong';
 /**
  * A diagnosis in which the good shares agree on one secret.
  *
- * - `consistent`: all of them fit. Certain if at most `bound` are wrong.
- * - `unique`: some do not fit, and there is no other way to read them. Certain if at most `bound` are wrong,
- *   even when those were made to deceive. More liars than that can make an honest share look wrong.
- * - `probable`: some do not fit; the smallest set to leave out is named, and there is only one. Accidents end
- *   here; so can honest shares next to false ones. Never ground to accuse a holder. `bound` is 0.
+ * - `consistent`: all shares agree. This is certain if at most `bound` of them are wrong.
+ * - `unique`: some shares are inconsistent, and there is only one explanation. This is certain if at most
+ *   `bound` are wrong, even if those were forged. More forged shares can make a correct one look wrong.
+ * - `probable`: some shares are inconsistent, and `bad` is the only smallest set to leave out. Accidental
+ *   errors give this result, but so can correct shares next to forged ones, so it is never evidence against
+ *   a holder. `bound` is 0.
  */
 export interface Agreement {
   readonly status: 'consistent' | 'unique' | 'probable';

@@ -80,7 +80,7 @@ describe('diagnose and recover', () => {
     expect(found).toMatchObject({ status: 'probable', secret, good: [1, 3, 4, 5], bound: 0 });
     expect(positions(found)).toEqual([0, 2, 6]);
     expect(found.summary).toBe(
-      'Without shares[0], shares[2], shares[6] the other 4 shares fit one secret. This is typical of a mistake, but it proves nothing about anybody: forged shares can make correct ones look wrong. Enter them again, or add a share, before drawing a conclusion.',
+      'Without shares[0], shares[2], shares[6] the other 4 shares fit one secret. This is typical of a mistake, but it proves nothing about anybody: forged shares can make correct ones look suspect. Enter them again, or add a share, before drawing a conclusion.',
     );
     expect(found.summary).not.toMatch(/wrong|bad|guilty|culprit|fault/i);
   });

@@ -94,7 +94,7 @@ async function judge(
 ): Promise<readonly TakenShare[] | 'of another key' | 'unclear'> {
   const attempt = new RekeyAttempt(vault, { secret_shares, secret_threshold }, call);
   try {
-    // The plan may have been changed since the shares were made.
+    // The plan may have been changed since the shares were created.
     const threshold = await attempt.start();
     const madeWith = thresholdOf(intake.taken);
     if (madeWith !== undefined && madeWith !== threshold) return 'of another key';
