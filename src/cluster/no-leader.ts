@@ -1,7 +1,7 @@
 import { VaultError } from '../core/errors.ts';
 import type { Leader } from '../sys/routes.ts';
 
-/** Who leads according to one node, or the code of the error that it returned. */
+/** The leader according to one node, or the code of the error that its request failed with. */
 export interface LeaderView {
   readonly address: string;
   readonly leader: Leader | undefined;
@@ -10,7 +10,7 @@ export interface LeaderView {
 }
 
 export function noLeader(where: string, views: readonly LeaderView[]): VaultError {
-  // A node that joined later, perhaps, and leads.
+  // The leader may be a node that the client does not know, such as one that joined later.
   const unknown = views.some(({ leader }) => {
     const named = (leader?.leader_address ?? '').replace(/\/+$/, '');
     return named !== '' && views.every(({ address }) => address !== named);
@@ -18,7 +18,7 @@ export function noLeader(where: string, views: readonly LeaderView[]): VaultErro
   const sealed = views.some(({ problem }) => problem === 'SEALED');
   const away = views.some(({ problem }) => problem !== undefined && problem !== 'SEALED');
   const missing = [
-    ...(away ? ['start those that do not answer'] : []),
+    ...(away ? ['start those that do not respond'] : []),
     ...(sealed ? ['unseal the sealed ones'] : []),
   ];
   const advice = [
@@ -27,7 +27,7 @@ export function noLeader(where: string, views: readonly LeaderView[]): VaultErro
       ? [`more than half of the members must be up and unsealed: ${missing.join(' and ')}`]
       : []),
     ...(away && views.length > 1 && !unknown
-      ? ['if they are lost for good, "planRecovery" says how to go on']
+      ? ['if they are lost for good, "planRecovery" says how to recover']
       : []),
   ];
   const message = [`${where}: no node is active: ${views.map(describe).join('; ')}`, ...advice].join('; ');
@@ -36,7 +36,7 @@ export function noLeader(where: string, views: readonly LeaderView[]): VaultErro
 
 export function describe({ address, leader, problem }: LeaderView): string {
   if (problem === 'SEALED') return `${address} is sealed`;
-  if (problem !== undefined) return `${address} did not answer (${problem})`;
+  if (problem !== undefined) return `${address} did not respond (${problem})`;
   const named = leader?.leader_address ?? '';
   return `${address} is a standby and names ${named === '' ? 'nobody' : named}`;
 }

@@ -1,4 +1,4 @@
-/** Procedures: many requests, one goal, each proven before it returns. Knows every room below it; nothing below knows of it. */
+/** Cluster procedures that verify their results. This layer imports those below it, never the reverse. */
 
 export type { ClusterNode } from '../cluster/cluster-node.ts';
 export { type FindLeaderOptions, findLeader } from '../cluster/find-leader.ts';

@@ -16,7 +16,7 @@ import { rekeyRoutes } from './rekey-routes.ts';
 import { checkEnvelopes, refuseCurrentShares, refuseExposedStore, refuseOtherPlan } from './used-store.ts';
 import { stopIfAborted, type Verification, verifyNewShares } from './verify-new-shares.ts';
 
-/** Resumes after a run that ended when the new shares were stored, with those shares. */
+/** Resumes a rekey that was interrupted after it had stored `newShares`. */
 export async function resumeRekey(
   vault: VaultClient,
   plan: RekeyPlan,
@@ -37,7 +37,8 @@ export async function resumeRekey(
     const signal = outcome === 'unknown' ? undefined : call.signal;
     const verdict = await judge(vault, plan, fresh, { ...call, signal });
     await fresh.closeSource();
-    // What holders supply says nothing about the store: they may have opened the wrong envelopes.
+    // Shares that holders supply prove nothing about the store, because they may come from another set of
+    // envelopes.
     const wereRead = newShares !== plan.newShares;
     if (typeof verdict === 'string')
       return await judgeByOldShares(vault, plan, call, wereRead && verdict === 'of another key');
@@ -56,7 +57,10 @@ export async function resumeRekey(
   }
 }
 
-/** Verifies the new shares of a rekey that still waits for it. All of them must come, as in a run that is not cut off. */
+/**
+ * Verifies the new shares of a rekey that is still pending. All of them must be supplied, as in an
+ * uninterrupted run.
+ */
 async function finishRekey(
   vault: VaultClient,
   plan: RekeyPlan,
@@ -79,8 +83,8 @@ async function finishRekey(
 }
 
 /**
- * Finds out whether shares open the cluster. Returns as many as are needed for that. `unclear` when one of them may just
- * be mistyped: nobody must take them for void then.
+ * Tests whether the shares are valid for the cluster, and if so returns a threshold of them. Returns
+ * `unclear` if one may merely be mistyped, in which case the set must not be treated as invalid.
  */
 async function judge(
   vault: VaultClient,
@@ -90,7 +94,7 @@ async function judge(
 ): Promise<readonly TakenShare[] | 'of another key' | 'unclear'> {
   const attempt = new RekeyAttempt(vault, { secret_shares, secret_threshold }, call);
   try {
-    // The plan may have been changed since the shares were made.
+    // The plan may have been changed since the shares were created.
     const threshold = await attempt.start();
     const madeWith = thresholdOf(intake.taken);
     if (madeWith !== undefined && madeWith !== threshold) return 'of another key';
@@ -103,9 +107,10 @@ async function judge(
 }
 
 /**
- * Tries the current shares. If they fail, that proves nothing about any others.
+ * Determines the outcome by testing the plan's current shares. If they fail, that proves nothing about any
+ * other set.
  *
- * @param isStoreVoid - The shares of the store were read, and do not open the cluster.
+ * @param isStoreInvalid - The shares in the store were read, and are not valid for the cluster.
  */
 export async function judgeByOldShares(
   vault: VaultClient,
@@ -128,12 +133,12 @@ export async function judgeByOldShares(
       if (old.taken.length === 0) return ofAnotherKey(place);
       throw new SharesRejectedError(
         vault.nodes[0] as string,
-        `${call.where}: neither "shares" nor those in ${place} open the cluster. Keep both. Find the shares of the last rekey or restore, and prove them with rehearseShares before any restart`,
+        `${call.where}: neither "shares" nor those in ${place} are valid for the cluster. Keep both. Find the shares of the last rekey or restore, and verify them with rehearseShares before any restart`,
       );
     }
     throw new VaultError(
       'NOT_CONVERGED',
-      `${call.where}: ${place} is not empty, and "shares" were not proven to open the cluster. Keep both. If an earlier run stored new shares there, let all their holders open them, and pass them as "newShares". Otherwise check "shares", and use an empty key store`,
+      `${call.where}: ${place} is not empty, and "shares" could not be verified against the cluster. Keep both. If an earlier run stored new shares there, let all their holders decrypt them, and pass them as "newShares". Otherwise check "shares", and use an empty key store`,
     );
   } finally {
     await old.close();
@@ -144,13 +149,13 @@ export async function judgeByOldShares(
 function notEmpty(place: string): RekeyOutcome {
   return {
     valid: 'old',
-    detail: `the current shares still open the cluster. ${place} is not empty and may hold these shares: keep it, and start again with an empty key store`,
+    detail: `the current shares are still valid. ${place} is not empty and may hold these shares: keep it, and start again with an empty key store`,
   };
 }
 
 function ofAnotherKey(place: string): RekeyOutcome {
   return {
     valid: 'old',
-    detail: `the shares in ${place} do not open the cluster: they are from an interrupted rekey, an older one, or another cluster. Keep them, and start again with an empty key store`,
+    detail: `the shares in ${place} are not valid for the cluster: they are from an interrupted rekey, an older one, or another cluster. Keep them, and start again with an empty key store`,
   };
 }

@@ -5,7 +5,7 @@ import { hideKeys } from './hide-keys.ts';
 import type { ClusterKeys, KeyStore } from './key-store.ts';
 import type { KeyStoreProblem } from './store-problem.ts';
 
-/** What one store answered. */
+/** The result of calling one store. */
 export interface Answer<Value> {
   readonly store: string;
   readonly value?: Value;
@@ -43,7 +43,7 @@ export function problemsOf(answers: readonly Answer<unknown>[], keys: ClusterKey
     .filter(answer => 'error' in answer)
     .map(({ store, error, late }) => ({
       store,
-      problem: late ? 'did not answer in time' : hideKeys(error, keys),
+      problem: late ? 'did not respond in time' : hideKeys(error, keys),
     }));
 }
 
