@@ -14,39 +14,53 @@ import type { RetryOptions } from './http/retry/backoff.ts';
 import type { TlsOptions, Transport } from './http/transport.ts';
 
 export interface VaultClientOptions {
-  /** A node or a load balancer, for example `https://vault.example:8200` or `unix:///run/bao.sock`. */
+  /**
+   * The address of a node or a load balancer, for example `https://vault.example:8200` or
+   * `unix:///run/bao.sock`.
+   */
   readonly address: string;
   /**
-   * The other nodes of the cluster. When a node fails, requests go to the next. Redirects are followed only to these
-   * nodes, because they carry the token.
+   * The addresses of the other nodes of the cluster. When a node fails, requests fail over to the next one.
+   * Redirects are followed only to these nodes, because a redirected request carries the token.
    */
   readonly nodes?: readonly string[] | undefined;
-  /** Sent with every request. A session (`openSession`) gets its own tokens instead. */
+  /** The token that is sent with every request. A session (`openSession`) obtains its own tokens instead. */
   readonly token?: string | Secret | undefined;
   readonly namespace?: string | undefined;
   /**
-   * Sent with every request, for example `Authorization` for a gateway in front of the servers, or your own
-   * `User-Agent`. A header of a call replaces one with the same name.
+   * Headers that are sent with every request, for example `Authorization` for a gateway in front of the
+   * servers, or your own `User-Agent`. A header that is passed to a call replaces the one with the same name.
    */
   readonly headers?: Readonly<Record<string, string | Secret>> | undefined;
   /**
-   * How recent an answer from a standby must be. `own-writes` (default): it includes what this client, and the clients
-   * derived from it, wrote before. `leader`: it also includes what others wrote. `any`: the node answers from the data it has.
+   * The read consistency: how recent a response from a standby must be. With `own-writes` (default), it
+   * includes all earlier writes of this client and of the clients derived from it. With `leader`, it also
+   * includes the writes of others. With `any`, the node responds from the data that it has.
    */
   readonly reads?: Reads | undefined;
   /**
-   * Certificates for a server with a private CA, or for mTLS. Only on Node, and not together with `transport`. The client
-   * gets its own connections, so create one and derive the others from it.
+   * Certificates for a server with a private CA, or for mTLS. Supported only on Node, and cannot be combined
+   * with `transport`. The client gets its own connection pool, so create one client and derive the others
+   * from it.
    */
   readonly tls?: TlsOptions | undefined;
-  /** The `fetch` function that sends the requests. Not together with `tls` or `transport`. */
+  /** The `fetch` function that sends the requests. Cannot be combined with `tls` or `transport`. */
   readonly fetch?: typeof globalThis.fetch | undefined;
-  /** Sends the requests. Default on Node: `nodeTransport()`, which keeps connections open; elsewhere `fetch`. */
+  /**
+   * The transport that sends the requests. Default: `nodeTransport()` on Node, which keeps connections alive,
+   * and `fetch` elsewhere.
+   */
   readonly transport?: Transport | undefined;
-  /** Longest wait in milliseconds for the start of an answer, then for each part of it. Default 60 000. */
+  /**
+   * The timeout in milliseconds for the start of a response, and then for each chunk of its body. Default 60
+   * 000.
+   */
   readonly timeoutMs?: number | undefined;
   readonly retry?: { readonly [Key in keyof RetryOptions]?: RetryOptions[Key] | undefined } | undefined;
-  /** Is called for every response, failure, retry and redirect. Events contain no secrets. Errors it throws are ignored. */
+  /**
+   * Called for every response, failure, retry and redirect. Events contain no secrets. Errors that the
+   * listener throws are ignored.
+   */
   readonly onEvent?: ((event: HttpEvent) => void) | undefined;
   /** Replaces the system clock in tests. */
   readonly clock?: Clock | undefined;
@@ -63,7 +77,7 @@ export interface Scope {
   readonly reads: Reads;
 }
 
-/** Checks the options of a new client. */
+/** Validates the options of a new client, and creates its scope. */
 export function openScope(options: VaultClientOptions): Scope {
   if (typeof options !== 'object' || options === null)
     throw new InvalidInputError('options', 'must be an object with an address');
@@ -86,7 +100,7 @@ export function openScope(options: VaultClientOptions): Scope {
       retry: retryOptions(retry),
       clock: options.clock ?? systemClock,
       random: options.random ?? Math.random,
-      // Diagnostics channels may get their first subscriber at any time.
+      // This is a getter, because a diagnostics channel can get its first subscriber at any time.
       get onEvent() {
         return observed('request') || observed('retry') ? report : onEvent;
       },
@@ -123,7 +137,10 @@ export function fixedToken(token: string | Secret): TokenAuthority {
   return { current: () => text };
 }
 
-/** Retries end after a time by default, or after a number of attempts if the caller sets one. */
+/**
+ * By default, retries are limited by time. If the caller sets `attempts`, they are limited by that number
+ * instead.
+ */
 function retryOptions(given: VaultClientOptions['retry'] = {}): PipelineOptions['retry'] {
   const { attempts, forMs, baseDelayMs = 250, maxDelayMs = 5000 } = given;
   if (attempts !== undefined) checkInteger('retry.attempts', attempts, { min: 1 });

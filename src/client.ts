@@ -31,10 +31,10 @@ import { Sys } from './sys/sys.ts';
 
 export type { VaultClientOptions } from './client-options.ts';
 
-/** Options of a call to any path. With `wrapTtl`, the answer has `wrap_info`, and its `data` is `null`. */
+/** Options of a call to any path. With `wrapTtl`, the response has `wrap_info`, and its `data` is `null`. */
 type PathOptions = CallOptions & Pick<RequestOptions, 'wrapTtl' | 'repeat'>;
 
-/** Tells the constructor that it gets a scope, not options. */
+/** Wraps a scope, so that the constructor can tell it from a user's options. */
 class Derived {
   readonly scope: Scope;
 
@@ -46,8 +46,9 @@ class Derived {
 /**
  * Sends requests to a Vault or OpenBao cluster.
  *
- * A client does not change. {@link withToken}, {@link withNamespace} and {@link withNode} return new clients that share its
- * connections. It does not read the environment; `fromEnv` of `@org/vault-lifecycle/node` does.
+ * A client is immutable. {@link withToken}, {@link withNamespace} and {@link withNode} return new clients
+ * that share its connections. It does not read environment variables; `fromEnv` of
+ * `@org/vault-lifecycle/node` does.
  *
  * @example
  * ```ts
@@ -71,17 +72,17 @@ export class VaultClient implements Requester {
     return this.#scope.origins ?? this.#scope.pipeline.options.origins;
   }
 
-  /** The clock that procedures wait by. */
+  /** The clock that procedures use for delays and timeouts. */
   get clock(): Clock {
     return this.#scope.pipeline.options.clock;
   }
 
-  /** The source of randomness, for example for the time between retries. */
+  /** The source of randomness, for example for the jitter between retries. */
   get random(): Random {
     return this.#scope.pipeline.options.random;
   }
 
-  /** The server: init, seal, health, mounts, policies, audit devices. */
+  /** The system backend: initialization, sealing, health, mounts, policies and audit devices. */
   get sys(): Sys {
     return new Sys(this);
   }
@@ -115,8 +116,9 @@ export class VaultClient implements Requester {
   }
 
   /**
-   * Returns the methods of a KV version 1 engine, which keeps only the newest data of a secret. To read one,
-   * prefer `get` of {@link secrets}, which returns `{ data }` and survives an upgrade of the engine.
+   * Returns the methods of a KV version 1 engine, which keeps only the latest data of a secret. To read one,
+   * prefer `get` of {@link secrets}, which returns `{ data }` and keeps working after the engine is upgraded
+   * to version 2.
    *
    * @example
    * ```ts
@@ -130,7 +132,8 @@ export class VaultClient implements Requester {
   }
 
   /**
-   * Returns the methods of a KV engine of either version. The client asks for the version once, and notices an upgrade.
+   * Returns the methods of a KV engine of either version. The client looks up the version once, and detects a
+   * later upgrade.
    *
    * @example
    * ```ts
@@ -144,11 +147,12 @@ export class VaultClient implements Requester {
   }
 
   /**
-   * Reads any path, as `vault read` does. You say what `data` is; nothing checks it. A path that holds nothing is
-   * `NOT_FOUND`. Retried: yes; a read that creates something, such as `creds/`, only if nothing was sent.
+   * Reads any path, as `vault read` does. The type of `data` is yours to declare, and is not checked at run
+   * time. Throws `NOT_FOUND` if nothing exists at the path. Retried: yes; a read that creates something, such
+   * as `creds/`, only if nothing was sent.
    *
-   * @param path - As the command line takes it, `secret/data/app`, or as a curl example has it, with `/v1/`.
-   * @param fields - What the command line takes as `key=value`; it becomes the query.
+   * @param path - The path as on the command line (`secret/data/app`), or with `/v1/` as in a curl example.
+   * @param fields - The `key=value` arguments of the command line. They are sent as the query.
    * @example
    * ```ts
    * const { data } = await vault.read<{ username: string; password: string }>('database/creds/app');
@@ -159,35 +163,35 @@ export class VaultClient implements Requester {
   }
 
   /**
-   * Lists any path, as `vault list` does. `data.keys` has all names, also under a `pagination_limit`, unless you pass
-   * `limit`. It is empty if there are none. Retried: yes.
+   * Lists any path, as `vault list` does. Unless you pass `limit`, `data.keys` contains all names, even under
+   * a `pagination_limit`. It is empty if there are none. Retried: yes.
    */
   list<Info = unknown>(path: string, fields?: object, options?: PathOptions): Promise<Envelope<Keys<Info>>> {
     return callPath(this, 'list', path, fields, options);
   }
 
   /**
-   * Writes to any path, as `vault write` does. `data` is `null` if the server returns nothing; a login is in `auth`.
-   * Retried: only if nothing was sent.
+   * Writes to any path, as `vault write` does. `data` is `null` if the server returns nothing; the result of
+   * a login is in `auth`. Retried: only if nothing was sent.
    */
   write<Data = unknown>(path: string, fields: object = {}, options?: PathOptions): Promise<Envelope<Data>> {
     return callPath(this, 'write', path, fields, options);
   }
 
-  /** Changes some fields at any path, as `vault patch` does. Retried: only if nothing was sent. */
+  /** Updates individual fields at any path, as `vault patch` does. Retried: only if nothing was sent. */
   patch<Data = unknown>(path: string, fields: object, options?: PathOptions): Promise<Envelope<Data>> {
     return callPath(this, 'patch', path, fields, options);
   }
 
-  /** Deletes what is at any path, as `vault delete` does. Retried: only if nothing was sent. */
+  /** Deletes the data at any path, as `vault delete` does. Retried: only if nothing was sent. */
   delete<Data = unknown>(path: string, fields?: object, options?: PathOptions): Promise<Envelope<Data>> {
     return callPath(this, 'delete', path, fields, options);
   }
 
   /**
-   * Returns the product, its version, and what it can do. Each client asks once.
+   * Returns the server's product, version and supported features. The result is cached for each client.
    *
-   * Wire: `GET /sys/health`. Token: none. Retried: yes. Sealed and uninitialized nodes answer too.
+   * Wire: `GET /sys/health`. Token: none. Retried: yes. Sealed and uninitialized nodes respond too.
    */
   server(): Promise<ServerInfo> {
     return serverInfo(this);
@@ -198,7 +202,10 @@ export class VaultClient implements Requester {
     return this.#derive({ authority: token === undefined ? undefined : fixedToken(token) });
   }
 
-  /** Returns a client that asks `authority` for the token of each request, and again when the server refuses it. */
+  /**
+   * Returns a client that gets the token for each request from `authority`, and consults it again when the
+   * server rejects that token.
+   */
   withAuthority(authority: TokenAuthority): VaultClient {
     return this.#derive({ authority });
   }
@@ -209,18 +216,20 @@ export class VaultClient implements Requester {
   }
 
   /**
-   * Returns a client with another setting of `reads` (see {@link VaultClientOptions}). Use `withReads('leader')` to read
-   * what another process just wrote.
+   * Returns a client with another setting of `reads` (see {@link VaultClientOptions}). Use
+   * `withReads('leader')` to read what another process just wrote.
    */
   withReads(reads: Reads): VaultClient {
     return this.#derive({ reads: checkReads(reads) });
   }
 
   /**
-   * Returns a client that sends its requests only to this node. Use it for what each node answers for itself: unseal, seal
-   * status, health and join. A standby then answers from the data it has, whatever `reads` says.
+   * Returns a client that sends its requests only to this node. Use it for operations that apply to a single
+   * node: unseal, seal status, health and join. A standby then responds from the data that it has, regardless
+   * of `reads`.
    *
-   * @throws {@link InvalidInputError} when the address is not among {@link nodes}, because the node would get the token.
+   * @throws {@link InvalidInputError} when the address is not among {@link nodes}, because the node would
+   *   receive the token.
    */
   withNode(address: string): VaultClient {
     const known = this.#scope.pipeline.options.origins;
@@ -234,7 +243,7 @@ export class VaultClient implements Requester {
 
   /**
    * Returns a client for other addresses of the same cluster, for example from `nodesFromSrv` of
-   * `@org/vault-lifecycle/node`. Each of them may get the token.
+   * `@org/vault-lifecycle/node`. Each of them may receive the token.
    */
   withNodes(addresses: readonly string[]): VaultClient {
     if (addresses.length === 0) throw new InvalidInputError('addresses', 'must contain at least one address');
@@ -245,13 +254,14 @@ export class VaultClient implements Requester {
     });
   }
 
-  /** Does not compile. Use {@link send} for a route that is not in the contract. */
+  /** Makes a request to an unknown route a compile error. Use {@link send} for such a route. */
   request<Route extends string>(
     route: RouteOutsideContract<Route>,
     ...call: ArgumentsOutsideContract<Route>
   ): never;
   /**
-   * Sends a request to a known route and returns the body of the answer. For routes that have no method of their own.
+   * Sends a request to a known route and returns the response body. Use it for routes that have no method of
+   * their own.
    *
    * @example
    * ```ts
@@ -270,13 +280,15 @@ export class VaultClient implements Requester {
       );
       return all as ReplyOf<Route>;
     }
-    // Not a spread: on Node 20, a copy that gets more fields is slow to make and to read.
+    // `Object.assign` replaces a spread here, because on Node 20 a spread with additional fields is slow to
+    // create and to read.
     const reply = await this.send(Object.assign({}, options, { route }));
     return (reply.stream ?? reply.body) as ReplyOf<Route>;
   }
 
   /**
-   * Sends any request and returns its status, headers and body. For paths that {@link request} does not know.
+   * Sends any request and returns its status, headers and body. Use it for paths that {@link request} does
+   * not know.
    *
    * @example
    * ```ts
@@ -294,7 +306,10 @@ export class VaultClient implements Requester {
   }
 }
 
-/** Not a method: bundlers rename a class that refers to itself, and stack traces would show the new name. */
+/**
+ * This is not a method, because bundlers rename a class that refers to itself, and stack traces would show
+ * the new name.
+ */
 function clientWith(scope: Scope): VaultClient {
   const derived: unknown = new Derived(scope);
   return linkSession(new VaultClient(derived as VaultClientOptions), linkedSession(scope.authority));

@@ -1,4 +1,7 @@
-/** The front door: the client, its rooms, and sessions. Procedures have a door of their own, `./lifecycle`. Holds no logic. */
+/**
+ * The main entry point: the client, its APIs and sessions. Procedures are exported from `./lifecycle`. This
+ * file contains no logic.
+ */
 export type { ServerInfo } from './api/server-info.ts';
 export {
   type AppRole,

@@ -24,7 +24,7 @@ import type { SnapshotInvalidError } from './raft/archive/verdict.ts';
 import type { NotConvergedError, SharesRejectedError } from './seal/errors.ts';
 import type { ShamirError } from './shamir/shamir-error.ts';
 
-/** The class that every error with a code has. */
+/** The error class for each code that is always thrown with the same class. */
 interface ClassOfCode {
   readonly APPROVAL_PENDING: ApprovalPendingError;
   readonly INIT_HALF_DONE: InitHalfDoneError;
@@ -43,7 +43,10 @@ interface ClassOfCode {
   readonly STALE_INDEX: RateLimitedError;
 }
 
-/** The class that errors with a code have when a single request failed. Procedures throw a plain `VaultError` with it. */
+/**
+ * The error class for each code when a single request failed. Procedures throw these codes as a plain
+ * `VaultError`.
+ */
 interface UsualClassOfCode {
   readonly ABORTED: RequestFailedError;
   readonly ALREADY_INITIALIZED: InvalidRequestError;
@@ -64,7 +67,10 @@ interface UsualClassOfCode {
   readonly WRAPPING_TOKEN_INVALID: InvalidRequestError;
 }
 
-/** An error with this code: its class, or the fields that it may have. `switch (error.code)` tells them apart. */
+/**
+ * The type of an error with this code: its class, or the fields that it may have. `switch (error.code)`
+ * narrows it.
+ */
 export type VaultErrorOf<Code extends VaultErrorCode> = Code extends VaultErrorCode
   ? VaultError & { readonly code: Code } & FieldsOf<Code>
   : never;
@@ -81,8 +87,8 @@ type IsVaultError = <Code extends VaultErrorCode = VaultErrorCode>(
 ) => error is VaultErrorOf<Code>;
 
 /**
- * Returns whether an error came from this package and, if you pass a code, whether it has that code. It then has the
- * fields of that error's class, for example `status`.
+ * Returns whether an error came from this package and, if you pass a code, whether it has that code. With a
+ * code, it narrows the type to the fields of that error's class, for example `status`.
  *
  * Use this instead of `instanceof`, which fails when two copies of the package are loaded.
  *

@@ -7,14 +7,14 @@ import type { KeyRoutes } from './sys/key-routes.ts';
 import type { SysRoutes } from './sys/routes.ts';
 
 /**
- * All routes that this package knows, with their arguments and answers. The client calls them and the fake implements
- * them.
+ * All routes that this package knows, with their arguments and responses. The client calls them and the fake
+ * implements them.
  */
 export interface Routes extends SysRoutes, KeyRoutes, RaftRoutes, AuthRoutes, SecretRoutes {}
 
-/** A route that `vault.request` takes. Later versions add more. */
+/** A route that `vault.request` accepts. Later versions add more. */
 export type KnownRoute = keyof Routes & string;
-/** @deprecated Use {@link KnownRoute}, which also has the routes for rekeys and root tokens. */
+/** @deprecated Use {@link KnownRoute}, which also includes the routes for rekeys and root tokens. */
 export type RouteName = Exclude<KnownRoute, keyof KeyRoutes>;
 export type CallOf<Route extends KnownRoute> = RouteCall<Routes, Route>;
 export type ReplyOf<Route extends KnownRoute> = RouteReply<Routes, Route>;
@@ -41,11 +41,11 @@ interface NotInContract<Route, Hint> {
   readonly hint: Hint;
 }
 
-/** The part of {@link VaultClient} that sends requests. `vault.sys` and the others are built on it. */
+/** The part of {@link VaultClient} that sends requests. `vault.sys` and the other APIs are built on it. */
 export interface Requester {
-  /** Sends a request to a known route and returns the body of its answer. */
+  /** Sends a request to a known route and returns the response body. */
   request<Route extends KnownRoute>(route: Route, ...call: CallArguments<Route>): Promise<ReplyOf<Route>>;
-  /** Sends any request and returns the status, headers and body or stream of its answer. */
+  /** Sends any request and returns the status, headers and body or stream of its response. */
   send(call: Call): Promise<Reply>;
 }
 

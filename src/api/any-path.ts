@@ -3,7 +3,10 @@ import type { CallOptions } from '../http/request/route.ts';
 import type { Requester } from '../routes.ts';
 import { callOperation, type Verb } from './call-operation.ts';
 
-/** Calls a path as the command line takes it, `secret/data/app`, or as a curl example has it, with `/v1/`. */
+/**
+ * Calls a path that is written as on the command line (`secret/data/app`), or with `/v1/` as in a curl
+ * example.
+ */
 export function callPath<Data>(
   vault: Requester,
   verb: Verb,
@@ -11,7 +14,7 @@ export function callPath<Data>(
   fields: object | undefined,
   options: CallOptions | undefined,
 ): Promise<Envelope<Data>> {
-  // What is no string is refused with all other bad paths.
+  // A value that is not a string is passed on, and rejected later like any other invalid path.
   const path = typeof given === 'string' ? given.replace(/^\/v1\//, '') : given;
   return callOperation(vault, { verb, path: '/{+path}', params: { path }, fields, options }) as Promise<
     Envelope<Data>

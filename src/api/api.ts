@@ -8,19 +8,26 @@ import type { Operation, OperationAnswer, OperationArguments } from './operation
 
 export type EngineName = keyof Engines;
 
-/** The operations of one verb: a path as the API pages write it, then its parameters and fields in one object. */
-// With `infer`, the compiler works out the operation that is called, not every one of this verb.
+/**
+ * Calls an operation of one verb. It takes the path as the API documentation writes it, and then one object
+ * with the path parameters and the fields.
+ */
+// With `infer`, the compiler evaluates only the operation that is called, instead of all operations of this
+// verb.
 export type CallPath<Paths> = <Path extends keyof Paths & string>(
   path: Path,
   ...rest: Paths[Path] extends infer Called extends Operation ? OperationArguments<Called> : never
 ) => Promise<Paths[Path] extends infer Called extends Operation ? OperationAnswer<Called['gives']> : never>;
 
-/** The operations of an engine, by the words of the servers' command line. */
+/** The operations of an engine, grouped by the verbs of the `vault` command line. */
 export type EngineApi<Name extends EngineName> = {
   readonly [Word in keyof Engines[Name]]: CallPath<Engines[Name][Word]>;
 };
 
-/** The mount of an engine, alone or as an option. Some engines have a fixed one, and KV has no default. */
+/**
+ * The mount path of an engine, as a string or as an option. Some engines have a fixed mount, and KV has no
+ * default.
+ */
 type Place<Name> = Name extends 'sys' | 'identity' | 'cubbyhole' | 'auth/token'
   ? []
   : Name extends 'kv1' | 'kv2'
@@ -28,11 +35,12 @@ type Place<Name> = Name extends 'sys' | 'identity' | 'cubbyhole' | 'auth/token'
     : [options?: string | { readonly mount?: string | undefined }];
 
 /**
- * Returns every operation of an engine, typed: paths complete in an editor, and so do their fields and answers.
+ * Returns a typed API for all operations of an engine. Editors autocomplete the paths, the fields and the
+ * responses.
  *
- * The words are those of the command line: `read`, `list`, `write`, `patch`, `delete`. Parameters of the path and fields
- * go into one object. What the server answers is in `data`; a login is in `auth`. An operation that not every server has
- * shows them in the type of its options: `OnlyOn<'openbao-2.7.2'>`.
+ * The verbs are those of the command line: `read`, `list`, `write`, `patch` and `delete`. Path parameters and
+ * fields go into one object. The server's result is in `data`, or in `auth` for a login. If only some servers
+ * support an operation, the type of its options names them: `OnlyOn<'openbao-2.7.2'>`.
  *
  * Token: the client's. Retried: reads; writes, and reads that create something such as `creds/`,
  * only when the request was not sent.

@@ -5,7 +5,7 @@ import type { CallOptions, RequestOptions } from '../http/request/route.ts';
 import { isEmptyList, type ListResponse, paginate } from '../http/response/paginate.ts';
 import type { Requester } from '../routes.ts';
 
-/** The words of the servers' command line, and the method behind each. */
+/** The verbs of the `vault` command line, and the HTTP method of each. */
 export const methods = {
   read: 'GET',
   list: 'LIST',
@@ -17,12 +17,12 @@ export const methods = {
 
 export type Verb = keyof typeof methods;
 
-/** Options of every call; `expect: 'stream'` is for answers that are not JSON. */
+/** Options of every call; `expect: 'stream'` is for responses that are not JSON. */
 export interface OperationOptions extends CallOptions, Pick<RequestOptions, 'wrapTtl'> {
   readonly expect?: 'stream' | undefined;
 }
 
-/** One call, its path in two parts: what is fixed, and the values of its parameters. */
+/** One call. Its path is given as a template and the values of its parameters. */
 export interface OperationCall {
   readonly verb: Verb;
   readonly path: string;
@@ -32,21 +32,21 @@ export interface OperationCall {
 }
 
 /**
- * Calls any operation and returns its answer in an envelope, whatever the server sent: some answers have none, and some
- * calls have no answer. A list is whole unless the caller passes a `limit`, and a list of nothing is empty.
+ * Calls any operation and always returns an envelope, even if the response has no envelope or no body. A list
+ * is complete unless the caller passes a `limit`, and an empty list is not an error.
  */
 export async function callOperation(vault: Requester, call: OperationCall): Promise<unknown> {
   const { verb, path, params, fields, options } = call;
   const place = verb === 'write' || verb === 'patch' ? 'body' : 'query';
   const route = `${methods[verb]} ${path}`;
-  // Vault knows no `scan`, and reads what is there.
+  // Vault does not support `scan` and treats it as a plain read, whose response has no `data.keys`.
   const needs = verb === 'scan' ? ['data.keys'] : undefined;
   const send = async (sent: object | undefined): Promise<unknown> => {
     const { body, stream } = await vault.send({ ...options, route, params, [place]: sent, needs });
     return stream ?? inEnvelope(body);
   };
   if (place === 'body') refuseLooseCas(call);
-  // Servers ignore these in the query, and delete all the same.
+  // Servers ignore these options in the query, and would delete anyway.
   if (verb === 'delete') checkOptions(fields, { rejects: ['planOnly', 'cas'] });
   try {
     if (!wantsAllNames(call)) return await send(fields);
@@ -57,7 +57,7 @@ export async function callOperation(vault: Requester, call: OperationCall): Prom
   }
 }
 
-/** Servers also take a read with `list=true` for a list, and a `limit` of 0 for none. */
+/** Servers also treat a read with `list=true` as a list, and a `limit` of 0 as no limit. */
 function wantsAllNames({ verb, fields }: OperationCall): boolean {
   const { list, scan, limit } = Object(fields) as Readonly<Record<string, unknown>>;
   const byQuery = verb === 'read' && [list, scan].some(flag => /^(?:true|1)$/i.test(String(flag)));

@@ -1,4 +1,4 @@
-/** Every operation of every engine, typed. Knows no single operation at run time. */
+/** Types for every operation of every engine. No code for individual operations exists at run time. */
 export { api, type CallPath, type EngineApi, type EngineName } from './api.ts';
 export type { Engines } from './engines.ts';
 export type {

@@ -3,23 +3,29 @@ import type { CallOptions, RequestOptions } from '../http/request/route.ts';
 
 export type { Duration } from '../core/duration.ts';
 
-/** What the table of operations is written in. */
+/** An object with arbitrary fields. This type and the following ones are used by the table of operations. */
 export type Values = Readonly<Record<string, unknown>>;
 export type Texts = Readonly<Record<string, string>>;
 export type None = Record<never, never>;
 
-/** The names of things. Some lists tell more about each. */
+/** The result of a list. Some lists add details about each key in `key_info`. */
 export interface Keys<Info = unknown> {
   readonly keys: readonly string[];
   readonly key_info?: Readonly<Record<string, Info>>;
 }
 
-/** For paths whose fields are the caller's own: a field named like the path parameter would be lost. */
+/**
+ * Marks an operation whose field names the caller chooses. It cannot be called through `api`, because a field
+ * with the name of a path parameter would be lost.
+ */
 export interface OwnFields {
   readonly 'Use vault.write(path, fields): the fields of this operation are your own': never;
 }
 
-/** One operation: its fields, what stands in `data` of its answer, and the servers that have it when not all do. */
+/**
+ * Describes one operation: its request fields, the `data` of its response, and the servers that support it if
+ * not all do.
+ */
 export interface Operation {
   readonly takes: object;
   readonly gives: unknown;
@@ -27,8 +33,8 @@ export interface Operation {
 }
 
 /**
- * A line of the table. Fields of one type share a key there, as in `{ 'ttl max_ttl'?: Duration }`, and are split only
- * when they are used. That saves the compiler memory.
+ * An entry in the table of operations. Fields of the same type share a key, as in
+ * `{ 'ttl max_ttl'?: Duration }`, and are split only when they are used, which saves the compiler memory.
  */
 export interface Op<Takes, Gives, On = never> {
   readonly takes: Split<Takes>;
@@ -51,21 +57,24 @@ type OrUndefined<Fields> = {
 
 interface WrapOptions extends CallOptions, Pick<RequestOptions, 'wrapTtl'> {}
 
-/** Options of an operation that not every server has. `Servers` names those that do; there is nothing to pass. */
+/**
+ * Options of an operation that only some servers support. `Servers` names them for information; you do not
+ * need to pass anything.
+ */
 export interface OnlyOn<Servers> extends WrapOptions {
   readonly servers?: Servers;
 }
 
 type Options<Called extends Operation> = [Called['on']] extends [never] ? WrapOptions : OnlyOn<Called['on']>;
 
-/** What is passed after the path: the fields, unless none is needed, and options. */
+/** The arguments after the path: the fields, which are optional if none is required, and the options. */
 export type OperationArguments<Called extends Operation> = [Called['gives']] extends ['bytes']
   ? [fields: OrUndefined<Called['takes']>, options: Options<Called> & { readonly expect: 'stream' }]
   : None extends Called['takes']
     ? [fields?: OrUndefined<Called['takes']>, options?: Options<Called>]
     : [fields: OrUndefined<Called['takes']>, options?: Options<Called>];
 
-/** What an operation answers: `data` in an envelope, a login, a wrapping token, or a stream of bytes. */
+/** The response of an operation: an envelope with `data`, a login, a wrapping token, or a stream of bytes. */
 export type OperationAnswer<Gives> = [Gives] extends ['login']
   ? AuthEnvelope
   : [Gives] extends ['wrapped']

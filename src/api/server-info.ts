@@ -2,7 +2,7 @@ import { productOf } from '../core/product.ts';
 import type { Requester } from '../routes.ts';
 import type { HealthBody } from '../sys/routes.ts';
 
-/** What a server is, and what it can do that others cannot. */
+/** The product and version of a server, and the optional features that it supports. */
 export interface ServerInfo {
   readonly product: 'openbao' | 'vault';
   /** For example `2.7.2`, or `1.21.0+ent` for Vault Enterprise. */
@@ -10,18 +10,18 @@ export interface ServerInfo {
   readonly can: {
     /** Namespaces inside the root namespace: OpenBao from 2.3, and Vault Enterprise. */
     readonly namespaces: boolean;
-    /** Lists that include folders inside folders (`scan`): OpenBao from 2.2. */
+    /** Recursive lists (`scan`): OpenBao from 2.2. */
     readonly scan: boolean;
-    /** Lists in parts (`after` and `limit`): OpenBao. */
+    /** Paginated lists (`after` and `limit`): OpenBao. */
     readonly pages: boolean;
-    /** Policies with versions, that check them before they are overwritten: OpenBao from 2.3. */
+    /** Versioned policies with check-and-set: OpenBao from 2.3. */
     readonly policyVersions: boolean;
   };
 }
 
 const known = new WeakMap<Requester, Promise<ServerInfo>>();
 
-/** Asks once for each client. A failure is not remembered. */
+/** Returns the server's details, which are cached for each client. A failure is not cached. */
 export function serverInfo(vault: Requester): Promise<ServerInfo> {
   const before = known.get(vault);
   if (before !== undefined) return before;

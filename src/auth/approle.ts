@@ -28,7 +28,7 @@ interface EitherNames<Value> {
 export type AppRoleCredentials<Value = string | Secret> = EitherNames<Value> &
   ({ readonly role_id: Value } | { readonly roleId: Value });
 
-/** The AppRole auth method, for logins of machines: `vault.auth.approle()`. */
+/** The AppRole auth method, for machine logins: `vault.auth.approle()`. */
 export class AppRoleApi {
   readonly #requester: Requester;
   readonly #mount: string;
@@ -39,8 +39,8 @@ export class AppRoleApi {
   }
 
   /**
-   * Logs in and returns the new token. Use `openSession` instead to keep it valid. Five rejected logins lock the role for 15
-   * minutes, also for the right secret_id.
+   * Logs in and returns the new token. Use `openSession` instead to keep it valid. Five rejected logins lock
+   * the role for 15 minutes, even for the correct secret_id.
    *
    * Wire: `POST /auth/{approle}/login`. Token: none. Retried: only when nothing was sent.
    *
@@ -57,7 +57,7 @@ export class AppRoleApi {
    * @throws {@link InvalidRequestError} `CREDENTIALS_REJECTED`. Do not send the same credentials again.
    * @throws {@link PermissionDeniedError} if the role is locked.
    * @throws {@link AuthMountMissingError} if no auth method is mounted at this path.
-   * @throws {@link MfaRequiredError} if the server wants a second factor and there is no `mfa` option.
+   * @throws {@link MfaRequiredError} if the server requires a second factor and there is no `mfa` option.
    */
   async login(
     credentials: AppRoleCredentials,
@@ -85,8 +85,9 @@ export class AppRoleApi {
   }
 
   /**
-   * Tells whether nothing is mounted here. The server then denies a login just as it does for a locked role. A request
-   * without a role_id, which cannot lock a role, is denied only if nothing is mounted.
+   * Returns whether no auth method is mounted at this path. The server denies a login to a missing mount in
+   * the same way as one to a locked role. A request without a role_id, which cannot lock a role, is denied
+   * only if the mount is missing.
    */
   async #isMissing(call: Omit<Call, 'route'>): Promise<boolean> {
     const asking = this.#requester.send({ ...call, route: 'GET /auth/{+approle}/login', repeat: 'never' });
@@ -109,7 +110,10 @@ export class AppRoleApi {
     );
   }
 
-  /** Returns the settings of a role. Durations are in seconds. Wire: `GET /auth/{approle}/role/{role}`. Token: read. Retried: yes. */
+  /**
+   * Returns the settings of a role. Durations are in seconds. Wire: `GET /auth/{approle}/role/{role}`. Token:
+   * read. Retried: yes.
+   */
   async readRole(role: string, options?: CallOptions): Promise<AppRole> {
     return (
       await this.#requester.request('GET /auth/{+approle}/role/{role}', {
@@ -129,7 +133,10 @@ export class AppRoleApi {
     await this.#requester.request('POST /auth/{+approle}/role/{role}', call);
   }
 
-  /** Deletes a role and all its secret_ids. Wire: `DELETE /auth/{approle}/role/{role}`. Token: delete. Retried: yes. */
+  /**
+   * Deletes a role and all its secret_ids. Wire: `DELETE /auth/{approle}/role/{role}`. Token: delete.
+   * Retried: yes.
+   */
   async deleteRole(role: string, options?: CallOptions): Promise<void> {
     await this.#requester.request('DELETE /auth/{+approle}/role/{role}', {
       ...this.#at(role, options),
@@ -137,7 +144,10 @@ export class AppRoleApi {
     });
   }
 
-  /** Returns the role_id of a role. Wire: `GET /auth/{approle}/role/{role}/role-id`. Token: read. Retried: yes. */
+  /**
+   * Returns the role_id of a role. Wire: `GET /auth/{approle}/role/{role}/role-id`. Token: read. Retried:
+   * yes.
+   */
   async readRoleId(role: string, options?: CallOptions): Promise<string> {
     return (
       await this.#requester.request('GET /auth/{+approle}/role/{role}/role-id', {
@@ -147,7 +157,10 @@ export class AppRoleApi {
     ).data.role_id;
   }
 
-  /** Sets the role_id of a role. Wire: `POST /auth/{approle}/role/{role}/role-id`. Token: update. Retried: yes. */
+  /**
+   * Sets the role_id of a role. Wire: `POST /auth/{approle}/role/{role}/role-id`. Token: update. Retried:
+   * yes.
+   */
   async writeRoleId(role: string, roleId: string, options?: CallOptions): Promise<void> {
     const call = { ...this.#at(role, options), body: { role_id: roleId }, repeat: 'safe' } as const;
     await this.#requester.request('POST /auth/{+approle}/role/{role}/role-id', call);
@@ -168,8 +181,8 @@ export class AppRoleApi {
   }
 
   /**
-   * Creates a secret_id and returns it wrapped: only the first who unwraps the token sees it. `wrapped_accessor` is the
-   * accessor of the secret_id.
+   * Creates a secret_id and returns it in a wrapping token, so that only the first party to unwrap it sees
+   * it. `wrapped_accessor` is the accessor of the secret_id.
    *
    * Wire: `POST /auth/{approle}/role/{role}/secret-id`. Token: update. Retried: only when nothing was sent.
    */
@@ -185,7 +198,8 @@ export class AppRoleApi {
   /**
    * Creates a secret_id with a value of your choice.
    *
-   * Wire: `POST /auth/{approle}/role/{role}/custom-secret-id`. Token: update. Retried: only when nothing was sent.
+   * Wire: `POST /auth/{approle}/role/{role}/custom-secret-id`. Token: update. Retried: only when nothing was
+   * sent.
    */
   async createCustomSecretId(
     role: string,
@@ -201,7 +215,8 @@ export class AppRoleApi {
    *
    * Wire: `LIST /auth/{approle}/role/{role}/secret-id`. Token: list. Retried: yes.
    *
-   * @throws {@link PermissionDeniedError} also if a policy's `pagination_limit` may hide some of them (OpenBao).
+   * @throws {@link PermissionDeniedError} also if a policy's `pagination_limit` may hide some of them
+   *   (OpenBao).
    */
   async listSecretIdAccessors(role: string, options?: CallOptions): Promise<readonly string[]> {
     checkOptions(options, { rejects: ['wrapTtl'] });
@@ -231,7 +246,7 @@ export class AppRoleApi {
   }
 
   /**
-   * Destroys a secret_id. Tokens of earlier logins stay valid. An unknown secret_id is no error.
+   * Destroys a secret_id. Tokens of earlier logins stay valid. An unknown secret_id is not an error.
    *
    * Wire: `POST /auth/{approle}/role/{role}/secret-id/destroy`. Token: update. Retried: yes.
    */
@@ -242,7 +257,8 @@ export class AppRoleApi {
   }
 
   /**
-   * Returns the uses, times and metadata of a secret_id by its accessor, or `undefined` if there is no such accessor.
+   * Returns the uses, times and metadata of a secret_id by its accessor, or `undefined` if there is no such
+   * accessor.
    *
    * Wire: `POST /auth/{approle}/role/{role}/secret-id-accessor/lookup`. Token: update. Retried: yes.
    */
@@ -269,7 +285,8 @@ export class AppRoleApi {
   /**
    * Destroys a secret_id by its accessor.
    *
-   * Wire: `POST /auth/{approle}/role/{role}/secret-id-accessor/destroy`. Token: update. Retried: only when nothing was sent.
+   * Wire: `POST /auth/{approle}/role/{role}/secret-id-accessor/destroy`. Token: update. Retried: only when
+   * nothing was sent.
    *
    * @throws {@link ServerError} for an unknown accessor.
    */
@@ -287,10 +304,10 @@ export class AppRoleApi {
 }
 
 /**
- * Returns the value that was passed under one of two names, with that name, which error messages need. `name` is the
- * one to ask for if both are missing.
+ * Returns the value that was passed under one of two names, with that name, which error messages need. `name`
+ * is the one to report if both are missing.
  *
- * @throws {@link InvalidInputError} if both are there and differ.
+ * @throws {@link InvalidInputError} if both are given and differ.
  */
 export function underEitherName<Value>(
   given: EitherNames<Value>,

@@ -23,7 +23,7 @@ export class Auth {
   }
 
   /**
-   * Completes a login that wants a second factor, and returns the new token.
+   * Completes a login that requires a second factor, and returns the new token.
    *
    * @example
    * ```ts

@@ -1,15 +1,15 @@
 import { VaultError, type VaultErrorCode, type VaultErrorOptions } from '../core/errors.ts';
 
-/** What helps after a {@link CredentialsError}. */
+/** What can resolve a {@link CredentialsError}. */
 export type CredentialsRemedy =
-  /** The source of the credentials may return others later. */
+  /** The source of the credentials may return different ones later. */
   | 'ask-again'
-  /** Nothing: the credentials are fixed values. */
+  /** Nothing can, because the credentials are fixed values. */
   | 'none';
 
 /**
- * There are no credentials to log in with, or only some that the server rejected before. No login was sent. Login methods
- * of your own throw it too.
+ * There are no credentials to log in with, or only ones that the server has already rejected. No login
+ * request was sent. Custom login methods throw this error too.
  */
 export class CredentialsError extends VaultError {
   override readonly name: string = 'CredentialsError';

@@ -11,34 +11,38 @@ export interface MfaMethod {
   readonly type: string;
   readonly id: string;
   readonly name?: string;
-  /** False if the server asks the person itself, for example on a phone, and needs no code. */
+  /**
+   * False if the server contacts the user directly, for example with a push notification, and needs no code.
+   */
   readonly uses_passcode: boolean;
 }
 
-/** What a login still needs, as the server answered. */
+/** The second factors that a login still requires, as the server reported them. */
 export interface MfaRequirement {
   /** The id of this login. It is valid for a few minutes. */
   readonly mfa_request_id: string;
-  /** The methods of each enforcement. One method of each is enough. */
+  /** The methods of each login enforcement. One method from each is enough. */
   readonly mfa_constraints: Readonly<Record<string, { readonly any: readonly MfaMethod[] }>>;
 }
 
-/** The codes, each under the `id` or the `name` of its method. For a method without codes, pass an empty list. */
+/**
+ * The codes, each under the `id` or the `name` of its method. For a method without codes, pass an empty list.
+ */
 export type MfaCodes = Readonly<Record<string, string | readonly string[]>>;
 
-/** Returns the second factor of a login, when the server wants one. */
+/** Supplies the second factor of a login when the server requires one. */
 export type MfaAnswer = (
   requirement: MfaRequirement,
   context: { readonly signal: AbortSignal | undefined },
 ) => MfaCodes | Promise<MfaCodes>;
 
 /**
- * The credentials are correct, but the server wants a second factor before it returns a token. Pass its `requirement` to
- * `vault.auth.validateMfa` to complete the login.
+ * The credentials are correct, but the server requires a second factor before it returns a token. Pass the
+ * error's `requirement` to `vault.auth.validateMfa` to complete the login.
  */
 export class MfaRequiredError extends VaultError {
   override readonly name: string = 'MfaRequiredError';
-  /** Logging in again does not help, and would spend a use of the secret_id. */
+  /** Logging in again does not help, and would consume a use of the secret_id. */
   readonly remedy: CredentialsRemedy = 'none';
   readonly #requirement: MfaRequirement;
 
@@ -50,7 +54,10 @@ export class MfaRequiredError extends VaultError {
     this.#requirement = requirement;
   }
 
-  /** What the login still needs. Not shown by `console.log` and JSON, because with a code it is as good as a token. */
+  /**
+   * The second factors that the login still requires. `console.log` and JSON do not show this, because
+   * together with a code it yields a token.
+   */
   get requirement(): MfaRequirement {
     return this.#requirement;
   }
@@ -88,7 +95,7 @@ export async function validateMfa(
 }
 
 /**
- * Returns the token of a login. If the server wants a second factor, it calls `mfa` for it.
+ * Returns the token of a login. If the server requires a second factor, it calls `mfa` for it.
  *
  * @throws {@link MfaRequiredError} if there is no `mfa`.
  */
@@ -108,7 +115,7 @@ export async function completeLogin<Auth extends Partial<AuthInfo>>(
     codes = await waitFor(asking, { signal, where });
   } catch (cause) {
     if (signal?.aborted) throw cause;
-    // Not CREDENTIALS_REJECTED: the credentials are correct.
+    // The code is not CREDENTIALS_REJECTED, because the credentials are correct.
     throw new CredentialsError(`${where}: "mfa" failed`, { code: 'LOGIN_FAILED', cause });
   }
   return await validateMfa(vault, requirement, codes, options);

@@ -3,7 +3,7 @@ import type { AuthEnvelope, Envelope, KeyList } from '../core/envelope.ts';
 import type { PageQuery } from '../http/response/paginate.ts';
 
 export interface TokenCreateRequest {
-  /** Needs sudo. */
+  /** A token ID of your choice. Requires `sudo`. */
   readonly id?: string | undefined;
   readonly policies?: readonly string[] | undefined;
   readonly meta?: Readonly<Record<string, string>> | undefined;
@@ -21,7 +21,7 @@ export interface TokenCreateRequest {
 }
 
 export interface TokenInfo {
-  /** The token itself; `""` if looked up by accessor. Secret. */
+  /** The token itself, or `""` if it was looked up by accessor. Keep it secret. */
   readonly id: string;
   readonly accessor: string;
   readonly path: string;
@@ -31,13 +31,13 @@ export interface TokenInfo {
   readonly policies: readonly string[];
   readonly identity_policies?: readonly string[];
   readonly meta: Readonly<Record<string, string>> | null;
-  /** Uses left; 0 means unlimited, -1 that this request was the last one. */
+  /** The remaining uses. 0 means unlimited, and -1 means that this request was the last use. */
   readonly num_uses: number;
   /** Seconds since 1970. */
   readonly creation_time: number;
-  /** Seconds. */
+  /** The initial TTL in seconds. */
   readonly creation_ttl: number;
-  /** Seconds left; 0 for a token that does not expire. */
+  /** The remaining TTL in seconds, or 0 for a token that does not expire. */
   readonly ttl: number;
   readonly explicit_max_ttl: number;
   readonly orphan: boolean;
@@ -100,7 +100,7 @@ export interface AppRoleRequest {
   readonly secret_id_bound_cidrs?: readonly string[] | undefined;
   /** 0 means unlimited. */
   readonly secret_id_num_uses?: number | undefined;
-  /** 0 means forever. */
+  /** 0 means that secret_ids do not expire. */
   readonly secret_id_ttl?: Duration | undefined;
   /** Can only be set when the role is created. */
   readonly local_secret_ids?: boolean | undefined;
@@ -113,7 +113,10 @@ export interface AppRoleRequest {
   readonly token_no_default_policy?: boolean | undefined;
   readonly token_type?: 'default' | 'service' | 'batch' | 'default-service' | 'default-batch' | undefined;
   readonly token_bound_cidrs?: readonly string[] | undefined;
-  /** OpenBao: binds each token to the address that logged in. Not together with `token_bound_cidrs`. Vault ignores it. */
+  /**
+   * OpenBao: binds each token to the address that logged in. Cannot be combined with `token_bound_cidrs`.
+   * Vault ignores it.
+   */
   readonly token_strictly_bind_ip?: boolean | undefined;
 }
 
@@ -133,7 +136,7 @@ export interface AppRole {
   readonly token_no_default_policy: boolean;
   readonly token_type: string;
   readonly token_bound_cidrs: readonly string[];
-  /** OpenBao. */
+  /** OpenBao only. */
   readonly token_strictly_bind_ip?: boolean;
   /** The same as `token_policies`, if the role was written with this older name. */
   readonly policies?: readonly string[];
@@ -151,10 +154,10 @@ export interface SecretIdRequest {
 }
 
 export interface SecretId {
-  /** Shown only once. Secret. */
+  /** The server returns it only once. Keep it secret. */
   readonly secret_id: string;
   readonly secret_id_accessor: string;
-  /** Seconds; 0 means forever. */
+  /** The TTL in seconds, or 0 if it does not expire. */
   readonly secret_id_ttl: number;
   readonly secret_id_num_uses: number;
 }

@@ -24,24 +24,24 @@ export class TokenApi {
     this.#requester = requester;
   }
 
-  /** The token roles, which limit the tokens that are made with them. */
+  /** The token roles, which constrain the tokens that are created with them. */
   get roles(): TokenRolesApi {
     return new TokenRolesApi(this.#requester);
   }
 
   /**
-   * Creates a token and returns it. It is a child of this client's own token and dies with it, unless `orphan` is true.
-   * With `role`, the rules of that token role apply.
+   * Creates a token and returns it. It is a child of this client's own token and is revoked with it, unless
+   * `orphan` is true. With `role`, the rules of that token role apply.
    *
    * Wire: `POST /auth/token/create`, `create-orphan` or `create/{role}`. Token: update. Retried: only when
-   * nothing was sent. If the answer is lost, the token stays valid until its TTL ends.
+   * nothing was sent. If the response is lost, the token stays valid until it expires.
    */
   async create(request: TokenCreateRequest = {}, options?: CreateOptions): Promise<AuthInfo> {
     return (await this.#create(request, { ...options, needs: ['auth.client_token'] })).auth;
   }
 
   /**
-   * Creates a token and returns it wrapped: only the first who unwraps it sees it.
+   * Creates a token and returns it in a wrapping token, so that only the first party to unwrap it sees it.
    *
    * Wire: `POST /auth/token/create`. Token: update. Retried: only when nothing was sent.
    */
@@ -53,7 +53,8 @@ export class TokenApi {
   }
 
   /**
-   * Returns the policies, times and metadata of this client's own token. Spends a use if its uses are limited.
+   * Returns the policies, times and metadata of this client's own token. Consumes one use of a limited-use
+   * token.
    *
    * Wire: `GET /auth/token/lookup-self`. Token: any. Retried: yes.
    */
@@ -63,8 +64,8 @@ export class TokenApi {
   }
 
   /**
-   * Returns the policies, times and metadata of another token. For an unknown one it throws `PERMISSION_DENIED` with the
-   * message `bad token`.
+   * Returns the policies, times and metadata of another token. For an unknown one it throws
+   * `PERMISSION_DENIED` with the message `bad token`.
    *
    * Wire: `POST /auth/token/lookup`. Token: update. Retried: yes.
    */
@@ -84,8 +85,8 @@ export class TokenApi {
   }
 
   /**
-   * Renews this client's own token and returns its new lifetime. If `lease_duration` is shorter than you asked for, the
-   * token's maximum lifetime is near.
+   * Renews this client's own token and returns its new TTL. If `lease_duration` is shorter than you
+   * requested, the token is close to its maximum TTL.
    *
    * Wire: `POST /auth/token/renew-self`. Token: any. Retried: yes.
    */
@@ -94,7 +95,7 @@ export class TokenApi {
   }
 
   /**
-   * Extends the lifetime of another token, and returns its new end.
+   * Renews another token and returns its new TTL.
    *
    * Wire: `POST /auth/token/renew`. Token: update. Retried: yes.
    */
@@ -106,7 +107,7 @@ export class TokenApi {
   }
 
   /**
-   * Renews a token by its accessor and returns its new lifetime. The `client_token` is `""`.
+   * Renews a token by its accessor and returns its new TTL. The `client_token` is `""`.
    *
    * Wire: `POST /auth/token/renew-accessor`. Token: update. Retried: yes.
    */
@@ -127,7 +128,7 @@ export class TokenApi {
   }
 
   /**
-   * Revokes a token, its children and its leases. An unknown token is no error.
+   * Revokes a token, its children and its leases. An unknown token is not an error.
    *
    * Wire: `POST /auth/token/revoke`. Token: update. Retried: yes.
    */
@@ -137,7 +138,7 @@ export class TokenApi {
   }
 
   /**
-   * Revokes a token by its accessor. An unknown token is no error.
+   * Revokes a token by its accessor. An unknown token is not an error.
    *
    * Wire: `POST /auth/token/revoke-accessor`. Token: update. Retried: yes.
    */
@@ -194,7 +195,7 @@ export class TokenApi {
   }
 }
 
-/** The token roles, which limit the tokens that are made with them: `vault.auth.token.roles`. */
+/** The token roles, which constrain the tokens that are created with them: `vault.auth.token.roles`. */
 export class TokenRolesApi {
   readonly #requester: Requester;
 
@@ -208,7 +209,9 @@ export class TokenRolesApi {
     return await listKeys(this.#requester.request('LIST /auth/token/roles', options));
   }
 
-  /** Returns the settings of a token role. Wire: `GET /auth/token/roles/{role}`. Token: read. Retried: yes. */
+  /**
+   * Returns the settings of a token role. Wire: `GET /auth/token/roles/{role}`. Token: read. Retried: yes.
+   */
   async read(role: string, options?: CallOptions): Promise<TokenRole> {
     return (
       await this.#requester.request('GET /auth/token/roles/{role}', {
@@ -219,13 +222,19 @@ export class TokenRolesApi {
     ).data;
   }
 
-  /** Creates a token role, or changes the given settings of one. Wire: `POST /auth/token/roles/{role}`. Token: update. Retried: yes. */
+  /**
+   * Creates a token role, or changes the given settings of one. Wire: `POST /auth/token/roles/{role}`. Token:
+   * update. Retried: yes.
+   */
   async write(role: string, request: TokenRoleRequest, options?: CallOptions): Promise<void> {
     const call = { ...options, params: { role }, body: request, repeat: 'safe' } as const;
     await this.#requester.request('POST /auth/token/roles/{role}', call);
   }
 
-  /** Deletes a token role. Tokens made with it stay valid. Wire: `DELETE /auth/token/roles/{role}`. Token: delete. Retried: yes. */
+  /**
+   * Deletes a token role. Tokens created with it stay valid. Wire: `DELETE /auth/token/roles/{role}`. Token:
+   * delete. Retried: yes.
+   */
   async delete(role: string, options?: CallOptions): Promise<void> {
     await this.#requester.request('DELETE /auth/token/roles/{role}', {
       ...options,
@@ -235,7 +244,10 @@ export class TokenRolesApi {
   }
 }
 
-/** In the wrong argument these would be ignored, and the new token would get more rights or time than was asked for. */
+/**
+ * Rejects limits that were passed in the wrong argument. They would be ignored there, and the new token would
+ * get more permissions or a longer TTL than requested.
+ */
 function checkLimits(request: TokenCreateRequest, options: CreateOptions): void {
   if (options.role === undefined) checkOptions(request, { argument: 'request', misplaced: ['role'] });
   for (const name of ['policies', 'ttl', 'explicit_max_ttl', 'num_uses'] as const) {

@@ -5,7 +5,7 @@ export interface NumberRange {
   readonly min?: number;
   /** `Infinity` allows infinity itself, for limits that may be switched off. */
   readonly max?: number;
-  /** For the message, such as `milliseconds`. */
+  /** The unit for the error message, such as `milliseconds`. */
   readonly unit?: string;
 }
 
@@ -24,13 +24,13 @@ export function checkNumber(where: string, value: unknown, range: NumberRange = 
   throw new InvalidInputError(where, `must be a ${kind}${limit}`);
 }
 
-/** Returns `value` if it is a time limit: milliseconds above 0, or `Infinity` for none. */
+/** Returns `value` if it is a valid timeout: milliseconds above 0, or `Infinity` for none. */
 export function checkTimeLimit(where: string, value: unknown): number {
   return checkNumber(where, value, { unit: 'milliseconds', max: Number.POSITIVE_INFINITY });
 }
 
 /**
- * Returns `value` if it is a whole number from `min` to `max`.
+ * Returns `value` if it is an integer from `min` to `max`.
  *
  * @throws {@link InvalidInputError} for everything else, numbers in strings included.
  */

@@ -4,10 +4,11 @@ import { Secret } from './secret.ts';
 const maxDepth = 500;
 
 /**
- * Refuses data that would come back changed after it was written as JSON, with the path of the field. What JSON writes
- * as text stays possible: a `Date`, a `URL`, whatever else has a `toJSON`. So does `undefined` for a field that is left out.
+ * Rejects data that would not survive a round trip through JSON, and names the path of the field. Values with
+ * a `toJSON` method, such as a `Date` or a `URL`, are allowed. So is `undefined`, which omits a field.
  *
- * @param doubles - True where the server keeps numbers as doubles, as KV version 2 does: it rounds integers from 2^53 on.
+ * @param doubles - True where the server stores numbers as doubles, as KV version 2 does: it rounds integers
+ *   from 2^53 on.
  * @throws {@link InvalidInputError}
  */
 export function checkStorable(where: string, value: unknown, doubles: boolean): void {
@@ -36,7 +37,7 @@ function check(where: string, given: unknown, doubles: boolean, parents: readonl
       return;
     case 'number':
       if (!Number.isFinite(value)) refuse(`is ${value}, which JSON cannot hold; write null or a string`);
-      // From 1e21 on, JSON has an exponent, and a double stays the double it was.
+      // From 1e21 on, JSON uses an exponent, so the number is read back as the same double.
       if (Number.isInteger(value) && !Number.isSafeInteger(value) && Math.abs(value) < 1e21)
         refuse(
           `is 2^53 or more, where numbers are not exact; write ${doubles ? '' : 'a bigint or '}a string`,
@@ -79,7 +80,7 @@ function isBytes(value: unknown): boolean {
   return ArrayBuffer.isView(value) || value instanceof ArrayBuffer;
 }
 
-/** Kinds that may be empty. Numbers and strings as objects are written as what they hold. */
+/** The kinds of object that may have no fields. Boxed primitives are serialized as their value. */
 const writable: ReadonlySet<string> = new Set(['Object', 'Number', 'String', 'Boolean', 'Module']);
 
 function fieldOf(name: string): string {

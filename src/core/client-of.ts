@@ -17,7 +17,7 @@ export function clientOf<Client extends object>(source: ClientOrSession<Client>,
   throw new InvalidInputError(where, `must be a VaultClient or a session${hint}`);
 }
 
-/** Goes by shape: programs pass stand-ins of their own, and clients of a second copy of the package. */
+/** Uses duck typing, because programs pass their own stubs, and clients from a second copy of the package. */
 function sendsRequests(value: unknown): boolean {
   const { send, request } = Object(value) as { readonly send?: unknown; readonly request?: unknown };
   return typeof send === 'function' || typeof request === 'function';

@@ -1,17 +1,25 @@
-/** Where time comes from. Tests pass their own. */
+/** The source of time and timers. Tests can pass their own. */
 export interface Clock {
-  /** Milliseconds that never jump, for measuring how long something took. */
+  /** Returns a monotonic time in milliseconds, for measuring durations. */
   monotonicMs(): number;
-  /** Milliseconds since 1970, for what people read. */
+  /** Returns the wall-clock time in milliseconds since 1970, for timestamps that people read. */
   nowMs(): number;
-  /** Calls `callback` once after `delayMs`. Returns a function that cancels it. Never keeps the process alive. */
+  /**
+   * Calls `callback` once after `delayMs`. Returns a function that cancels it. Never keeps the process alive.
+   */
   schedule(delayMs: number, callback: () => void): () => void;
 }
 
-/** `setTimeout` takes a longer delay for 1 ms. A literal, because bundlers keep an unused `2 ** 31 - 1`. */
+/**
+ * `setTimeout` treats any longer delay as 1 ms. This is a literal, because bundlers do not remove an unused
+ * `2 ** 31 - 1`.
+ */
 export const longestTimerMs = 0x7fff_ffff;
 
-/** Real time. A delay past 24.8 days, which `setTimeout` turns into 1 ms, is waited for in pieces. */
+/**
+ * The real clock. A delay of more than 24.8 days, which `setTimeout` would treat as 1 ms, is split into
+ * several timers.
+ */
 export const systemClock: Clock = {
   monotonicMs: () => performance.now(),
   nowMs: () => Date.now(),
@@ -27,17 +35,18 @@ export const systemClock: Clock = {
   },
 };
 
-/** A time of the steady clock as a date; none for never. */
+/** Converts a monotonic time to a date. Returns `undefined` for an infinite time, which means never. */
 export function dateOf(clock: Clock, atMs: number): Date | undefined {
   return Number.isFinite(atMs) ? new Date(clock.nowMs() + atMs - clock.monotonicMs()) : undefined;
 }
 
-/** A wall clock that runs ahead by less than this was only adjusted. */
+/** If the wall clock moves ahead by less than this, it was only adjusted. */
 const shortestJumpMs = 2000;
 
 /**
- * Finds out when the wall clock ran ahead of the steady clock, which stops while the machine sleeps. Each call of the
- * returned function reads both clocks. It returns the steady time, and how far the wall clock jumped since the last call.
+ * Detects when the wall clock jumps ahead of the monotonic clock, which stops while the machine is suspended.
+ * Each call of the returned function reads both clocks. It returns the monotonic time, and how far the wall
+ * clock has jumped since the previous call.
  */
 export function clockJumps(clock: Clock): () => { readonly nowMs: number; readonly jumpedMs: number } {
   let steadyMs = clock.monotonicMs();
@@ -53,5 +62,5 @@ export function clockJumps(clock: Clock): () => { readonly nowMs: number; readon
   };
 }
 
-/** Uniform in [0, 1). Tests pass their own. */
+/** Returns a uniformly distributed number in [0, 1). Tests can pass their own function. */
 export type Random = () => number;

@@ -3,11 +3,14 @@ import { isVaultError } from './errors.ts';
 
 export type ClosableLoop<Item> = AsyncGenerator<Item, void, undefined> &
   AsyncDisposable & {
-    /** Ends the loop over the items, also while it waits for one. */
+    /** Ends the iteration, even while it is waiting for an item. */
     close(): Promise<void>;
   };
 
-/** Runs a generator until `close()` is called or `outer` fires. Both fire its signal, and neither is an error. */
+/**
+ * Runs a generator until `close()` is called or `outer` is aborted. Both abort the generator's signal, and
+ * end the iteration without an error.
+ */
 export function closableLoop<Item>(
   outer: AbortSignal | undefined,
   run: (signal: AbortSignal) => AsyncGenerator<Item, void, undefined>,

@@ -1,6 +1,8 @@
 import { onAbort } from './on-abort.ts';
 
-/** Fires when one of two does. */
+/**
+ * Returns a signal that is aborted as soon as one of the two is, and a function that removes the listeners.
+ */
 export function eitherSignal(
   one: AbortSignal,
   other: AbortSignal | undefined,

@@ -1,9 +1,9 @@
-/** The JSON object that most answers of Vault are. */
+/** The JSON envelope of most Vault responses. */
 export interface Envelope<Data = unknown> {
   readonly request_id: string;
   readonly lease_id: string;
   readonly renewable: boolean;
-  /** Seconds. */
+  /** The duration of the lease in seconds. */
   readonly lease_duration: number;
   readonly data: Data;
   readonly wrap_info: WrapInfo | null;
@@ -13,16 +13,16 @@ export interface Envelope<Data = unknown> {
   readonly mount_type?: string;
 }
 
-/** A login or a new token. */
+/** The response to a login or to the creation of a token. */
 export interface AuthEnvelope extends Envelope<null> {
   readonly auth: AuthInfo;
 }
 
 export interface WrapInfo {
-  /** Single use. Secret. */
+  /** The wrapping token, which can be used once. Keep it secret. */
   readonly token: string;
   readonly accessor: string;
-  /** Seconds. */
+  /** The TTL of the wrapping token in seconds. */
   readonly ttl: number;
   readonly creation_time: string;
   readonly creation_path: string;
@@ -31,7 +31,7 @@ export interface WrapInfo {
 
 /** The `auth` object of a login, a new token, or a renewal. */
 export interface AuthInfo {
-  /** The token. Secret. `""` when renewed by accessor. */
+  /** The token. Keep it secret. It is `""` after a renewal by accessor. */
   readonly client_token: string;
   /** `""` for batch tokens. */
   readonly accessor: string;
@@ -39,14 +39,14 @@ export interface AuthInfo {
   readonly token_policies?: readonly string[];
   readonly identity_policies?: readonly string[];
   readonly metadata: Readonly<Record<string, string>> | null;
-  /** Seconds; 0 for a token that does not expire. */
+  /** The TTL in seconds, or 0 for a token that does not expire. */
   readonly lease_duration: number;
   readonly renewable: boolean;
   readonly entity_id: string;
   readonly token_type: 'service' | 'batch';
   readonly orphan: boolean;
   readonly mfa_requirement?: unknown;
-  /** 0 is unlimited. */
+  /** How often the token can be used. 0 means unlimited. */
   readonly num_uses: number;
 }
 

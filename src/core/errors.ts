@@ -1,6 +1,6 @@
-/** The codes of all errors of this package. Each stands for something else that a program can do about it. */
+/** The codes of all errors of this package. Each code calls for a different reaction from a program. */
 export type VaultErrorCode =
-  // the server answered
+  // the server responded with an error
   | 'SEALED'
   | 'NAMESPACE_SEALED'
   | 'NOT_INITIALIZED'
@@ -18,13 +18,13 @@ export type VaultErrorCode =
   | 'STALE_INDEX'
   | 'PAYLOAD_TOO_LARGE'
   | 'SERVER_ERROR'
-  // the request did not get a usable answer
+  // the request got no usable response
   | 'NETWORK'
   | 'TIMEOUT'
   | 'ABORTED'
   | 'PROTOCOL'
   | 'REDIRECT_REFUSED'
-  // refused here, before anything was sent
+  // rejected by the client, before anything was sent
   | 'INVALID_INPUT'
   // key shares
   | 'SHARES_INVALID'
@@ -58,14 +58,14 @@ export interface VaultErrorOptions {
 }
 
 /**
- * The base class of all errors of this package. Messages say where it failed, why, and what to do. They contain no
- * tokens, key shares, secret_ids, headers or bodies.
+ * The base class of all errors of this package. Messages say what failed, why, and what to do. They contain
+ * no tokens, key shares, secret_ids, headers or bodies.
  */
 export class VaultError extends Error {
   override readonly name: string = 'VaultError';
   readonly code: VaultErrorCode;
   readonly retryable: boolean;
-  /** The place in the installed manual that explains this code. It is printed with the error. */
+  /** The section of the installed manual that explains this code. It is printed with the error. */
   readonly docs?: string;
 
   constructor(code: VaultErrorCode, message: string, options: VaultErrorOptions = {}) {
@@ -84,8 +84,8 @@ export class VaultError extends Error {
 }
 
 /**
- * Returns whether an error came from this package and has this code, if you pass one. Also works if two copies of the
- * package are loaded.
+ * Returns whether an error came from this package and has this code, if you pass one. Also works if two
+ * copies of the package are loaded.
  */
 export function isVaultError<C extends VaultErrorCode = VaultErrorCode>(
   error: unknown,
@@ -95,7 +95,10 @@ export function isVaultError<C extends VaultErrorCode = VaultErrorCode>(
   return code === undefined || (error as { code?: unknown }).code === code;
 }
 
-/** An argument is invalid. Nothing was sent. `where` is its name, for example `secret_threshold`. */
+/**
+ * An argument is invalid. Nothing was sent. `where` is the name of the argument, for example
+ * `secret_threshold`.
+ */
 export class InvalidInputError extends VaultError {
   override readonly name: string = 'InvalidInputError';
   readonly where: string;

@@ -1,8 +1,9 @@
 import { notify } from './notify.ts';
 
 /**
- * Hands events to listeners, and to as many loops as are open. A loop that falls behind by more than `limit`
- * events loses the oldest; nothing here can make the one who publishes wait or fail.
+ * Delivers events to listeners and to any number of async iterators. An iterator that falls behind by more
+ * than `limit` events loses the oldest ones, so that a consumer can never block the publisher or make it
+ * fail.
  */
 export class EventFeed<Event> implements AsyncIterable<Event> {
   readonly #listeners = new Set<(event: Event) => void>();
@@ -20,13 +21,16 @@ export class EventFeed<Event> implements AsyncIterable<Event> {
     for (const loop of this.#loops) loop.push(event);
   }
 
-  /** Calls `listener` for every event. Returns a function that unsubscribes it. What the listener throws is ignored. */
+  /**
+   * Calls `listener` for every event. Returns a function that unsubscribes it. Errors that the listener
+   * throws are ignored.
+   */
   listen(listener: (event: Event) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }
 
-  /** Loops get what was published before, then end. */
+  /** Closes the feed. Iterators yield the events that were already published, and then end. */
   close(): void {
     this.#closed = true;
     for (const loop of this.#loops) loop.close();

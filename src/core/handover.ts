@@ -7,13 +7,14 @@ export interface HandoverOptions {
   readonly onError: (error: unknown) => void;
   /** Called after each call of the listener, when `uses` may have changed. */
   readonly onSettled?: (() => void) | undefined;
-  /** The delay before a failed call is repeated. By default it doubles from 250 ms up to 30 s. */
+  /** The delay before a failed call is retried. By default it doubles from 250 ms up to 30 s. */
   readonly retryMs?: number | undefined;
 }
 
 /**
- * Hands changes to one listener, one at a time and in order. A call that fails is reported and repeated. A value that is
- * replaced before its turn is left out, so the listener always ends with the newest.
+ * Delivers changes to one listener, one at a time and in order. A failed call is reported and retried. A
+ * value that is superseded before it is delivered is skipped, so the listener always ends up with the latest
+ * one.
  */
 export class Handover<Value> {
   readonly #listener: (value: Value) => unknown;
@@ -26,7 +27,7 @@ export class Handover<Value> {
   #cancelRetry: (() => void) | undefined;
   #closed = false;
 
-  /** @param first - What the listener has already. */
+  /** @param first - The value that the listener already has. */
   constructor(first: Value, listener: (value: Value) => unknown, options: HandoverOptions) {
     this.#taken = first;
     this.#newest = first;
@@ -39,12 +40,12 @@ export class Handover<Value> {
     return this.#taken;
   }
 
-  /** Set from a failed call until one succeeds. */
+  /** The error of the last call, until a call succeeds. */
   get failure(): { readonly error: unknown } | undefined {
     return this.#failure;
   }
 
-  /** Whether the listener fails, or its call has taken more than a second. */
+  /** Whether the listener is failing, or its current call has taken more than a second. */
   get lags(): boolean {
     const callMs = this.#call === undefined ? 0 : this.#options.clock.monotonicMs() - this.#call.startedMs;
     return this.#failure !== undefined || callMs > 1000;
@@ -64,7 +65,7 @@ export class Handover<Value> {
     this.#next();
   }
 
-  /** Starts no further call. Resolves when the running one has ended. */
+  /** Stops calling the listener. Resolves when the current call has finished. */
   async close(): Promise<void> {
     this.#closed = true;
     this.#cancelRetry?.();

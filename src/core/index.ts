@@ -1,4 +1,7 @@
-/** What every room needs and none owns: errors, secrets, time, durations, JSON, bytes. Knows no protocol. */
+/**
+ * Utilities that all modules share: errors, secrets, time, durations, JSON and bytes. They depend on no
+ * protocol.
+ */
 export { concatBytes, fromBase64, toBase64, toHex } from './bytes.ts';
 export { checkInteger, checkNumber, checkTimeLimit, type NumberRange } from './check-number.ts';
 export { type Clock, clockJumps, dateOf, longestTimerMs, type Random, systemClock } from './clock.ts';

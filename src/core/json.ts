@@ -3,14 +3,15 @@ import { Secret } from './secret.ts';
 const number = /-?\d[\d.eE+-]*/g;
 const isInteger = /^-?\d+$/;
 
-// While it is rewritten, a text marks its values: NUL and `i` before a big integer, NUL and `s` before a string
-// that begins with NUL itself, so that no string can pass for an integer.
+// Big integers pass through `JSON.parse` and `JSON.stringify` as tagged strings, which begin with NUL and
+// `i`. A real string that begins with NUL is tagged with NUL and `s`, so that it cannot be mistaken for an
+// integer.
 const nul = '\u0000';
 const quotedNul = '"\\u0000';
 
 /**
- * Parses JSON without losing 64-bit integers: an integer that a double cannot hold becomes a `bigint`.
- * Everything else is as `JSON.parse` returns it, at its speed. Throws `SyntaxError`.
+ * Parses JSON without losing 64-bit integers: an integer that a double cannot hold becomes a `bigint`. Other
+ * values are parsed by `JSON.parse`, at native speed. Throws `SyntaxError`.
  */
 export function parseJson(text: string): unknown {
   if (!hasLongDigits(text)) return JSON.parse(text);
@@ -25,7 +26,8 @@ export function parseJson(text: string): unknown {
       }),
     nulString: literal => `${quotedNul}s${literal.slice(1)}`,
   });
-  const plain: unknown = JSON.parse(text); // also the one whose errors speak of the text that came
+  // The original is parsed first, so that a syntax error refers to it and not to the rewritten text.
+  const plain: unknown = JSON.parse(text);
   if (!found) return plain;
   return JSON.parse(marked, (_key, value: unknown) => {
     if (typeof value !== 'string' || !value.startsWith(nul)) return value;
@@ -34,8 +36,8 @@ export function parseJson(text: string): unknown {
 }
 
 /**
- * Writes JSON for a server, never for a log: a `Secret` is written as what it holds, a `bigint` as a plain integer.
- * Throws `TypeError` for what JSON cannot hold.
+ * Serializes a value for a server. Never use it for logs, because it reveals the value of a `Secret`. A
+ * `bigint` is written as a plain integer. Throws `TypeError` for values that JSON cannot represent.
  */
 export function stringifyJson(value: unknown): string {
   let found = false;
@@ -57,7 +59,10 @@ export function stringifyJson(value: unknown): string {
   });
 }
 
-/** Tells whether 16 digits stand in a row; looks at every 16th character only, since one of them must be in it. */
+/**
+ * Returns whether the text contains 16 consecutive digits. It is enough to check every 16th character,
+ * because such a run must include one of them.
+ */
 function hasLongDigits(text: string): boolean {
   for (let at = 15; at < text.length; at += 16) {
     if (!isDigit(text, at)) continue;
@@ -70,11 +75,13 @@ function hasLongDigits(text: string): boolean {
 }
 
 function isDigit(text: string, at: number): boolean {
-  const code = text.charCodeAt(at); // NaN outside
+  const code = text.charCodeAt(at); // NaN if out of range
   return code >= 0x30 && code <= 0x39;
 }
 
-/** Goes through a JSON text once: the parts between strings, and the values that begin with NUL, are replaced. */
+/**
+ * Scans a JSON text once, and replaces the parts between strings and the string values that begin with NUL.
+ */
 function rewrite(
   text: string,
   by: { outside: (part: string) => string; nulString: (literal: string) => string },
@@ -97,7 +104,9 @@ function isKey(text: string, end: number): boolean {
   return text[at] === ':';
 }
 
-/** The index behind the closing quote. Not a regular expression: those overflow their stack on long strings. */
+/**
+ * Returns the index after the closing quote. A regular expression would overflow the stack on long strings.
+ */
 function endOfString(text: string, open: number): number {
   for (let at = open + 1; ; ) {
     const quote = text.indexOf('"', at);

@@ -10,8 +10,9 @@ class Listeners extends Set<() => void> {
 const listening = new WeakMap<AbortSignal, Listeners>();
 
 /**
- * Calls `callback` when `signal` fires. Returns a function that unsubscribes it. A service passes one signal to all its
- * calls, and Node warns of a leak from the eleventh listener on.
+ * Calls `callback` when `signal` is aborted, and returns a function that unsubscribes it. All callbacks share
+ * one listener, because a service passes the same signal to all its calls, and Node warns of a leak above ten
+ * listeners.
  */
 export function onAbort(signal: AbortSignal, callback: () => void): () => void {
   let listeners = listening.get(signal);
@@ -27,7 +28,7 @@ export function onAbort(signal: AbortSignal, callback: () => void): () => void {
   };
 }
 
-/** The error for work that its caller aborted. `reason` is the signal's own. */
+/** Returns the error for an operation that its caller aborted. Its `cause` is the signal's reason. */
 export function abortedError(signal: AbortSignal, where: string): VaultError {
   return new VaultError('ABORTED', `${where}: aborted by the caller`, { cause: signal.reason });
 }

@@ -5,29 +5,29 @@ import { runAtMost, sleep } from './wait.ts';
 export interface PollOptions<Seen> {
   readonly clock: Clock;
   readonly where: string;
-  /** Longest time in all; 0 is one look, however long that takes. */
+  /** The overall timeout. With 0, there is exactly one poll, however long it takes. */
   readonly timeoutMs: number;
-  /** Time between two looks. */
+  /** The delay between two polls. */
   readonly intervalMs: number;
   /**
-   * Longest time for one look, for those that only read: one that takes longer is left behind and the next one begins.
-   * Default: what is left of `timeoutMs`.
+   * The timeout for a single poll. A poll that takes longer is abandoned and the next one begins, so set this
+   * only for polls that change nothing. Default: the rest of `timeoutMs`.
    */
   readonly lookMs?: number;
   readonly signal?: AbortSignal | undefined;
-  /** Told of each look that was not the last. */
+  /** Called with the result of each poll that `done` did not accept. */
   readonly onLook?: (seen: Seen) => void;
-  /** Says in words what is still missing, for the error. */
+  /** Describes what is still missing, for the error message. */
   readonly missing: (seen: Seen | undefined) => string;
 }
 
-/** What a look that begins when the time is almost over gets all the same. */
+/** A poll gets at least this much time, even if it begins just before the deadline. */
 const leastLookMs = 2000;
 
 /**
- * Calls `look` again and again until `done` accepts what it returns, and returns that. What `look` throws ends the wait, so it
- * must return when a later look may succeed. Each look gets a signal, which fires when its time is over or the caller aborts,
- * and the number of milliseconds that it has.
+ * Calls `poll` repeatedly until `done` accepts its result, and returns that result. An error from `poll` ends
+ * the wait, so it must return instead of throwing if a later poll may succeed. Each poll receives its timeout
+ * in milliseconds, and a signal that is aborted when it times out or the caller aborts.
  *
  * @throws {@link VaultError} `NOT_CONVERGED` with what is missing, or `ABORTED`.
  */
@@ -43,14 +43,15 @@ export async function pollUntil<Seen>(
   for (;;) {
     const leftMs = Math.max(endsMs - clock.monotonicMs(), leastLookMs);
     const limitMs = timeoutMs > 0 ? Math.min(leftMs, lookMs) : lookMs;
-    // Real time, as that of the requests that a look makes.
+    // This timeout runs on the system clock, as do the timeouts of the requests that a poll sends.
     const looked = await runAtMost(limitMs, during => look(during, limitMs), { signal, where });
     if (looked !== undefined) {
       last = looked.value;
       if (done(last)) return last;
       onLook?.(last);
     }
-    // A timer may fire a little before the clock says so: one that took all that was left was the last.
+    // A timer can fire slightly before the clock reaches the deadline, so a poll that used up all the
+    // remaining time counts as the last one.
     const spent = looked === undefined && limitMs >= leftMs;
     if (spent || clock.monotonicMs() >= endsMs) {
       const hung = looked === undefined ? `; the last look got no answer within ${seconds(limitMs)}` : '';

@@ -1,6 +1,6 @@
 /**
- * Tells the product from the answer of `sys/health`. OpenBao began at version 2. Vault 2 has the field `enterprise`, and
- * no OpenBao does. A listener of Vault can hide the version.
+ * Identifies the product from the response of `sys/health`. OpenBao's versions begin at 2. Vault 2 sends the
+ * field `enterprise`, which OpenBao never does. A Vault listener can be configured to hide the version.
  */
 export function productOf(health: {
   readonly version?: string | undefined;

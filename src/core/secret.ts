@@ -3,8 +3,8 @@ import { InvalidInputError } from './errors.ts';
 const shown = '[secret]';
 
 /**
- * A string that never appears in logs: it prints as `[secret]` in templates, JSON, `console.log` and `util.inspect`. Only
- * `reveal()` returns it. In the body of a request it is sent as it is.
+ * A string that never appears in logs: it prints as `[secret]` in templates, JSON, `console.log` and
+ * `util.inspect`. Only `reveal()` returns it. In a request body, the real value is sent.
  *
  * @example
  * ```ts
@@ -31,7 +31,7 @@ export class Secret {
     return shown;
   }
 
-  /** Returns `[secret]`, so that logs in JSON do not show it either. */
+  /** Returns `[secret]`, so that JSON logs do not show it either. */
   toJSON(): string {
     return shown;
   }
@@ -47,7 +47,10 @@ export function reveal(secret: string | Secret): string {
   return typeof secret === 'string' ? secret : secret.reveal();
 }
 
-/** Returns the text of a role_id, a secret_id or a token, after checking that it can be one. */
+/**
+ * Returns the text of a role_id, a secret_id or a token, after checking that it is not empty and contains no
+ * white space.
+ */
 export function credentialText(where: string, value: unknown): string {
   const text =
     typeof value === 'object' && value !== null && 'reveal' in value ? reveal(value as Secret) : value;

@@ -1,9 +1,10 @@
-/** Registered, so that a second copy of the package finds it too. */
+/** The symbol is in the global registry, so that a second copy of the package finds the cleanups too. */
 const key = Symbol.for('@org/vault-lifecycle/session-cleanups');
 
 /**
- * Revokes what was issued with a token that stays valid after its session has closed. It gets the token itself, because
- * the session's client sends no more requests. It never throws, and gives up when `signal` fires.
+ * Revokes what was issued with a token that stays valid after its session has closed. It receives the token
+ * itself, because the session's client sends no more requests. It never throws, and gives up when `signal` is
+ * aborted.
  */
 export type SessionCleanup = (token: string, signal: AbortSignal) => Promise<void>;
 
@@ -14,7 +15,10 @@ export function acceptCleanups(session: object): ReadonlySet<SessionCleanup> {
   return cleanups;
 }
 
-/** Returns a function that removes the cleanup again. A program's own stand-in for a session runs none. */
+/**
+ * Registers a cleanup, and returns a function that removes it. Does nothing if `session` is a program's own
+ * stub.
+ */
 export function addCleanup(session: object, cleanup: SessionCleanup): () => void {
   const cleanups: unknown = Reflect.get(session, key);
   if (!(cleanups instanceof Set)) return () => {};

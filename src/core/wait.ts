@@ -8,10 +8,11 @@ export interface WaitOptions {
 }
 
 /**
- * A promise that also rejects with `ABORTED` when the signal fires. Every wait with a signal is built on it.
+ * Returns a promise that also rejects with `ABORTED` when the signal is aborted. Every abortable wait is
+ * built on it.
  *
- * @param start - Begins the wait, unless the signal has fired already. Returns what cleans up after it; that is called
- *   once, whatever ended the wait.
+ * @param start - Begins the wait, unless the signal is already aborted. It returns a cleanup function, which
+ *   is called exactly once, however the wait ends.
  */
 export function abortable<Value>(
   { signal, where = 'wait' }: WaitOptions,
@@ -37,10 +38,13 @@ export function abortable<Value>(
   });
 }
 
-/** Waits for `work` until the signal fires. Only the waiting ends then; the work goes on for others. */
+/**
+ * Waits for `work` until the signal is aborted. An abort ends only the wait, and the work continues for other
+ * callers.
+ */
 export function waitFor<Value>(work: Promise<Value>, options: WaitOptions): Promise<Value> {
   if (options.signal === undefined) return work;
-  work.catch(() => {}); // a failure that comes after the signal has nobody to handle it
+  work.catch(() => {}); // A rejection after the abort would otherwise be unhandled.
   return abortable(options, (resolve, reject) => {
     work.then(resolve, reject);
     return () => {};
@@ -48,8 +52,8 @@ export function waitFor<Value>(work: Promise<Value>, options: WaitOptions): Prom
 }
 
 /**
- * Waits for `work`, but no longer than `limitMs`: returns `undefined` if that was too short. Only the waiting ends then;
- * the work goes on.
+ * Waits for `work` for at most `limitMs`, and returns `undefined` on timeout. A timeout does not cancel the
+ * work.
  */
 export function waitAtMost<Value>(
   limitMs: number,
@@ -64,8 +68,8 @@ export function waitAtMost<Value>(
 }
 
 /**
- * Runs `work` for `limitMs` at most: returns `undefined` if that was too short. The signal that `work` gets fires as soon
- * as nobody waits for it any more.
+ * Runs `work` for at most `limitMs`, and returns `undefined` on timeout. The signal that `work` receives is
+ * aborted as soon as nobody is waiting for the result.
  */
 export function runAtMost<Value>(
   limitMs: number,
@@ -98,7 +102,10 @@ export function sleep(clock: Clock, delayMs: number, options: WaitOptions = {}):
   return abortable(options, resolve => schedule(clock, delayMs, resolve));
 }
 
-/** A timer of a clock lets the process end. This one does not: somebody waits for it. */
+/**
+ * Schedules a callback and keeps the process alive until it runs, because a caller is waiting for it. The
+ * timers of a `Clock` alone would let the process exit.
+ */
 function schedule(clock: Clock, delayMs: number, callback: () => void): () => void {
   const keepAlive = setInterval(() => {}, longestTimerMs);
   const cancel = clock.schedule(delayMs, callback);

@@ -1,7 +1,10 @@
 import { nowhere, type Position, type Token } from './hcl-token.ts';
 import { HclError, type HclItem, type HclObject, type HclValue, positionText } from './hcl-tree.ts';
 
-/** A value of free-form HCL. Numbers are marked, because the server never treats them as equal to JSON numbers. */
+/**
+ * A value of free-form HCL. Numbers are wrapped, because the server never treats them as equal to JSON
+ * numbers.
+ */
 export type HclPlain =
   | string
   | boolean
@@ -32,7 +35,7 @@ function unescaped(text: string): string {
       const code = octal || hex || short || long;
       if (!code) return other ?? '';
       const point = Number.parseInt(code, octal ? 8 : 16);
-      // Servers drop the connection here, so this message is not theirs.
+      // Servers drop the connection for such an escape, so there is no server message to imitate.
       if (point > (octal ? 0xff : 0x10ffff)) throw new HclError(`the escape ${all} is out of range`);
       return String.fromCodePoint(point);
     },
@@ -110,7 +113,7 @@ function positionOf(node: AnyNode): Position {
   return node.position;
 }
 
-/** Several items with one name have no position. */
+/** Returns the error for a node of the wrong type. A group of items with the same name has no position. */
 export function wrongNode(node: AnyNode | { readonly kind: 'objects' }, problem: string): HclError {
   const position = node.kind === 'objects' ? nowhere : positionOf(node);
   return new HclError(`At ${positionText(position)}: ${problem}`);

@@ -10,7 +10,7 @@ import {
   positionText,
 } from './hcl-tree.ts';
 
-/** Parses the JSON form. Like the server, accepts a missing end and text after the end. */
+/** Parses the JSON form. Like the server, accepts truncated input and trailing text. */
 export class JsonParser {
   readonly #scanner: HclScanner;
   #token: Token = { type: 'EOF', text: '', position: nowhere };

@@ -21,8 +21,8 @@ const isDigit = (char: string): boolean =>
   isAscii(char) ? char >= '0' && char <= '9' : char !== end && /^\p{Nd}$/u.test(char);
 
 /**
- * Splits HCL 1, or with `json` its JSON form, into tokens. Continues after an unexpected character; `problem` keeps
- * the last error, as the server does.
+ * Splits HCL 1, or with `json` its JSON form, into tokens. Continues after an unexpected character; `problem`
+ * keeps the last error, as the server does.
  */
 export class HclScanner {
   problem: { readonly position: Position; readonly message: string } | undefined;

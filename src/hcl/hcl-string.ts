@@ -1,6 +1,6 @@
 /**
- * Quotes a string. A dollar or percent sign before a brace is escaped too: after the first, servers ignore quotes and
- * escapes, and in HCL 2 both begin a template.
+ * Quotes a string for HCL. A dollar or percent sign before a brace is escaped too: servers ignore quotes and
+ * escapes after a dollar sign and a brace, and in HCL 2 both sequences begin a template.
  */
 export function hclString(text: string): string {
   return JSON.stringify(text).replace(

@@ -1,4 +1,4 @@
-/** Parses HCL 1 and the paths of policies as the servers do. It must not know Node or the network. */
+/** Parses HCL 1 and the paths of policies as the servers do. It must not depend on Node or the network. */
 export {
   decodeInt,
   decodeParameters,

@@ -16,8 +16,8 @@ function failAt(position: Position, message: string): HclError {
 }
 
 /**
- * Parses HCL 1, or its JSON form if the first character is `{`. `refuseDuplicates` allows each argument once in a
- * block, as Vault does; OpenBao accepts repeats.
+ * Parses HCL 1, or its JSON form if the first character is `{`. `rejectDuplicates` allows each argument only
+ * once in a block, as Vault does; OpenBao accepts duplicates.
  */
 export function parseHcl(text: string, refuseDuplicates: boolean): HclItem[] {
   const json = /^\s*\{/.test(text);

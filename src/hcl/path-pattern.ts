@@ -17,7 +17,7 @@ export function pathPattern(name: string): PathPattern | undefined {
   return { text, path: isPrefix ? text.slice(0, -1) : text, isPrefix, hasSegmentWildcards };
 }
 
-/** What decides whether a pattern matches, and which of two applies. */
+/** The properties that determine whether a pattern matches, and which of two patterns takes precedence. */
 export interface Wildcards {
   readonly segments: readonly string[];
   readonly isPrefix: boolean;

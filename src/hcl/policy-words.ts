@@ -28,7 +28,7 @@ export const capabilityNames: ByServer = {
   'vault-1.21': [...sharedCapabilities, 'subscribe', 'recover'],
 };
 
-/** What `policy = "…"` stands for. */
+/** The capabilities that each value of the legacy `policy = "…"` key grants. */
 export const oldStyle: Readonly<Record<string, readonly string[]>> = {
   deny: ['deny'],
   read: ['read', 'list'],

@@ -8,8 +8,8 @@ import type { Transport } from './transport.ts';
 export interface PipelineOptions {
   readonly transport: Transport;
   /**
-   * The addresses of the nodes. Requests go to one until it fails, then to the next. Redirects may lead only to
-   * these.
+   * The addresses of the nodes. Requests go to one until it fails, then to the next. Redirects may lead only
+   * to these.
    */
   readonly origins: readonly string[];
   readonly headers?: Call['headers'];

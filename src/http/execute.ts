@@ -11,7 +11,10 @@ import { nextStep, type PastAttempt, type RetryPolicy, type Step } from './retry
 import { findLostResponse, reportedError } from './retry/outcome.ts';
 import { sendAttempt } from './send-attempt.ts';
 
-/** Makes attempts until one succeeds or `nextStep` gives up. Every decision is made there; this does the I/O. */
+/**
+ * Makes attempts until one succeeds or `nextStep` gives up. `nextStep` makes every decision, and this
+ * function does the I/O.
+ */
 export async function execute(context: Context, call: Call, sender: Sender): Promise<Reply> {
   const { options } = context;
   const request = prepare(call, sender, options);

@@ -5,8 +5,8 @@ import { RedirectRefusedError } from './routing/redirects.ts';
 import { type Transport, type TransportResponse, TransportTooLarge } from './transport.ts';
 
 /**
- * Returns a transport that sends requests with a `fetch` function, by default the global one. It does not support
- * private CAs, mTLS and unix sockets; the transport for Node does.
+ * Returns a transport that sends requests with a `fetch` function, by default the global one. It does not
+ * support private CAs, mTLS and unix sockets; the transport for Node does.
  */
 export function fetchTransport(fetch: typeof globalThis.fetch = globalThis.fetch): Transport {
   return async request => {
@@ -64,7 +64,7 @@ function responseOf(
       let bytes = 0;
       let text = '';
       try {
-        // A length that is too large is refused before the body is read.
+        // A `Content-Length` that is too large is rejected before the body is read.
         if (reader !== undefined && Number(header('content-length')) > most) tooLarge(timer, most);
         for (;;) {
           const { done, value } = await next();

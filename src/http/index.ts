@@ -1,4 +1,7 @@
-/** The request pipeline, which knows no endpoint. The build keeps what these files import in one chunk. */
+/**
+ * The request pipeline, which is independent of any endpoint. The build keeps what these files import in one
+ * chunk.
+ */
 export { fetchTransport } from './fetch-transport.ts';
 export { Pipeline } from './pipeline.ts';
 export { listKeys, listPages } from './response/list-keys.ts';

@@ -21,7 +21,10 @@ export class Pipeline implements Context {
     );
   }
 
-  /** Returns a pipeline for other nodes, with the same settings and connections. It sees the writes of this one. */
+  /**
+   * Returns a pipeline for other nodes, with the same settings and connections. Its reads see the writes of
+   * this pipeline.
+   */
   withOrigins(origins: readonly string[]): Pipeline {
     const { options } = this;
     const changed: PipelineOptions = {
@@ -39,7 +42,7 @@ export class Pipeline implements Context {
     return execute(this, call, sender);
   }
 
-  /** Reads the status of one node for the router. This causes no events, and does not change the routing. */
+  /** Reads the status of one node for the router. This emits no events, and does not change the routing. */
   async #readStatus(route: string, origin: string): Promise<unknown> {
     const options = { ...this.options, onEvent: undefined };
     const timeoutMs = Math.min(statusTimeoutMs, options.timeoutMs);
@@ -47,7 +50,8 @@ export class Pipeline implements Context {
     const call = { route, origins: [origin], repeat: 'never', timeoutMs, accept } as const;
     const { status, body } = await new Pipeline(options).send(call);
     if (status < 300 || 'version' in Object(body)) return body;
-    // Rate limits and gateways use the same statuses.
+    // The body is not a health status, so the status code came from a rate limit or a gateway, which use the
+    // same codes.
     const fields = {
       route,
       node: origin,

@@ -1,7 +1,7 @@
 import { InvalidInputError } from '../core/errors.ts';
 import type { TlsOptions, Transport } from './transport.ts';
 
-/** Where there is no Node there is nothing better than the platform's `fetch`, which the client has itself. */
+/** Outside Node there is no special transport, so the client falls back to the platform's `fetch`. */
 export function defaultTransport(tls?: TlsOptions): Transport | undefined {
   if (tls === undefined) return undefined;
   throw new InvalidInputError(
@@ -10,12 +10,12 @@ export function defaultTransport(tls?: TlsOptions): Transport | undefined {
   );
 }
 
-/** Where there is no Node there are no diagnostics channels. */
+/** Diagnostics channels exist only on Node. */
 export function observed(_channel: string): boolean {
   return false;
 }
 
-/** Tells nobody; see `observed`. */
+/** Does nothing, because diagnostics channels exist only on Node. */
 export function publish(_channel: string, _message: () => object): void {}
 
 /** Other runtimes have no process warnings. */
@@ -23,7 +23,7 @@ export function warn(message: string): void {
   console.warn(message);
 }
 
-/** Where there is no Node there are no faster sums than ours. */
+/** Outside Node there are no native checksum functions, so the TypeScript implementations are used. */
 export const nativeSums: { readonly hasher: undefined; readonly crc32: undefined } = {
   hasher: undefined,
   crc32: undefined,

@@ -17,7 +17,7 @@ export function pulledStream(next: Next, cancel: (reason: unknown) => void): Rea
   );
 }
 
-/** Returns the body of an answer as a stream. Timeouts count only while the reader waits for the server. */
+/** Returns a response body as a stream. Timeouts count only while the reader waits for the server. */
 export function watchedStream(
   timer: RequestTimer,
   next: Next,

@@ -3,20 +3,22 @@ import { onAbort } from '../core/on-abort.ts';
 import { TransportTimeout } from './transport.ts';
 
 export interface RequestTimerOptions {
-  /** Longest time without progress, in milliseconds. */
+  /** The idle timeout in milliseconds: the longest time without progress. */
   readonly timeoutMs: number | undefined;
-  /** Longest time in total, in milliseconds, until `unlimited` is called. */
+  /** The overall timeout in milliseconds. It applies until `clearDeadline` is called. */
   readonly totalTimeoutMs?: number | undefined;
   readonly signal: AbortSignal | undefined;
-  /** Is called once, after a timeout or when the caller aborts. */
+  /** Called once, after a timeout or when the caller aborts. */
   readonly breakOff: (reason: unknown) => void;
   /** Returns whether nothing was sent yet. */
   readonly isUnsent?: () => boolean;
 }
 
-/** Ends a request after a timeout, or when its signal is aborted. The time counts from the first `again`. */
+/**
+ * Aborts a request after a timeout, or when its signal is aborted. The time counts from the first `refresh`.
+ */
 export class RequestTimer {
-  /** Why the request was ended. */
+  /** Why the request was aborted. */
   reason: unknown;
   readonly #options: RequestTimerOptions;
   readonly #leave: (() => void) | undefined;
@@ -32,8 +34,8 @@ export class RequestTimer {
   }
 
   /**
-   * Reports progress, which restarts the timeout. Returns false if the request has ended. The running timer stays and
-   * checks the time when it fires.
+   * Reports progress, which restarts the idle timeout. Returns false if the request has ended. The running
+   * timer is not replaced: it checks the time when it fires.
    */
   again(): boolean {
     if (!this.#stopped) {
@@ -43,15 +45,16 @@ export class RequestTimer {
     return !this.#stopped;
   }
 
-  /** Stops the timeout while we do not wait for the server. */
+  /** Suspends the timeout while the client is not waiting for the server. */
   pause(): void {
-    // Node then keeps its list for timers of this length, instead of building it again for the next request.
+    // After `unref`, Node keeps its internal list of timers with this duration, instead of rebuilding it for
+    // the next request.
     this.#timer?.unref?.();
     clearTimeout(this.#timer);
     this.#timer = undefined;
   }
 
-  /** Removes the limit for the total time. */
+  /** Removes the overall timeout. */
   unlimited(): void {
     this.#endsMs = Number.POSITIVE_INFINITY;
   }
@@ -62,7 +65,7 @@ export class RequestTimer {
     this.#leave?.();
   }
 
-  /** Ends the request. */
+  /** Aborts the request. */
   end(reason: unknown): void {
     if (this.#stopped) return;
     this.reason = reason;

@@ -1,11 +1,11 @@
 import type { Secret } from '../core/secret.ts';
 
-/** An HTTP request for a {@link Transport}. */
+/** An HTTP request that a {@link Transport} sends. */
 export interface TransportRequest {
   readonly method: string;
   /**
-   * The address: `https://vault.example:8200` or `unix:///run/bao.sock`. It can end in a path, if a proxy serves
-   * Vault there.
+   * The address: `https://vault.example:8200` or `unix:///run/bao.sock`. It can end in a path, if a proxy
+   * serves Vault there.
    */
   readonly origin: string;
   /** The encoded path and query. Starts with `/v1/`. */
@@ -13,35 +13,42 @@ export interface TransportRequest {
   readonly headers: Readonly<Record<string, string>>;
   readonly body?: string | Uint8Array | AsyncIterable<Uint8Array> | undefined;
   readonly signal?: AbortSignal | undefined;
-  /** `false` if the answer will be read with `text()`, so the transport can start reading immediately. */
+  /** `false` if the response will be read with `text()`, so the transport can start reading immediately. */
   readonly streams?: boolean | undefined;
-  /** Longest wait in milliseconds for the start of the answer, then for each part of its body. */
+  /** The timeout in milliseconds for the start of the response, and then for each chunk of its body. */
   readonly timeoutMs?: number | undefined;
-  /** The most bytes that `text()` may read. If there are more, it rejects with the code `TRANSPORT_TOO_LARGE`. */
+  /**
+   * The maximum number of bytes that `text()` may read. If there are more, it rejects with the code
+   * `TRANSPORT_TOO_LARGE`.
+   */
   readonly maxTextBytes?: number | undefined;
-  /** Longest time in milliseconds until `text()` has the whole body. */
+  /** The timeout in milliseconds for `text()` to read the complete body. */
   readonly totalTimeoutMs?: number | undefined;
-  /** Asks for a new connection, and gets Node's `getPeerCertificate()` of it. A transport may ignore this. */
+  /**
+   * Requests a new connection, and receives the result of Node's `getPeerCertificate()` for it. A transport
+   * may ignore this.
+   */
   readonly onCertificate?: ((certificate: unknown) => void) | undefined;
 }
 
-/** An answer whose body was not read yet. Call either `text` or `stream`, once. */
+/** A response whose body has not been read yet. Call either `text` or `stream`, once. */
 export interface TransportResponse {
   readonly status: number;
   /** Returns a response header by its lower-case name. */
   header(name: string): string | undefined;
-  /** Returns the whole body as a string. Called at most once, and not together with `stream`. */
+  /** Returns the complete body as a string. Called at most once, and not together with `stream`. */
   text(): Promise<string>;
   /** Returns the body as it arrives. Called at most once, and not together with `text`. */
   stream(): ReadableStream<Uint8Array>;
 }
 
 /**
- * Sends one HTTP request and returns its answer, whatever the status. It must not follow redirects or retry.
+ * Sends one HTTP request and returns its response, whatever the status. It must not follow redirects or
+ * retry.
  *
- * If there is no answer, it rejects with an error whose `code` is from Node (`ECONNREFUSED`, `ECONNRESET`, ...),
- * `TRANSPORT_TIMEOUT` or `TRANSPORT_TOO_LARGE`. If that error has an `advice`, it is added to the message that users
- * see.
+ * If there is no response, it rejects with an error whose `code` is from Node (`ECONNREFUSED`, `ECONNRESET`,
+ * ...), `TRANSPORT_TIMEOUT` or `TRANSPORT_TOO_LARGE`. If that error has an `advice`, it is added to the
+ * message that users see.
  */
 export type Transport = (request: TransportRequest) => Promise<TransportResponse>;
 
@@ -70,7 +77,7 @@ export class TransportTimeout extends Error {
   }
 }
 
-/** A transport throws this if an answer has more than `maxTextBytes`. */
+/** A transport throws this if a response has more than `maxTextBytes`. */
 export class TransportTooLarge extends Error {
   readonly code = 'TRANSPORT_TOO_LARGE';
 
@@ -105,7 +112,10 @@ function codedError(error: unknown): Coded | undefined {
   return undefined;
 }
 
-/** Node 20 has one code for all errors of OpenSSL. Later versions have one for a server that does not use TLS. */
+/**
+ * Node 20 reports all OpenSSL errors as `EPROTO`. This returns the specific code that later versions have for
+ * a server that does not use TLS.
+ */
 function named(error: Coded): Coded {
   const speaksNoTls = error.code === 'EPROTO' && String(error.message).includes('wrong version number');
   return speaksNoTls ? { code: 'ERR_SSL_WRONG_VERSION_NUMBER' } : error;
@@ -132,7 +142,7 @@ export function provablyUnsent(error: unknown): boolean {
   const coded = codedError(error);
   if (coded === undefined) return false;
   const { code, syscall = coded.errors?.[0]?.syscall, unsent } = coded;
-  // After the handshake, these mean a damaged answer.
+  // After the handshake, these mean a corrupted response.
   if (unsent === false && /WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG/.test(code)) return false;
   return unsent === true || syscall === 'connect' || neverSent.has(code) || untrusted.test(code);
 }

@@ -28,7 +28,8 @@ export class AutopilotApi {
   }
 
   /**
-   * Returns the settings, or `undefined` if autopilot is disabled. Durations have the format of Go, such as `10s`.
+   * Returns the settings, or `undefined` if autopilot is disabled. Durations have the format of Go, such as
+   * `10s`.
    *
    * Wire: `GET /sys/storage/raft/autopilot/configuration`. Token: read. Retried: yes.
    */

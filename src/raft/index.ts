@@ -1,4 +1,7 @@
-/** Integrated storage: one method of `vault.raft` for each request. Procedures of several steps are in `lifecycle`. */
+/**
+ * Integrated storage, with one method of `vault.raft` for each request. Multi-step procedures are in
+ * `lifecycle`.
+ */
 export { AutopilotApi } from './autopilot.ts';
 export { Raft } from './raft.ts';
 export type {

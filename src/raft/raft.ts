@@ -23,9 +23,9 @@ export class Raft {
    * Makes this node join the cluster of `leader_api_addr`. Use `joinNode` of `@org/vault-lifecycle/lifecycle`
    * instead: it does all steps and checks the result.
    *
-   * `joined: true` does not prove that the node is a member. With Shamir keys it becomes one only when it is unsealed
-   * with the keys of the cluster. A node that is already initialized also answers `true`, whatever cluster it belongs
-   * to.
+   * `joined: true` does not prove that the node is a member. With Shamir keys it becomes one only when it is
+   * unsealed with the keys of the cluster. A node that is already initialized also returns `true`, whatever
+   * cluster it belongs to.
    *
    * Wire: `POST /sys/storage/raft/join`. Token: none. Retried: only if nothing was sent.
    *
@@ -61,8 +61,8 @@ export class Raft {
   }
 
   /**
-   * Removes a member immediately, **even if the cluster loses its quorum**. Does nothing for an unknown id. The
-   * removed node keeps its data; on OpenBao it also keeps answering reads.
+   * Removes a member immediately, **even if the cluster loses its quorum**. Does nothing for an unknown id.
+   * The removed node keeps its data; on OpenBao it also keeps serving reads.
    *
    * Wire: `POST /sys/storage/raft/remove-peer`. Token: update. Retried: yes.
    */
@@ -72,7 +72,7 @@ export class Raft {
   }
 
   /**
-   * Makes a non-voter a voter. Autopilot does this some seconds later. OpenBao 2.2 and later.
+   * Promotes a non-voter to a voter. Autopilot applies the change a few seconds later. OpenBao 2.2 and later.
    *
    * Wire: `POST /sys/storage/raft/promote`. Token: update. Retried: only if nothing was sent.
    */
@@ -84,8 +84,8 @@ export class Raft {
   }
 
   /**
-   * Makes a voter a non-voter. Autopilot does this some seconds later, and never for the active node. OpenBao 2.2 and
-   * later.
+   * Demotes a voter to a non-voter. Autopilot applies the change a few seconds later, and never for the
+   * active node. OpenBao 2.2 and later.
    *
    * Wire: `POST /sys/storage/raft/demote`. Token: update. Retried: only if nothing was sent.
    */
@@ -97,9 +97,11 @@ export class Raft {
   }
 
   /**
-   * Takes a snapshot and returns its bytes as a stream. `saveSnapshot` of `@org/vault-lifecycle/lifecycle` also stores it.
+   * Takes a snapshot and returns its bytes as a stream. `saveSnapshot` of `@org/vault-lifecycle/lifecycle`
+   * also stores it.
    *
-   * The server sends no length, so an incomplete snapshot looks like a small one: verify it before you trust it.
+   * The server sends no length, so an incomplete snapshot looks like a small one: verify it before you trust
+   * it.
    *
    * @example
    * ```ts
@@ -112,7 +114,7 @@ export class Raft {
    * ```
    *
    * Wire: `GET /sys/storage/raft/snapshot`. Token: read. Retried: until the first byte. `timeoutMs`
-   * limits the wait for each part, not the total.
+   * limits the wait for each chunk, not the total.
    */
   async snapshot(options?: CallOptions): Promise<ReadableStream<Uint8Array>> {
     checkOptions(options, { rejects: ['wrapTtl'] });
@@ -134,18 +136,18 @@ export class Raft {
   }
 
   /**
-   * Replaces all data with that of a snapshot. Use `restoreSnapshot` of `@org/vault-lifecycle/lifecycle` instead: it
-   * checks the snapshot first and waits until it is applied.
+   * Replaces all data with that of a snapshot. Use `restoreSnapshot` of `@org/vault-lifecycle/lifecycle`
+   * instead: it checks the snapshot first and waits until it is applied.
    *
-   * Send this to the **active node**. A standby of OpenBao answers with success, restores nothing and seals itself.
-   * The answer comes before the snapshot is applied, and the active node then does not respond for 5.5 s. Vault 1.21
-   * crashes if the snapshot has no `SHA256SUMS.sealed`.
+   * Send this to the **active node**. A standby of OpenBao reports success, restores nothing and seals
+   * itself. The response arrives before the snapshot is applied, and the active node then does not respond
+   * for 5.5 s. Vault 1.21 crashes if the snapshot has no `SHA256SUMS.sealed`.
    *
    * Wire: `POST /sys/storage/raft/snapshot`, or `snapshot-force`. Token: update. Retried: never.
    *
    * @param body - Bytes, or a function that opens a new stream, because a redirect needs a second one.
-   * @param options - `force` accepts a snapshot of another cluster. After that, only the keys of that cluster unseal
-   * this one.
+   * @param options - `force` accepts a snapshot of another cluster. After that, only the keys of that cluster
+   *   unseal this one.
    */
   async restore(
     body: RawBody,

@@ -9,7 +9,7 @@ export interface RaftJoinRequest {
   readonly leader_client_cert?: string | undefined;
   readonly leader_client_key?: string | undefined;
   readonly leader_tls_servername?: string | undefined;
-  /** Retries in the background; the answer is then `joined: false`. */
+  /** Retries in the background; the response is then `joined: false`. */
   readonly retry?: boolean | undefined;
   /** OpenBao 2.2 and later. Only works together with `retry: true`. */
   readonly non_voter?: boolean | undefined;
@@ -75,7 +75,7 @@ export interface AutopilotConfiguration {
   readonly server_stabilization_time: string;
   readonly max_trailing_logs: number | bigint;
   readonly min_quorum: number | bigint;
-  /** Vault; always false there without Enterprise. */
+  /** Vault only. It is always false without Enterprise. */
   readonly disable_upgrade_migration?: boolean;
 }
 
@@ -87,7 +87,9 @@ export interface AutopilotUpdate {
   readonly server_stabilization_time?: Duration | undefined;
   readonly max_trailing_logs?: number | bigint | undefined;
   readonly min_quorum?: number | bigint | undefined;
-  /** Vault Enterprise: no automated upgrades. Vault Community refuses it with 400; OpenBao ignores it. */
+  /**
+   * Vault Enterprise: disables automated upgrades. Vault Community rejects it with 400; OpenBao ignores it.
+   */
   readonly disable_upgrade_migration?: boolean | undefined;
 }
 

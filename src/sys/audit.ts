@@ -1,7 +1,7 @@
 import type { CallOptions, Requester } from '../routes.ts';
 import type { AuditDevices, AuditRequest } from './routes.ts';
 
-/** `vault.sys.audit`: audit devices. If none of them can write, the server answers no requests. */
+/** `vault.sys.audit`: audit devices. If none of them can write, the server serves no requests. */
 export class AuditDevicesApi {
   readonly #requester: Requester;
 
@@ -10,8 +10,8 @@ export class AuditDevicesApi {
   }
 
   /**
-   * Returns the audit devices by their path, which ends in a slash. Includes those from the server configuration of
-   * OpenBao.
+   * Returns the audit devices by their path, which ends in a slash. Includes those from the server
+   * configuration of OpenBao.
    *
    * Wire: `GET /sys/audit`. Token: read and sudo. Retried: yes.
    */
@@ -20,8 +20,8 @@ export class AuditDevicesApi {
   }
 
   /**
-   * Enables an audit device. OpenBao 2.3.2 and later refuses this by default and wants the device in the server
-   * configuration: `audit "file" "name" { options { file_path = "..." } }`.
+   * Enables an audit device. OpenBao 2.3.2 and later rejects this by default, and expects the device in the
+   * server configuration: `audit "file" "name" { options { file_path = "..." } }`.
    *
    * @example
    * ```ts
@@ -38,8 +38,8 @@ export class AuditDevicesApi {
   }
 
   /**
-   * Disables an audit device. Does nothing if there is none at this path. Hashes in its log cannot be compared any
-   * more.
+   * Disables an audit device. Does nothing if there is none at this path. Afterwards, values can no longer be
+   * compared with the hashes in its log.
    *
    * Wire: `DELETE /sys/audit/{path}`. Token: delete and sudo. Retried: yes.
    */
@@ -52,8 +52,8 @@ export class AuditDevicesApi {
   }
 
   /**
-   * Returns the hash of `input` in the log of this device: `hmac-sha256:` and 64 hex digits. Use it to search the log
-   * for a secret.
+   * Returns the hash of `input` as it appears in the log of this device: `hmac-sha256:` and 64 hex digits.
+   * Use it to search the log for a secret.
    *
    * Wire: `POST /sys/audit-hash/{path}`. Token: update. Retried: yes.
    */

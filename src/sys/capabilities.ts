@@ -3,8 +3,8 @@ import type { CallOptions, Requester } from '../routes.ts';
 import type { Capabilities } from './routes.ts';
 
 /**
- * `vault.sys.capabilities`: what a token is allowed to do at a path. The result is `['root']` for a root token, and
- * `['deny']` if nothing is allowed.
+ * `vault.sys.capabilities`: what a token is allowed to do at a path. The result is `['root']` for a root
+ * token, and `['deny']` if nothing is allowed.
  */
 export class CapabilitiesApi {
   readonly #requester: Requester;

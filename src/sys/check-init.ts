@@ -3,8 +3,8 @@ import { InvalidInputError } from '../core/errors.ts';
 import type { InitRequest } from './routes.ts';
 
 /**
- * Throws for an init that the server would refuse. Checks only the number of PGP keys; `initCluster` checks their
- * content too.
+ * Throws for an init request that the server would reject. Checks only the number of PGP keys; `initCluster`
+ * checks their content too.
  */
 export function checkInit(request: InitRequest): void {
   checkScheme(request, 'secret', 'pgp_keys');

@@ -7,7 +7,8 @@ export type GenerateRootPath = '/sys/generate-root' | '/sys/generate-root-token'
 
 /**
  * Generates a root token from key shares, one request at a time: `sysKeys(vault).generateRoot` on Vault,
- * `sysKeys(vault).generateRootToken` on OpenBao. `generateRootToken` of `@org/vault-lifecycle/lifecycle` does all steps.
+ * `sysKeys(vault).generateRootToken` on OpenBao. `generateRootToken` of `@org/vault-lifecycle/lifecycle` does
+ * all steps.
  */
 export class GenerateRootApi {
   readonly #requester: Requester;
@@ -28,7 +29,7 @@ export class GenerateRootApi {
   }
 
   /**
-   * Starts an attempt. If the server generates the one-time password, only this answer contains it.
+   * Starts an attempt. If the server generates the one-time password, only this response contains it.
    *
    * Wire: `POST /sys/generate-root/attempt`. Token: on OpenBao, update. Retried: never.
    */
@@ -37,13 +38,15 @@ export class GenerateRootApi {
     return bare(await this.#requester.request(`POST ${this.#path}/attempt`, call));
   }
 
-  /** Cancels the attempt. Wire: `DELETE /sys/generate-root/attempt`. Token: on OpenBao, delete. Retried: yes. */
+  /**
+   * Cancels the attempt. Wire: `DELETE /sys/generate-root/attempt`. Token: on OpenBao, delete. Retried: yes.
+   */
   async cancel(options?: CallOptions): Promise<void> {
     await this.#requester.request(`DELETE ${this.#path}/attempt`, { ...options, repeat: 'safe' });
   }
 
   /**
-   * Sends a key share. Only the answer to the last one contains the encoded token.
+   * Sends a key share. Only the response to the last one contains the encoded token.
    *
    * Wire: `POST /sys/generate-root/update`. Token: on OpenBao, update. Retried: never.
    */

@@ -18,7 +18,7 @@ export type HealthState =
 
 export interface Health extends HealthBody {
   readonly state: HealthState;
-  /** The HTTP status of the answer. */
+  /** The HTTP status of the response. */
   readonly status: number;
 }
 
@@ -44,7 +44,8 @@ export async function readHealth(
   const call = { route: 'GET /sys/health', ...rest };
   const reply = await requester.send({ query, accept, ...call });
   let body = reply.body as HealthBody | undefined;
-  // A 204 has no body. Without codes of the caller, the same node sends one.
+  // A 204 has no body. The same node is queried again without the caller's status codes, so that it sends
+  // one.
   if (body === undefined && codes.includes(reply.status)) {
     const again = await requester.send({ ...call, accept: isHealthStatus, origins: [reply.node] });
     body = again.body as HealthBody | undefined;
@@ -71,17 +72,20 @@ function codesOf(query: HealthQuery | undefined): readonly number[] {
   return codes;
 }
 
-/** Other statuses are redirects, or announce an answer. */
+/** The other statuses are redirects (3xx) or informational (1xx). */
 function isAnswer(status: number): boolean {
   return (status >= 200 && status < 300) || (status >= 400 && status < 600);
 }
 
-/** Excludes 502 and 504 of a proxy, and 400, which is about the query. */
+/** Excludes 502 and 504, which come from a proxy, and 400, which reports an invalid query. */
 function isHealthStatus(status: number): boolean {
   return status in states || (status >= 200 && status < 300) || (status > 400 && status < 500);
 }
 
-/** Reads the state from the body, because the caller chose the statuses. In the order of the servers' own code. */
+/**
+ * Derives the state from the body, because the caller has overridden the status codes. The checks are in the
+ * same order as in the servers' code.
+ */
 function stateOf(body: HealthBody): HealthState {
   if (body.initialized === false) return 'uninitialized';
   if (body.removed_from_cluster === true) return 'removed';

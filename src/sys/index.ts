@@ -1,4 +1,7 @@
-/** The server: one method of `vault.sys` for each request. Procedures of several steps are in `seal` and `lifecycle`. */
+/**
+ * The system backend, with one method of `vault.sys` for each request. Multi-step procedures are in `seal`
+ * and `lifecycle`.
+ */
 export { AuditDevicesApi } from './audit.ts';
 export { AuthMethodsApi } from './auth-methods.ts';
 export { CapabilitiesApi } from './capabilities.ts';

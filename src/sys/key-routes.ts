@@ -1,7 +1,7 @@
 import type { Duration } from '../core/duration.ts';
 import type { Envelope } from '../core/envelope.ts';
 
-/** How many new key shares to create, and how many of them unseal. */
+/** How many new key shares to create, and how many of them are needed to unseal. */
 export interface RekeyRequest {
   /** 1 to 255. */
   readonly secret_shares: number;
@@ -15,7 +15,7 @@ export interface RekeyRequest {
   readonly require_verification?: boolean | undefined;
 }
 
-/** The state of a rekey. Servers leave out fields that do not apply. */
+/** The state of a rekey. Servers omit fields that do not apply. */
 export interface RekeyStatus {
   readonly started: boolean;
   readonly nonce?: string;
@@ -31,7 +31,10 @@ export interface RekeyStatus {
   readonly verification_required?: boolean;
   /** Not empty while the new shares wait for their verification. */
   readonly verification_nonce?: string;
-  /** Only if recovery keys are created for the first time, which needs no authorization. Secret. */
+  /**
+   * The new shares. Present only when recovery keys are created for the first time, which needs no
+   * authorization. Keep them secret.
+   */
   readonly keys?: readonly string[];
   readonly keys_base64?: readonly string[];
 }
@@ -43,13 +46,13 @@ export interface KeyPartRequest {
   readonly nonce: string;
 }
 
-/** The new shares, in the answer to the last share. There is no other copy. */
+/** The new shares, from the response to the last submitted share. There is no other copy. */
 export interface RekeyResult {
   readonly complete: true;
   readonly nonce: string;
-  /** The new shares in lower-case hex, or encrypted with the PGP keys. Secret. */
+  /** The new shares in lower-case hex, or encrypted with the PGP keys. Keep them secret. */
   readonly keys: readonly string[];
-  /** The same shares in base64. Secret. */
+  /** The same shares in base64. Keep them secret. */
   readonly keys_base64: readonly string[];
   readonly pgp_fingerprints: readonly string[] | null;
   readonly backup: boolean;
@@ -57,7 +60,7 @@ export interface RekeyResult {
   readonly verification_nonce?: string;
 }
 
-/** The answer to a share: the new shares, or how many are still needed. */
+/** The response to a submitted share: the new shares, or how many shares are still needed. */
 export type RekeyUpdate = RekeyResult | (RekeyStatus & { readonly complete?: undefined });
 
 export interface RekeyVerifyStatus {
@@ -71,33 +74,35 @@ export interface RekeyVerifyStatus {
 
 export type RekeyVerifyUpdate = RekeyVerifyStatus | { readonly nonce: string; readonly complete: true };
 
-/** Encrypted new shares that a rekey with `backup` left on the server, by the fingerprint of their PGP key. */
+/**
+ * Encrypted new shares that a rekey with `backup` left on the server, by the fingerprint of their PGP key.
+ */
 export interface RekeyBackup {
   readonly nonce: string;
   readonly keys: Readonly<Record<string, readonly string[]>>;
   readonly keys_base64: Readonly<Record<string, readonly string[]>>;
 }
 
-/** When the server changes the encryption key automatically. */
+/** When the server rotates the encryption key automatically. */
 export interface KeyringConfig {
   readonly enabled: boolean;
-  /** After this many encryptions. */
+  /** Rotates the key after this many encryptions. */
   readonly max_operations: number;
-  /** 0 for never. */
+  /** Rotates the key at this interval. 0 means never. */
   readonly interval: Duration;
 }
 
 export interface GenerateRootRequest {
   /**
-   * A one-time password with the length in `otp_length`. If you pass neither it nor `pgp_key`, the server generates
-   * one.
+   * A one-time password with the length in `otp_length`. If you pass neither it nor `pgp_key`, the server
+   * generates one.
    */
   readonly otp?: string | undefined;
   /** A binary public key in base64. */
   readonly pgp_key?: string | undefined;
 }
 
-/** The state of an attempt to generate a root token. Servers leave out fields that do not apply. */
+/** The state of an attempt to generate a root token. Servers omit fields that do not apply. */
 export interface GenerateRootStatus {
   readonly started: boolean;
   readonly nonce?: string;
@@ -106,16 +111,22 @@ export interface GenerateRootStatus {
   readonly required: number;
   readonly complete: boolean;
   /**
-   * The token, encoded with the one-time password or encrypted with the PGP key. Secret together with the password.
+   * The token, encoded with the one-time password or encrypted with the PGP key. Together with the password
+   * it reveals the token, so keep it secret.
    */
   readonly encoded_token?: string;
   readonly pgp_fingerprint?: string;
-  /** Only in the answer to `start`, and only if the server generated it. Secret. */
+  /**
+   * The one-time password. Present only in the response to `start`, and only if the server generated it. Keep
+   * it secret.
+   */
   readonly otp?: string;
   readonly otp_length?: number;
 }
 
-/** Routes that create key shares and root tokens. Where Vault and OpenBao have different paths, both are here. */
+/**
+ * Routes that create key shares and root tokens. Where Vault and OpenBao have different paths, both are here.
+ */
 export interface KeyRoutes {
   'GET /sys/rekey/init': { reply: RekeyStatus };
   'POST /sys/rekey/init': { body: RekeyRequest; reply: RekeyStatus };
@@ -136,7 +147,8 @@ export interface KeyRoutes {
   'DELETE /sys/rekey-recovery-key/verify': { reply: RekeyVerifyStatus };
 
   /**
-   * OpenBao: creates a new root key for the same shares. OpenBao 2.4.0 to 2.5.1 lose all shares when this is called.
+   * OpenBao: creates a new root key for the same shares. OpenBao 2.4.0 to 2.5.1 lose all shares when this is
+   * called.
    */
   'POST /sys/rotate/root': { reply: undefined };
   'GET /sys/rotate/root/init': { reply: Envelope<RekeyStatus> };

@@ -7,7 +7,7 @@ import type { LeaseInfo } from './routes.ts';
 /** The result of a renewal. */
 export interface RenewedLease {
   readonly lease_id: string;
-  /** Seconds from now. Fewer than you asked for means that the lease nears its maximum. */
+  /** The new TTL in seconds. If it is shorter than you requested, the lease is close to its maximum TTL. */
   readonly lease_duration: number;
   readonly renewable: boolean;
   readonly warnings: readonly string[];
@@ -32,7 +32,7 @@ export class LeasesApi {
   }
 
   /**
-   * Renews a lease. `increment` counts from now, and cannot exceed the maximum of the lease.
+   * Renews a lease. `increment` counts from now, and cannot exceed the maximum TTL of the lease.
    *
    * Wire: `POST /sys/leases/renew`. Token: update. Retried: yes.
    */

@@ -19,8 +19,8 @@ export class MountsApi {
   }
 
   /**
-   * Enables a secrets engine. A new KV version 2 engine needs a moment; requests that it refuses until then are
-   * retried.
+   * Enables a secrets engine. A new KV version 2 engine takes a moment to become ready, and requests that it
+   * rejects until then are retried.
    *
    * @example
    * ```ts

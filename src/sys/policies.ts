@@ -5,7 +5,7 @@ import type { CallOptions, Requester } from '../routes.ts';
 import { readHealth } from './health.ts';
 import type { Policy, PolicyRequest } from './routes.ts';
 
-/** Editors on Windows begin a file with a byte order mark, which servers refuse. */
+/** Editors on Windows begin a file with a byte order mark, which servers reject. */
 function withoutBom(request: PolicyRequest): PolicyRequest {
   return /^\uFEFF/.test(request.policy)
     ? { ...request, policy: request.policy.replace(/^\uFEFF/, '') }
@@ -48,9 +48,9 @@ export class PoliciesApi {
   }
 
   /**
-   * Creates or replaces a policy, written in HCL or JSON. On OpenBao, `cas` writes only if nobody else did in
-   * between. Vault would ignore `cas`, `cas_required`, `expiration` and `ttl`, so there they are refused with
-   * `UNSUPPORTED_BY_SERVER`.
+   * Creates or replaces a policy, written in HCL or JSON. On OpenBao, `cas` makes the write fail if the
+   * policy has changed since you read it. Vault would ignore `cas`, `cas_required`, `expiration` and `ttl`,
+   * so on Vault they are rejected with `UNSUPPORTED_BY_SERVER`.
    *
    * @example
    * ```ts
@@ -60,12 +60,13 @@ export class PoliciesApi {
    * await vault.sys.policies.write('app', 'path "secret/data/app/*" { capabilities = ["read"] }');
    * ```
    *
-   * For those fields it first asks `GET /sys/health` which product answers.
+   * If one of those fields is set, it first identifies the product with `GET /sys/health`.
    *
    * Wire: `POST /sys/policies/acl/{name}`. Token: update.
    * Retried: yes, unless `cas` is given.
    *
-   * @throws {@link InvalidRequestError} with the message of the parser, or with the code `CHECK_AND_SET_FAILED`.
+   * @throws {@link InvalidRequestError} with the message of the parser, or with the code
+   *   `CHECK_AND_SET_FAILED`.
    */
   async write(name: string, request: PolicyRequest | string, options?: CallOptions): Promise<void> {
     const body = withoutBom(typeof request === 'string' ? { policy: request } : request);
@@ -80,7 +81,8 @@ export class PoliciesApi {
   }
 
   /**
-   * Deletes a policy. Does nothing if there is none. Tokens with this policy lose what it allowed.
+   * Deletes a policy. Does nothing if there is none. Tokens with this policy lose the permissions that it
+   * granted.
    *
    * Wire: `DELETE /sys/policies/acl/{name}`. Token: delete. Retried: yes.
    */

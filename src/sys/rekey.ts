@@ -12,7 +12,7 @@ import type {
   RekeyVerifyUpdate,
 } from './key-routes.ts';
 
-/** The paths of a rekey. OpenBao needs a token for its own. */
+/** The base paths of a rekey. The `/sys/rotate` paths are OpenBao's, and require a token. */
 export type RekeyPath =
   | '/sys/rekey'
   | '/sys/rekey-recovery-key'
@@ -20,16 +20,17 @@ export type RekeyPath =
   | '/sys/rotate/recovery';
 
 /**
- * Creates new key shares for a cluster, one request at a time. `rekeyCluster` of `@org/vault-lifecycle/lifecycle`
- * does all steps, and makes sure that the new keys are stored before the old ones become invalid.
+ * Creates new key shares for a cluster, one request at a time. `rekeyCluster` of
+ * `@org/vault-lifecycle/lifecycle` does all steps, and makes sure that the new keys are stored before the old
+ * ones become invalid.
  *
  * | | Vault | OpenBao |
  * | --- | --- | --- |
  * | unseal keys | `sysKeys(vault).rekey` | `sysKeys(vault).rotate.root` |
  * | recovery keys of a KMS seal | `sysKeys(vault).rekeyRecoveryKey` | `sysKeys(vault).rotate.recovery` |
  *
- * OpenBao keeps the attempt on the node that you ask and does not forward these requests. Send all of them to the
- * active node.
+ * OpenBao keeps the attempt on the node that receives the request, and does not forward these requests. Send
+ * all of them to the active node.
  */
 export class RekeyApi {
   readonly #requester: Requester;
@@ -46,12 +47,13 @@ export class RekeyApi {
   }
 
   /**
-   * Starts a rekey. Always set `require_verification`. Without it, the old shares become invalid as soon as the new
-   * ones exist, and if the answer is lost, nobody can unseal the cluster again.
+   * Starts a rekey. Always set `require_verification`. Without it, the old shares become invalid as soon as
+   * the new ones exist, and if the response is lost, nobody can unseal the cluster again.
    *
    * Wire: `POST /sys/rekey/init`. Token: on OpenBao, update. Retried: only if nothing was sent.
    *
-   * @throws {@link InvalidInputError} before anything is sent when the scheme cannot work.
+   * @throws {@link InvalidInputError} before anything is sent when the number of shares or the threshold is
+   *   invalid.
    */
   async start(request: RekeyRequest, options?: CallOptions): Promise<RekeyStatus> {
     checkInit(request);
@@ -73,7 +75,7 @@ export class RekeyApi {
   }
 
   /**
-   * Sends one of the current shares. Only the answer to the last one contains the new shares.
+   * Sends one of the current shares. Only the response to the last one contains the new shares.
    *
    * Wire: `POST /sys/rekey/update`. Token: on OpenBao, update. Retried: never.
    */
@@ -84,15 +86,16 @@ export class RekeyApi {
   }
 
   /**
-   * Returns how many new shares were verified. Wire: `GET /sys/rekey/verify`. Token: on OpenBao, read. Retried: yes.
+   * Returns how many new shares were verified. Wire: `GET /sys/rekey/verify`. Token: on OpenBao, read.
+   * Retried: yes.
    */
   async verifyStatus(options?: CallOptions): Promise<RekeyVerifyStatus> {
     return bare(await this.#requester.request(`GET ${this.#path}/verify`, { ...options }));
   }
 
   /**
-   * Sends one of the new shares. After the last one that is needed, the new shares are valid and the old ones are
-   * not.
+   * Sends one of the new shares. After the last one that is needed, the new shares are valid and the old ones
+   * are not.
    *
    * Wire: `POST /sys/rekey/verify`. Token: on OpenBao, update. Retried: never.
    */
@@ -112,7 +115,8 @@ export class RekeyApi {
   }
 
   /**
-   * Returns the encrypted new shares that a rekey with `backup` left on the server, whether they are valid or not.
+   * Returns the encrypted new shares that a rekey with `backup` left on the server, whether they are valid or
+   * not.
    *
    * Wire: `GET /sys/rekey/backup`. Token: read. Retried: yes. Not for recovery keys.
    */
@@ -120,7 +124,10 @@ export class RekeyApi {
     return (await this.#requester.request(`GET ${this.#backup()}`, { ...options, needs: ['data'] })).data;
   }
 
-  /** Deletes the encrypted shares from the server. Wire: `DELETE /sys/rekey/backup`. Token: delete. Retried: yes. */
+  /**
+   * Deletes the encrypted shares from the server. Wire: `DELETE /sys/rekey/backup`. Token: delete. Retried:
+   * yes.
+   */
   async deleteBackup(options?: CallOptions): Promise<void> {
     await this.#requester.request(`DELETE ${this.#backup()}`, { ...options, repeat: 'safe' });
   }

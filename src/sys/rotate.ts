@@ -2,7 +2,7 @@ import type { CallOptions, Requester } from '../routes.ts';
 import type { KeyringConfig } from './key-routes.ts';
 import { RekeyApi } from './rekey.ts';
 
-/** `sysKeys(vault).rotate`: the encryption key and, on OpenBao, the key shares. */
+/** `sysKeys(vault).rotate`: rotates the encryption key and, on OpenBao, the key shares. */
 export class RotateApi {
   readonly #requester: Requester;
 
@@ -21,8 +21,8 @@ export class RotateApi {
   }
 
   /**
-   * Creates a new encryption key for everything that is written from now on. Older data stays readable, and the key
-   * shares stay valid.
+   * Creates a new encryption key for everything that is written from now on. Older data stays readable, and
+   * the key shares stay valid.
    *
    * Wire: `POST /sys/rotate`. Token: update and sudo. Retried: only if nothing was sent.
    */
@@ -31,16 +31,16 @@ export class RotateApi {
   }
 
   /**
-   * Returns when the server creates a new encryption key automatically. Wire: `GET /sys/rotate/config`. Token: read.
-   * Retried: yes.
+   * Returns when the server creates a new encryption key automatically. Wire: `GET /sys/rotate/config`.
+   * Token: read. Retried: yes.
    */
   async readConfig(options?: CallOptions): Promise<KeyringConfig> {
     return (await this.#requester.request('GET /sys/rotate/config', { ...options, needs: ['data'] })).data;
   }
 
   /**
-   * Sets when the server creates a new encryption key automatically: after `max_operations` encryptions, or at an
-   * `interval` of at least 24 hours.
+   * Sets when the server creates a new encryption key automatically: after `max_operations` encryptions, or
+   * at an `interval` of at least 24 hours.
    *
    * Wire: `POST /sys/rotate/config`. Token: update. Retried: yes.
    */

@@ -2,7 +2,7 @@ import type { Duration } from '../core/duration.ts';
 import type { Envelope, KeyList } from '../core/envelope.ts';
 
 export interface InitRequest {
-  /** 1 to 255. Shamir only. */
+  /** The number of key shares, from 1 to 255. Only for a Shamir seal. */
   readonly secret_shares?: number | undefined;
   /** 1 only when `secret_shares` is 1. */
   readonly secret_threshold?: number | undefined;
@@ -13,20 +13,20 @@ export interface InitRequest {
   readonly recovery_shares?: number | undefined;
   readonly recovery_threshold?: number | undefined;
   readonly recovery_pgp_keys?: readonly string[] | undefined;
-  /** Vault Enterprise with an HSM: as many as `secret_shares`. */
+  /** Vault Enterprise with an HSM: must equal `secret_shares`. */
   readonly stored_shares?: number | undefined;
 }
 
 /** The keys of a new cluster. There is no other copy. */
 export interface InitResult {
-  /** Unseal key shares in lower-case hex. Empty with auto-unseal. Secret. */
+  /** Unseal key shares in lower-case hex. Empty with auto-unseal. Keep them secret. */
   readonly keys: readonly string[];
-  /** The same shares in base64. Secret. */
+  /** The same shares in base64. Keep them secret. */
   readonly keys_base64: readonly string[];
-  /** With auto-unseal. Secret. */
+  /** The recovery key shares, with auto-unseal. Keep them secret. */
   readonly recovery_keys?: readonly string[];
   readonly recovery_keys_base64?: readonly string[];
-  /** Secret. */
+  /** The initial root token. Keep it secret. */
   readonly root_token: string;
 }
 
@@ -35,9 +35,9 @@ export interface SealStatus {
   readonly type: string;
   readonly initialized: boolean;
   readonly sealed: boolean;
-  /** Threshold. 0 while uninitialized. */
+  /** The threshold of key shares, or 0 while uninitialized. */
   readonly t: number;
-  /** Shares. 0 while uninitialized. */
+  /** The number of key shares, or 0 while uninitialized. */
   readonly n: number;
   /** How many shares the node has received. */
   readonly progress: number;
@@ -56,7 +56,7 @@ export interface SealStatus {
   readonly storage_type?: string;
   /** Vault from 1.19, on raft. */
   readonly removed_from_cluster?: boolean;
-  /** Vault with HCP, as `hcp_link_resource_ID`. */
+  /** Only on Vault with HCP, like `hcp_link_resource_ID`. */
   readonly hcp_link_status?: string;
   readonly hcp_link_resource_ID?: string;
   readonly warnings?: readonly string[];
@@ -65,7 +65,7 @@ export interface SealStatus {
 export interface UnsealRequest {
   /** A key share, hex or base64. */
   readonly key?: string | undefined;
-  /** Forgets the shares that were sent so far. */
+  /** Discards the shares that were sent so far. */
   readonly reset?: boolean | undefined;
   readonly migrate?: boolean | undefined;
 }
@@ -92,9 +92,9 @@ export interface HealthBody {
   readonly replication_primary_canary_age_ms?: number;
 }
 
-/** Statuses for states, for load balancers that know only a few. */
+/** Overrides the HTTP status for each state, for load balancers that understand only a few statuses. */
 export interface HealthQuery {
-  /** A standby answers like the active node. */
+  /** Makes a standby respond with the status of the active node. */
   readonly standbyok?: boolean | undefined;
   /** Vault Enterprise. */
   readonly perfstandbyok?: boolean | undefined;
@@ -102,18 +102,18 @@ export interface HealthQuery {
   readonly standbycode?: number | undefined;
   readonly sealedcode?: number | undefined;
   readonly uninitcode?: number | undefined;
-  /** Vault, as the ones below; OpenBao ignores them. */
+  /** Vault only, like the fields below. OpenBao ignores them. */
   readonly drsecondarycode?: number | undefined;
   readonly performancestandbycode?: number | undefined;
-  /** From 1.19. */
+  /** The status for a removed node. Vault 1.19 and later. */
   readonly removedcode?: number | undefined;
-  /** From 1.19: a standby without an active node. */
+  /** The status for a standby without an active node. Vault 1.19 and later. */
   readonly haunhealthycode?: number | undefined;
 }
 
 export interface Leader {
   readonly ha_enabled: boolean;
-  /** OpenBao 2.6 leaves it out when false. */
+  /** OpenBao 2.6 omits it when false. */
   readonly is_self?: boolean;
   readonly active_time?: string;
   /** The API address of the active node; `""` or missing if it is unknown. */
@@ -135,7 +135,7 @@ export interface HaNode {
   readonly last_echo: string | null;
   readonly version: string;
   readonly upgrade_version?: string;
-  /** Vault, as the two below. */
+  /** Vault only, like the two fields below. */
   readonly echo_duration_ms?: number;
   readonly clock_skew_ms?: number;
   readonly replication_primary_canary_age_ms?: number;
@@ -143,15 +143,15 @@ export interface HaNode {
 
 /** When a user is locked out after failed logins. For AppRole, userpass and LDAP. */
 export interface UserLockoutConfig {
-  /** The number of failures. */
+  /** The number of failed logins that causes a lockout. */
   readonly lockout_threshold?: number | string | undefined;
   readonly lockout_duration?: Duration | undefined;
-  /** The count starts again after this time without a failure. */
+  /** The counter is reset after this time without a failure. */
   readonly lockout_counter_reset_duration?: Duration | undefined;
   readonly lockout_disable?: boolean | undefined;
 }
 
-/** The same in answers. Times are in seconds. */
+/** The lockout settings as the server returns them. Times are in seconds. */
 export interface UserLockoutSettings {
   readonly user_lockout_threshold?: number;
   readonly user_lockout_duration?: number;
@@ -170,10 +170,10 @@ export interface MountTune {
   readonly passthrough_request_headers?: readonly string[] | undefined;
   readonly allowed_response_headers?: readonly string[] | undefined;
   readonly token_type?: string | undefined;
-  /** Auth methods only, and only with `tune`: servers ignore or refuse it when a method is enabled. */
+  /** Auth methods only, and only with `tune`: servers ignore or reject it when a method is enabled. */
   readonly user_lockout_config?: UserLockoutConfig | undefined;
   readonly plugin_version?: string | undefined;
-  /** Vault, as the ones below. */
+  /** Vault only, like the fields below. */
   readonly identity_token_key?: string | undefined;
   readonly allowed_managed_keys?: readonly string[] | undefined;
   readonly delegated_auth_accessors?: readonly string[] | undefined;
@@ -183,7 +183,7 @@ export interface MountTune {
 /** The settings of a mount. `readTune` returns the lockout in separate fields, `list` in one. */
 export interface MountSettings extends Omit<MountTune, 'user_lockout_config'>, UserLockoutSettings {
   readonly user_lockout_config?: UserLockoutSettings;
-  /** Seconds, as `max_lease_ttl`. */
+  /** In seconds, like `max_lease_ttl`. */
   readonly default_lease_ttl: number;
   readonly max_lease_ttl: number;
   readonly force_no_cache: boolean;
@@ -224,14 +224,14 @@ export type MountTable = Readonly<Record<string, MountInfo>>;
 export interface PolicyRequest {
   /** HCL or JSON. */
   readonly policy: string;
-  /** OpenBao: the version that you read, or -1 if there must be none. */
+  /** OpenBao: the version that you read, or -1 if the policy must not exist yet. */
   readonly cas?: number | undefined;
   readonly cas_required?: boolean | undefined;
   readonly expiration?: string | undefined;
   readonly ttl?: Duration | undefined;
   /**
-   * OpenBao: allows slashes in names that `{{identity…}}` templates insert. Such a name reaches other paths. Default
-   * false.
+   * OpenBao: allows slashes in names that `{{identity…}}` templates insert. Such a name can grant access to
+   * other paths. Default false.
    */
   readonly allow_slashes_in_identity_templates?: boolean | undefined;
   /** OpenBao: the same for `*` and `+`. Default false. */
@@ -241,7 +241,7 @@ export interface PolicyRequest {
 export interface Policy {
   readonly name: string;
   readonly policy: string;
-  /** OpenBao. */
+  /** OpenBao only. */
   readonly version?: number;
   readonly cas_required?: boolean;
   readonly modified?: string;
@@ -274,7 +274,7 @@ export type Capabilities = Readonly<Record<string, readonly string[]>>;
 export interface WrapLookup {
   readonly creation_path: string;
   readonly creation_time: string;
-  /** Seconds, as set when it was created. */
+  /** The initial TTL in seconds. */
   readonly creation_ttl: number;
 }
 
@@ -284,7 +284,7 @@ export interface LeaseInfo {
   readonly expire_time: string | null;
   readonly last_renewal: string | null;
   readonly renewable: boolean;
-  /** Seconds left. */
+  /** The remaining TTL in seconds. */
   readonly ttl: number;
   /** OpenBao: the path that issued the lease. */
   readonly path?: string;
@@ -300,7 +300,9 @@ export interface KeyStatus {
   readonly encryptions: number;
 }
 
-/** The routes below `/sys`, except those of raft. `reply` is the body of the answer, `undefined` if it is empty. */
+/**
+ * The routes below `/sys`, except those of raft. `reply` is the response body, `undefined` if it is empty.
+ */
 export interface SysRoutes {
   'GET /sys/init': { reply: { readonly initialized: boolean } };
   'PUT /sys/init': { body: InitRequest; reply: InitResult };

@@ -4,23 +4,23 @@ import { GenerateRootApi } from './generate-root.ts';
 import { RekeyApi } from './rekey.ts';
 import { RotateApi } from './rotate.ts';
 
-/** The pages of `sys/` that replace keys and generate root tokens. */
+/** The endpoints of `sys/` that replace keys and generate root tokens. */
 export interface SysKeys {
-  /** New unseal keys, on Vault. On OpenBao, use `rotate.root`. */
+  /** Creates new unseal keys, on Vault. On OpenBao, use `rotate.root`. */
   readonly rekey: RekeyApi;
-  /** New recovery keys, on Vault with a KMS seal. On OpenBao, use `rotate.recovery`. */
+  /** Creates new recovery keys, on Vault with a KMS seal. On OpenBao, use `rotate.recovery`. */
   readonly rekeyRecoveryKey: RekeyApi;
-  /** A new encryption key. On OpenBao also new unseal and recovery keys. */
+  /** Rotates the encryption key and, on OpenBao, the unseal and recovery keys. */
   readonly rotate: RotateApi;
-  /** A root token from key shares, on Vault. On OpenBao, use `generateRootToken`. */
+  /** Generates a root token from key shares, on Vault. On OpenBao, use `generateRootToken`. */
   readonly generateRoot: GenerateRootApi;
-  /** A root token from key shares, on OpenBao 2.6 and later. */
+  /** Generates a root token from key shares, on OpenBao 2.6 and later. */
   readonly generateRootToken: GenerateRootApi;
 }
 
 /**
- * Returns the single requests for rekeys, key rotation and root tokens. Prefer `rekeyCluster`, `rotateKeyring` and
- * `generateRootToken`, which do all steps on either product.
+ * Returns the low-level APIs for rekeys, key rotation and root tokens. Prefer `rekeyCluster`, `rotateKeyring`
+ * and `generateRootToken`, which do all steps on either product.
  *
  * @example
  * ```ts

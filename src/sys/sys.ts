@@ -22,8 +22,8 @@ import type {
 import { WrappingApi } from './wrapping.ts';
 
 /**
- * `vault.sys`: the server and its configuration. Each method sends one request. Those for rekeys, rotation and root tokens
- * are in `sysKeys` of `@org/vault-lifecycle/lifecycle`.
+ * `vault.sys`: the server and its configuration. Each method sends one request. Those for rekeys, rotation
+ * and root tokens are in `sysKeys` of `@org/vault-lifecycle/lifecycle`.
  */
 export class Sys {
   readonly #requester: Requester;
@@ -57,7 +57,7 @@ export class Sys {
     return new CapabilitiesApi(this.#requester);
   }
 
-  /** Wrapping tokens: each contains an answer and can be opened once. */
+  /** Response wrapping: single-use tokens that each contain a response. */
   get wrapping(): WrappingApi {
     return new WrappingApi(this.#requester);
   }
@@ -78,8 +78,8 @@ export class Sys {
   }
 
   /**
-   * Initializes a new cluster and returns its key shares and root token. There is no other copy, so store them before
-   * you do anything else. The node stays sealed, unless a KMS unseals it.
+   * Initializes a new cluster and returns its key shares and root token. There is no other copy, so store
+   * them before you do anything else. The node stays sealed, unless a KMS unseals it.
    *
    * @example
    * ```ts
@@ -89,13 +89,14 @@ export class Sys {
    * const { keys_base64, root_token } = await vault.sys.init({ secret_shares: 5, secret_threshold: 3 });
    * ```
    *
-   * This does not check PGP keys. If the server finds one that it cannot encrypt with, it has already created the
-   * cluster: nobody has the keys, and you must delete its data. `initCluster` of `@org/vault-lifecycle/lifecycle`
-   * checks them first.
+   * This does not check PGP keys. If the server finds one that it cannot encrypt with, it has already
+   * initialized the cluster: nobody has the keys, and you must delete its data. `initCluster` of
+   * `@org/vault-lifecycle/lifecycle` checks them first.
    *
-   * Wire: `PUT /sys/init`. Token: none. Retried: never; a lost answer loses the keys. Takes 1 to 10 s on raft; waits up to 5 minutes.
+   * Wire: `PUT /sys/init`. Token: none. Retried: never; if the response is lost, so are the keys. It takes 1
+   * to 10 s on raft, and times out after 5 minutes.
    *
-   * @throws {@link InvalidInputError} if the numbers of shares do not fit. Nothing was sent.
+   * @throws {@link InvalidInputError} if the number of shares or the threshold is invalid. Nothing was sent.
    * @throws {@link InvalidRequestError} `ALREADY_INITIALIZED`, or with the server's reason.
    * @see https://openbao.org/api-docs/system/init/
    */
@@ -108,7 +109,8 @@ export class Sys {
       body: request,
       repeat: 'never',
     });
-    // Returned if it contains any key, even if something else is missing.
+    // The keys exist only in this response, so it is returned if it contains any of them, even if other
+    // fields are missing.
     const { keys, keys_base64, recovery_keys, root_token } = result ?? {};
     if ([keys, keys_base64, recovery_keys, root_token].some(part => part !== undefined)) return result;
     throw new VaultError(
@@ -127,11 +129,11 @@ export class Sys {
   }
 
   /**
-   * Sends a key share to this node, or makes it forget the ones it has (`reset`). `unsealNode` of
-   * `@org/vault-lifecycle/lifecycle` does all steps.
+   * Sends a key share to this node, or makes it discard the ones that it has received (`reset`). `unsealNode`
+   * of `@org/vault-lifecycle/lifecycle` does all steps.
    *
-   * Sending the same share twice has no effect. A wrong share is noticed only after the last one; the node then forgets
-   * all of them.
+   * Sending the same share twice has no effect. A wrong share is noticed only after the last one; the node
+   * then discards all of them.
    *
    * Wire: `PUT /sys/unseal`. Token: none. Retried: only if nothing was sent.
    *
@@ -150,7 +152,7 @@ export class Sys {
   }
 
   /**
-   * Seals this node. On Vault, only the active node can be sealed. On OpenBao, a standby can be too.
+   * Seals this node. On Vault, only the active node can be sealed. On OpenBao, a standby can be sealed too.
    *
    * Wire: `PUT /sys/seal`. Token: update and sudo on `sys/seal`. Retried: only if nothing was sent.
    */
@@ -170,16 +172,17 @@ export class Sys {
    * if (state !== 'active' && state !== 'standby') console.error(`Vault ${version} is ${state}`);
    * ```
    *
-   * Wire: `GET /sys/health`. Token: none. Retried: yes, until a node has answered for itself.
+   * Wire: `GET /sys/health`. Token: none. Retried: yes, until a node reports its own state.
    */
   async health(options?: CallOptions & { query?: HealthQuery | undefined }): Promise<Health> {
     return await readHealth(this.#requester, options);
   }
 
   /**
-   * Returns which node is active, as this node knows it. A standby names a dead leader until there is a new one.
+   * Returns which node is active, as this node knows it. A standby keeps reporting a dead leader until there
+   * is a new one.
    *
-   * Wire: `GET /sys/leader`. Token: none. Retried: yes. A sealed raft node answers `SEALED`.
+   * Wire: `GET /sys/leader`. Token: none. Retried: yes. Throws `SEALED` on a sealed raft node.
    */
   async leader(options?: CallOptions): Promise<Leader> {
     return await this.#requester.request('GET /sys/leader', { ...options, needs: ['ha_enabled'] });
@@ -196,8 +199,8 @@ export class Sys {
   }
 
   /**
-   * Makes the active node step down. Another one takes over within a second; this one cannot become active again for
-   * 10 s.
+   * Makes the active node step down. Another one takes over within a second; this one cannot become active
+   * again for 10 s.
    *
    * Wire: `PUT /sys/step-down`. Token: update and sudo. Retried: only if nothing was sent.
    */
@@ -206,7 +209,7 @@ export class Sys {
   }
 
   /**
-   * Returns the number of the current encryption key, and how often it was used.
+   * Returns the term of the current encryption key, and how often it was used.
    *
    * Wire: `GET /sys/key-status`. Token: read. Retried: yes.
    */

@@ -6,7 +6,7 @@ import { wrapInfo } from '../http/response/wrap-info.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import type { WrapLookup } from './routes.ts';
 
-/** `vault.sys.wrapping`: tokens that contain an answer and can be opened once. */
+/** `vault.sys.wrapping`: response wrapping, with single-use tokens that each contain a response. */
 export class WrappingApi {
   readonly #requester: Requester;
 
@@ -15,10 +15,10 @@ export class WrappingApi {
   }
 
   /**
-   * Puts data into a wrapping token that lives for `ttl`, for example `5m`, and can be opened once.
+   * Wraps data in a token that can be unwrapped once, and that expires after `ttl`, for example `5m`.
    *
-   * The request goes to the active node. A standby of OpenBao cannot wrap: after `withNode`, it answers 500 `internal
-   * error`.
+   * The request goes to the active node. A standby of OpenBao cannot wrap: after `withNode`, it responds with
+   * 500 `internal error`.
    *
    * Wire: `POST /sys/wrapping/wrap`. Token: update. Retried: only if nothing was sent.
    *
@@ -35,12 +35,13 @@ export class WrappingApi {
   }
 
   /**
-   * Returns when and at which path a wrapping token was created, without opening it. Check `creation_path` before you
-   * unwrap: if someone opened the token and wrapped the content again, it is `sys/wrapping/wrap`.
+   * Returns when and at which path a wrapping token was created, without unwrapping it. Check `creation_path`
+   * before you unwrap: if someone unwrapped the token and wrapped the content again, it is
+   * `sys/wrapping/wrap`.
    *
    * Wire: `POST /sys/wrapping/lookup`. Token: the wrapping token is enough. Retried: yes.
    *
-   * @throws {@link InvalidRequestError} `WRAPPING_TOKEN_INVALID` if it was already opened.
+   * @throws {@link InvalidRequestError} `WRAPPING_TOKEN_INVALID` if it was already unwrapped.
    */
   async lookup(token: string | Secret, options?: CallOptions): Promise<WrapLookup> {
     const call = { ...options, needs: ['data'], body: { token: reveal(token) }, repeat: 'safe' } as const;
@@ -48,12 +49,13 @@ export class WrappingApi {
   }
 
   /**
-   * Opens a wrapping token and returns the answer in it. Works once.
+   * Unwraps a wrapping token and returns the response that it contains. This works only once.
    *
-   * Wire: `POST /sys/wrapping/unwrap`. Token: the wrapping token itself. Retried: never; the answer exists once.
+   * Wire: `POST /sys/wrapping/unwrap`. Token: the wrapping token itself. Retried: never, because the response
+   * is returned only once.
    *
-   * @throws {@link InvalidRequestError} `WRAPPING_TOKEN_INVALID` if it has expired or was already opened, perhaps by
-   * someone else.
+   * @throws {@link InvalidRequestError} `WRAPPING_TOKEN_INVALID` if it has expired or was already unwrapped,
+   *   perhaps by someone else.
    */
   async unwrap<Data = Readonly<Record<string, unknown>>>(
     token: string | Secret,
@@ -67,7 +69,8 @@ export class WrappingApi {
   /**
    * Replaces a wrapping token with a new one that has the same content.
    *
-   * Wire: `POST /sys/wrapping/rewrap`. Token: update. Retried: never; the answer exists once.
+   * Wire: `POST /sys/wrapping/rewrap`. Token: update. Retried: never, because the response is returned only
+   * once.
    */
   async rewrap(token: string | Secret, options?: CallOptions): Promise<WrapInfo> {
     const call = { ...options, body: { token: reveal(token) }, repeat: 'never' } as const;

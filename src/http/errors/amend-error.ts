@@ -1,6 +1,9 @@
 import type { VaultError } from '../../core/errors.ts';
 
-/** Returns a copy with another message and other fields. The original may be shared by several callers. */
+/**
+ * Returns a copy with a different message and fields. The original is not modified, because it may be shared
+ * by several callers.
+ */
 export function amendError<Failure extends VaultError>(
   error: Failure,
   changes: { readonly message: string; readonly unsent?: boolean },

@@ -6,15 +6,15 @@ import { describeRequest, type Exchange } from './describe-request.ts';
 import { ResponseError } from './error-from-response.ts';
 
 /**
- * The request was not carried out yet: a control group of Vault Enterprise must approve it first.
+ * The request has not been processed yet: a control group of Vault Enterprise must approve it first.
  *
- * Give `accessor` to the people who approve. After that, `vault.sys.wrapping.unwrap(token)` carries the request out
- * and returns its answer. Do not send the request again, because that would need another approval.
+ * Give `accessor` to the people who approve. After that, `vault.sys.wrapping.unwrap(token)` executes the
+ * request and returns its response. Do not send the request again, because that would need another approval.
  */
 export class ApprovalPendingError extends ResponseError {
   override readonly name: string = 'ApprovalPendingError';
   readonly accessor: string;
-  /** Pass it to `vault.sys.wrapping.unwrap` after the approval. */
+  /** The wrapping token. Pass it to `vault.sys.wrapping.unwrap` after the approval. */
   readonly token: Secret;
   /** The request must be approved and unwrapped within this time. */
   readonly ttlSeconds: number;
@@ -43,10 +43,10 @@ export class ApprovalPendingError extends ResponseError {
   }
 }
 
-/** The part of an {@link ApprovalPendingError} that is no secret. */
+/** The fields of an {@link ApprovalPendingError} that are not secret. */
 export type PendingApproval = Pick<ApprovalPendingError, 'accessor' | 'ttlSeconds'>;
 
-/** Returns what an event may say about a failure that waits for approval, and `undefined` for any other failure. */
+/** Returns the fields of a pending approval that an event may include, or `undefined` for any other error. */
 export function approvalOf(error: unknown): PendingApproval | undefined {
   if (!isVaultError(error, 'APPROVAL_PENDING')) return undefined;
   const { accessor, ttlSeconds } = error as unknown as ApprovalPendingError;
@@ -54,8 +54,8 @@ export function approvalOf(error: unknown): PendingApproval | undefined {
 }
 
 /**
- * Returns the wrapping token that came instead of the answer, because the request waits for approval. Returns
- * `undefined` when the caller asked for a wrapped answer or for a new wrap.
+ * Returns the wrapping token that the server sent instead of the response because the request is waiting for
+ * approval. Returns `undefined` if the caller requested a wrapped response or a new wrapping token.
  */
 export function heldBack(
   body: unknown,
@@ -68,7 +68,7 @@ export function heldBack(
   const { token, creation_path, ttl } = wrap_info;
   if (typeof token !== 'string' || typeof creation_path !== 'string' || typeof ttl !== 'number')
     return undefined;
-  // The server names the path from the namespace or from the root, and for a list with a slash at its end.
+  // `creation_path` is relative to either the namespace or the root, and ends with a slash for a list.
   const asked = `/${namespace}${decodeURIComponent(path.replace(/^\/v1|\?.*$/g, ''))}`;
   return asked.endsWith(`/${creation_path.replace(/\/$/, '')}`) ? (wrap_info as WrapInfo) : undefined;
 }

@@ -17,10 +17,10 @@ const credentialParameter = /token|secret_?id|password|accessor|nonce|lease_?id|
 const credentialEndpoint =
   /auth\/token\/(?:lookup|renew|revoke)[\w-]{0,9}\/|sys\/(?:leases\/|wrapping\/)?(?:lookup|renew|revoke|unwrap|rewrap)\//;
 
-/** Below these endpoints of an auth method, it is a secret ID or a nonce. */
+/** Below these endpoints of an auth method, the last segment is a secret ID or a nonce. */
 const credentialOfLogin = /\/(?:secret-id[\w-]{0,9}|verify|map\/user-id)\//;
 
-/** Tokens of Vault and OpenBao, and JWTs, wherever they stand. */
+/** Matches Vault tokens, OpenBao tokens and JWTs anywhere in a text. */
 const tokenFormat = /(?<![^\W_]|\.)(?:hv[sbr]\.|[sbr]\.[\w-]{24}|eyJ[\w-]{1,2000}\.)[\w.-]*/g;
 
 /** Replaces the credentials in a path, or in a message that quotes one. */
@@ -38,7 +38,7 @@ function hideInPath(path: string): string {
   const isCredential =
     credentialEndpoint.test(parent) ||
     (parent.includes('auth/') && credentialOfLogin.test(parent)) ||
-    // A prefix of leases can be a whole lease id.
+    // A lease prefix can be a complete lease id.
     (/revoke-(?:prefix|force)\//.test(parent) && last.length >= 24);
   return isCredential ? `${parent}[not shown]` : path;
 }

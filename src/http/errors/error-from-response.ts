@@ -10,19 +10,23 @@ export interface ResponseErrorFields {
   readonly warnings: readonly string[];
   /** The route with its placeholders, for metrics and comparisons. The message has the real path. */
   readonly route: string;
-  /** The node that answered. */
+  /** The node that responded. */
   readonly node: string;
   readonly requestId: string | undefined;
   readonly attempts: number;
   readonly retryAfterMs?: number | undefined;
   /** @internal What the message begins with, from `describeRequest`. Default: `route`. */
   readonly request?: string | undefined;
-  /** @internal False if the response lacks the headers that servers always send, as that of a mock or a gateway does. */
+  /**
+   * @internal False if the response lacks the headers that servers always send, as that of a mock or a
+   * gateway does.
+   */
   readonly hasVaultHeaders?: boolean | undefined;
 }
 
 /**
- * The server refused the request. Each subclass stands for something else that a caller can do; `code` says the same.
+ * The server responded with an error. Each subclass calls for a different reaction from the caller, and
+ * `code` carries the same information.
  */
 export class ResponseError extends VaultError implements ResponseErrorFields {
   override readonly name: string = 'ResponseError';
@@ -74,13 +78,13 @@ export class ResponseError extends VaultError implements ResponseErrorFields {
   }
 }
 
-/** Returns whether a node says that its keyring is older than its data. */
+/** Returns whether a node reports that its keyring is older than its data. */
 export function lacksEncryptionKey(error: object): boolean {
   const { status, errors = [] } = error as { readonly status?: number; readonly errors?: readonly string[] };
   return status === 500 && errors.some(text => text.includes('no decryption key available for term'));
 }
 
-/** The messages of servers about a body or value that is too large. Most come with status 500. */
+/** The servers' messages about a body or value that is too large. Most come with status 500. */
 const tooLarge =
   /value being too large|request body too large|JSON \w+(?: value)? exceeds allowed|due to high complexity/;
 
@@ -94,14 +98,17 @@ export class SealedError extends ResponseError {
   override readonly name: string = 'SealedError';
 }
 
-/** The cluster has no active node, because of an election or because too few nodes are unsealed. A retry may help. */
+/**
+ * The cluster has no active node, because of an election or because too few nodes are unsealed. A retry may
+ * help.
+ */
 export class NoActiveNodeError extends ResponseError {
   override readonly name: string = 'NoActiveNodeError';
 }
 
 /**
- * 403: the token is missing, invalid or expired, or its policies do not allow this. OpenBao does not say which;
- * `vault.auth.token.lookupSelf()` finds out.
+ * 403: the token is missing, invalid or expired, or its policies do not allow this. OpenBao does not say
+ * which; `vault.auth.token.lookupSelf()` tells the cases apart.
  */
 export class PermissionDeniedError extends ResponseError {
   override readonly name: string = 'PermissionDeniedError';
@@ -123,26 +130,26 @@ export class UnsupportedByServerError extends ResponseError {
 }
 
 /**
- * 429: too many requests. 412: a standby is behind the active node. `retryAfterMs` is the time that the server asked
- * for.
+ * 429: too many requests. 412: a standby lags behind the active node. `retryAfterMs` is the delay that the
+ * server requested.
  */
 export class RateLimitedError extends ResponseError {
   override readonly name: string = 'RateLimitedError';
 }
 
-/** 5xx: the server failed. It may have carried the request out. */
+/** 5xx: the server failed. It may have applied the request. */
 export class ServerError extends ResponseError {
   override readonly name: string = 'ServerError';
 }
 
 /**
- * Returns the error for an answer that is a refusal.
+ * Returns the error for a response with an error status.
  *
- * The status alone is not enough: a 503 can mean a sealed node, a sealed namespace or no active node, and a 500 can
- * mean the latter too.
+ * The status alone is not enough: a 503 can mean a sealed node, a sealed namespace or no active node, and a
+ * 500 can mean the latter too.
  *
- * @param spoken - The server's messages as they came, to recognize the error. `fields.errors` has them without
- * secrets.
+ * @param rawErrors - The server's original messages, which identify the error. `fields.errors` contains the
+ *   redacted ones.
  */
 export function errorFromResponse(
   fields: ResponseErrorFields,

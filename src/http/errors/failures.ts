@@ -2,7 +2,7 @@ import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors
 import { adviceOfTransport, isTrustFailure, provablyUnsent, transportErrorCode } from '../transport.ts';
 import { describeRequest, type Exchange } from './describe-request.ts';
 
-/** The request got no answer, or none that can be used. `unsent` tells whether the server may have carried it out. */
+/** The request got no response, or an unusable one. `unsent` tells whether the server may have applied it. */
 export class RequestFailedError extends VaultError {
   override readonly name: string = 'RequestFailedError';
   readonly route: string;
@@ -40,7 +40,7 @@ export class RequestFailedError extends VaultError {
 export function failureFromTransport(error: unknown, exchange: Exchange, signal?: AbortSignal): VaultError {
   const { route, node, attempts } = exchange;
   const request = describeRequest(exchange);
-  // The reason of an abort can be an error of another request.
+  // An abort reason can be the error of another request, so it proves nothing about this one.
   const unsent = !signal?.aborted && provablyUnsent(error);
   const cause = safeCause(error);
   const details = { route, node, attempts, unsent, cause };
@@ -102,8 +102,8 @@ export function abortedBeforeSending(signal: AbortSignal, exchange: Exchange): R
 }
 
 /**
- * Returns an error with only the message, name and code. Errors of Node can contain the received bytes, a certificate
- * or the full path.
+ * Returns an error with only the message, name and code. Errors of Node can contain the received bytes, a
+ * certificate or the full path.
  */
 function safeCause(error: unknown, depth = 0): Error {
   const { message, name, code, cause } = (typeof error === 'object' && error !== null ? error : {}) as {
@@ -117,7 +117,7 @@ function safeCause(error: unknown, depth = 0): Error {
   return safe;
 }
 
-/** Returns the error for an answer that does not come from Vault, such as the HTML page of a proxy. */
+/** Returns the error for a response that does not come from Vault, such as the HTML page of a proxy. */
 export function protocolError(problem: string, exchange: Exchange): RequestFailedError {
   const { route, node, attempts } = exchange;
   return new RequestFailedError('PROTOCOL', `${describeRequest(exchange)}: ${node} ${problem}`, {

@@ -1,4 +1,4 @@
-/** Tells the answers of proxies, gateways and load balancers from those of Vault. */
+/** Distinguishes the responses of proxies, gateways and load balancers from those of Vault. */
 import { isVaultError, type VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { type TransportResponse, transportErrorCode } from '../transport.ts';
 import type { Exchange } from './describe-request.ts';
@@ -6,10 +6,16 @@ import { protocolError } from './failures.ts';
 
 type Head = Pick<TransportResponse, 'status' | 'header'>;
 
-/** From Vault, these statuses would say that a secret is gone, or that a token or an operation is of no use. */
+/**
+ * Coming from Vault, these statuses would mean that a secret does not exist, a token is invalid, or an
+ * operation is unsupported.
+ */
 const refusals: ReadonlySet<number> = new Set([401, 403, 404, 405, 407, 410, 421]);
 
-/** Throws `PROTOCOL` for a refusal that is not in Vault's form: it says nothing about the data or the token. */
+/**
+ * Throws `PROTOCOL` for a rejection that is not in Vault's format, because it says nothing about the data or
+ * the token.
+ */
 export function checkRefusal(head: Head, body: unknown, exchange: Exchange): void {
   if (!refusals.has(head.status) || hasVaultsForm(head, body)) return;
   const advice =
@@ -19,13 +25,16 @@ export function checkRefusal(head: Head, body: unknown, exchange: Exchange): voi
   throw protocolError(`answered ${head.status} without Vault's "errors" list; ${advice}`, exchange);
 }
 
-/** Returns whether a response has the header that servers send with every response. Mocks and gateways rarely do. */
+/**
+ * Returns whether a response has the header that servers send with every response. Mocks and gateways rarely
+ * do.
+ */
 export function hasVaultHeaders(head: Pick<Head, 'header'>): boolean {
   return head.header('cache-control') === 'no-store';
 }
 
 function hasVaultsForm(head: Head, body: unknown): boolean {
-  // A PATCH of a missing secret gets no body.
+  // The response to a PATCH of a missing secret has no body.
   if (body === undefined) return head.header('content-type') === 'application/json' && hasVaultHeaders(head);
   const { errors, warnings, data, lease_id, error_description } = body as Record<string, unknown>;
   return (
@@ -41,17 +50,20 @@ function isStrings(value: unknown): boolean {
   return Array.isArray(value) && value.every(item => typeof item === 'string');
 }
 
-/** Returns whether an intermediary says that it got no answer from the node. The request may have arrived there. */
+/**
+ * Returns whether an intermediary reports that it got no response from the node. The request may have reached
+ * the node.
+ */
 export function isGatewayFailure(error: object): boolean {
   const { status, errors = [] } = error as { readonly status?: number; readonly errors?: readonly string[] };
-  // `bao proxy` and the agents answer in Vault's form.
+  // `bao proxy` and the agents report this in Vault's error format.
   if (status === 500) return errors.some(text => text.startsWith('failed to get the response'));
   return status === 408 || (errors.length === 0 && (status === 502 || status === 503 || status === 504));
 }
 
 /**
- * Returns whether the mock of a test has no handler for a request. Unlike an outage, that does not pass. This is the one
- * place that knows how nock, undici's `MockAgent` and MSW report it.
+ * Returns whether the mock of a test has no handler for a request. Unlike an outage, this does not resolve
+ * itself. This is the one place that knows how nock, undici's `MockAgent` and MSW report it.
  */
 export function isUnmocked(
   error: VaultError & { readonly status?: number; readonly errors?: readonly string[] },
@@ -61,7 +73,10 @@ export function isUnmocked(
   return /^ERR_NOCK_NO_MATCH$|^UND_MOCK_ERR_MOCK_NOT_MATCHED$|\[MSW\]/.test(reason);
 }
 
-/** Also true for what a handwritten mock throws: a failure of the network has a code, or is the `TypeError` of `fetch`. */
+/**
+ * Like `isUnmocked`, but also true for an error thrown by a handwritten mock. A real network error has a
+ * code, or is the `TypeError` of `fetch`.
+ */
 export function mayBeFromMock(error: unknown): boolean {
   if (!isVaultError(error)) return false;
   const { code, cause } = error;
@@ -77,12 +92,15 @@ const blockedCodes: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
   'REDIRECT_REFUSED',
 ]);
 
-/** Returns whether a policy, a gateway or a mock does not let this path through, so that waiting is of no use. */
+/** Returns whether a policy, a gateway or a mock blocks this path, so that retrying cannot help. */
 export function isBlocked(error: unknown): boolean {
   return isVaultError(error) && (blockedCodes.has(error.code) || isUnmocked(error));
 }
 
-/** For the `catch` of a request that a call can do without. */
+/**
+ * A `catch` handler for an optional request: returns `undefined` if the path is blocked, and rethrows other
+ * errors.
+ */
 export function unlessBlocked(error: unknown): undefined {
   if (!isBlocked(error)) throw error;
 }

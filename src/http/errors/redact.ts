@@ -19,8 +19,8 @@ const secretKeys = new Set([
 const secretHeaders = /token|auth|key|secret|cookie|jwt|mfa/i;
 
 /**
- * Removes the secrets that we sent from the server's messages. Some servers repeat a rejected value (`expected type
- * 'string', got ..., value: '...'`).
+ * Removes the secrets that we sent from the server's messages. Some servers echo a rejected value
+ * (`expected type 'string', got ..., value: '...'`).
  */
 export function redact(
   texts: readonly string[],
@@ -34,7 +34,7 @@ export function redact(
     collect(value.replace(/^(?:Bearer|Basic) +/i, ''), secretHeaders.test(name), secrets);
   collect(body, false, secrets);
   collect(inPath, true, secrets);
-  // Longer secrets first: one secret can be a part of another.
+  // Longer secrets are replaced first, because one secret can be a part of another.
   const longestFirst = [...secrets].sort((a, b) => b.length - a.length);
   return texts.map(text => {
     let clean = text.replace(/value: '.*'/gs, 'value: [not shown]');
@@ -45,7 +45,7 @@ export function redact(
 
 function collect(value: unknown, secret: boolean, into: Set<string>): void {
   if (typeof value === 'string') {
-    // As it is, and as JSON and Go print it.
+    // A message can contain the plain value, or the quoted form that JSON and Go print.
     if (secret && value.length >= 4) into.add(value).add(JSON.stringify(value));
   } else if (value instanceof Secret) {
     collect(value.reveal(), true, into);

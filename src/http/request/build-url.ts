@@ -3,22 +3,22 @@ import type { ParsedRoute } from './route.ts';
 
 const plain = /^[A-Za-z0-9_~!$&'()*+,;=:@-][A-Za-z0-9._~!$&'()*+,;=:@-]*$/;
 
-/** Servers refuse any other character with a 400 that has no reason. */
+/** Servers reject any other character with a 400 that gives no reason. */
 const unprintable = '[^\\p{L}\\p{M}\\p{N}\\p{P}\\p{S}\\p{Cs} ]';
-/** Characters that change the one before them, such as variation selectors. */
+/** Characters that modify the preceding character, such as variation selectors. */
 const attached =
   '[\\u034f\\u115f\\u1160\\u17b4\\u17b5\\u180b-\\u180d\\u180f\\ufe00-\\ufe0f\\u{e0100}-\\u{e01ef}]';
-/** Such a character is invisible after letters of these scripts. The exception are keypad emoji. */
+/** Such a character is invisible after letters of these scripts. Keycap emoji are the exception. */
 const alone = '(?<![^\\p{ASCII}\\p{Script=Latin}\\p{Script=Greek}\\p{Script=Cyrillic}])(?!\\ufe0f\\u20e3)';
-/** Compiled for the first name that is not plain ASCII, because that takes a millisecond. */
+/** Compiled lazily for the first name that is not plain ASCII, because compiling takes a millisecond. */
 let invisible: RegExp | undefined;
 
 /**
  * Builds the encoded path and query of a request, from `/v1` on.
  *
- * Refuses values that a server or a proxy would read as another path: empty segments, `.` and `..`, control
- * characters, and slashes in a single segment. Refuses invisible characters too, because two names could look the
- * same.
+ * Rejects values that a server or a proxy would read as another path: empty segments, `.` and `..`, control
+ * characters, and slashes in a single segment. Rejects invisible characters too, because two names could look
+ * the same.
  */
 export function buildPath(
   route: ParsedRoute,
@@ -102,8 +102,8 @@ function buildQuery(flag: string | undefined, query: object | undefined): string
 }
 
 /**
- * Checks an address and returns its origin, with the path if a proxy serves Vault below one. Refuses credentials, a
- * query and a fragment.
+ * Checks an address and returns its origin, including the path prefix if a proxy serves Vault under one.
+ * Rejects credentials, a query and a fragment.
  */
 export function parseAddress(address: unknown, where = 'address'): string {
   if (typeof address !== 'string' || address === '') {

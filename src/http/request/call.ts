@@ -6,11 +6,12 @@ import type { Repeat } from './route.ts';
 export type RawBody = Uint8Array | (() => AsyncIterable<Uint8Array>);
 
 /**
- * How recent a response must be. Standbys of OpenBao 2.5 and later respond from their own copy of the data, which can
- * be a second old.
+ * The read consistency: how recent a response must be. Standbys of OpenBao 2.5 and later respond from their
+ * own copy of the data, which can be a second old.
  *
- * - `own-writes`: it includes everything that this client, and the clients derived from it, wrote before.
- * - `leader`: it also includes everything that others wrote before.
+ * - `own-writes`: it includes all earlier writes of this client and of the clients derived from it
+ *   (read-your-writes).
+ * - `leader`: it also includes all earlier writes of others.
  * - `any`: the node responds from the data it has.
  */
 export type Reads = 'own-writes' | 'leader' | 'any';
@@ -19,9 +20,12 @@ export type Reads = 'own-writes' | 'leader' | 'any';
 export interface TokenAuthority {
   /** Returns the token to send. */
   current(signal: AbortSignal | undefined): string | undefined | Promise<string | undefined>;
-  /** Is called after a 403. Return true to send the request once more, with the token that `current` then returns. */
+  /**
+   * Called after a 403. Return true to send the request once more, with the token that `current` then
+   * returns.
+   */
   refused?(token: string, error: ResponseError, signal: AbortSignal | undefined): Promise<boolean>;
-  /** Is called once for each token that `current` returned, when its request has ended. */
+  /** Called once for each token that `current` returned, when its request has ended. */
   settled?(token: string): void;
 }
 
@@ -69,20 +73,20 @@ export interface Call {
   readonly wrapTtl?: string | undefined;
   readonly repeat?: Repeat | undefined;
   /**
-   * Is called after an attempt that may have been applied. Return the body of the lost response if it was, or
-   * `undefined` to retry. If it throws, the request ends with `failure`. After a redirect to a leader that is gone, the
-   * request is still retried if it throws `PERMISSION_DENIED`.
+   * Called after an attempt that may have been applied, to find out whether it was. If so, return the body of
+   * the lost response; otherwise return `undefined` to retry. If it throws, the request fails with `failure`.
+   * After a redirect to a leader that is down, the request is still retried if it throws `PERMISSION_DENIED`.
    */
   readonly findLost?: ((failure?: VaultError) => Promise<unknown>) | undefined;
-  /** @internal Reads at the active node, whatever the client's `reads` and `withNode` say. */
+  /** @internal Reads from the active node, regardless of the client's `reads` and `withNode`. */
   readonly fromLeader?: boolean | undefined;
-  /** @internal Is called before a backoff when none of the addresses accepts connections. */
+  /** @internal Called before a backoff when none of the addresses accepts connections. */
   readonly onUnreachable?: ((error: VaultError) => void) | undefined;
-  /** If false, the request is retried only on another node, without waiting. */
+  /** If false, the request only fails over to another node, and is never retried after a backoff. */
   readonly retryWaits?: boolean | undefined;
-  /** Fields that a successful answer must have, for example `data.keys`. */
+  /** Fields that a successful response must have, for example `data.keys`. */
   readonly needs?: readonly string[] | undefined;
-  /** Returns true for other statuses than 2xx that are not errors. */
+  /** Returns true for statuses outside 2xx that should not be treated as errors. */
   readonly accept?: ((status: number) => boolean) | undefined;
   readonly expect?: 'json' | 'stream' | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -91,19 +95,19 @@ export interface Call {
   readonly maxAnswerBytes?: number | undefined;
   /** See {@link RequestOptions.answerTimeoutMs}. */
   readonly answerTimeoutMs?: number | undefined;
-  /** Gets the server's certificate, if the transport can show it. Costs a new connection. */
+  /** Receives the server's certificate, if the transport can provide it. This requires a new connection. */
   readonly onCertificate?: ((certificate: unknown) => void) | undefined;
   readonly authority?: TokenAuthority | undefined;
   readonly namespace?: string | undefined;
   readonly origins?: readonly string[] | undefined;
 }
 
-/** An answer. `body` is the parsed JSON, or `undefined` when there was none. */
+/** A response. `body` is the parsed JSON, or `undefined` if there was none. */
 export interface Reply {
   readonly status: number;
   readonly body: unknown;
   readonly stream: ReadableStream<Uint8Array> | undefined;
   readonly node: string;
-  /** Returns a header of the response by its name in lower case. */
+  /** Returns a response header by its lower-case name. */
   header(name: string): string | undefined;
 }

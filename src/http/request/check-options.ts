@@ -1,6 +1,6 @@
 import { InvalidInputError } from '../../core/errors.ts';
 
-/** Options that do harm when they are dropped, each with what to tell a caller where it cannot be obeyed. */
+/** Options that are dangerous to ignore, each with the advice for a call that does not support it. */
 const advice = {
   wrapTtl: 'this call cannot return a wrapping token; pass it to vault.read or vault.write instead',
   cas: 'this call cannot check and set; for secrets, use write or patch of a KV engine of version 2',
@@ -12,7 +12,7 @@ const advice = {
 
 type ProtectiveOption = keyof typeof advice;
 
-/** By the name in lower case, without `_` and `-`. */
+/** The protective options by their normalized name: in lower case, without `_` and `-`. */
 const spellings: ReadonlyMap<string, string> = new Map([
   ...Object.keys(advice).map(name => [name.toLowerCase(), name] as const),
   ['dryrun', 'planOnly'],
@@ -21,11 +21,11 @@ const spellings: ReadonlyMap<string, string> = new Map([
 /** What a call does with the options in one of its arguments. */
 export type OptionRules =
   | {
-      /** It obeys these, but only in this spelling. */
+      /** The call supports these options, but only in this spelling. */
       readonly obeys?: readonly ProtectiveOption[];
-      /** It cannot obey these. */
+      /** The call does not support these options. */
       readonly rejects?: readonly ProtectiveOption[];
-      /** It is a KV call, for which other clients take a version in place of the options. */
+      /** Set for a KV call, where other client libraries take a version number in place of the options. */
       readonly kv?: true;
       readonly argument?: undefined;
     }
@@ -38,15 +38,18 @@ export type OptionRules =
       readonly exactSpelling?: true;
     };
 
-/** For what follows the last argument of a method, where `vault.read(path, fields, options)` has its options. */
+/**
+ * The rules for an extra argument after a method's last one. Callers put options there because
+ * `vault.read(path, fields, options)` takes them in that position.
+ */
 export const afterLastArgument: OptionRules = {
   argument: 'last argument',
   misplaced: ['wrapTtl', 'cas', 'planOnly'],
 };
 
 /**
- * Throws if a call would drop an option that protects data, because scripts run without a type check. Their names are
- * compared without case, `_` and `-`. Other keys are ignored.
+ * Throws if a call would silently ignore an option that protects data. Types are not enough, because scripts
+ * run without a type check. Option names are compared ignoring case, `_` and `-`. Other keys are ignored.
  */
 export function checkOptions(given: unknown, rules: OptionRules): void {
   if (given === undefined || given === null) return;
@@ -76,7 +79,7 @@ function checkKvShape(given: unknown): void {
       'options',
       'must be an object, such as { version: 2 }, { cas: 2 } or { versions: [2] }',
     );
-  // This is how the HTTP API takes it.
+  // The HTTP API takes `cas` inside `options`, and callers copy that shape.
   if (Object(given).options?.cas !== undefined && Object(given).cas === undefined)
     throw new InvalidInputError(
       'options.cas',
@@ -92,7 +95,9 @@ function keyFor(given: unknown, name: string): string | undefined {
   return undefined;
 }
 
-/** Every request passes the same few keys, so each is normalized once. `''` stands for no protective option. */
+/**
+ * Every request passes the same few keys, so each is normalized once. `''` stands for no protective option.
+ */
 const meanings = new Map<string, string>();
 
 function optionMeantBy(key: string): string {

@@ -8,8 +8,8 @@ const headerName = /^[A-Za-z0-9!#$%&'*+.^_`|~-]+$/;
 const headerValue = /^[\x20-\x7e\t]*$/;
 
 /**
- * Returns the token, or throws if it is empty or contains characters that a header cannot contain. The error does not
- * show it.
+ * Returns the token, or throws if it is empty or contains characters that a header cannot contain. The error
+ * does not show it.
  */
 export function checkToken(token: unknown, where = 'token'): string {
   if (typeof token === 'string' && printable.test(token)) return token;
@@ -39,7 +39,7 @@ const reserved: Readonly<Record<string, string>> = {
   connection: 'the transport sets it',
 };
 
-/** Returns whether the caller asked for a wrapped answer. */
+/** Returns whether the caller requested a wrapped response. */
 export function asksToWrap(headers: Readonly<Record<string, string>> | undefined): boolean {
   return (
     headers !== undefined && Object.keys(headers).some(name => name.toLowerCase() === 'x-vault-wrap-ttl')
@@ -65,7 +65,7 @@ export function checkHeaders(headers: Readonly<Record<string, string>>): void {
 
 /** Checks the `headers` of a client, and returns a copy. */
 export function clientHeaders(given: Readonly<Record<string, string | Secret>>): HeaderValues {
-  // A `Headers` or a `Map` has no fields, so nothing of it would be sent.
+  // A `Headers` or a `Map` has no enumerable properties, so none of its entries would be sent.
   if (typeof given !== 'object' || given === null || Symbol.iterator in given)
     throw new InvalidInputError('headers', 'must be a plain object with a string for each header');
   const headers = Object.fromEntries(
@@ -80,7 +80,10 @@ export function clientHeaders(given: Readonly<Record<string, string | Secret>>):
   return headers;
 }
 
-/** Returns both sets of headers. One of `later` replaces one of `earlier` with the same name in any letter case. */
+/**
+ * Merges two sets of headers. A header in `later` replaces the one in `earlier` with the same name, ignoring
+ * case.
+ */
 export function mergeHeaders(earlier: HeaderValues | undefined, later: HeaderValues): HeaderValues {
   if (earlier === undefined) return later;
   const replaced = new Set(Object.keys(later).map(name => name.toLowerCase()));
@@ -88,7 +91,10 @@ export function mergeHeaders(earlier: HeaderValues | undefined, later: HeaderVal
   return { ...Object.fromEntries(kept), ...later };
 }
 
-/** Checks the `headers` of one call. Servers take `Authorization` for a token, which only a client may choose. */
+/**
+ * Checks the `headers` of one call. Servers treat `Authorization` as a token, and the token may be set only
+ * on the client.
+ */
 export function checkCallHeaders(headers: HeaderValues): void {
   checkHeaders(headers);
   const name = Object.keys(headers).find(one => one.toLowerCase() === 'authorization');

@@ -1,6 +1,6 @@
 /**
- * Routes that each node must answer itself. Forwarding them would seal, unseal or describe the wrong node. Snapshots
- * are included because they are long streams.
+ * Routes that each node must handle itself. Forwarding them would seal, unseal or describe the wrong node.
+ * Snapshots are included because they are long streams.
  */
 const ofNode =
   /^\/v1\/sys\/(?:health|leader|seal-status|init|unseal|seal|step-down|ha-status|host-info|in-flight-req|metrics|monitor|pprof|replication|rekey|rekey-recovery-key|generate-root|generate-root-token|generate-recovery-token|rotate\/(?:root|recovery)|storage\/raft\/(?:join|bootstrap|snapshot|snapshot-force))(?:[/?]|$)/;
@@ -15,12 +15,12 @@ export function isRootRoute(path: string): boolean {
   return rootOnly.test(path);
 }
 
-/** Returns whether a path is about the node that is asked. */
+/** Returns whether a path is about the node that receives the request. */
 export function isNodeRoute(path: string): boolean {
   return ofNode.test(path);
 }
 
-/** Returns whether the answer is a short status. */
+/** Returns whether the response is a short status report. */
 export function isStatusRoute(path: string): boolean {
   return status.test(path);
 }

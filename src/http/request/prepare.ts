@@ -19,7 +19,7 @@ export interface Sender {
   readonly reads?: Reads | undefined;
 }
 
-/** A checked request: what all its attempts have in common. */
+/** A validated request: the parts that all its attempts share. */
 export interface PreparedRequest
   extends Pick<TransportRequest, 'timeoutMs' | 'maxTextBytes' | 'totalTimeoutMs'> {
   readonly call: Call;
@@ -43,12 +43,12 @@ export interface PreparedRequest
   readonly body: string | undefined;
 }
 
-/** The status of a node has some hundred bytes, or some thousand in a large cluster. */
+/** The status of a node is a few hundred bytes long, or a few thousand in a large cluster. */
 const statusBytes = 2 ** 20;
 /** Servers accept requests of up to 32 MiB. Stored data can be longer when it is read, because of escapes. */
 const answerBytes = 2 ** 26;
 
-/** Checks a request and prepares what its attempts send. */
+/** Validates a request and prepares what its attempts send. */
 export function prepare(
   call: Call,
   sender: Sender,
@@ -59,7 +59,7 @@ export function prepare(
   const writes = changes(parsed.method);
   checkCall(call, writes);
   const path = buildPath(parsed, call.params, call.query);
-  // Beside a `body`, `rawBody` is the exact text of an ordinary request.
+  // If there is also a `body`, `rawBody` is just its exact serialization, and the request is not a stream.
   const streams = call.expect === 'stream' || (call.rawBody !== undefined && call.body === undefined);
   const isAboutNode = path.startsWith('/v1/sys/') && isNodeRoute(path);
   const isStatus = isAboutNode && isStatusRoute(path);
@@ -94,7 +94,10 @@ export function prepare(
   };
 }
 
-/** A method takes out the options that it obeys, and passes the rest on. So nobody obeys one that arrives here. */
+/**
+ * A method removes the options that it implements and passes the rest on, so a `cas` or `planOnly` that
+ * arrives here would be ignored.
+ */
 const rules = {
   read: { obeys: ['wrapTtl'] },
   write: { obeys: ['wrapTtl'], rejects: ['cas', 'planOnly'] },
@@ -111,7 +114,7 @@ function checkCall(call: Call, writes: boolean): void {
   if (wrapTtl !== undefined) {
     if (call.needs?.some(field => /^(?:data|auth)\b/.test(field)))
       checkOptions(call, { rejects: ['wrapTtl'] });
-    // Servers take 0 for "do not wrap".
+    // Servers interpret 0 as "do not wrap".
     if (durationMs(wrapTtl, 'wrapTtl') <= 0) throw new InvalidInputError('wrapTtl', 'must be greater than 0');
   }
   if (timeoutMs !== undefined) checkTimeLimit('timeoutMs', timeoutMs);
@@ -126,18 +129,21 @@ function storesBody({ route, params }: Call): boolean {
   return /\{\+kv1\}| \/+(?:v1\/)?(?:cubbyhole\/|sys\/wrapping\/wrap$)/.test(path);
 }
 
-/** A client of a namespace may read the state of the cluster. What changes the cluster is left to the server to reject. */
+/**
+ * A client with a namespace may read the cluster's status, so those reads go to the root namespace. Writes
+ * keep the namespace, and the server rejects them.
+ */
 function namespaceFor(writes: boolean, path: string, namespace: string): string {
   if (namespace === '' || namespace === 'root') return '';
   return !writes && isRootRoute(path) ? '' : namespace;
 }
 
-/** Returns what an error says about the attempt with this number. */
+/** Returns the details of an attempt for its errors. */
 export function exchangeOf({ route, call }: PreparedRequest, node: string, attempts: number): Exchange {
   return { route, params: call.params, query: call.query, node, attempts };
 }
 
-/** Returns the headers of one attempt. `more` are those that its node needs. */
+/** Returns the headers of one attempt. `more` contains the additional headers that the target node needs. */
 export function headersOf(
   { call, method, namespace, body, headers: ofCaller }: PreparedRequest,
   token: string | undefined,

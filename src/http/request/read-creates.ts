@@ -1,13 +1,13 @@
 /** Paths of secrets engines, at any mount, where a read creates a user or a key, or changes a password. */
 const inEngines = /\/(?:creds|sts|key)\/.|\/(?:roleset|static-account)\/[^/]+\/key$|\/rotate-root$/;
-/** Reads whose answer exists once. */
+/** Reads that return a one-time response. */
 const once = /^\/v1\/(?:auth\/.+\/oidc\/callback|sys\/mfa\/method\/totp\/[^/]+\/generate)$/;
-/** Places where users choose the names, and a read only reads. */
+/** Paths where users choose the names, and where a read has no side effects. */
 const stored = /^\/v1\/(?:sys|auth|identity|cubbyhole|[^/]+\/(?:data|metadata|subkeys))\//;
 
 /**
- * Returns whether a `GET` may create something, so that it must not be repeated after a lost answer. A path does not say
- * which engine it belongs to: in doubt, a read goes without that retry.
+ * Returns whether a `GET` may create something, in which case it must not be retried after a lost response. A
+ * path does not reveal its engine, so a read that looks like one of these is not retried either.
  *
  * @param target - The path and query of the request, from `/v1` on.
  */

@@ -1,8 +1,8 @@
 import { InvalidInputError } from '../../core/errors.ts';
 
 /**
- * Returns the name of a record for a `{+name}` parameter. Refuses a slash at its start or end: a path cannot carry it, and
- * the request would reach the record without that slash.
+ * Returns the name of a record for a `{+name}` parameter. Rejects a leading or trailing slash, because the
+ * path cannot represent it, and the request would address the record without that slash.
  */
 export function recordName<Name>(
   name: Name,

@@ -4,14 +4,14 @@ import { hideCredentials } from '../errors/describe-request.ts';
 /**
  * The names of the parameters in a route.
  *
- * A route is a method and a path as Vault's API documentation writes them. `{name}` is one path segment, `{+path}` is
- * one or more. The parameter for a mount has the name of the engine: `/{+kv2}/data/{+path}`.
+ * A route is a method and a path as Vault's API documentation writes them. `{name}` is one path segment,
+ * `{+path}` is one or more. The parameter for a mount has the name of the engine: `/{+kv2}/data/{+path}`.
  */
 export type RouteParams<Route extends string> = Route extends `${string}{${infer Name}}${infer Rest}`
   ? (Name extends `+${infer Plain}` ? Plain : Name) | RouteParams<Rest>
   : never;
 
-/** The query, body and answer of a route. */
+/** The query, body and response of a route. */
 export interface RouteShape {
   readonly query?: object;
   readonly body?: unknown;
@@ -19,8 +19,8 @@ export interface RouteShape {
 }
 
 /**
- * Whether a failed request may be sent again. `safe`: always. `unsent`: only if the server did not carry it out.
- * `never`: not at all.
+ * Whether a failed request may be retried. `safe`: always, because it is idempotent. `unsent`: only if the
+ * server did not apply it. `never`: not at all.
  */
 export type Repeat = 'safe' | 'unsent' | 'never';
 
@@ -28,8 +28,8 @@ export type Repeat = 'safe' | 'unsent' | 'never';
 export interface CallOptions {
   readonly signal?: AbortSignal | undefined;
   /**
-   * Longest wait in milliseconds for the start of the answer, then for each part of it. Default: the client's
-   * `timeoutMs`.
+   * The timeout in milliseconds for the start of the response, and then for each chunk of its body. Default:
+   * the client's `timeoutMs`.
    */
   readonly timeoutMs?: number | undefined;
 }
@@ -37,18 +37,20 @@ export interface CallOptions {
 /** Options of {@link VaultClient.request}. */
 export interface RequestOptions extends CallOptions {
   readonly headers?: Readonly<Record<string, string>> | undefined;
-  /** Requests the answer in a wrapping token that lives this long, for example `5m`. */
+  /** Wraps the response in a wrapping token with this TTL, for example `5m`. */
   readonly wrapTtl?: string | undefined;
-  /** Default: `safe` for GET, LIST and SCAN, else `unsent`. */
+  /** Whether a failed request may be retried. Default: `safe` for GET, LIST and SCAN, otherwise `unsent`. */
   readonly repeat?: Repeat | undefined;
-  /** Largest answer in bytes. Default: 1 MiB for the status of a node, otherwise 64 MiB. */
+  /** The maximum size of the response in bytes. Default: 1 MiB for the status of a node, otherwise 64 MiB. */
   readonly maxAnswerBytes?: number | undefined;
   /**
-   * Longest time in milliseconds until the answer is complete. Default: `timeoutMs` for the status of a node,
+   * The timeout in milliseconds for the complete response. Default: `timeoutMs` for the status of a node,
    * otherwise five times that. Streams have no limit.
    */
   readonly answerTimeoutMs?: number | undefined;
-  /** Fields that the answer must have, for example `data.keys`. Otherwise the request fails with `PROTOCOL`. */
+  /**
+   * Fields that the response must have, for example `data.keys`. Otherwise the request fails with `PROTOCOL`.
+   */
   readonly needs?: readonly string[] | undefined;
 }
 
@@ -84,7 +86,9 @@ type Part =
 
 /** A parsed route. */
 export interface ParsedRoute {
-  /** For errors and events: a credential that the caller wrote into the route itself is hidden. */
+  /**
+   * The route for errors and events. A credential that the caller wrote directly into the route is redacted.
+   */
   readonly route: string;
   /** The HTTP method. LIST and SCAN are sent as GET, which every proxy supports. */
   readonly method: string;
@@ -98,14 +102,16 @@ const routePath = /^(?:\/(?:\{\+?\w+\}|[A-Za-z0-9_~!$&'()*+,;=:@-]|\.(?!\.?(?:\/
 const verbs = new Set(['GET', 'HEAD', 'LIST', 'SCAN', 'POST', 'PUT', 'PATCH', 'DELETE']);
 const parsed = new Map<string, ParsedRoute>();
 
-/** Parses a route, with or without `/v1`. Throws for a path that a server or proxy would read as another one. */
+/**
+ * Parses a route, with or without `/v1`. Throws for a path that a server or proxy would read as another one.
+ */
 export function parseRoute(route: string): ParsedRoute {
   if (typeof route !== 'string') throw new InvalidInputError('route', 'must be a string');
   const known = parsed.get(route);
   if (known !== undefined) return known;
   const space = route.indexOf(' ');
   const verb = route.slice(0, space);
-  // Users copy paths from curl examples, which contain it.
+  // Users copy paths from curl examples, which begin with `/v1`.
   const path = route.slice(space + 1).replace(/^\/v1(?=\/)/, '');
   if (!verbs.has(verb) || !routePath.test(path)) {
     throw new InvalidInputError(
@@ -125,7 +131,8 @@ export function parseRoute(route: string): ParsedRoute {
     flag: verb === 'LIST' ? 'list=true' : verb === 'SCAN' ? 'scan=true' : undefined,
     parts,
   };
-  // A program that puts values into its routes must not fill the memory.
+  // The cache is bounded, because a program that interpolates values into its routes would otherwise fill the
+  // memory.
   if (parsed.size < 1000) parsed.set(route, made);
   return made;
 }

@@ -3,11 +3,11 @@ import { toHex } from '../../core/bytes.ts';
 type Headers = Readonly<Record<string, string>>;
 
 /**
- * Returns the options of a request with a header that gets it past the cache of a Vault agent or proxy. That cache
- * answers a request that it has seen before with the same token or lease, and with the TTL of that time.
+ * Adds a header to the request options that bypasses the cache of a Vault agent or proxy. For a request that
+ * it has seen before, that cache returns the same token or lease again, with the original TTL.
  *
- * The servers allow this header in cross-origin requests. Its value is not from the client's `random`, which may be the
- * same in two processes.
+ * The servers allow this header in cross-origin requests. Its value does not come from the client's `random`,
+ * which may produce the same values in two processes.
  */
 export function uncached<const Options extends object>(options: Options): Options & { headers: Headers } {
   const { headers } = options as { readonly headers?: Headers };

@@ -1,8 +1,9 @@
 import { checkOptions } from './check-options.ts';
 
 /**
- * For a procedure whose plan holds its options: callers who know the other procedures pass them after the plan. Takes
- * only those that say how it runs, so that nothing there makes it overwrite or delete more.
+ * Merges a trailing `options` argument into the plan of a procedure that takes its options in the plan.
+ * Callers pass them that way because other procedures do. Only options that control how it runs are merged,
+ * so that none can make it overwrite or delete more.
  */
 export function withOptions<Plan extends object>(plan: Plan, options: object | undefined): Plan {
   checkOptions(options, { rejects: ['planOnly', 'cas'] });

@@ -1,4 +1,4 @@
-/** For methods that return the names of a list, and `[]` if there are none. */
+/** Helpers for methods that return the names of a list, or `[]` if there are none. */
 import { checkInteger } from '../../core/check-number.ts';
 import { VaultError } from '../../core/errors.ts';
 import type { CallOptions } from '../request/route.ts';
@@ -12,8 +12,8 @@ import {
 } from './paginate.ts';
 
 /**
- * The part of a list to return. OpenBao sends only that part. Vault sends everything, and the client returns the
- * part.
+ * Selects the part of a list to return. OpenBao sends only that part. Vault sends the complete list, and the
+ * client selects the part.
  */
 export interface ListOptions extends CallOptions {
   /** Return only names after this one. It need not exist. */
@@ -22,7 +22,7 @@ export interface ListOptions extends CallOptions {
   readonly limit?: number | undefined;
 }
 
-/** Returns the names from a list without pages. */
+/** Returns the names from a list endpoint that has no pagination. */
 export async function listKeys(response: Promise<ListResponse>): Promise<readonly string[]> {
   return (await withNames(response)).data?.keys ?? [];
 }
@@ -30,11 +30,11 @@ export async function listKeys(response: Promise<ListResponse>): Promise<readonl
 const supportByClient = new WeakMap<object, Map<string, PagingSupport>>();
 
 /**
- * Returns the names from a list with pages: all of them, or the part asked for.
+ * Returns the names from a paginated list: all of them, or the requested part.
  *
- * @param client - Remembers for this client whether its server has pages.
- * @param kind - What is listed. One server has pages for some lists and not for others. `unordered` is a list that is
- *   not sorted by the names that it returns.
+ * @param client - The key under which the server's support for pagination is cached.
+ * @param kind - What is listed, because a server paginates some lists and not others. `unordered` is a list
+ *   that is not sorted by the names that it returns.
  */
 export async function listPages(
   client: object,
@@ -51,7 +51,10 @@ export async function listPages(
   return (data?.keys ?? []).slice(0, limit);
 }
 
-/** Returns a page without names for the empty 404 of a server. Throws if the response is not a list. */
+/**
+ * Converts the 404 with which servers report an empty list to an empty page. Throws if the response is not a
+ * list.
+ */
 async function withNames(response: Promise<ListResponse>): Promise<ListResponse> {
   try {
     const page = await response;

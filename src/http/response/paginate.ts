@@ -6,7 +6,7 @@ import { isBlocked, isUnmocked, mayBeFromMock } from '../errors/intermediary.ts'
 
 export type ListResponse = Envelope<{ readonly keys?: readonly string[]; readonly key_info?: object } | null>;
 
-/** The query of a list route with pages. */
+/** The query of a paginated list route. */
 export interface PageQuery {
   readonly after?: string | undefined;
   /** No limit if less than 1. */
@@ -17,14 +17,17 @@ export type RequestPage = (query: PageQuery) => Promise<ListResponse>;
 
 /** What earlier responses showed about one kind of list. It saves later calls a request. */
 export interface PagingSupport {
-  /** The server ignores `after` and `limit`, and always sends the whole list. */
+  /** The server ignores `after` and `limit`, and always sends the complete list. */
   isIgnored?: boolean;
   /** A policy limits the size of a page. */
   isLimited?: boolean;
 }
 
 export interface PaginateOptions extends PageQuery {
-  /** True if the server sorts the list by the names that it returns. Only such a list takes `after` and `limit`. */
+  /**
+   * True if the server sorts the list by the names that it returns. Only such a list takes `after` and
+   * `limit`.
+   */
   readonly sorted?: boolean;
   readonly support?: PagingSupport;
 }
@@ -32,9 +35,9 @@ export interface PaginateOptions extends PageQuery {
 /**
  * Returns a complete list, or the part that `after` and `limit` select.
  *
- * Under a `pagination_limit`, OpenBao silently shortens a list, but denies a request for all names. So this asks for all
- * names, and reads page by page if that is rejected. It throws that rejection if it cannot show that the pages are
- * complete.
+ * Under a `pagination_limit`, OpenBao silently shortens a list, but denies a request for all names. So this
+ * function requests all names, and reads page by page if that is rejected. It throws that rejection if it
+ * cannot prove that the pages are complete.
  */
 export async function paginate(
   requestPage: RequestPage,
@@ -62,7 +65,8 @@ export async function paginate(
     rejection = error;
   }
   const first = await read(start).catch((error: unknown) => {
-    // This mock expected the first request, and its response to that one counts.
+    // A mock that does not handle this second request expected the first one, so its rejection of the first
+    // is the real result.
     throw rejection !== undefined && mayBeFromMock(error) ? rejection : error;
   });
   if (rejection !== undefined && isUnmocked(rejection)) return first;
@@ -92,14 +96,15 @@ async function complete(
   const longer = await probe(length + 1);
   if (longer !== undefined)
     return keysOf(longer).length <= length ? longer : await joinPages(read, longer, options);
-  // If even as many names as were sent are rejected, the parameter itself is blocked, and no limit can be detected.
+  // If even a `limit` equal to the number of names received is rejected, the parameter itself is blocked, and
+  // a page limit cannot be detected.
   return (await probe(length)) === undefined ? first : await joinPages(read, first, options);
 }
 
 /**
- * Reads the pages after `first`. Unless the list is known to be sorted, each page must begin with the last name of the
- * page before, which proves that nothing lies between them: some lists compare `after` with other names than they
- * return, such as the accessors of secret IDs.
+ * Reads the pages after `first`. Unless the list is known to be sorted, each page must begin with the last
+ * name of the previous page, which proves that no name was skipped. That is necessary because some lists
+ * compare `after` with other names than they return, such as the accessors of secret IDs.
  */
 async function joinPages(
   read: RequestPage,
@@ -141,19 +146,22 @@ async function unlessRejected(page: Promise<ListResponse>): Promise<ListResponse
   }
 }
 
-/** Servers respond to a list of nothing with a 404 that has no message. Every other 404 has a reason. */
+/** Servers report an empty list as a 404 without a message. Every other 404 gives a reason. */
 export function isEmptyList(error: unknown): boolean {
   if (!isVaultError(error, 'NOT_FOUND')) return false;
   const { errors, warnings } = error as { errors?: readonly string[]; warnings?: readonly string[] };
   return errors?.length === 0 && !warnings?.length;
 }
 
-/** Returns whether the server says that it has no pages for this list. */
+/** Returns whether the server warns that it does not paginate this list. */
 export function ignoresPaging(page: ListResponse | undefined): boolean {
   return page?.warnings?.some(text => /ignored.*\[.*\b(?:after|limit)\b/.test(text)) ?? false;
 }
 
-/** With a warning, an empty list comes with status 200 and without `keys`. */
+/**
+ * Removes the warning about the `limit` that the client added. With a warning, an empty list comes with
+ * status 200 and without `keys`, so those are filled in.
+ */
 function withoutOurWarning(page: ListResponse): ListResponse {
   const ours = 'Endpoint ignored these unrecognized parameters: [limit]';
   if (!page?.warnings?.includes(ours)) return page;
@@ -177,14 +185,14 @@ function asStored(key: string | undefined): string | undefined {
   return key !== undefined && /^[0-9a-f]{2}(?::[0-9a-f]{2}){15,}$/.test(key) ? key.replaceAll(':', '-') : key;
 }
 
-/** Compares by code points, as servers sort. */
+/** Compares by code points, which is how servers sort. */
 function isAfter(key: string, other: string): boolean {
   const [one, two] = [[...key], [...other]];
   const at = one.findIndex((char, index) => char !== two[index]);
   return at >= 0 && (one[at]?.codePointAt(0) ?? 0) > (two[at]?.codePointAt(0) ?? -1);
 }
 
-/** Returns whether this is a route of `vault.request` that OpenBao may cut into pages. */
+/** Returns whether this is a route of `vault.request` that OpenBao may paginate. */
 export function hasPages(route: string): boolean {
   return /^LIST \/(?:\{\+kv2\}|auth\/\{\+approle\})\//.test(route);
 }

@@ -30,13 +30,16 @@ interface Outcome {
   readonly result: Reply | VaultError;
 }
 
-/** Returns the reply in a response, or the error that it stands for. Throws when the response is not Vault's. */
+/**
+ * Returns the reply in a response, or the error that it stands for. Throws when the response is not Vault's.
+ */
 export function readResponse(request: PreparedRequest, received: Received, clock: Clock): Outcome {
   const { call } = request;
   const { response, text, exchange, headers } = received;
   const { status } = response;
   const good = status >= 200 && status < 300;
-  // 429 and 503 are states to a health check, but not if they come with the page of a proxy.
+  // A health check accepts 429 and 503 as states of a node, but not if they come with the error page of a
+  // proxy.
   const isProxyPage =
     !good &&
     (status === 429 || isGatewayFailure({ status })) &&
@@ -76,8 +79,8 @@ function isWrapped(body: unknown): boolean {
 }
 
 /**
- * Returns the parsed JSON of an answer, or `undefined` if it has no body. Throws if the body is not from Vault. Only
- * an error page of a proxy is accepted, because its status says enough.
+ * Returns the parsed JSON of a response, or `undefined` if it has no body. Throws if the body is not from
+ * Vault. The one exception is the error page of a proxy, because its status says enough.
  */
 function readBody(text: string, response: TransportResponse, accepted: boolean, exchange: Exchange): unknown {
   const { status } = response;
@@ -110,7 +113,7 @@ function parseObject(text: string): object | undefined {
   }
 }
 
-/** Throws if the answer lacks one of these fields, for example `data.keys`. */
+/** Throws if the response lacks one of these fields, for example `data.keys`. */
 function checkNeeds(body: unknown, needs: readonly string[], exchange: Exchange): void {
   for (const need of needs) {
     let at = body;
@@ -122,13 +125,13 @@ function checkNeeds(body: unknown, needs: readonly string[], exchange: Exchange)
   }
 }
 
-/** Returns the strings of a list in the answer, or `[]` if there is no such list. */
+/** Returns the strings of a list in the response, or `[]` if there is no such list. */
 function stringsOf(body: unknown, key: string): string[] {
   const list = fieldOf(body, key);
   return Array.isArray(list) ? list.filter(item => typeof item === 'string') : [];
 }
 
-/** Returns a string in the answer, if there is one. */
+/** Returns a string in the response, if there is one. */
 function stringOf(body: unknown, key: string): string | undefined {
   const value = fieldOf(body, key);
   return typeof value === 'string' && value !== '' ? value : undefined;

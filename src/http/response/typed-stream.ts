@@ -2,7 +2,7 @@ import type { Exchange } from '../errors/describe-request.ts';
 import { failureFromTransport } from '../errors/failures.ts';
 import { pulledStream } from '../pulled-stream.ts';
 
-/** Returns the same stream with errors of this package. */
+/** Wraps a stream, so that it fails with the errors of this package. */
 export function typedStream(
   stream: ReadableStream<Uint8Array>,
   exchange: Exchange,

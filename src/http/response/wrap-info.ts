@@ -1,7 +1,7 @@
 import type { Envelope, WrapInfo } from '../../core/envelope.ts';
 import { VaultError } from '../../core/errors.ts';
 
-/** Returns the wrapping token from an answer that was requested wrapped. */
+/** Returns the wrapping token from a response for which wrapping was requested. */
 export function wrapInfo(envelope: Envelope | undefined): WrapInfo {
   const info = envelope?.wrap_info;
   if (info === null || info === undefined) {

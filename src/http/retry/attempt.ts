@@ -9,13 +9,17 @@ export type AttemptError = VaultError & {
   readonly retryAfterMs?: number | undefined;
 };
 
-/** One failed attempt. It is classified once, and everything else in the pipeline goes by that. */
+/**
+ * One failed attempt. It is classified once, and everything else in the pipeline relies on that
+ * classification.
+ */
 export interface Attempt {
   /**
    * Whether a server can have applied the request.
    *
-   * `unlikely`: a standby did not find a working leader. It says the same about a request that it was forwarding when
-   * the leader died, which may be stored. Such an attempt is retried like a `no`, and reported like a `maybe`.
+   * `unlikely`: a standby did not find a working leader. It reports the same for a request that it was
+   * forwarding when the leader died, and that request may have been committed. Such an attempt is retried
+   * like a `no`, and reported like a `maybe`.
    */
   readonly applied: 'no' | 'unlikely' | 'maybe';
   readonly cause: Cause;
@@ -23,7 +27,7 @@ export interface Attempt {
 }
 
 export type Cause =
-  /** No connection could be made. */
+  /** No connection could be established. */
   | 'unreachable'
   | 'sealed'
   /** The cluster has no active node. */
@@ -44,7 +48,7 @@ export type Cause =
   /** A retry would fail in the same way. */
   | 'final';
 
-/** What shows whether a standby may have forwarded the attempt. */
+/** The evidence for whether a standby may have forwarded the attempt. */
 export interface Forwarding {
   /** False if the request told standbys not to forward it. */
   readonly mayBeForwarded: boolean;
@@ -52,7 +56,10 @@ export interface Forwarding {
   readonly wasRedirected: boolean;
 }
 
-/** These leave open whether the request was applied, unless the error says `unsent`. Any other is a rejection. */
+/**
+ * With these codes it is unknown whether the request was applied, unless the error is `unsent`. Any other
+ * code is a rejection.
+ */
 const inconclusive: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
   'NETWORK',
   'TIMEOUT',
@@ -76,7 +83,7 @@ function wasApplied(error: AttemptError, { mayBeForwarded, wasRedirected }: Forw
   // A node that is sealed in the middle of a request responds with another status than 503.
   const wasSealedBefore = error.code === 'SEALED' && error.status === 503;
   if (inconclusive.has(error.code) && error.unsent !== true && !wasSealedBefore) return 'maybe';
-  // A standby says this in place of a redirect when it knows no leader any more.
+  // A standby sends this message instead of a redirect when it no longer knows a leader.
   const lostLeader = says(error, 'no active Vault instance found');
   return mayBeForwarded && (wasRedirected || lostLeader) ? 'unlikely' : 'no';
 }

@@ -4,7 +4,7 @@ import type { Repeat } from '../request/route.ts';
 import type { Attempt } from './attempt.ts';
 import { type RetryOptions, retryDelayMs } from './backoff.ts';
 
-/** What decides about the retries of one request. */
+/** The inputs that determine how one request is retried. */
 export interface RetryPolicy {
   readonly retry: RetryOptions;
   readonly repeat: Repeat;
@@ -21,7 +21,9 @@ export interface RetryPolicy {
   readonly random: Random;
 }
 
-/** With `verify`, the lookup runs before the retry or the error, and ends the request if it finds the write. */
+/**
+ * With `verify`, the lookup runs before the retry or the error, and ends the request if it finds the write.
+ */
 export type Step =
   /** Asks for a new token, and sends the request with it. This does not count as a retry. */
   | { readonly do: 'reauthenticate' }
@@ -36,10 +38,13 @@ export interface PastAttempt extends Attempt {
   readonly atMs: number;
 }
 
-/** The most attempts for a request that may have been applied, or whose node may not exist. */
+/** The maximum number of attempts for a request that may have been applied, or whose node may not exist. */
 const usualAttempts = 4;
 
-/** A balancer goes on choosing a sealed node until its health check notices, but hardly this often in a row. */
+/**
+ * A load balancer keeps choosing a sealed node until its health check notices, but is unlikely to do so this
+ * often in a row.
+ */
 const sealedAttempts = 12;
 
 /** Decides what follows a failed attempt. The table of retries in the manual describes this function. */
@@ -61,7 +66,8 @@ export function nextStep(
   const verify = policy.canVerify && all.some(mayHaveLostResponse);
   const giveUp = (last: Attempt): Step => ({ do: 'throw', error: last.error, verify: false });
 
-  // A test that mocks "sealed" once does not expect the attempts that are meant for a balancer.
+  // A test that mocks a single "sealed" response does not expect the extra attempts that are meant for a load
+  // balancer.
   if (cause === 'unmocked' && sealed !== undefined) return giveUp(sealed);
   const isFinal =
     (!error.retryable && cause !== 'sealed') || (cause === 'unmocked' && all.length >= policy.nodes);
@@ -80,18 +86,23 @@ export function nextStep(
     // A sealed node stays sealed, however long we wait.
     if (sealed !== undefined && policy.nodes > 1) return giveUp(sealed);
   }
-  // A standby checks the index before it looks at the request, so even a once-only response cannot be lost.
+  // A stale attempt can always be retried: a standby checks the index before it processes the request, so not
+  // even a one-time response can be lost.
   if (cause === 'sealed' || !policy.backsOff || !(mayRetry || cause === 'stale')) return giveUp(attempt);
   const delayMs = backoffMs(retries, attempt, policy, nowMs);
   return delayMs === undefined ? giveUp(attempt) : { do: 'back-off', delayMs, verify };
 }
 
-/** A leader that responds to a redirected request has judged it, and a lookup could only find a rival's equal data. */
+/**
+ * Returns whether the attempt may have been applied without its response arriving. If a leader responded to a
+ * redirected request, that response is authoritative, and a lookup could only find equal data from another
+ * writer.
+ */
 function mayHaveLostResponse({ applied, cause }: Attempt): boolean {
   return applied === 'maybe' || (applied === 'unlikely' && (cause === 'election' || cause === 'sealed'));
 }
 
-/** Returns the wait before the next attempt, or `undefined` if the retries are used up. */
+/** Returns the delay before the next attempt, or `undefined` if the retries are used up. */
 function backoffMs(
   retries: readonly PastAttempt[],
   attempt: Attempt,
@@ -102,13 +113,13 @@ function backoffMs(
   if (retry.forMs === undefined) return retryDelayMs(retries.length + 1, retry, random, error.retryAfterMs);
 
   const backoffs = retries.filter(({ step }) => step === 'back-off');
-  // Attempts that cost the server nothing are limited by time alone.
+  // Attempts that were not applied, or that are idempotent and failed at a gateway, are limited only by time.
   const isFree = (one: Attempt): boolean =>
     outlastsOutages && (one.applied !== 'maybe' || (one.cause === 'gateway' && repeat === 'safe'));
   const counted = [...backoffs, attempt].filter(one => !isFree(one)).length;
   const leftMs = (backoffs[0]?.atMs ?? nowMs) + retry.forMs - nowMs;
   if (counted >= usualAttempts || leftMs <= 0) return undefined;
-  // Longer waits would go on after the end of an election.
+  // The backoff is capped during an outage, because longer delays would last beyond the end of an election.
   const isOutage = cause === 'election' || cause === 'unreachable' || cause === 'gateway';
   const exponent = isOutage ? Math.min(backoffs.length + 1, 3) : backoffs.length + 1;
   return Math.min(retryDelayMs(exponent, retry, random, error.retryAfterMs), leftMs);

@@ -1,4 +1,4 @@
-/** Finds out, and reports, what the attempts of a request add up to. */
+/** Determines and reports the overall outcome of a request's attempts. */
 import { isVaultError } from '../../core/errors.ts';
 import { amendError } from '../errors/amend-error.ts';
 import { isBlocked } from '../errors/intermediary.ts';
@@ -7,7 +7,8 @@ import type { Attempt, AttemptError } from './attempt.ts';
 import type { PastAttempt } from './next-step.ts';
 
 /**
- * Runs the lookup of a request. Returns the lost response if an attempt was applied, and `undefined` if none was.
+ * Runs the request's `findLost` lookup. Returns the lost response if an attempt was applied, and `undefined`
+ * if none was.
  *
  * @throws the error of an attempt if the lookup cannot tell.
  */
@@ -16,18 +17,21 @@ export async function findLostResponse(call: Call, history: readonly PastAttempt
   try {
     return await call.findLost?.(last.error);
   } catch (error) {
-    // Otherwise every election would fail the writes of a token that may not read. The retry reports an abort.
+    // If no attempt is likely to have been applied, a blocked lookup does not prevent the retry. Otherwise
+    // every election would fail the writes of a token without read permission. An abort is reported by the
+    // retry itself.
     const mayNotLook = isBlocked(error) || isVaultError(error, 'ABORTED');
     if (mayNotLook && last.step !== 'throw' && history.every(({ applied }) => applied !== 'maybe'))
       return undefined;
-    // A conflict would tell the caller that somebody else wrote, but it may be a conflict with the earlier attempt.
+    // A conflict would tell the caller that somebody else wrote, but it may be a conflict with the earlier
+    // attempt.
     const isConflict = last.error.code === 'CHECK_AND_SET_FAILED';
     const unknown = isConflict ? history.slice(0, -1).findLast(({ applied }) => applied !== 'no') : undefined;
     throw (unknown ?? last).error;
   }
 }
 
-/** Returns the error for the caller. It says `unsent` only if none of the attempts can have been applied. */
+/** Returns the error for the caller. It is `unsent` only if none of the attempts can have been applied. */
 export function reportedError(
   error: AttemptError,
   attempts: readonly Attempt[],

@@ -5,12 +5,12 @@ export type ActiveNode =
   | { readonly origin: string; readonly isVault: boolean }
   /** No node is active, as during an election. This one has responded. */
   | { readonly leaderless: string }
-  /** The active node is none of these, or none is known. The request then takes its usual way. */
+  /** The active node is not among the client's nodes, or is unknown. The request is then routed as usual. */
   | undefined;
 
 /**
- * Asks all nodes which of them is active, and returns the first that says so of itself. What a standby says is not
- * enough: it keeps naming a leader that is dead.
+ * Queries all nodes, and returns the first that reports itself as active. A standby's report is not enough,
+ * because a standby keeps naming a leader that has died.
  */
 export async function findActiveNode(
   origins: readonly string[],
@@ -29,7 +29,8 @@ export async function findActiveNode(
   const answers = await Promise.all(asked);
   const named = answers.flatMap(({ view }) => (typeof view === 'object' ? [view.leader_address ?? ''] : []));
   const blocked = answers.filter(({ view }) => view === 'blocked');
-  // A node that cannot be asked will never say that it is active, so the word of a standby has to do.
+  // A node whose status endpoint is blocked can never report itself as active, so a standby's report has to
+  // be trusted.
   const hidden = blocked.find(({ origin }) => named.includes(origin));
   if (hidden !== undefined) return { origin: hidden.origin, isVault: false };
   const elsewhere = named.some(address => address !== '' && !origins.includes(address));

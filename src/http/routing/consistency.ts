@@ -7,7 +7,7 @@ import { EnterpriseIndex } from './enterprise-index.ts';
 import type { NodeFacts, NodeQuestions } from './node-questions.ts';
 import { beyondAll, headersForIndex, parseRaftIndex, type RaftIndex } from './raft-index.ts';
 
-/** The node for an attempt, and the headers that make its answer recent enough. */
+/** The node for an attempt, and the headers that make its response recent enough. */
 export interface Target {
   readonly origin: string;
   readonly headers: Readonly<Record<string, string>> | undefined;
@@ -26,7 +26,7 @@ interface Search {
 interface Request {
   readonly origins: readonly string[];
   readonly reads: Reads;
-  /** Its `node` is the one whose turn it is. */
+  /** Its `node` is the one that the router currently sends requests to. */
   readonly exchange: Exchange;
   readonly questions: NodeQuestions;
 }
@@ -35,36 +35,43 @@ interface Known extends RaftIndex {
   readonly headers: Readonly<Record<string, string>>;
 }
 
-/** More nodes than a cluster has, even if their addresses change. */
+/** A bound for the maps below. It is more than any cluster has, even if the addresses of its nodes change. */
 const mostNodes = 1000;
 
 /** Keeps a node that has just lost the leadership from forwarding the request. It redirects instead. */
 export const noForwarding = 'X-Vault-No-Request-Forwarding';
 
-/** Makes a performance standby of Vault Enterprise forward the request, if the server's configuration allows it. */
+/**
+ * Makes a performance standby of Vault Enterprise forward the request, if the server's configuration allows
+ * it.
+ */
 const forward: Readonly<Record<string, string>> = { 'X-Vault-Forward': 'active-node' };
 
 /**
- * Makes sure that requests see earlier writes of the same client and of those derived from it.
+ * Provides read-your-writes consistency for a client and the clients derived from it.
  *
- * OpenBao 2.7 and later returns the position in the log with each write. The next requests send it, and a standby
- * that is behind forwards them to the active node. For older OpenBao the active node is found once: it has every
- * write that went through it, even after it steps down. Standbys of Vault's community edition forward every
- * request. Vault Enterprise is treated like older OpenBao, and also gets its own kind of index.
+ * OpenBao 2.7 and later returns the raft index with each write. Later requests send that index, and a standby
+ * that lags behind forwards them to the active node. For older OpenBao, the active node is looked up once: it
+ * has every write that went through it, even after it steps down. Standbys of Vault's community edition
+ * forward every request. Vault Enterprise is treated like older OpenBao, and is also sent its own kind of
+ * index.
  */
 export class Consistency {
-  /** The highest index of a write in each cluster. 0 if the cluster sends indexes, but nothing was written yet. */
+  /**
+   * The highest index of a write in each cluster. 0 if the cluster sends indexes, but nothing was written
+   * yet.
+   */
   readonly #written = new Map<string, Known>();
   /** The cluster that each node belongs to. */
   readonly #clusters = new Map<string, string>();
-  /** True after the first write. Before that, any node can answer, unless `reads` is `leader`. */
+  /** True after the first write. Before that, any node can respond, unless `reads` is `leader`. */
   remembers = false;
-  /** True after a write whose answer had no index. */
+  /** True after a write whose response had no index. */
   #untold = false;
-  /** True if a server is Vault Enterprise, whose standbys answer reads themselves. */
+  /** True if a server is Vault Enterprise, whose standbys serve reads themselves. */
   #enterprise = false;
   readonly #enterpriseIndex: EnterpriseIndex;
-  /** False once a server has refused the header that asks for forwarding. */
+  /** False once a server has rejected the header that asks for forwarding. */
   mayAskToForward = true;
   /** Clusters whose standbys forward every request. */
   readonly #forwarding = new WeakSet<readonly string[]>();
@@ -85,7 +92,7 @@ export class Consistency {
 
   /** Call this after a successful request that may have written something. */
   wrote(origin: string, header: string | undefined, target: Target | undefined): void {
-    // Only the node that was active during the write has it for certain.
+    // Only the node that was active during the write is certain to have it.
     if (target?.search === undefined || target.search !== this.#search || target.origin !== origin)
       this.forgetActive();
     const index = parseRaftIndex(header);
@@ -112,7 +119,7 @@ export class Consistency {
     else this.#restarted(index, target);
   }
 
-  /** Call this if a write may or may not have been carried out. Only the active node knows. */
+  /** Call this if a write may or may not have been applied. Only the active node knows. */
   unsure(origin: string): void {
     this.#wroteWithoutIndex(origin);
     this.forgetActive();
@@ -123,7 +130,10 @@ export class Consistency {
     this.#search = undefined;
   }
 
-  /** An earlier index does not cover this write. The leader may be of an older version than the node that sent it. */
+  /**
+   * No earlier index covers this write. It can lack an index although others had one, because the leader may
+   * run an older version than the node that sent those.
+   */
   #wroteWithoutIndex(origin: string): void {
     const cluster = this.#clusters.get(origin);
     if (cluster !== undefined && this.#written.has(cluster)) this.#keep({ cluster, value: beyondAll });
@@ -144,7 +154,8 @@ export class Consistency {
     const index = needsLeader && cluster !== undefined ? { cluster, value: beyondAll } : known;
     const headers = index?.value ? headersForIndex(index) : this.#enterpriseIndex.headers(origins);
     const needsActive = known === undefined ? needsLeader || this.#untold : !takesIndex(origin, request);
-    // Without the edition, only a missing index of an own write shows that this Vault is not Enterprise.
+    // Only standbys of Vault's community edition forward every request. If the edition is unknown, the only
+    // evidence against Enterprise is that one of this client's writes returned no index.
     const mayForward = !this.#enterprise && (!needsLeader || facts !== undefined);
     if (needsActive && origins.length > 1 && !(mayForward && this.#forwarding.has(origins))) {
       const search = needsLeader ? this.#begin(request) : this.#shared(request);
@@ -175,7 +186,10 @@ export class Consistency {
     return { origins, found: findActiveNode(origins, questions) };
   }
 
-  /** All nodes of a client belong to one cluster, so one answer is enough. */
+  /**
+   * Returns the cluster id of a node. All nodes of a client belong to one cluster, so the id from any of them
+   * is enough.
+   */
   #clusterOf(origin: string, origins: readonly string[], facts: NodeFacts | undefined): string | undefined {
     const other = [origin, ...origins].find(one => this.#clusters.has(one));
     const cluster =
@@ -197,7 +211,8 @@ export class Consistency {
   }
 
   /**
-   * An answer with a lower index than the request asked for means that a snapshot was restored: the log began again.
+   * Detects a snapshot restore, which resets the log: the response then has a lower index than the request
+   * asked for.
    */
   #restarted(index: RaftIndex, target: Target | undefined): void {
     const sent = target?.index;
@@ -206,7 +221,10 @@ export class Consistency {
   }
 }
 
-/** Returns whether an index gets recent data from this node. With one address, nothing else can. */
+/**
+ * Returns whether sending an index makes this node return recent data. With a single address, there is no
+ * alternative to it.
+ */
 function takesIndex(origin: string, { origins, questions }: Request): boolean {
   return origins.length === 1 || questions.obeysIndex(origin);
 }

@@ -1,6 +1,9 @@
 import type { Clock } from '../../core/clock.ts';
 
-/** The `X-Vault-Index` of Vault Enterprise: base64 of `v1:cluster:local:replicated:hmac`. It is sent back as it came. */
+/**
+ * The `X-Vault-Index` of Vault Enterprise: base64 of `v1:cluster:local:replicated:hmac`. It is sent back
+ * unchanged.
+ */
 interface State {
   readonly header: string;
   readonly cluster: string;
@@ -9,13 +12,19 @@ interface State {
   readonly atMs: number;
 }
 
-/** Far longer than a standby lags. After a restore, no node may ever reach the index, and each would answer 412. */
+/**
+ * This is far longer than a standby lags. The index must expire, because after a restore no node may ever
+ * reach it, and each would respond with 412.
+ */
 const rememberMs = 60_000;
 
-/** The newest write to Vault Enterprise. A performance standby that gets its index answers 412 until it has the write. */
+/**
+ * Tracks the latest write to Vault Enterprise. A performance standby that receives its index responds with
+ * 412 until it has applied the write.
+ */
 export class EnterpriseIndex {
   readonly #clock: Clock;
-  /** By the node that answered the write. */
+  /** The latest state, by the node that responded to the write. */
   readonly #states = new Map<string, State>();
 
   constructor(clock: Clock) {

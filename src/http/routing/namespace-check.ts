@@ -4,18 +4,19 @@ import type { PreparedRequest } from '../request/prepare.ts';
 import type { NodeQuestions } from './node-questions.ts';
 
 /**
- * Refuses requests to a namespace if the server has none. The community edition of Vault ignores the namespace header
- * and would use the root namespace instead.
+ * Rejects requests to a namespace if the server does not support namespaces. The community edition of Vault
+ * ignores the namespace header and would use the root namespace instead.
  */
 export class NamespaceCheck {
   /** True once it is known that the cluster has namespaces. */
   passed = false;
 
   /**
-   * While no node answers, a read goes ahead. A change does not: it could overwrite a secret of the root namespace.
+   * If no node responds to the check, a read proceeds. A write does not, because it could overwrite a secret
+   * in the root namespace.
    *
-   * @throws {@link RequestFailedError} `UNSUPPORTED_BY_SERVER` when the cluster has no namespaces, or why a change
-   *   must wait. Nothing was sent.
+   * @throws {@link RequestFailedError} `UNSUPPORTED_BY_SERVER` if the cluster has no namespaces, or, for a
+   *   write, the error that prevented the check. Nothing was sent.
    */
   async check(
     questions: NodeQuestions,
@@ -23,7 +24,8 @@ export class NamespaceCheck {
     exchange: Exchange,
   ): Promise<void> {
     const first = await questions.facts(exchange.node);
-    // The first node too: behind a load balancer, the next connection leads to another.
+    // The first node is queried again too, because behind a load balancer the next connection can reach
+    // another node.
     const answers =
       first === 'unanswered' ? await Promise.all(origins.map(one => questions.facts(one))) : [first];
     if (answers.some(facts => typeof facts === 'object' && facts.edition === 'community')) {

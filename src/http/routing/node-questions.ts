@@ -3,17 +3,20 @@ import { isBlocked } from '../errors/intermediary.ts';
 
 type Route = 'GET /sys/leader' | 'GET /sys/health';
 
-/** Sends one request to one node, without a token, and returns the body of the answer. */
+/** Sends one request to one node, without a token, and returns the response body. */
 export type AskNode = (route: Route, origin: string) => Promise<unknown>;
 
-/** `blocked`: something in front of the node does not pass this path. `unanswered`: the node may be out of service. */
+/** `blocked`: something in front of the node blocks this path. `unanswered`: the node may be down. */
 type NoAnswer = 'blocked' | 'unanswered';
 
-/** What the health of a node says about its software. */
+/** What the health status of a node reveals about its software. */
 export interface NodeFacts {
   readonly edition: 'openbao' | 'community' | 'enterprise';
   readonly cluster: string | undefined;
-  /** OpenBao 2.7 and later. An older standby passes the leader's index on in answers, but ignores it in requests. */
+  /**
+   * True for OpenBao 2.7 and later. An older standby passes the leader's index on in responses, but ignores
+   * it in requests.
+   */
   readonly obeysIndex: boolean;
 }
 
@@ -36,7 +39,10 @@ export interface LeaderView {
   readonly performance_standby?: boolean;
 }
 
-/** What the client asks nodes by itself. A question never throws, so that it cannot fail the caller's request. */
+/**
+ * The status requests that the client sends on its own. A probe never throws, so that it cannot fail the
+ * caller's request.
+ */
 export class NodeQuestions {
   readonly #health: Question<HealthBody>;
   readonly #leader: Question<LeaderView>;
@@ -54,19 +60,19 @@ export class NodeQuestions {
     return typeof view === 'string' || (view.ha_enabled ?? view.is_self) !== undefined ? view : 'blocked';
   }
 
-  /** Asks each node until it has answered once. */
+  /** Returns the edition and cluster of a node. The result is cached once the node has responded. */
   facts(origin: string): Promise<NodeFacts | NoAnswer> {
     const facts = this.#facts.get(origin) ?? this.#askFacts(origin);
     this.#facts.set(origin, facts);
     return facts;
   }
 
-  /** Why {@link facts} was last `unanswered`. */
+  /** The error behind the last `unanswered` result of {@link facts}. */
   get whyNoFacts(): VaultError | undefined {
     return this.#health.lastFailure;
   }
 
-  /** Returns true if the node is known to obey an index. Sends nothing. */
+  /** Returns true if the node is known to honor an index. Sends nothing. */
   obeysIndex(origin: string): boolean {
     return this.#obeying.has(origin);
   }
@@ -85,7 +91,7 @@ export class NodeQuestions {
 
   async #askFacts(origin: string): Promise<NodeFacts | NoAnswer> {
     const health = await this.#health.ask(origin);
-    // A sealed node does not name its cluster.
+    // The result for a sealed node is not cached, because it does not include the cluster id.
     if (health === 'unanswered' || (health !== 'blocked' && health.sealed)) this.#facts.delete(origin);
     if (typeof health === 'string') return health;
     const facts = factsOf(health);
@@ -103,7 +109,10 @@ function factsOf({ version, cluster_id: cluster, performance_standby, enterprise
   return { edition: 'openbao', cluster, obeysIndex: major > 2 || (major === 2 && minor >= 7) };
 }
 
-/** One question. If it times out while other requests succeed, nobody waits for it until it is answered again. */
+/**
+ * The probe for one endpoint. If it times out while other requests succeed, it runs only in the background
+ * until it gets a response again, so that requests do not wait for it.
+ */
 class Question<Body extends object> {
   readonly #send: (origin: string) => Promise<unknown>;
   readonly #inBackground = new Set<string>();
@@ -137,7 +146,7 @@ class Question<Body extends object> {
       return body ?? 'blocked';
     } catch (error) {
       if (!isVaultError(error)) return 'unanswered';
-      // If another node answered meanwhile, this node hangs, and not the path.
+      // If another node responded in the meantime, the problem is this node, not the path.
       if (error.code === 'TIMEOUT' && this.#state === 'usual' && this.#answers === answersBefore)
         this.#state = 'timed-out';
       if (isBlocked(error) || error.code === 'INVALID_REQUEST') return 'blocked';

@@ -4,10 +4,15 @@ export interface RaftIndex {
   readonly value: bigint;
 }
 
-/** Higher than any real index. No standby is that far, so each forwards the request to the active node. */
+/**
+ * Higher than any real index. No standby can have reached it, so each forwards the request to the active
+ * node.
+ */
 export const beyondAll: bigint = 2n ** 64n - 1n;
 
-/** Parses the header. Returns `undefined` if there is none, or if it comes from a server with another format. */
+/**
+ * Parses the header. Returns `undefined` if there is none, or if it comes from a server with another format.
+ */
 export function parseRaftIndex(header: string | undefined): RaftIndex | undefined {
   if (header === undefined) return undefined;
   try {
@@ -20,7 +25,8 @@ export function parseRaftIndex(header: string | undefined): RaftIndex | undefine
 }
 
 /**
- * Returns headers that make a standby answer only if its log has reached `index`, and forward the request otherwise.
+ * Returns headers that make a standby respond only if its log has reached `index`, and forward the request
+ * otherwise.
  */
 export function headersForIndex({ cluster, value }: RaftIndex): Readonly<Record<string, string>> {
   return {

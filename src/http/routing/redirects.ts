@@ -21,16 +21,16 @@ export interface Location {
 }
 
 /**
- * Returns whether a status is a redirect that is followed. The method and body stay the same, as in Vault's own
- * clients.
+ * Returns whether a status is a redirect that is followed. The method and body stay the same, as in Vault's
+ * own clients.
  */
 export function isRedirect(status: number): boolean {
   return status === 307 || status === 308 || status === 301 || status === 302;
 }
 
 /**
- * Returns where a redirect leads. Throws if that is not the API of a known node, since it would get the token, or if it
- * leads from https to http.
+ * Returns where a redirect leads. Throws if that is not the API of a known node, since the target would
+ * receive the token, or if it leads from https to http.
  */
 export function followRedirect(
   exchange: Exchange,
@@ -77,15 +77,19 @@ export function followRedirect(
   return target;
 }
 
-/** How an attempt came to the node where it failed. */
+/** The redirects that led an attempt to the node where it failed. */
 interface Redirects {
   readonly start: string;
   readonly hops: number;
-  /** True if a standby has redirected a request that it should have forwarded, or served like the active node. */
+  /**
+   * True if a standby has redirected a request that it should have forwarded, or served like the active node.
+   */
   readonly expectsForwarding: boolean;
 }
 
-/** Returns `NO_ACTIVE_NODE` for a redirect that failed because of an election, and any other error as it is. */
+/**
+ * Returns `NO_ACTIVE_NODE` for a redirect that failed because of an election, and any other error as it is.
+ */
 export function explainFailedRedirect(
   error: VaultError,
   exchange: Exchange,
@@ -105,7 +109,7 @@ export function explainFailedRedirect(
     const advice = '. If this lasts, pass all nodes of the cluster to the client';
     return election(`${exchange.node} cannot pass this on to the active node`, error, advice);
   }
-  // A standby goes on naming a leader that has died until there is a new one.
+  // A standby keeps redirecting to a leader that has died until there is a new one.
   if (hops > 0 && error instanceof RequestFailedError && error.unsent && error.retryable)
     return election(`${start} redirects to ${exchange.node}, which cannot be reached`, error.cause);
   return error;

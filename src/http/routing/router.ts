@@ -28,7 +28,9 @@ interface FailurePlace {
   readonly turn: number;
 }
 
-/** Chooses the node for each attempt, and learns from its outcome: failover, and read-your-writes consistency. */
+/**
+ * Chooses the node for each attempt, and learns from its outcome: failover, and read-your-writes consistency.
+ */
 export class Router {
   readonly consistency: Consistency;
   /** Counts the failovers. Requests go to the address at this position, modulo the number of addresses. */
@@ -47,17 +49,23 @@ export class Router {
     this.#questions = new NodeQuestions(ask);
   }
 
-  /** Returns whether another attempt at the same address may reach another node, which can serve it. */
+  /**
+   * Returns whether another attempt at the same address may reach another node, as it does behind a load
+   * balancer.
+   */
   mayBeBalancer({ origins, ofNode }: PreparedRequest): boolean {
     return this.#isServing && !ofNode && origins.length === 1 && origins === this.#origins;
   }
 
-  /** Returns false if the node whose turn it is can serve the request as it is, which is the usual case. */
+  /** Returns false if the current node can serve the request as it is, which is the usual case. */
   needsTarget(request: PreparedRequest): boolean {
     return this.#needsRecentData(request) || this.#needsNamespaceCheck(request);
   }
 
-  /** @throws {@link VaultError} when there is no active node and one is needed, or no namespaces. Nothing was sent. */
+  /**
+   * @throws {@link VaultError} if an active node is needed and there is none, or if the server has no
+   *   namespaces. Nothing was sent.
+   */
   async findTarget(request: PreparedRequest, exchange: Exchange): Promise<Target | undefined> {
     const { origins, reads, call } = request;
     const questions = this.#questions;
@@ -92,7 +100,8 @@ export class Router {
   failed(request: PreparedRequest, { applied, cause, error }: Attempt, place: FailurePlace): void {
     const { start, node, target, turn } = place;
     if (cause === 'forwarding-disabled') this.consistency.mayAskToForward = false;
-    // A gateway that rejects this too may have rejected the questions only for a moment.
+    // A gateway that rejects ordinary requests too may have blocked the probes only temporarily, so their
+    // results are discarded.
     if (error.code === 'PROTOCOL' || error.code === 'REDIRECT_REFUSED') this.#questions.forget(node);
     // A sealed node may have been the leader, so the retry of a write also looks for the active node.
     if (request.writes && !request.ofNode && (applied !== 'no' || cause === 'sealed'))

@@ -1,18 +1,21 @@
 import { abortedError, InvalidInputError, waitFor } from '../../core/index.ts';
 
-/** Anything bytes come out of: a Web stream, a Node stream, a generator, a list of pieces, one piece. */
+/** A source of bytes: a Web stream, a Node stream, a generator, an array of chunks, or a single chunk. */
 export type ByteSource =
   | ReadableStream<Uint8Array>
   | AsyncIterable<Uint8Array>
   | Iterable<Uint8Array>
   | Uint8Array;
 
-/** Between two pauses that let timers and aborts through. Some tens of milliseconds of work. */
+/**
+ * After this many bytes, which take some tens of milliseconds, reading yields to the event loop, so that
+ * timers and aborts can run.
+ */
 const bytesBetweenPauses = 8 << 20;
 
 /**
- * The pieces of `source`, which is closed when the reading of them ends early. An error of the source itself
- * passes through untouched.
+ * Yields the chunks of `source`, and closes it if the iteration ends early. Errors of the source are rethrown
+ * unchanged.
  */
 export async function* piecesOf(
   source: ByteSource,
@@ -26,7 +29,8 @@ export async function* piecesOf(
     for (;;) {
       if (signal?.aborted) throw abortedError(signal, where);
       const next = pieces.next();
-      // Not instanceof: under Jest, the promises of Node's streams come from another realm.
+      // `instanceof` would not work here, because under Jest the promises of Node's streams come from another
+      // realm.
       const result = 'then' in next ? await waitFor(next, { signal, where }) : next;
       if (result.done) {
         ended = true;
@@ -71,11 +75,13 @@ function readerOf(stream: ReadableStream<Uint8Array>): Pieces {
   };
 }
 
-/** Not waited for: a source that hangs in `next` would hang in `return` as well. */
+/**
+ * Closes the source without waiting, because a source that hangs in `next` would hang in `return` as well.
+ */
 function closeQuietly(pieces: Pieces): void {
   try {
     Promise.resolve(pieces.return?.()).catch(() => {});
   } catch {
-    // what the source does on its way out changes nothing for the caller
+    // An error while the source is closing does not affect the caller's result.
   }
 }

@@ -1,4 +1,7 @@
-/** CRC-32 of `bytes`, going on from `previous`, as an unsigned number. The shape of `crc32` in `node:zlib`. */
+/**
+ * Returns the CRC-32 of `bytes` as an unsigned number, continuing from `previous`. It has the signature of
+ * `crc32` in `node:zlib`.
+ */
 export type Crc32 = (bytes: Uint8Array, previous?: number) => number;
 
 const lanes = 8;
@@ -21,7 +24,7 @@ function buildTables(): Int32Array[] {
   return built;
 }
 
-/** CRC-32 as gzip uses it (RFC 1952, section 8), eight bytes a step. */
+/** CRC-32 as gzip uses it (RFC 1952, section 8), computed eight bytes at a time. */
 export const crc32: Crc32 = (bytes, previous = 0) => {
   const t0 = tables[0] as Int32Array;
   const t1 = tables[1] as Int32Array;

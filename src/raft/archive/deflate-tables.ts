@@ -1,6 +1,6 @@
 import { type HuffmanCode, huffmanCode } from './huffman.ts';
 
-/** Shortest match of each length symbol from 257 on, and how many bits are added to it (RFC 1951, 3.2.5). */
+/** The base length of each length symbol from 257 on, and its number of extra bits (RFC 1951, 3.2.5). */
 export const lengthBase: Uint16Array = new Uint16Array([
   3, 4, 5, 6, 7, 8, 9, 10, 11, 13, 15, 17, 19, 23, 27, 31, 35, 43, 51, 59, 67, 83, 99, 115, 131, 163, 195,
   227, 258,
@@ -16,12 +16,12 @@ export const distanceBase: Uint16Array = new Uint16Array([
 export const distanceExtra: Uint8Array = new Uint8Array([
   0, 0, 0, 0, 1, 1, 2, 2, 3, 3, 4, 4, 5, 5, 6, 6, 7, 7, 8, 8, 9, 9, 10, 10, 11, 11, 12, 12, 13, 13,
 ]);
-/** The order in which a block tells the lengths of the codes that its code lengths are written in. */
+/** The order in which a block header lists the code lengths of the code length alphabet. */
 export const codeLengthOrder: Uint8Array = new Uint8Array([
   16, 17, 18, 0, 8, 7, 9, 6, 10, 5, 11, 4, 12, 3, 13, 2, 14, 1, 15,
 ]);
 
-/** The codes of blocks that bring none (3.2.6). */
+/** The fixed Huffman codes, for blocks that do not define their own (RFC 1951, 3.2.6). */
 export const fixedLiterals: HuffmanCode = /* @__PURE__ */ known(
   huffmanCode(
     Uint8Array.from({ length: 288 }, (_, at) => (at < 144 ? 8 : at < 256 ? 9 : at < 280 ? 7 : 8)),

@@ -5,9 +5,9 @@ import { Damaged, problem, type SnapshotProblem, type TruncatedWithin } from './
 
 /** The outer layer: exactly one gzip stream (RFC 1952), read as it arrives. */
 export interface GzipReader {
-  /** Takes in a piece. Throws {@link Damaged} where nothing more can be learnt from the rest. */
+  /** Consumes a chunk. Throws {@link Damaged} if the damage makes the rest of the stream unreadable. */
   push(bytes: Uint8Array): void;
-  /** Where the bytes ended, when that was too early. */
+  /** Returns the part in which the input was truncated, or `undefined` if the stream is complete. */
   truncatedWithin(): TruncatedWithin | undefined;
   /** False when all data is in stored blocks, as OpenBao from 2.6 on writes it. */
   readonly compressed: boolean;
@@ -15,7 +15,7 @@ export interface GzipReader {
 
 const Part = { header: 0, data: 1, trailer: 2, end: 3 } as const;
 
-/** No name, comment and extra field together come near this. */
+/** A real header stays far below this size, even with a name, a comment and an extra field. */
 const longestHeader = 4096;
 
 export function gzipReader(options: {
@@ -37,7 +37,7 @@ export function gzipReader(options: {
     emit(bytes);
   });
 
-  /** Puts `bytes` behind what is held. Only a few bytes of a piece are ever held. */
+  /** Appends `bytes` to the buffer, which never holds more than a small part of a chunk. */
   function hold(bytes: Uint8Array): void {
     held = concatBytes([held, bytes]);
   }
@@ -102,7 +102,8 @@ export function gzipReader(options: {
     if (length !== actualLength) {
       report(problem({ code: 'gzip-length', expected: length, actual: actualLength }));
     }
-    // zlib sets a hint on stored data too, and names a system; Go, which writes snapshots, does neither
+    // A compression hint on stored data indicates a damaged header. zlib writes that too, but then also names
+    // an operating system. Go, which writes the snapshots, sets neither.
     if (claimsCompression && !inflate.compressed) {
       report(problem({ code: 'gzip-header', detail: 'it speaks of compression where there is none' }));
     }
@@ -135,9 +136,9 @@ export function gzipReader(options: {
 const Flag = { text: 1, headerCrc: 2, extra: 4, name: 8, comment: 16, reserved: 0xe0 } as const;
 
 /**
- * The length of the header `bytes` begins with; undefined while more bytes are needed. What no writer sets is
- * refused, because every header bit is then one whose change is noticed: servers write flags 0, time 0,
- * hint 0 and system 255.
+ * Returns the length of the gzip header at the start of `bytes`, or `undefined` if more bytes are needed.
+ * Values that no gzip writer produces are rejected, so that a flip of any header bit is detected: servers
+ * write flags 0, time 0, compression hint 0 and operating system 255.
  */
 function headerLength(bytes: Uint8Array): number | undefined {
   if (bytes[0] !== 0x1f || (bytes.length > 1 && bytes[1] !== 0x8b)) {

@@ -1,19 +1,19 @@
 import { crc32 } from './crc32.ts';
 
 /**
- * How the data is packed: deflated, or stored as it is. Go closes stored data with an empty block, a stored one
- * or, since its version in OpenBao 2.7, a fixed one.
+ * Whether the data is deflated or stored uncompressed. Go ends stored data with an empty block: a stored
+ * block or, since the Go version of OpenBao 2.7, a fixed Huffman block.
  */
 export type GzipCompression =
   | { readonly stored: false }
   | { readonly stored: true; readonly end: 'stored' | 'fixed' };
 
-/** No name, no time, no hint, no system: the header of Go. */
+/** The header that Go writes: no file name, time, compression hint or operating system. */
 const header = Uint8Array.of(0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff);
 const longestStored = 65535;
 const endBlock = { stored: Uint8Array.of(1, 0, 0, 0xff, 0xff), fixed: Uint8Array.of(3, 0) };
 
-/** One gzip stream of what `source` gives. */
+/** Encodes the chunks of `source` as one gzip stream. */
 export async function* gzipPieces(
   source: AsyncGenerator<Uint8Array, void, undefined>,
   compression: GzipCompression,
@@ -63,8 +63,8 @@ async function* storedBlocks(
 }
 
 /**
- * Gives the deflater a piece only when all that came out of it was taken: the queues of `CompressionStream` hold
- * thousands of pieces on Node, which would be most of an archive.
+ * Writes a chunk to the compressor only after its previous output has been consumed. On Node, the queues of
+ * `CompressionStream` hold thousands of chunks, which would be most of an archive.
  */
 async function* deflated(
   source: AsyncGenerator<Uint8Array, void, undefined>,
@@ -76,7 +76,7 @@ async function* deflated(
   const collected = (async () => {
     for (let next = await reader.read(); !next.done; next = await reader.read()) ready.push(next.value);
   })();
-  collected.catch(() => {}); // waited for at the end
+  collected.catch(() => {}); // It is awaited at the end, and must not count as unhandled before.
   writer.closed.catch(() => {});
   try {
     for await (const piece of source) {

@@ -1,9 +1,12 @@
-/** Codes up to this many bits are found in one step. */
+/** Codes up to this many bits are decoded with a single table lookup. */
 export const fastBits = 10;
 
-/** A prefix code of RFC 1951, made to be decoded. */
+/** A Huffman code of RFC 1951, prepared for decoding. */
 export interface HuffmanCode {
-  /** By the next {@link fastBits} bits: `symbol << 4 | length`, or 0 where the code is longer or there is none. */
+  /**
+   * Indexed by the next {@link fastBits} bits. An entry is `symbol << 4 | length`, or 0 if the code is longer
+   * or invalid.
+   */
   readonly fast: Uint16Array;
   /** How many codes there are of each length. */
   readonly counts: Uint16Array;
@@ -12,8 +15,8 @@ export interface HuffmanCode {
 }
 
 /**
- * Builds a code from the lengths of its codes, 0 meaning unused. Undefined when they make no code: too many of
- * them, or too few with the one exception the format has, a single code of one bit (`partial`).
+ * Builds a Huffman code from its code lengths, where 0 means unused. Returns `undefined` if the lengths are
+ * over-subscribed or incomplete. `partial` allows the format's one exception: a single code of one bit.
  */
 export function huffmanCode(lengths: Uint8Array, partial: boolean): HuffmanCode | undefined {
   const counts = new Uint16Array(16);
@@ -57,14 +60,15 @@ function reversed(code: number, length: number): number {
   return result;
 }
 
-/** Not enough bits to tell. */
+/** Returned if more bits are needed to decode the symbol. */
 export const needMoreBits = -1;
-/** No code begins like this. */
+/** Returned if no code begins with these bits. */
 const noSuchCode = -2;
 
 /**
- * The next code in the low `bits` bits of `hold`, bit by bit: `symbol << 4 | length`, {@link needMoreBits} or
- * {@link noSuchCode}. For long codes and the ends of chunks.
+ * Decodes the next code from the low `bits` bits of `hold`, one bit at a time. Returns
+ * `symbol << 4 | length`, {@link needMoreBits} or {@link noSuchCode}. It is used for long codes and at the
+ * end of a chunk.
  */
 export function decodeSlowly(code: HuffmanCode, hold: number, bits: number): number {
   let value = 0;

@@ -1,4 +1,6 @@
-/** Reads, verifies and writes raft snapshots as pure bytes; knows no server, no file and no network. */
+/**
+ * Reads, verifies and writes raft snapshots as plain bytes, without access to a server, files or the network.
+ */
 export type { ByteSource } from './byte-source.ts';
 export type { Crc32 } from './crc32.ts';
 export {

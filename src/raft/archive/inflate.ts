@@ -10,20 +10,20 @@ import {
 import { decodeSlowly, fastBits, type HuffmanCode, huffmanCode, needMoreBits } from './huffman.ts';
 import { longestMatch, SlidingWindow } from './sliding-window.ts';
 
-/** A reader of raw deflate data (RFC 1951) that is fed piece by piece. */
+/** A streaming decoder for raw deflate data (RFC 1951). */
 export interface Inflate {
   /** True once the last block has ended. */
   readonly done: boolean;
-  /** True once a byte came out of a block that is not a stored one. */
+  /** True once a block other than a stored block has produced output. */
   readonly compressed: boolean;
   /**
-   * Takes in `bytes` and gives how many of them belong to the data: all of them, until it is done. Throws
-   * {@link InflateError} where the data breaks the format.
+   * Consumes `bytes` and returns how many of them belong to the deflate data, which is all of them until the
+   * last block ends. Throws {@link InflateError} if the data is malformed.
    */
   push(bytes: Uint8Array): number;
 }
 
-/** What is wrong with deflate data, in `message`. */
+/** The deflate data is malformed. `message` says how. */
 export class InflateError extends Error {}
 
 const reachesTooFar = 'a match reaches back before the beginning';
@@ -31,7 +31,7 @@ const reachesTooFar = 'a match reaches back before the beginning';
 /** A match takes up to 48 bits, and the bits after it are read four bytes at a time. */
 const bulkMarginBytes = 12;
 
-/** What is read next. Each step needs at most 16 bits, so it can wait for them between two pieces. */
+/** The decoder's states. Each needs at most 16 bits, so it can be suspended between two chunks. */
 const Step = {
   blockHeader: 0,
   storedLength: 1,
@@ -49,11 +49,12 @@ const Step = {
 type Step = (typeof Step)[keyof typeof Step];
 
 /**
- * Unpacks raw deflate data as it arrives. `emit` gets every byte once and in order, in runs it must not keep.
+ * Decompresses raw deflate data as it arrives. `emit` receives every byte once and in order, in buffers that
+ * it must not retain.
  *
- * Written out here because `DecompressionStream` says neither where data ended nor what followed it, and a
- * snapshot has to be told from one with something after it. Stricter than the format in one point: the bits
- * that pad a stored block have to be zero, as every encoder writes them.
+ * `DecompressionStream` cannot be used, because it reports neither where the data ended nor what followed it,
+ * and a snapshot with trailing bytes must be detected. This decoder is stricter than the format in one
+ * respect: the padding bits of a stored block must be zero, as every encoder writes them.
  */
 export function inflateRaw(emit: (bytes: Uint8Array) => void): Inflate {
   const window = new SlidingWindow(emit);
@@ -82,12 +83,13 @@ export function inflateRaw(emit: (bytes: Uint8Array) => void): Inflate {
   }
 
   /**
-   * Decodes symbols while there is plenty of input and room, so that no step can run dry. Returns the place in `bytes`.
-   * It reads at a bit position: refilling a bit buffer is a branch that the processor cannot predict.
+   * The fast path: decodes symbols while there is enough input and output space that no step needs a bounds
+   * check. Returns the new offset in `bytes`. It reads at a bit position, because refilling a bit buffer is a
+   * branch that the processor cannot predict.
    */
   function symbolsInBulk(bytes: Uint8Array, start: number): number {
     const first = start - ((bits + 7) >> 3);
-    // The bits that are held may be of the previous piece.
+    // The buffered bits may come from the previous chunk, which cannot be read again.
     if (first < 0 || bytes.length - first < bulkMarginBytes) return start;
     const input = new DataView(bytes.buffer, bytes.byteOffset + first, bytes.length - first);
     const lastByte = input.byteLength - bulkMarginBytes;
@@ -148,7 +150,7 @@ export function inflateRaw(emit: (bytes: Uint8Array) => void): Inflate {
   function read(bytes: Uint8Array): number {
     let at = 0;
 
-    /** True when at least `count` bits are held. */
+    /** Fills the bit buffer to at least `count` bits. Returns false if the input runs out first. */
     function need(count: number): boolean {
       while (bits < count) {
         if (at >= bytes.length) return false;
@@ -165,7 +167,9 @@ export function inflateRaw(emit: (bytes: Uint8Array) => void): Inflate {
       return value;
     }
 
-    /** The next code as `symbol << 4 | length`, not taken yet; -1 when the bytes ran out. */
+    /**
+     * Returns the next code as `symbol << 4 | length` without consuming it, or -1 if the input has run out.
+     */
     function code(of: HuffmanCode): number {
       for (;;) {
         const entry = of.fast[hold & ((1 << fastBits) - 1)] as number;
@@ -177,7 +181,10 @@ export function inflateRaw(emit: (bytes: Uint8Array) => void): Inflate {
       }
     }
 
-    /** Gives back the whole bytes held, which are always the last ones taken from this piece. */
+    /**
+     * Skips the padding bits, and returns the buffered whole bytes to the input. They are always the last
+     * ones read from this chunk.
+     */
     function toByteBoundary(): void {
       if (take(bits & 7) !== 0) throw new InflateError('padding bits that are not zero');
       at -= bits >> 3;

@@ -8,17 +8,23 @@ import type { SnapshotVerdict } from './verdict.ts';
 import { readThrough, type VerifySnapshotOptions } from './verify-snapshot.ts';
 
 export interface InspectSnapshotOptions extends VerifySnapshotOptions {
-  /** How many parts of a key make its prefix: 2 unless given, 0 for whole keys. */
+  /** How many path segments of a key form its prefix, or 0 for complete keys. Default 2. */
   readonly depth?: number | undefined;
-  /** Counts only keys that begin like this. */
+  /** Counts only the keys that begin with this string. */
   readonly filter?: string | undefined;
-  /** Further prefixes are counted together in `others`, so that memory stays flat. 10,000 unless given. */
+  /**
+   * The maximum number of prefixes. Further ones are counted together in `others`, so that memory use is
+   * bounded. Default 10,000.
+   */
   readonly maxPrefixes?: number | undefined;
 }
 
 export interface KeyCount {
   readonly count: number;
-  /** Of whole records, keys and values, as `vault operator raft snapshot inspect` counts. */
+  /**
+   * The size of the complete records, including keys and values, as `vault operator raft snapshot inspect`
+   * counts it.
+   */
   readonly bytes: number;
 }
 
@@ -27,20 +33,26 @@ export interface PrefixCount extends KeyCount {
 }
 
 export interface SnapshotInspection {
-  /** Believe nothing else here unless this is `ok`. */
+  /** The result of the verification. Do not trust the other fields unless it is `ok`. */
   readonly verdict: SnapshotVerdict;
   /** All keys that passed the filter. */
   readonly total: KeyCount;
-  /** Most keys first, then by name. */
+  /** Sorted by the number of keys in descending order, and then by name. */
   readonly prefixes: readonly PrefixCount[];
   readonly others: KeyCount;
-  /** What unseals a cluster that this snapshot is restored on, as far as it is told in plain text. */
+  /**
+   * The seal that a cluster has after this snapshot is restored, as far as the snapshot stores it in plain
+   * text.
+   */
   readonly seal: SnapshotSeal | undefined;
-  /** What wrote it, told by the name of one key. */
+  /** The product that wrote the snapshot, identified by the name of one storage key. */
   readonly product: 'openbao' | 'vault' | undefined;
-  /** Versions that have run on this storage, as the server noted them, in no order of time. */
+  /**
+   * The versions that have run on this storage, as the server recorded them. They are not in chronological
+   * order.
+   */
   readonly versions: readonly string[];
-  /** Whether there is a keyring, without which no server can use the rest. */
+  /** Whether the snapshot contains a keyring, without which no server can decrypt the other data. */
   readonly hasKeyring: boolean;
 }
 
@@ -59,11 +71,11 @@ interface Counter {
 const sealConfigKey = 'core/seal-config';
 
 /**
- * Tells what is in a snapshot: its metadata, and how many keys and bytes under which prefix, as
- * `vault operator raft snapshot inspect` does. Verifies it in the same pass.
+ * Returns what a snapshot contains: its metadata, and the number of keys and bytes under each prefix, as
+ * `vault operator raft snapshot inspect` does. The snapshot is verified in the same pass.
  *
- * Values are encrypted, and a mount is a UUID here (`logical/<uuid>`). Many names are in clear: the paths of KV 1, users,
- * roles, policies and transit keys.
+ * Values are encrypted, and a mount appears as a UUID (`logical/<uuid>`). Many names are in plain text: the
+ * paths of KV 1, users, roles, policies and transit keys.
  */
 export async function inspectSnapshot(
   source: ByteSource,
@@ -90,7 +102,7 @@ export async function inspectSnapshot(
     if (!record.key.startsWith(filter)) return;
     add(total, record.bytes);
     const prefix = prefixOf(record.key, depth);
-    // Keys come sorted, so most have the prefix of the one before.
+    // Keys are sorted, so most have the same prefix as the previous one.
     if (prefix !== last?.prefix) last = { prefix, counter: counterOf(prefix) };
     add(last.counter, record.bytes);
   }
@@ -122,7 +134,10 @@ function prefixOf(key: string, depth: number): string {
   return depth === 0 ? key : key.slice(0, end);
 }
 
-/** The one plain JSON of interest; a form it does not know gives nothing rather than a guess. */
+/**
+ * Parses the seal configuration, which is stored as plain JSON. For an unknown format it returns `undefined`
+ * instead of guessing.
+ */
 function parseSealConfig(value: Uint8Array): SnapshotSeal | undefined {
   try {
     const config = parseJson(new TextDecoder().decode(value)) as Record<string, unknown> | null;

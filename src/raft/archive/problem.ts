@@ -1,7 +1,7 @@
 /** The four files of a snapshot, in the order the servers write them. */
 export type SnapshotMemberName = 'meta.json' | 'state.bin' | 'SHA256SUMS' | 'SHA256SUMS.sealed';
 
-/** Where in its layers an archive ended too early. */
+/** The part of an archive in which it was truncated. */
 export type TruncatedWithin =
   | 'gzip-header'
   | 'gzip-data'
@@ -12,16 +12,16 @@ export type TruncatedWithin =
   | 'tar-end';
 
 /**
- * One reason why a snapshot is refused, as a closed set told apart by `code`. Offsets count bytes from 0:
- * `archiveOffset` in the file as it is, `unpackedOffset` in the tar inside it.
+ * One reason why a snapshot is invalid, as a union that is discriminated by `code`. Offsets count bytes from
+ * 0: `archiveOffset` in the compressed file, and `unpackedOffset` in the tar inside it.
  */
 export type SnapshotProblem = { readonly message: string } & SnapshotProblemFacts;
 
-/** Every reason with its own facts; {@link SnapshotProblem} adds the words for people. */
+/** The details of each problem. {@link SnapshotProblem} adds a human-readable message. */
 export type SnapshotProblemFacts =
-  /** No byte came at all. */
+  /** The input contained no bytes. */
   | { readonly code: 'empty' }
-  /** The bytes ended before the archive did. `member` is the file that was being read, if any. */
+  /** The input ended before the end of the archive. `member` is the file that was being read, if any. */
   | {
       readonly code: 'truncated';
       readonly within: TruncatedWithin;
@@ -29,27 +29,30 @@ export type SnapshotProblemFacts =
       readonly archiveOffset: number;
       readonly unpackedOffset: number;
     }
-  /** `looksLike` is a guess from the first bytes. */
+  /** The input is not gzip. `looksLike` is a guess based on its first bytes. */
   | { readonly code: 'not-gzip'; readonly looksLike: 'json' | 'html' | 'tar' | 'unknown' }
-  /** Begins like gzip, with a header no writer of snapshots makes. */
+  /** The input begins like gzip, but has a header that no snapshot writer produces. */
   | { readonly code: 'gzip-header'; readonly detail: string }
   | { readonly code: 'gzip-data'; readonly detail: string; readonly archiveOffset: number }
   | { readonly code: 'gzip-crc'; readonly expected: number; readonly actual: number }
-  /** The length in the trailer, which counts modulo 2^32. */
+  /** The length in the gzip trailer, which is stored modulo 2^32, does not match the data. */
   | { readonly code: 'gzip-length'; readonly expected: number; readonly actual: number }
   /** A second gzip stream follows the first. */
   | { readonly code: 'gzip-concatenated'; readonly archiveOffset: number }
-  /** Something follows the end of the gzip stream, or of the tar in it. */
+  /** Extra bytes follow the end of the gzip stream, or of the tar in it. */
   | { readonly code: 'trailing-bytes'; readonly after: 'gzip' | 'tar'; readonly archiveOffset: number }
   | { readonly code: 'not-tar' }
   | { readonly code: 'tar-checksum'; readonly unpackedOffset: number }
   | { readonly code: 'tar-header'; readonly detail: string; readonly unpackedOffset: number }
-  /** A bound was reached: `ratio` is the one against archives that unpack to far more than they are. */
+  /**
+   * A size limit was exceeded. `ratio` is the limit on the compression ratio, which protects against
+   * decompression bombs.
+   */
   | { readonly code: 'too-large'; readonly bound: 'archive' | 'unpacked' | 'ratio'; readonly limit: number }
   | { readonly code: 'member-missing'; readonly member: SnapshotMemberName }
   | { readonly code: 'member-unexpected'; readonly member: string }
   | { readonly code: 'member-duplicated'; readonly member: SnapshotMemberName }
-  /** The right name on a link, a folder or a device. */
+  /** A member has an expected name, but is a link, a directory or a device. */
   | { readonly code: 'member-type'; readonly member: SnapshotMemberName; readonly type: string }
   | {
       readonly code: 'member-too-large';
@@ -59,9 +62,9 @@ export type SnapshotProblemFacts =
     }
   /** A line of SHA256SUMS, counted from 1, that is not `<64 hex digits>  <name>`. */
   | { readonly code: 'sums-line'; readonly line: number; readonly detail: string }
-  /** SHA256SUMS does not speak of this file. */
+  /** SHA256SUMS has no line for this file. */
   | { readonly code: 'sums-missing'; readonly member: 'meta.json' | 'state.bin' }
-  /** The file is not the one that was summed. */
+  /** The file does not match its checksum. */
   | {
       readonly code: 'sum-mismatch';
       readonly member: 'meta.json' | 'state.bin';
@@ -69,21 +72,29 @@ export type SnapshotProblemFacts =
       readonly actual: string;
     }
   | { readonly code: 'meta-invalid'; readonly detail: string }
-  /** `Size` in meta.json against the bytes of state.bin. */
+  /** `Size` in meta.json differs from the size of state.bin. */
   | { readonly code: 'size-mismatch'; readonly expected: number; readonly actual: number }
-  /** A record of state.bin that cannot be read. Found only where records are read at all. */
+  /** A record of state.bin cannot be parsed. Only functions that read the records detect this. */
   | { readonly code: 'state-invalid'; readonly detail: string; readonly stateOffset: number }
   | { readonly code: 'sealed-sums-empty' }
-  /** SHA256SUMS.sealed is not what a server writes, or was sealed by a KMS and needs that to open. */
+  /**
+   * SHA256SUMS.sealed is not in the servers' format, or was encrypted by a KMS and can be decrypted only by
+   * that KMS.
+   */
   | { readonly code: 'sealed-sums-malformed'; readonly detail: string }
-  /** The unseal key does not open SHA256SUMS.sealed: other keys, another cluster, or damage. */
+  /**
+   * The unseal key does not decrypt SHA256SUMS.sealed. It is from another key generation or cluster, or the
+   * file is damaged.
+   */
   | { readonly code: 'sealed-sums-refused' }
-  /** It opened, and holds other sums than SHA256SUMS. */
+  /** SHA256SUMS.sealed was decrypted, but its checksums differ from those in SHA256SUMS. */
   | { readonly code: 'sealed-sums-mismatch' }
-  /** The archive is not the one whose SHA-256 the caller knows. */
+  /** The SHA-256 of the archive differs from `expectedSha256`. */
   | { readonly code: 'archive-sum'; readonly expected: string; readonly actual: string };
 
-/** Adds the sentence for people. It never holds bytes of the archive but short names of members. */
+/**
+ * Adds the human-readable message. It never contains data from the archive, except for short member names.
+ */
 export function problem(facts: SnapshotProblemFacts): SnapshotProblem {
   return { ...facts, message: sentence(facts) };
 }
@@ -162,7 +173,7 @@ const guess = {
   unknown: '',
 } as const;
 
-/** Ends the reading of an archive from any depth. Caught by the verifier, never seen by a caller. */
+/** Aborts the reading of an archive from any layer. The verifier catches it, so callers never see it. */
 export class Damaged extends Error {
   readonly problem: SnapshotProblem;
 

@@ -4,7 +4,10 @@ export interface ProtobufField {
   readonly value: number | Uint8Array;
 }
 
-/** The fields of a message in order; undefined when it is none. Only the wire types that archives hold. */
+/**
+ * Returns the fields of a protobuf message in order, or `undefined` if it is malformed. Supports only the
+ * wire types that archives use.
+ */
 export function protobufFields(message: Uint8Array): readonly ProtobufField[] | undefined {
   const fields: ProtobufField[] = [];
   for (let at = 0; at < message.length; ) {
@@ -27,7 +30,10 @@ export function protobufFields(message: Uint8Array): readonly ProtobufField[] | 
   return fields;
 }
 
-/** A base-128 number, lowest digits first; undefined when it does not end or does not fit a double. */
+/**
+ * Reads a varint (base 128, least significant digit first). Returns `undefined` if it is unterminated or is
+ * not a safe integer.
+ */
 export function readVarint(bytes: Uint8Array, start: number): { value: number; end: number } | undefined {
   let value = 0;
   let scale = 1;
@@ -39,7 +45,7 @@ export function readVarint(bytes: Uint8Array, start: number): { value: number; e
   return undefined;
 }
 
-/** A number below zero has ten bytes, in two's complement. */
+/** A negative varint has ten bytes, in two's complement. */
 function readNegative(bytes: Uint8Array, start: number): { value: number; end: number } | undefined {
   const digits = bytes.subarray(start, start + 9);
   if (bytes[start + 9] !== 1 || digits.some(byte => byte < 0x80)) return undefined;
@@ -54,7 +60,7 @@ export function varintBytes(value: number): number {
   return bytes;
 }
 
-/** Writes `value` at `at` and gives the place after it. */
+/** Writes `value` at the offset `at`, and returns the offset after it. */
 export function writeVarint(into: Uint8Array, at: number, value: number): number {
   let rest = value;
   while (rest >= 128) {

@@ -7,7 +7,7 @@ const tagBytes = 16;
 /** Field numbers of the blob that server seals write. */
 const Blob = { ciphertext: 1, iv: 2, wrapped: 4, keyInfo: 5 } as const;
 
-/** Refuses what can be no combined unseal key, or no nonce. */
+/** Throws if the combined unseal key or the nonce has an invalid type or length. */
 export function checkSeal(unsealKey: Uint8Array, nonce?: Uint8Array): void {
   if (!(unsealKey instanceof Uint8Array) || ![16, 24, 32].includes(unsealKey.length)) {
     throw new InvalidInputError(
@@ -19,13 +19,16 @@ export function checkSeal(unsealKey: Uint8Array, nonce?: Uint8Array): void {
     throw new InvalidInputError('nonce', 'not 12 bytes');
 }
 
-/** Imports the combined unseal key. What cannot be one is refused at once, not by the promise. */
+/** Imports the combined unseal key. An invalid key throws synchronously, instead of rejecting the promise. */
 export function importUnsealKey(unsealKey: Uint8Array): Promise<CryptoKey> {
   checkSeal(unsealKey);
   return crypto.subtle.importKey('raw', unsealKey.slice(), 'AES-GCM', false, ['encrypt', 'decrypt']);
 }
 
-/** Opens SHA256SUMS.sealed of a cluster with a Shamir seal: gives the sums in it, or why it cannot. */
+/**
+ * Decrypts SHA256SUMS.sealed of a cluster with a Shamir seal. Returns the checksums in it, or the problem
+ * that prevents this.
+ */
 export async function openSealedSums(
   blob: Uint8Array,
   unsealKey: CryptoKey,
@@ -54,8 +57,8 @@ export async function openSealedSums(
 }
 
 /**
- * Seals SHA256SUMS as a server with a Shamir seal does: AES-256-GCM by the unseal key, nonce first, in a
- * protobuf blob. Vault writes one field more than OpenBao.
+ * Encrypts SHA256SUMS as a server with a Shamir seal does: with AES-256-GCM under the unseal key, nonce
+ * first, in a protobuf blob. Vault writes one more field than OpenBao.
  */
 export async function sealSums(
   sums: Uint8Array,

@@ -1,4 +1,4 @@
-/** A running SHA-256. `digest` ends it and gives 32 bytes; nothing may follow. */
+/** An incremental SHA-256 hash. `digest` finalizes it and returns 32 bytes; it cannot be used afterwards. */
 export interface Sha256 {
   /** Adds the next bytes of the input. */
   update(bytes: Uint8Array): unknown;
@@ -6,7 +6,10 @@ export interface Sha256 {
   digest(): Uint8Array;
 }
 
-/** The first 32 bits of the fractional part of the `power`th root of the first primes (FIPS 180-4, 4.2.2 and 5.3.3). */
+/**
+ * The first 32 bits of the fractional part of the `power`th root of the first primes (FIPS 180-4, 4.2.2 and
+ * 5.3.3).
+ */
 function rootsOfPrimes(count: number, power: number): Int32Array {
   const words = new Int32Array(count);
   for (let candidate = 2, found = 0; found < count; candidate++) {
@@ -21,9 +24,9 @@ const startState = rootsOfPrimes(8, 2);
 const roundConstants = rootsOfPrimes(64, 3);
 
 /**
- * SHA-256 that takes its input in pieces, which `crypto.subtle` cannot. Plain TypeScript, so it runs anywhere;
- * where the platform has a native one (`createHash('sha256')` of `node:crypto`) pass that instead, it is
- * several times faster.
+ * Creates an incremental SHA-256 hash, which `crypto.subtle` does not offer. It is plain TypeScript, so it
+ * runs anywhere. Prefer a native implementation where there is one (`createHash('sha256')` of `node:crypto`),
+ * because that is several times faster.
  */
 export function sha256(): Sha256 {
   const state = startState.slice();
@@ -67,7 +70,7 @@ export function sha256(): Sha256 {
   };
 }
 
-/** Takes in the 64-byte blocks of `bytes` from `start` to `end` (FIPS 180-4, 6.2.2). */
+/** Processes the 64-byte blocks of `bytes` from `start` to `end` (FIPS 180-4, 6.2.2). */
 function compress(
   state: Int32Array,
   schedule: Int32Array,

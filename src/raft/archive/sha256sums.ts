@@ -5,7 +5,9 @@ export type SummedMember = 'meta.json' | 'state.bin';
 
 const summed: readonly SummedMember[] = ['meta.json', 'state.bin'];
 
-/** The sums in lower-case hex, by file, with everything that is wrong with the lines. */
+/**
+ * Parses SHA256SUMS. Returns the checksum of each file in lower-case hex, and all problems with its lines.
+ */
 export function parseSha256Sums(text: string): {
   readonly sums: ReadonlyMap<SummedMember, string>;
   readonly problems: readonly SnapshotProblem[];
@@ -32,12 +34,15 @@ export function parseSha256Sums(text: string): {
   return { sums, problems };
 }
 
-/** The lines as the servers write them, which keep no order. */
+/** Formats the lines as the servers do. Servers write them in no fixed order. */
 export function formatSha256Sums(sums: Iterable<readonly [SummedMember, string]>): string {
   return [...sums].map(([member, sum]) => `${sum}  ${member}\n`).join('');
 }
 
-/** The same lines in any order: a server writes the two files one after the other, each time in random order. */
+/**
+ * Returns whether two checksum files have the same lines in any order. A server generates SHA256SUMS and
+ * SHA256SUMS.sealed separately, each in random order.
+ */
 export function sameSums(one: Uint8Array, other: Uint8Array): boolean {
   const sorted = (bytes: Uint8Array): string => new TextDecoder().decode(bytes).split('\n').sort().join('\n');
   return sorted(one) === sorted(other);

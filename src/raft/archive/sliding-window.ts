@@ -1,17 +1,17 @@
-/** The longest run a match repeats. */
+/** The maximum length of a deflate match. */
 export const longestMatch = 258;
 const historyBytes = 32768;
 const windowBytes = historyBytes + 131072;
 
 /**
- * Where unpacked bytes are put and matches repeat from: the last 32 KiB and some room, after which all but that
- * history is handed on and forgotten.
+ * The output buffer of the decoder, from which matches are copied. It holds 32 KiB of history and some free
+ * space. When it is full, the output is emitted and only the history is kept.
  */
 export class SlidingWindow {
   readonly bytes: Uint8Array = new Uint8Array(windowBytes);
-  /** Past this place there may be no room for the longest match. */
+  /** Beyond this position, the longest match may not fit. */
   readonly lastMatchPlace: number = windowBytes - longestMatch;
-  /** Where the next byte goes. Below it lies the history: all there was, or at least 32 KiB. */
+  /** The position of the next byte. The history lies before it: all output so far, or at least 32 KiB. */
   place = 0;
   readonly #emit: (bytes: Uint8Array) => void;
   #emitted = 0;
@@ -20,14 +20,14 @@ export class SlidingWindow {
     this.#emit = emit;
   }
 
-  /** Hands on what was not handed on yet. */
+  /** Emits the bytes that have not been emitted yet. */
   flush(): void {
     const start = this.#emitted;
     this.#emitted = this.place;
     if (this.place > start) this.#emit(this.bytes.subarray(start, this.place));
   }
 
-  /** Sees to room for `length` more. */
+  /** Ensures that there is space for `length` more bytes. */
   makeRoom(length: number): void {
     if (this.place + length <= windowBytes) return;
     this.flush();
@@ -35,7 +35,7 @@ export class SlidingWindow {
     this.place = this.#emitted = historyBytes;
   }
 
-  /** Puts bytes behind what there is; long runs are handed on as they are. */
+  /** Appends bytes to the output. Long runs are emitted directly, without a copy. */
   append(run: Uint8Array): void {
     if (run.length < historyBytes) {
       this.makeRoom(run.length);
@@ -49,7 +49,10 @@ export class SlidingWindow {
     this.place = this.#emitted = historyBytes;
   }
 
-  /** Repeats `length` bytes from `distance` back, which may reach into what it writes. Room must be there. */
+  /**
+   * Copies `length` bytes from `distance` bytes back. The source may overlap the destination. The caller must
+   * ensure that there is space.
+   */
   copy(distance: number, length: number): void {
     const { bytes } = this;
     let to = this.place;

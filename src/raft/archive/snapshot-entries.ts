@@ -6,19 +6,22 @@ import { type GoodSnapshot, SnapshotInvalidError } from './verdict.ts';
 import type { VerifySnapshotOptions } from './verify-snapshot.ts';
 
 export interface SnapshotEntriesOptions extends VerifySnapshotOptions {
-  /** Leaves out every other key. */
+  /** Yields only the keys that begin with this prefix. */
   readonly prefix?: string | undefined;
-  /** A larger value makes the snapshot a bad one. 64 MiB unless given; servers refuse entries past 1 MiB by default. */
+  /**
+   * A larger value makes the snapshot invalid. Default 64 MiB. By default, servers reject entries of more
+   * than 1 MiB.
+   */
   readonly maxValueBytes?: number | undefined;
 }
 
 /**
- * Gives the storage records of a snapshot, in the order of their keys, and at the end the verdict.
+ * Yields the storage entries of a snapshot in the order of their keys, and returns the verdict at the end.
  *
- * Records come before the sums that prove them, so use what they say only once the loop has ended: it throws
- * where the snapshot turns out not to be whole.
+ * In the archive, the entries come before the checksums that verify them. Act on them only after the loop has
+ * finished, because it throws if the snapshot turns out to be damaged.
  *
- * @throws {@link SnapshotInvalidError} when the snapshot is not whole.
+ * @throws {@link SnapshotInvalidError} if the snapshot is damaged or incomplete.
  */
 export async function* snapshotEntries(
   source: ByteSource,
@@ -35,7 +38,7 @@ export async function* snapshotEntries(
   });
   const reader = archiveReader(options, state);
   for await (const piece of piecesOf(source, { signal, where: 'snapshotEntries' })) {
-    // in steps, so that one large piece does not become one large list
+    // A large chunk is processed in slices, so that its entries do not pile up in memory.
     for (let at = 0; at < piece.length && !reader.stopped; at += stepBytes) {
       reader.write(piece.subarray(at, at + stepBytes));
       const some = ready;

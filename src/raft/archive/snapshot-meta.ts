@@ -9,26 +9,26 @@ export interface SnapshotServer {
   readonly suffrage: 'voter' | 'nonvoter' | 'staging';
 }
 
-/** What meta.json says of the snapshot. */
+/** The metadata of a snapshot, from its meta.json. */
 export interface SnapshotMeta {
-  /** Of the format, 1 until now. */
+  /** The version of the snapshot format, currently 1. */
   readonly version: number;
-  /** `bolt-snapshot` on every server seen. */
+  /** The snapshot id, which is `bolt-snapshot` on all known servers. */
   readonly id: string;
-  /** The last raft entry in it. */
+  /** The index of the last raft log entry in the snapshot. */
   readonly index: number;
-  /** The election that entry belongs to. */
+  /** The raft term of that entry. */
   readonly term: number;
-  /** The raft entry that made the membership what `servers` tells. */
+  /** The index of the raft log entry that established the membership in `servers`. */
   readonly configurationIndex: number;
   readonly servers: readonly SnapshotServer[];
-  /** Bytes of state.bin. */
+  /** The size of state.bin in bytes. */
   readonly size: number;
 }
 
 const suffrages = ['voter', 'nonvoter', 'staging'] as const;
 
-/** Reads meta.json, or says what is wrong with it. */
+/** Parses meta.json. Returns a problem if it is invalid. */
 export function parseSnapshotMeta(text: string): SnapshotMeta | SnapshotProblem {
   try {
     return metaOf(parseJson(text));

@@ -1,13 +1,13 @@
-/** Which servers wrote a snapshot, as the names of its records tell. */
+/** The servers that wrote a snapshot, as identified by its storage keys. */
 export interface SnapshotOrigin {
   product: 'openbao' | 'vault' | undefined;
-  /** Every version that has led the cluster, in no order of time. */
+  /** Every version that has been the leader of the cluster. They are not in chronological order. */
   readonly versions: string[];
 }
 
 const versionsPrefix = 'core/versions/';
 
-/** Adds what the name of one record tells to `origin`. */
+/** Updates `origin` with what one storage key reveals. */
 export function noteOrigin(origin: SnapshotOrigin, key: string): void {
   if (key === 'core/root-key') origin.product = 'openbao';
   else if (key === 'core/master') origin.product = 'vault';

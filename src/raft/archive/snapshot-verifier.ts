@@ -10,36 +10,53 @@ import type { StateReader } from './state-entries.ts';
 import { type MemberSink, type TarMember, tarReader } from './tar-reader.ts';
 import type { SnapshotMember, SnapshotVerdict, VerdictFacts } from './verdict.ts';
 
-/** What the readers of snapshots have in common. Bounds are in bytes; reaching one is a problem, not an error. */
+/**
+ * Options of all functions that read snapshots. Limits are in bytes. Exceeding one is reported as a problem
+ * in the verdict, not thrown.
+ */
 export interface SnapshotReadOptions {
-  /** The combined unseal key of a Shamir cluster; with it SHA256SUMS.sealed is opened and compared as well. */
+  /**
+   * The combined unseal key of a cluster with a Shamir seal. With it, SHA256SUMS.sealed is decrypted and
+   * compared as well.
+   */
   readonly unsealKey?: Uint8Array | undefined;
-  /** The SHA-256 this archive had before, in hex, as a manifest keeps it. */
+  /** The expected SHA-256 of the archive in hex, for example from a manifest. */
   readonly expectedSha256?: string | undefined;
-  /** No bound unless given. */
+  /** The maximum size of the archive. Default: no limit. */
   readonly maxArchiveBytes?: number | undefined;
-  /** No absolute bound unless given; what unpacks to far more than it is is refused anyhow. */
+  /**
+   * The maximum decompressed size. Default: no absolute limit, but an excessive compression ratio is always
+   * rejected.
+   */
   readonly maxUnpackedBytes?: number | undefined;
-  /** For each file but state.bin. 8192 unless given, which is what OpenBao takes on restore. */
+  /**
+   * The maximum size of each file other than state.bin. Default 8192, which is OpenBao's limit for a restore.
+   */
   readonly maxSmallMemberBytes?: number | undefined;
-  /** Another SHA-256. Default: that of `node:crypto` on Node, and one in plain TypeScript elsewhere. */
+  /**
+   * A custom SHA-256 implementation. Default: that of `node:crypto` on Node, and one in plain TypeScript
+   * elsewhere.
+   */
   readonly hasher?: (() => Sha256) | undefined;
-  /** Another CRC-32. Default: that of `node:zlib` on Node, and one in plain TypeScript elsewhere. */
+  /**
+   * A custom CRC-32 implementation. Default: that of `node:zlib` on Node, and one in plain TypeScript
+   * elsewhere.
+   */
   readonly crc32?: Crc32 | undefined;
 }
 
-/** Judges an archive while its bytes pass by. */
+/** Verifies an archive incrementally, as its bytes are written. */
 export interface SnapshotVerifier {
   /**
-   * Looks at the next bytes. It is done with them when it returns and keeps none, so the caller's own pace is
-   * all the back-pressure there is. Once {@link problem} is set there is no need to go on.
+   * Processes the next bytes synchronously. It keeps no reference to them, so there is no backpressure to
+   * handle. Once {@link problem} is set, you can stop writing.
    */
   write(bytes: Uint8Array): void;
-  /** The verdict, once every byte was written. */
+  /** Returns the verdict. Call it after the last byte has been written. */
   finish(): Promise<SnapshotVerdict>;
-  /** The first reason found so far. */
+  /** The first problem found so far. */
   readonly problem: SnapshotProblem | undefined;
-  /** True when nothing more can be learnt from the rest of the archive. */
+  /** True if reading has stopped, because the rest of the archive cannot reveal anything more. */
   readonly stopped: boolean;
   readonly archiveBytes: number;
   readonly unpackedBytes: number;
@@ -52,24 +69,32 @@ const usualOrder: readonly SnapshotMemberName[] = [
   'SHA256SUMS.sealed',
 ];
 
-/** So that bounds are looked at often, however large the caller's pieces are. */
+/**
+ * Input is processed in slices of this size, so that limits are checked often, however large the caller's
+ * chunks are.
+ */
 const stepBytes = 256 << 10;
 const freeRatioBytes = 64 << 20;
 const highestRatio = 64;
 const mostProblems = 16;
 
 /**
- * Makes a verifier that is fed by hand, for saving a snapshot and verifying it in one pass.
+ * Creates a verifier to which you write the bytes yourself, for example to save and verify a snapshot in one
+ * pass.
  *
- * Memory stays flat at any size, nothing is unpacked anywhere and no size in the archive is believed.
+ * Memory use is constant for any size of snapshot. Nothing is extracted, and the sizes that the archive
+ * declares are not trusted.
  *
- * @throws {@link InvalidInputError} when the unseal key or the expected sum cannot be one.
+ * @throws {@link InvalidInputError} if `unsealKey` or `expectedSha256` is malformed.
  */
 export function snapshotVerifier(options: SnapshotReadOptions = {}): SnapshotVerifier {
   return archiveReader(options);
 }
 
-/** The verifier, which also shows the bytes of state.bin to `state` as they come, and each other file to `onFile`. */
+/**
+ * Creates a verifier that also streams the bytes of state.bin to `state`, and passes each other file to
+ * `onFile`.
+ */
 export function archiveReader(
   options: SnapshotReadOptions,
   state?: StateReader,
@@ -103,7 +128,7 @@ export function archiveReader(
     if (found !== undefined) report(found);
   }
 
-  /** Runs a step of reading; damage found in it is noted and ends the reading. */
+  /** Runs one step of reading. If it finds damage, the problem is recorded and reading stops. */
   function guarded(step: () => void): void {
     try {
       step();
@@ -172,7 +197,8 @@ export function archiveReader(
   function write(given: Uint8Array): void {
     if (finished !== undefined) throw new InvalidInputError('write', 'the verifier was finished already');
     if (stopped) return;
-    // Not a Buffer: `slice` of that is no copy, and what is kept of a piece has to be one.
+    // The input is viewed as a plain `Uint8Array`, because the parts that are kept must be copies, and
+    // `slice` of a `Buffer` does not copy.
     const bytes = new Uint8Array(given.buffer, given.byteOffset, given.length);
     for (let at = 0; at < bytes.length && !stopped; at += stepBytes) {
       const piece = bytes.length <= stepBytes ? bytes : bytes.subarray(at, at + stepBytes);
@@ -187,7 +213,7 @@ export function archiveReader(
     }
   }
 
-  /** What only the end can tell: that it came too early. */
+  /** Checks for truncation, which can be detected only at the end of the input. */
   function judgeEnd(): void {
     if (archiveBytes === 0) throw new Damaged({ code: 'empty' });
     const within = gzip.truncatedWithin() ?? tar.truncatedWithin();

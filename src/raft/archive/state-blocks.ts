@@ -2,7 +2,10 @@ import { toHex } from '../../core/bytes.ts';
 import type { Sha256 } from './sha256.ts';
 import { type StateReader, type StateRecord, stateReader } from './state-entries.ts';
 
-/** A run of whole records in state.bin. With its sum it can be read again and trusted, without the rest of the file. */
+/**
+ * A range of complete records in state.bin. With its checksum, it can be read and verified again without the
+ * rest of the file.
+ */
 export interface StateBlock {
   readonly start: number;
   readonly end: number;

@@ -2,10 +2,13 @@ import { type GzipReader, gzipReader } from './gzip-reader.ts';
 import { Damaged } from './problem.ts';
 import { tarReader } from './tar-reader.ts';
 
-/** Limits what one step can unpack. */
+/** Limits how much one step can decompress. */
 const stepBytes = 64 << 10;
 
-/** Reads parts of state.bin from an archive, forwards only. It checks no sum: the caller knows what to expect. */
+/**
+ * Reads parts of state.bin from an archive, forwards only. It verifies no checksums, because the caller knows
+ * the expected ones.
+ */
 export class StateCursor {
   readonly #pieces: AsyncGenerator<Uint8Array, void, undefined>;
   readonly #gzip: GzipReader;

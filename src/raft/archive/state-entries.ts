@@ -2,29 +2,34 @@ import { concatBytes } from '../../core/index.ts';
 import { problem, type SnapshotProblem } from './problem.ts';
 import { varintBytes, writeVarint } from './protobuf.ts';
 
-/** One record of the storage. Keys are plain, values are encrypted by the barrier but for a few under `core/`. */
+/**
+ * One storage entry. Keys are plain text. Values are encrypted by the barrier, except for a few under
+ * `core/`.
+ */
 export interface SnapshotEntry {
   readonly key: string;
   readonly value: Uint8Array;
 }
 
-/** A record as it was met: `value` is there when it was asked for. */
+/** A record that was read from state.bin. `value` is set only if it was requested. */
 export interface StateRecord {
   readonly key: string;
-  /** Of the record without its length in front, as `vault operator raft snapshot inspect` counts. */
+  /**
+   * The size of the record without its length prefix, as `vault operator raft snapshot inspect` counts it.
+   */
   readonly bytes: number;
   /** Where the next record begins in state.bin. */
   readonly end: number;
   readonly value: Uint8Array | undefined;
 }
 
-/** Reads state.bin as it arrives. Each call gives what is wrong, once; after that it reads no further. */
+/** Parses state.bin as it arrives. The first problem is returned once, and all later input is ignored. */
 export interface StateReader {
   push(bytes: Uint8Array): SnapshotProblem | undefined;
   end(): SnapshotProblem | undefined;
 }
 
-/** Bolt, which these keys come from, has none longer. */
+/** The maximum key length of Bolt, the database that these keys come from. */
 const longestKey = 32768;
 
 const Part = { recordLength: 0, tag: 1, number: 2, length: 3, run: 4, broken: 5 } as const;
@@ -35,8 +40,8 @@ const Field = { key: 1, value: 2 } as const;
 class StateError extends Error {}
 
 /**
- * Makes a reader of records: each is a length, then a protobuf message with a key and a value. Values are put
- * together only where `wanted` says so, and never past `maxValueBytes`.
+ * Creates a reader for records, each of which is a length followed by a protobuf message with a key and a
+ * value. A value is buffered only if `wanted` accepts its key, and only up to `maxValueBytes`.
  */
 export function stateReader(options: {
   readonly onRecord: (record: StateRecord) => void;
@@ -120,7 +125,8 @@ export function stateReader(options: {
     for (let at = 0; at < bytes.length; ) {
       if (part === Part.run) {
         const length = Math.min(runLeft, bytes.length - at);
-        // Values are handed out, so they are copies. The end of a key is decoded at once.
+        // Values are copied, because the caller keeps them. The last part of a key needs no copy, because it
+        // is decoded immediately.
         const endsKey = field === Field.key && length === runLeft;
         run?.push(endsKey ? bytes.subarray(at, at + length) : bytes.slice(at, at + length));
         at += length;
@@ -172,7 +178,7 @@ function joined(parts: readonly Uint8Array[]): Uint8Array {
 
 const encoder = new TextEncoder();
 
-/** One record as state.bin has it, its length in front. */
+/** Encodes one record of state.bin, including its length prefix. */
 export function formatStateEntry(entry: SnapshotEntry): Uint8Array {
   const key = encoder.encode(entry.key);
   const length = fieldBytes(key.length) + fieldBytes(entry.value.length);
@@ -191,7 +197,7 @@ export function formatStateEntry(entry: SnapshotEntry): Uint8Array {
   return record;
 }
 
-/** What a field of `length` bytes takes; an empty one is left out. */
+/** Returns the encoded size of a field with `length` bytes. An empty field is omitted. */
 function fieldBytes(length: number): number {
   return length === 0 ? 0 : 1 + varintBytes(length) + length;
 }

@@ -1,6 +1,6 @@
 import { Damaged, type TruncatedWithin } from './problem.ts';
 
-/** A file in the tar, as its header tells it. */
+/** A file in the tar, as its header describes it. */
 export interface TarMember {
   readonly name: string;
   readonly bytes: number;
@@ -10,7 +10,9 @@ export interface TarMember {
   readonly modifiedAt: number;
 }
 
-/** What is done with one file: `data` for each run of it, which must not be kept, then `end`. */
+/**
+ * Receives one file: `data` is called for each chunk, which must not be retained, and then `end` is called.
+ */
 export interface MemberSink {
   data(bytes: Uint8Array): void;
   end(): void;
@@ -22,13 +24,13 @@ export interface TarReader {
   truncatedWithin(): TruncatedWithin | undefined;
   /** The file that is being read. */
   readonly member: string | undefined;
-  /** How many bytes came. */
+  /** The number of bytes read so far. */
   readonly offset: number;
 }
 
 const blockBytes = 512;
 const longestPax = 8192;
-/** GNU tar fills up to 10 KiB with zeros. */
+/** Trailing zeros are allowed up to this size, because GNU tar pads an archive to a multiple of 10 KiB. */
 const longestPadding = 1 << 20;
 
 const Part = { header: 0, data: 1, padding: 2, lastBlock: 3, end: 4 } as const;
@@ -36,7 +38,7 @@ type Part = (typeof Part)[keyof typeof Part];
 
 export function tarReader(options: {
   readonly open: (member: TarMember) => MemberSink;
-  /** Where the archive is by now, for what is said of trailing bytes. */
+  /** Returns the current offset in the compressed archive, for reporting trailing bytes. */
   readonly archiveOffset: () => number;
 }): TarReader {
   const { open, archiveOffset } = options;
@@ -160,7 +162,10 @@ function isZero(bytes: Uint8Array): boolean {
   return true;
 }
 
-/** Text up to the first zero byte. Bytes past ASCII become one character each: no name of ours has them. */
+/**
+ * Reads a NUL-terminated string. Each non-ASCII byte becomes one character, which is enough because the
+ * expected names are ASCII.
+ */
 function text(block: Uint8Array, start: number, length: number): string {
   let result = '';
   for (let at = start; at < start + length && block[at] !== 0; at++) {
@@ -174,7 +179,7 @@ function octal(block: Uint8Array, start: number, length: number): number | undef
   return /^[0-7]{1,12}$/.test(digits) ? Number.parseInt(digits, 8) : undefined;
 }
 
-/** Octal digits, or, with the highest bit set, a plain big-endian number. */
+/** Reads the size, which is in octal digits or, if the highest bit is set, a big-endian binary number. */
 function sizeField(block: Uint8Array): number | undefined {
   if (block[124] !== 0x80) return octal(block, 124, 12);
   let size = 0;
@@ -182,7 +187,7 @@ function sizeField(block: Uint8Array): number | undefined {
   return Number.isSafeInteger(size) ? size : undefined;
 }
 
-/** The sum of all bytes of the header, with the checksum itself read as spaces. */
+/** The checksum is the sum of all header bytes, with the checksum field itself counted as spaces. */
 function checksumMatches(block: Uint8Array): boolean {
   let sum = 8 * 0x20;
   for (let at = 0; at < blockBytes; at++) if (at < 148 || at >= 156) sum += block[at] as number;
@@ -206,7 +211,7 @@ function paxSink(bytes: number, done: (overrides: PaxOverrides | undefined) => v
   };
 }
 
-/** Records `<length> <key>=<value>\n`, the length counting all of it. */
+/** Parses PAX records of the form `<length> <key>=<value>\n`, where the length covers the entire record. */
 function parsePax(bytes: Uint8Array): PaxOverrides | undefined {
   const decoder = new TextDecoder();
   const overrides: { size?: number; path?: string } = {};

@@ -36,7 +36,7 @@ export function tarHeader(file: {
   return block;
 }
 
-/** The zeros that fill up the last block of a file. */
+/** Returns the zeros that pad the last block of a file. */
 export function tarPadding(bytes: number): Uint8Array {
   return new Uint8Array((blockBytes - (bytes % blockBytes)) % blockBytes);
 }

@@ -6,54 +6,54 @@ import type { SnapshotMeta } from './snapshot-meta.ts';
 export interface SnapshotMember {
   readonly name: SnapshotMemberName;
   readonly bytes: number;
-  /** Lower-case hex. */
+  /** The SHA-256 of the file in lower-case hex. */
   readonly sha256: string;
 }
 
-/** What is told of good and bad snapshots alike. */
+/** The fields that valid and invalid snapshots have in common. */
 export interface VerdictFacts {
-  /** Bytes read of the archive as it is. */
+  /** The number of bytes read from the compressed archive. */
   readonly archiveBytes: number;
-  /** Bytes of the tar that came out of it. */
+  /** The number of bytes after decompression. */
   readonly unpackedBytes: number;
   /** The four files in the order found. */
   readonly members: readonly SnapshotMember[];
   /** False when all data is in stored blocks, as OpenBao from 2.6 on writes its archives. */
   readonly compressed: boolean;
   /**
-   * What is known of SHA256SUMS.sealed: `opened` is the cryptographic proof that this snapshot opens with the
-   * unseal key that was given; `unopened` means that no key was.
+   * The state of SHA256SUMS.sealed. `opened` is cryptographic proof that the given unseal key decrypts this
+   * snapshot. `unopened` means that no key was given.
    */
   readonly sealedSums: 'absent' | 'unopened' | 'opened' | 'refused';
 }
 
-/** A snapshot that is whole: every byte is accounted for and every sum is right. */
+/** An intact snapshot: every byte is accounted for, and every checksum matches. */
 export interface GoodSnapshot extends VerdictFacts {
   readonly ok: true;
   readonly problems: readonly [];
   readonly meta: SnapshotMeta;
-  /** SHA-256 of the whole archive, lower-case hex. */
+  /** The SHA-256 of the entire archive in lower-case hex. */
   readonly sha256: string;
   /**
-   * False when the four files come in another order than servers write. They restore all the same, and every
-   * byte is proven, so that is no reason to refuse them; but something has repacked this archive.
+   * False if the four files are in a different order than servers write them, which means that something has
+   * repacked the archive. It is still valid, because it can be restored and every byte is verified.
    */
   readonly usualOrder: boolean;
 }
 
-/** A snapshot that must not be relied on, with every reason that could be found. */
+/** A snapshot that must not be relied on, with all problems that were found. */
 export interface BadSnapshot extends VerdictFacts {
   readonly ok: false;
   readonly problems: readonly [SnapshotProblem, ...SnapshotProblem[]];
-  /** There when meta.json could be read; it may be the very part that is damaged. */
+  /** Set if meta.json could be parsed. It may itself be the damaged part. */
   readonly meta: SnapshotMeta | undefined;
-  /** There when the archive was read to its end. */
+  /** Set if the archive was read to its end. */
   readonly sha256: string | undefined;
 }
 
 export type SnapshotVerdict = GoodSnapshot | BadSnapshot;
 
-/** A snapshot was refused. `verdict` has every reason. */
+/** A snapshot failed verification. `verdict` lists all problems. */
 export class SnapshotInvalidError extends VaultError {
   override readonly name: string = 'SnapshotInvalidError';
   readonly verdict: BadSnapshot;

@@ -3,7 +3,10 @@ import { type ByteSource, piecesOf } from './byte-source.ts';
 import { type SnapshotReadOptions, type SnapshotVerifier, snapshotVerifier } from './snapshot-verifier.ts';
 import type { SnapshotVerdict } from './verdict.ts';
 
-/** How far the reading of an archive is. The total is not known before the end: servers do not tell it. */
+/**
+ * The progress of reading an archive. The total size is unknown until the end, because servers do not send
+ * it.
+ */
 export interface SnapshotReadProgress {
   /** The same as `archiveBytes`. */
   readonly done?: number;
@@ -13,20 +16,22 @@ export interface SnapshotReadProgress {
 
 export interface VerifySnapshotOptions extends SnapshotReadOptions {
   readonly signal?: AbortSignal | undefined;
-  /** Called after each piece of the source. */
+  /** Called after each chunk of the source. */
   readonly onProgress?: ((progress: SnapshotReadProgress) => void) | undefined;
 }
 
 /**
- * Tells whether a raft snapshot is whole, and if not, every reason why. Reads it once, in flat memory.
+ * Verifies that a raft snapshot is intact, and returns all problems if it is not. It reads the snapshot once,
+ * in constant memory.
  *
- * Checked are the gzip stream (its structure, CRC and length, and that nothing follows it), the tar (header
- * checksums, the four files once each, its end), meta.json, both sums, the size of state.bin and that
- * SHA256SUMS.sealed is there; with `unsealKey` also that it opens with it and holds the same sums. A damaged
- * archive is a verdict, not an error. Reading stops as soon as nothing more can be learnt.
+ * It checks the gzip stream (structure, CRC, length, and no trailing bytes), the tar (header checksums, each
+ * of the four files exactly once, and the end marker), meta.json, both checksums, the size of state.bin, and
+ * that SHA256SUMS.sealed is present. With `unsealKey`, it also checks that the key decrypts that file and
+ * that it contains the same checksums. A damaged archive is reported in the verdict, not thrown. Reading
+ * stops as soon as the rest cannot reveal anything more.
  *
- * @throws {@link InvalidInputError} when the source gives no bytes, or an option cannot be what it should.
- * @throws {@link VaultError} `ABORTED` when `signal` fires. Errors of the source itself pass through untouched.
+ * @throws {@link InvalidInputError} if the source yields something other than bytes, or an option is invalid.
+ * @throws {@link VaultError} `ABORTED` when `signal` is aborted. Errors of the source are rethrown unchanged.
  */
 export async function verifySnapshot(
   source: ByteSource,

@@ -1,20 +1,24 @@
 import { type SnapshotReadOptions, snapshotVerifier } from './snapshot-verifier.ts';
 import { type GoodSnapshot, SnapshotInvalidError } from './verdict.ts';
 
-/** What {@link verifyThrough} gives: the two ends for `pipeThrough`, and the outcome. */
+/**
+ * The result of {@link verifyThrough}: a pair of streams for `pipeThrough`, and the outcome of the
+ * verification.
+ */
 export interface VerifyingTransform {
   readonly writable: WritableStream<Uint8Array>;
   readonly readable: ReadableStream<Uint8Array>;
-  /** Settles with the stream, and rejects with what it failed with. Need not be looked at. */
+  /** Resolves when the stream completes, or rejects with the stream's error. You do not have to await it. */
   readonly verified: Promise<GoodSnapshot>;
 }
 
 /**
- * A transform that lets an archive through unchanged and ends well only when the archive is whole.
+ * Returns a transform stream that passes an archive through unchanged, and completes only if the archive is
+ * intact.
  *
- * `body.pipeThrough(verifyThrough()).pipeTo(sink)` therefore closes `sink` for a verified snapshot and aborts
- * it for any other, with a {@link SnapshotInvalidError} as the reason, as soon as the damage is seen. What the
- * sink got until then has to be thrown away by it, as after any abort.
+ * `body.pipeThrough(verifyThrough()).pipeTo(sink)` therefore closes `sink` for a verified snapshot. Otherwise
+ * it aborts `sink` with a {@link SnapshotInvalidError} as soon as the damage is detected. As after any abort,
+ * the sink must discard what it has received.
  */
 export function verifyThrough(options: SnapshotReadOptions = {}): VerifyingTransform {
   const verifier = snapshotVerifier(options);
@@ -48,7 +52,8 @@ export function verifyThrough(options: SnapshotReadOptions = {}): VerifyingTrans
     },
     flush: settled,
   });
-  // not every platform tells a transformer that its stream was aborted or cancelled; its writer is told everywhere
+  // Not every platform notifies a transformer that its stream was aborted or cancelled, but all of them
+  // notify its writer.
   const writer = writable.getWriter();
   const front = new WritableStream<Uint8Array>({
     start(controller) {

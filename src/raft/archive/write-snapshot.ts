@@ -8,19 +8,25 @@ import { formatSnapshotMeta, type SnapshotMeta } from './snapshot-meta.ts';
 import { formatStateEntry, type SnapshotEntry } from './state-entries.ts';
 import { tarEnd, tarHeader, tarPadding } from './tar-writer.ts';
 
-/** Which server's archive is written. They differ in the gzip layer and in one field of the sealed sums. */
+/**
+ * The server whose archive format is written. The formats differ in the gzip layer and in one field of
+ * SHA256SUMS.sealed.
+ */
 export type SnapshotFlavor = 'openbao-2.7' | 'openbao-2.6' | 'vault-1.21';
 
 export interface WriteSnapshotOptions {
   readonly flavor: SnapshotFlavor;
   readonly meta: Omit<SnapshotMeta, 'version' | 'id' | 'size'>;
-  /** Walked twice, first for the size that stands in front; so a list or a Map's values, not a generator. */
+  /**
+   * The storage entries. They are iterated twice, because their total size is written first, so pass an array
+   * and not a generator.
+   */
   readonly entries: Iterable<SnapshotEntry>;
-  /** The key that SHA256SUMS.sealed is made with, as a cluster with a Shamir seal does. */
+  /** The key that encrypts SHA256SUMS.sealed, as in a cluster with a Shamir seal. */
   readonly unsealKey: Uint8Array;
-  /** Of the files in the tar, to the second. */
+  /** The modification time of the files in the tar. It is rounded down to seconds. */
   readonly modifiedAtMs: number;
-  /** 12 bytes; random unless given. Never twice the same with one key. */
+  /** The 12-byte nonce for SHA256SUMS.sealed. Default: random. Never reuse a nonce with the same key. */
   readonly nonce?: Uint8Array | undefined;
 }
 
@@ -31,16 +37,18 @@ const compressionOf: Readonly<Record<SnapshotFlavor, GzipCompression>> = {
 };
 
 /**
- * Writes a snapshot byte for byte in the layout of a real server, which can inspect and restore it if the
- * entries are what it wrote itself. For fakes, tests, and for putting a read snapshot together again.
+ * Writes a snapshot in the exact format of a real server. That server can inspect and restore it, provided
+ * that the entries are ones that it wrote itself. Use it for fakes and tests, or to reassemble a snapshot
+ * that you have read.
  *
- * @throws {@link InvalidInputError} when entries can be walked only once, or the key or nonce cannot be one.
+ * @throws {@link InvalidInputError} if `entries` can be iterated only once, or the key or the nonce is
+ *   malformed.
  */
 export function writeSnapshot(options: WriteSnapshotOptions): ReadableStream<Uint8Array> {
   return writeArchive(options);
 }
 
-/** {@link writeSnapshot} with a choice of SHA-256. */
+/** Like {@link writeSnapshot}, with a custom SHA-256 implementation. */
 export function writeArchive(
   options: WriteSnapshotOptions,
   hasher: () => Sha256 = sha256,
