@@ -1,7 +1,4 @@
-/**
- * The main entry point: the client, its APIs and sessions. Procedures are exported from `./lifecycle`. This
- * file contains no logic.
- */
+/** The main entry point: the client, its APIs and sessions. Procedures are exported from `./lifecycle`. */
 export type { ServerInfo } from './api/server-info.ts';
 export {
   type AppRole,

@@ -50,7 +50,7 @@ export class MfaRequiredError extends VaultError {
     const methods = Object.values(requirement.mfa_constraints ?? {}).flatMap(({ any }) => any);
     const names = methods.map(({ type, name }) => (name ? `${type} "${name}"` : type)).join(', ');
     const advice = 'pass "mfa", or complete the login with vault.auth.validateMfa';
-    super('LOGIN_FAILED', `${where}: the server wants a second factor (${names}); ${advice}`);
+    super('LOGIN_FAILED', `${where}: the server requires a second factor (${names}); ${advice}`);
     this.#requirement = requirement;
   }
 

@@ -1,7 +1,4 @@
-/**
- * Utilities that all modules share: errors, secrets, time, durations, JSON and bytes. They depend on no
- * protocol.
- */
+/** Shared utilities that depend on no protocol: errors, secrets, time, durations, JSON and bytes. */
 export { concatBytes, fromBase64, toBase64, toHex } from './bytes.ts';
 export { checkInteger, checkNumber, checkTimeLimit, type NumberRange } from './check-number.ts';
 export { type Clock, clockJumps, dateOf, longestTimerMs, type Random, systemClock } from './clock.ts';

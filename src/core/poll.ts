@@ -54,7 +54,7 @@ export async function pollUntil<Seen>(
     // remaining time counts as the last one.
     const spent = looked === undefined && limitMs >= leftMs;
     if (spent || clock.monotonicMs() >= endsMs) {
-      const hung = looked === undefined ? `; the last look got no answer within ${seconds(limitMs)}` : '';
+      const hung = looked === undefined ? `; the last status check timed out after ${seconds(limitMs)}` : '';
       throw new VaultError(
         'NOT_CONVERGED',
         `${where}: not reached within ${seconds(timeoutMs)}: ${missing(last)}${hung}`,

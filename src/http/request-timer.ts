@@ -88,7 +88,7 @@ export class RequestTimer {
     // If both limits have passed, there was no progress at all.
     if (nowMs >= this.#lastSignMs + timeoutMs) this.end(new TransportTimeout(timeoutMs, isUnsent?.()));
     else if (nowMs >= (this.#endsMs as number))
-      this.end(new TransportTimeout(totalTimeoutMs, isUnsent?.(), 'complete answer'));
+      this.end(new TransportTimeout(totalTimeoutMs, isUnsent?.(), 'complete response'));
     else this.#wait(nowMs);
   }
 }

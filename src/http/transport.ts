@@ -71,7 +71,7 @@ export class TransportTimeout extends Error {
   /** True if there was no connection yet. */
   readonly unsent: boolean;
 
-  constructor(timeoutMs: number, unsent = false, missing = 'answer') {
+  constructor(timeoutMs: number, unsent = false, missing = 'response') {
     super(`no ${unsent ? 'connection' : missing} within ${timeoutMs} ms`);
     this.unsent = unsent;
   }
@@ -83,7 +83,7 @@ export class TransportTooLarge extends Error {
 
   constructor(maxTextBytes: number) {
     const [size, unit] = maxTextBytes < 1 << 20 ? [maxTextBytes, 'bytes'] : [maxTextBytes / (1 << 20), 'MB'];
-    super(`the answer is larger than ${Math.floor(size)} ${unit}`);
+    super(`the response is larger than ${Math.floor(size)} ${unit}`);
   }
 }
 

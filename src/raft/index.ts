@@ -1,7 +1,4 @@
-/**
- * Integrated storage, with one method of `vault.raft` for each request. Multi-step procedures are in
- * `lifecycle`.
- */
+/** Integrated storage: one method of `vault.raft` per request. Multi-step procedures are in `lifecycle`. */
 export { AutopilotApi } from './autopilot.ts';
 export { Raft } from './raft.ts';
 export type {

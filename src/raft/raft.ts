@@ -126,7 +126,7 @@ export class Raft {
     const type = reply.header('content-type') ?? '';
     if (reply.stream === undefined || !/gzip|octet-stream/.test(type)) {
       await reply.stream?.cancel();
-      throw protocolError(`answered with ${type === '' ? 'an untyped body' : type} instead of a snapshot`, {
+      throw protocolError(`responded with ${type === '' ? 'an untyped body' : type} instead of a snapshot`, {
         route: 'GET /sys/storage/raft/snapshot',
         node: reply.node,
         attempts: 1,

@@ -52,7 +52,10 @@ export async function readHealth(
   }
   if (typeof body?.initialized !== 'boolean') {
     const exchange = { route: 'GET /sys/health', node: reply.node, attempts: 1 };
-    throw protocolError(`answered ${reply.status}; is there another service at this address?`, exchange);
+    throw protocolError(
+      `responded with status ${reply.status}; is there another service at this address?`,
+      exchange,
+    );
   }
   return Object.assign(body, {
     state: query === undefined ? (states[reply.status] ?? 'unknown') : stateOf(body),

@@ -1,7 +1,4 @@
-/**
- * The system backend, with one method of `vault.sys` for each request. Multi-step procedures are in `seal`
- * and `lifecycle`.
- */
+/** The system backend: one method of `vault.sys` per request. Procedures are in `seal` and `lifecycle`. */
 export { AuditDevicesApi } from './audit.ts';
 export { AuthMethodsApi } from './auth-methods.ts';
 export { CapabilitiesApi } from './capabilities.ts';

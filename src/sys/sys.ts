@@ -115,7 +115,7 @@ export class Sys {
     if ([keys, keys_base64, recovery_keys, root_token].some(part => part !== undefined)) return result;
     throw new VaultError(
       'PROTOCOL',
-      'PUT /sys/init: answered without keys; is there another service at this address?',
+      'PUT /sys/init: responded without keys; is there another service at this address?',
     );
   }
 

@@ -149,7 +149,7 @@ describe('a sealed server', () => {
         });
         expect(error).toMatchObject({ name: 'SealedError', status: 503, retryable: false });
         expect(error.message).toMatch(
-          messageLike(`${error.route}: 503 Vault is sealed (unseal this node, or ask another)`),
+          messageLike(`${error.route}: 503 Vault is sealed (unseal this node, or use another)`),
         );
       }
       const login = subject.vault.auth.approle().login({ role_id: 'x', secret_id: secretId });

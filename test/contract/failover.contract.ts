@@ -134,7 +134,7 @@ describe('a node that hangs', () => {
         unsent: false,
       });
       expect(late.message).toBe(
-        `GET /sys/seal-status: ${node.address}: no answer within 300 ms; the server may have carried it out`,
+        `GET /sys/seal-status: ${node.address}: no response within 300 ms; the server may have applied it`,
       );
 
       const reason = new Error('the caller changed its mind');
@@ -145,7 +145,7 @@ describe('a node that hangs', () => {
       expect(called).toMatchObject({ name: 'RequestFailedError', code: 'ABORTED', retryable: false });
       expect(called.cause).toBe(reason);
       expect(called.message).toBe(
-        'GET /sys/seal-status: aborted by the caller; the server may still carry it out',
+        'GET /sys/seal-status: aborted by the caller; the server may still apply it',
       );
 
       const all = subject.connect({

@@ -57,7 +57,7 @@ describe('a node that was never initialized', () => {
       expect(error.name).toBe('SealedError');
       expect(error.status).toBe(503);
       expect(error.retryable).toBe(false);
-      expect(error.message).toBe('GET /sys/mounts: 503 Vault is sealed (unseal this node, or ask another)');
+      expect(error.message).toBe('GET /sys/mounts: 503 Vault is sealed (unseal this node, or use another)');
     }
   });
 
@@ -134,7 +134,7 @@ describe('initializing', () => {
     const error = await refusal('ALREADY_INITIALIZED', again);
     expect(error.name).toBe('InvalidRequestError');
     expect(error.message).toBe(
-      'PUT /sys/init: 400 Vault is already initialized (that init returned its keys)',
+      'PUT /sys/init: 400 Vault is already initialized (only the first init returns the keys)',
     );
   });
 

@@ -117,7 +117,7 @@ describe('a login that wants a second factor', () => {
     expect(error).toMatchObject({ code: 'LOGIN_FAILED', name: 'MfaRequiredError', retryable: false });
     expect(error.message).toMatch(
       messageLike(
-        `POST /auth/{+approle}/login: the server wants a second factor (totp "${phone}"); pass "mfa", or complete the login with vault.auth.validateMfa`,
+        `POST /auth/{+approle}/login: the server requires a second factor (totp "${phone}"); pass "mfa", or complete the login with vault.auth.validateMfa`,
       ),
     );
     const { requirement } = error;
@@ -176,7 +176,7 @@ describe('a login that wants a second factor', () => {
       },
     };
     const error = await failure(openSession(subject.vault, method));
-    expect(error.message).toContain(`own: the server wants a second factor (totp "${phone}")`);
+    expect(error.message).toContain(`own: the server requires a second factor (totp "${phone}")`);
     const session = await openSession(subject.vault, method, { mfa: () => ({ [phone]: code() }) });
     expect(session.health().ready).toBe(true);
     await session.close();

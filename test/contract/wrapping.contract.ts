@@ -116,7 +116,9 @@ describe('a wrapped answer', () => {
     const request = (route: 'POST /auth/token/create') => root.request(route, { body: { ttl: '1m' } });
     const error = await failure(new TokenApi({ request } as never).createWrapped({}, { ttl: '1m' }));
     expect(error.code).toBe('PROTOCOL');
-    expect(error.message).toBe('the answer was requested wrapped but arrived unwrapped, and was discarded');
+    expect(error.message).toBe(
+      'the response should have been wrapped but arrived unwrapped, and was discarded',
+    );
   });
 
   it('is not made of an error or of nothing', async () => {

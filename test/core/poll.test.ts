@@ -76,7 +76,7 @@ describe('pollUntil', () => {
     await pass(1);
     expect(await polling).toMatchObject({
       code: 'NOT_CONVERGED',
-      message: 'test: not reached within 10 s: it; the last look got no answer within 10 s',
+      message: 'test: not reached within 10 s: it; the last status check timed out after 10 s',
     });
     expect(signal?.aborted).toBe(true);
   });

@@ -32,7 +32,7 @@ describe.each<[string, Transport]>([
       });
       expect(await failureOf(read({ origin, streams, maxTextBytes: 20_000 }))).toMatchObject({
         code: 'TRANSPORT_TOO_LARGE',
-        message: 'the answer is larger than 20000 bytes',
+        message: 'the response is larger than 20000 bytes',
       });
       await Promise.all(closed);
       expect(closed).toHaveLength(1);
@@ -43,7 +43,7 @@ describe.each<[string, Transport]>([
         response.writeHead(200, { 'Content-Length': 2 ** 40 }).flushHeaders(),
       );
       const failure = await failureOf(read({ origin, streams, maxTextBytes: 32 << 20 }));
-      expect(failure).toMatchObject({ message: 'the answer is larger than 32 MB' });
+      expect(failure).toMatchObject({ message: 'the response is larger than 32 MB' });
       await vi.waitFor(() => expect(sockets.every(socket => socket.destroyed)).toBe(true), patiently);
     });
 
@@ -73,7 +73,7 @@ describe.each<[string, Transport]>([
       code: 'PROTOCOL',
       retryable: false,
       message:
-        `GET /sys/seal-status: ${origin}: the answer is larger than 100 bytes; ` +
+        `GET /sys/seal-status: ${origin}: the response is larger than 100 bytes; ` +
         'request less at once, or check that Vault is at this address',
     });
     expect(asked).toBe(1);
@@ -86,7 +86,7 @@ describe.each<[string, Transport]>([
     });
     expect(await failureOf(read({ origin, timeoutMs: 60_000, totalTimeoutMs: 300 }))).toMatchObject({
       code: 'TRANSPORT_TIMEOUT',
-      message: 'no complete answer within 300 ms',
+      message: 'no complete response within 300 ms',
     });
   });
 

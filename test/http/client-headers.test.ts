@@ -3,7 +3,7 @@ import { VaultClient } from '../../src/client.ts';
 
 it.each([
   ['must be a plain object', new Headers({ 'x-gateway': 'key' })],
-  ['would wrap every answer', { 'X-Vault-Wrap-TTL': '5m' }],
+  ['would wrap every response', { 'X-Vault-Wrap-TTL': '5m' }],
 ])('refuses headers of a client with "%s"', (message, headers) => {
   expect(() => new VaultClient({ address: 'http://127.0.0.1:8200', headers: headers as never })).toThrow(
     message,

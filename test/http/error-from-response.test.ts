@@ -107,7 +107,7 @@ test('only what was turned away before anything was done counts as unsent', () =
 
 test('the message says where, what the server said, and what to do', () => {
   expect(errorOf(503, 'Vault is sealed').message).toBe(
-    'GET /sys/leader: 503 Vault is sealed (unseal this node, or ask another)',
+    'GET /sys/leader: 503 Vault is sealed (unseal this node, or use another)',
   );
   expect(errorOf(400).message).toBe('GET /sys/leader: 400 w'); // some reasons come as a warning
   expect(errorOf(400, 'a', 'b').message).toBe('GET /sys/leader: 400 a; b');

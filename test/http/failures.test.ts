@@ -21,7 +21,7 @@ test.each([
     'NETWORK',
     true,
     false,
-    'ECONNRESET (the connection broke; the server may have carried it out)',
+    'ECONNRESET (the connection broke; the server may have applied it)',
   ],
   [networkError('ETIMEDOUT', 'connect'), 'NETWORK', true, true, 'ETIMEDOUT (nothing was sent;'],
   [networkError('ETIMEDOUT', 'read'), 'NETWORK', true, false, 'ETIMEDOUT (the connection broke;'],
@@ -89,7 +89,7 @@ test.each([
     'TIMEOUT',
     true,
     false,
-    'no answer within 50 ms; the server may have carried it out',
+    'no response within 50 ms; the server may have applied it',
   ],
   [new TransportTimeout(50, true), 'TIMEOUT', true, true, 'no connection within 50 ms; nothing was sent'],
 ] as const)('%s is %s, worth a repeat: %s, unsent: %s', (thrown, code, retryable, unsent, words) => {

@@ -191,7 +191,7 @@ describe('time', () => {
     await asked();
     expect(await whileTimePasses(sending)).toMatchObject({
       code: 'TRANSPORT_TIMEOUT',
-      message: 'no answer within 50 ms',
+      message: 'no response within 50 ms',
     });
   });
 

@@ -52,7 +52,7 @@ describe.each<[string, () => Transport]>([
     const error = await failure(client(origin).sys.sealStatus());
     expect(error).toMatchObject({ name: 'RequestFailedError', code: 'PROTOCOL', retryable: false });
     expect(error.message).toBe(
-      `GET /sys/seal-status: ${origin} answered ${status} with text/html, which is not Vault's JSON; ` +
+      `GET /sys/seal-status: ${origin} responded with status ${status} and text/html, which is not Vault's JSON; ` +
         'is there a proxy or another service at this address?',
     );
   });
@@ -66,7 +66,7 @@ describe.each<[string, () => Transport]>([
     const error = await failure(client(origin).sys.sealStatus());
     expect(error).toMatchObject({ name: 'ServerError', code: 'SERVER_ERROR', status: 502, attempts: 2 });
     expect(error.message).toBe(
-      'GET /sys/seal-status: 502 a proxy got no answer from the server, which may have carried the request out',
+      'GET /sys/seal-status: 502 a proxy got no response from the server, which may have applied the request',
     );
     expect(asked).toBe(2);
   });
@@ -81,7 +81,7 @@ describe.each<[string, () => Transport]>([
     const { origin } = await loopback((_, response) => answer(response, 200, 'application/json', body));
     const error = await failure(client(origin).sys.sealStatus());
     expect(error).toMatchObject({ name: 'RequestFailedError', code: 'PROTOCOL', retryable: false });
-    expect(error.message).toContain(`GET /sys/seal-status: ${origin} answered 200 with`);
+    expect(error.message).toContain(`GET /sys/seal-status: ${origin} responded with status 200 and`);
   });
 
   test('JSON of another service is told by what is missing', async () => {
@@ -101,7 +101,7 @@ describe.each<[string, () => Transport]>([
     ]) {
       const error = await failure(call());
       expect(error.retryable).toBe(false);
-      expect(error.message).toMatch(/: (http\S+ )?answered without /);
+      expect(error.message).toMatch(/: (http\S+ )?responded without /);
       expect(error.code).toBe('PROTOCOL');
     }
   });
@@ -117,7 +117,7 @@ describe.each<[string, () => Transport]>([
       retryable: true,
       unsent: false,
     });
-    expect(error.message).toContain('(the connection broke; the server may have carried it out)');
+    expect(error.message).toContain('(the connection broke; the server may have applied it)');
   });
 
   test('an answer to init that breaks off is asked for once, and says that it may have been done', async () => {
@@ -129,7 +129,7 @@ describe.each<[string, () => Transport]>([
     const init = client(origin).sys.init({ secret_shares: 1, secret_threshold: 1 });
     const error = await failure(init);
     expect(error).toMatchObject({ code: 'NETWORK', unsent: false });
-    expect(error.message).toContain('the server may have carried it out');
+    expect(error.message).toContain('the server may have applied it');
     expect(asked).toBe(1);
   });
 
@@ -206,7 +206,7 @@ describe.each<[string, () => Transport]>([
     const { origin } = await loopback((_, response) => answer(response, 200, 'text/html', html));
     const error = await failure(client(origin).raft.snapshot());
     expect(error.code).toBe('PROTOCOL');
-    expect(error.message).toContain('answered with text/html instead of a snapshot');
+    expect(error.message).toContain('responded with text/html instead of a snapshot');
   });
 
   test('words that repeat what was sent in confidence are shown without it', async () => {

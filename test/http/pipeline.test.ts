@@ -149,12 +149,15 @@ describe('an answer', () => {
   test.each([
     [
       { body: '<html>login</html>', headers: { 'content-type': 'text/html; charset=utf-8' } },
-      'answered 200 with text/html',
+      'responded with status 200 and text/html',
     ],
-    [{ body: 'hello' }, "answered 200 with an untyped body, which is not Vault's JSON; is there a proxy"],
+    [
+      { body: 'hello' },
+      "responded with status 200 and an untyped body, which is not Vault's JSON; is there a proxy",
+    ],
     [
       { body: '{"data":{"a":', headers: { 'content-type': 'application/json' } },
-      'answered 200 with incomplete JSON',
+      'responded with status 200 and incomplete JSON',
     ],
     [
       { body: '5', headers: { 'content-type': 'application/json' } },
@@ -162,19 +165,19 @@ describe('an answer', () => {
     ],
     [
       { status: 403, body: '<html>', headers: { 'content-type': 'text/html' } },
-      'answered 403 with text/html',
+      'responded with status 403 and text/html',
     ],
     [
       { status: 404, body: 'not here', headers: { 'content-type': 'text/plain' } },
-      'answered 404 with text/plain',
+      'responded with status 404 and text/plain',
     ],
     [
       { status: 400, body: 'Client sent an HTTP request to an HTTPS server.\n' },
       'its address must begin with https://',
     ],
-    [{ status: 304 }, 'answered with status 304, which Vault never sends'],
-    [{ status: 303, headers: { location: '/ui' } }, 'answered with status 303'],
-    [{ status: 0 }, 'answered with status 0'],
+    [{ status: 304 }, 'responded with status 304, which Vault never sends'],
+    [{ status: 303, headers: { location: '/ui' } }, 'responded with status 303'],
+    [{ status: 0 }, 'responded with status 0'],
   ])("that is not Vault's is PROTOCOL: %j", async (answer, message) => {
     const { send, sent, events } = open([answer]);
     await expect(send()).rejects.toMatchObject({
@@ -204,7 +207,7 @@ describe('an answer', () => {
       const { send } = open([{ body }]);
       await expect(send({ needs: ['data.keys'] })).rejects.toMatchObject({
         code: 'PROTOCOL',
-        message: `GET /sys/leader: ${one} answered without "data.keys"; is there another service at this address?`,
+        message: `GET /sys/leader: ${one} responded without "data.keys"; is there another service at this address?`,
       });
     }
     const { send } = open([{ status: 204 }, { body: { data: { keys: [] } } }]);
@@ -264,7 +267,7 @@ describe('a redirect', () => {
   test('from https to http is refused, also to a node of the cluster', async () => {
     const secure = 'https://node1:8200';
     const { send, sent } = open([to(`${two}/v1/sys/leader`), ok], { origins: [secure, two] });
-    await expect(send()).rejects.toThrow('a redirect from https to http://node2:8200 was refused');
+    await expect(send()).rejects.toThrow('a redirect from https to http://node2:8200 was not followed');
     expect(sent).toHaveLength(1);
   });
 
@@ -504,7 +507,7 @@ describe('an abort', () => {
     expect(sent).toEqual([]);
   });
 
-  test('during the request says that the server may still carry it out', async () => {
+  test('during the request says that the server may still apply it', async () => {
     const controller = new AbortController();
     const { send } = open([
       () => {
@@ -516,7 +519,7 @@ describe('an abort', () => {
       code: 'ABORTED',
       unsent: false,
       retryable: false,
-      message: 'GET /sys/leader: aborted by the caller; the server may still carry it out',
+      message: 'GET /sys/leader: aborted by the caller; the server may still apply it',
     });
   });
 

@@ -221,7 +221,7 @@ describe.each(ways)('over %s', (_way, way) => {
       await asked();
       expect(await whileTimePasses(sending)).toMatchObject({
         code: 'TRANSPORT_TIMEOUT',
-        message: 'no answer within 50 ms',
+        message: 'no response within 50 ms',
         unsent: false,
       });
       await vi.waitFor(() => expect(sockets.every(socket => socket.destroyed)).toBe(true), patiently);

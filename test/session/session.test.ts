@@ -398,7 +398,7 @@ describe('while the server is away', () => {
     const error = await outcome(read(session), 5000);
     expect(error).toMatchObject({ code: 'SESSION_EXPIRED', retryable: true });
     expect((error as Error).message).toBe(
-      'session (approle): no token yet, still trying: POST /auth/approle/login: 503 Vault is sealed (unseal this node, or ask another)',
+      'session (approle): no token yet, still trying: POST /auth/approle/login: 503 Vault is sealed (unseal this node, or use another)',
     );
     await session.close();
   });

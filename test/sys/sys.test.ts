@@ -47,9 +47,12 @@ describe('health', () => {
   });
 
   test.each([
-    [{ status: 503, body: '' }, 'answered 503; is there another service'],
-    [{ status: 200, body: { status: 'ok' } }, 'answered 200; is there another service'],
-    [{ status: 429, body: { errors: ['rate limit'] } }, 'answered 429; is there another service'],
+    [{ status: 503, body: '' }, 'responded with status 503; is there another service'],
+    [{ status: 200, body: { status: 'ok' } }, 'responded with status 200; is there another service'],
+    [
+      { status: 429, body: { errors: ['rate limit'] } },
+      'responded with status 429; is there another service',
+    ],
     [{ status: 200, body: '<html>' }, "which is not Vault's JSON"],
   ] as const)('is not taken from what is not Vault: %j', async (answer, message) => {
     await expect(open(answer).vault.sys.health()).rejects.toMatchObject({ code: 'PROTOCOL' });

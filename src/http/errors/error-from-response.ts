@@ -164,13 +164,13 @@ export function errorFromResponse(
     return new InvalidRequestError('PAYLOAD_TOO_LARGE', fields, adviceOnSize(fields));
   }
   if (isGatewayFailure(fields) && status !== 503) {
-    const advice = 'a proxy got no answer from the server, which may have carried the request out';
+    const advice = 'a proxy got no response from the server, which may have applied the request';
     return new ServerError('SERVER_ERROR', fields, advice, { retryable: true });
   }
   if (says('operation unavailable in namespaces') || says('operation only available in root namespace'))
     return new InvalidRequestError('INVALID_REQUEST', fields, "send it with vault.withNamespace('')");
   if (says('Vault is sealed') || says('core is sealed')) {
-    return new SealedError('SEALED', fields, 'unseal this node, or ask another');
+    return new SealedError('SEALED', fields, 'unseal this node, or use another');
   }
   if (says('namespace is sealed'))
     return new SealedError('NAMESPACE_SEALED', fields, 'unseal this namespace');
@@ -194,7 +194,7 @@ export function errorFromResponse(
   if (says('Vault is not initialized'))
     return new InvalidRequestError('NOT_INITIALIZED', fields, 'initialize or join it first');
   if (says('Vault is already initialized') || says('Vault is being initialized on another node')) {
-    return new InvalidRequestError('ALREADY_INITIALIZED', fields, 'that init returned its keys');
+    return new InvalidRequestError('ALREADY_INITIALIZED', fields, 'only the first init returns the keys');
   }
   if (says('no handler for route')) {
     const kind = /^\S+ \/auth\//.test(fields.request ?? fields.route) ? 'auth method' : 'secrets engine';

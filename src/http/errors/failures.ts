@@ -45,13 +45,13 @@ export function failureFromTransport(error: unknown, exchange: Exchange, signal?
   const cause = safeCause(error);
   const details = { route, node, attempts, unsent, cause };
   if (signal?.aborted) {
-    const message = `${request}: aborted by the caller; the server may still carry it out`;
+    const message = `${request}: aborted by the caller; the server may still apply it`;
     return new RequestFailedError('ABORTED', message, { ...details, retryable: false, cause: signal.reason });
   }
   if (isVaultError(error)) return error;
   const code = transportErrorCode(error);
   if (code === 'TRANSPORT_TIMEOUT') {
-    const outcome = unsent ? 'nothing was sent' : 'the server may have carried it out';
+    const outcome = unsent ? 'nothing was sent' : 'the server may have applied it';
     const message = `${request}: ${node}: ${cause.message}; ${outcome}`;
     return new RequestFailedError('TIMEOUT', message, { ...details, retryable: true });
   }
@@ -73,7 +73,7 @@ function adviceOn(why: string, trust: boolean, unsent: boolean): string {
   if (!trust) {
     return unsent
       ? 'nothing was sent; check that the server is running and the address is right'
-      : 'the connection broke; the server may have carried it out';
+      : 'the connection broke; the server may have applied it';
   }
   if (/WRONG_VERSION|PACKET_LENGTH/.test(why)) return 'the server does not speak TLS; is the address http?';
   if (why.endsWith('CERTIFICATE_REQUIRED')) {

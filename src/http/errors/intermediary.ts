@@ -22,7 +22,7 @@ export function checkRefusal(head: Head, body: unknown, exchange: Exchange): voi
     head.status === 401
       ? 'if a gateway needs credentials, pass them as "headers" of the client'
       : 'check the routes of the gateway or proxy at this address';
-  throw protocolError(`answered ${head.status} without Vault's "errors" list; ${advice}`, exchange);
+  throw protocolError(`responded with ${head.status} without Vault's "errors" list; ${advice}`, exchange);
 }
 
 /**

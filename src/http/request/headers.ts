@@ -75,7 +75,7 @@ export function clientHeaders(given: Readonly<Record<string, string | Secret>>):
   if (asksToWrap(headers))
     throw new InvalidInputError(
       'headers',
-      'would wrap every answer; pass "wrapTtl" with the call that needs it',
+      'would wrap every response; pass "wrapTtl" with the call that needs it',
     );
   return headers;
 }

@@ -67,6 +67,6 @@ async function withNames(response: Promise<ListResponse>): Promise<ListResponse>
   }
   throw new VaultError(
     'PROTOCOL',
-    'the answer has no "data.keys"; is there another service at this address?',
+    'the response has no "data.keys"; is there another service at this address?',
   );
 }

@@ -85,7 +85,7 @@ function isWrapped(body: unknown): boolean {
 function readBody(text: string, response: TransportResponse, accepted: boolean, exchange: Exchange): unknown {
   const { status } = response;
   if (status < 200 || (status >= 300 && status < 400) || status > 599) {
-    throw protocolError(`answered with status ${status}, which Vault never sends`, exchange);
+    throw protocolError(`responded with status ${status}, which Vault never sends`, exchange);
   }
   if (text === '') return undefined;
   const body = parseObject(text);
@@ -97,8 +97,8 @@ function readBody(text: string, response: TransportResponse, accepted: boolean, 
   const type = (response.header('content-type') ?? 'an untyped body').split(';')[0];
   throw protocolError(
     type === 'application/json'
-      ? `answered ${status} with incomplete JSON, or JSON that is not an object`
-      : `answered ${status} with ${type}, which is not Vault's JSON; is there a proxy or another service at this address?`,
+      ? `responded with status ${status} and incomplete JSON, or JSON that is not an object`
+      : `responded with status ${status} and ${type}, which is not Vault's JSON; is there a proxy or another service at this address?`,
     exchange,
   );
 }
@@ -119,7 +119,7 @@ function checkNeeds(body: unknown, needs: readonly string[], exchange: Exchange)
     let at = body;
     for (const key of need.split('.')) at = fieldOf(at, key);
     if (at === undefined || at === null) {
-      const problem = `answered without "${need}"; is there another service at this address?`;
+      const problem = `responded without "${need}"; is there another service at this address?`;
       throw protocolError(problem, exchange);
     }
   }

@@ -7,7 +7,7 @@ export function wrapInfo(envelope: Envelope | undefined): WrapInfo {
   if (info === null || info === undefined) {
     throw new VaultError(
       'PROTOCOL',
-      'the answer was requested wrapped but arrived unwrapped, and was discarded',
+      'the response should have been wrapped but arrived unwrapped, and was discarded',
     );
   }
   return info;

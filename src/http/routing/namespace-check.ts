@@ -41,7 +41,7 @@ export class NamespaceCheck {
     this.passed ||= answers.some(facts => typeof facts === 'object');
     const cause = questions.whyNoFacts;
     if (cause !== undefined && writes && answers.every(facts => facts === 'unanswered')) {
-      const message = `${describeRequest(exchange)}: nothing was sent, since no node said whether it has namespaces: ${cause.message}`;
+      const message = `${describeRequest(exchange)}: nothing was sent, because no node reported whether it supports namespaces: ${cause.message}`;
       const { code, retryable } = cause;
       throw new RequestFailedError(code, message, { ...exchange, unsent: true, retryable, cause });
     }

@@ -59,7 +59,7 @@ export function followRedirect(
   const target = { origin: sameNode ? from.origin : to.origin, path: below, hops: from.hops + 1 };
   if (here.startsWith('https:') && to.protocol !== 'https:') {
     throw new RedirectRefusedError(
-      `${request}: a redirect from https to ${to.origin} was refused; it would send the token unencrypted`,
+      `${request}: a redirect from https to ${to.origin} was not followed; it would send the token unencrypted`,
     );
   }
   if (!sameNode && !allowed.includes(to.origin)) {
@@ -107,7 +107,7 @@ export function explainFailedRedirect(
   // Behind a load balancer, standbys redirect to the leader's own address for a while after an election.
   if (expectsForwarding && error instanceof RedirectRefusedError) {
     const advice = '. If this lasts, pass all nodes of the cluster to the client';
-    return election(`${exchange.node} cannot pass this on to the active node`, error, advice);
+    return election(`${exchange.node} cannot forward the request to the active node`, error, advice);
   }
   // A standby keeps redirecting to a leader that has died until there is a new one.
   if (hops > 0 && error instanceof RequestFailedError && error.unsent && error.retryable)

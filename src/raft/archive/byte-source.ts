@@ -37,7 +37,7 @@ export async function* piecesOf(
         return;
       }
       if (!(result.value instanceof Uint8Array)) {
-        throw new InvalidInputError('source', 'contains a piece that is not a Uint8Array');
+        throw new InvalidInputError('source', 'contains a chunk that is not a Uint8Array');
       }
       yield result.value;
       sincePause += result.value.length;

@@ -33,6 +33,6 @@ export const fixedDistances: HuffmanCode = /* @__PURE__ */ known(
 );
 
 function known(code: HuffmanCode | undefined): HuffmanCode {
-  if (code === undefined) throw new Error('the fixed codes are complete');
+  if (code === undefined) throw new Error('internal error: the fixed Huffman codes are invalid');
   return code;
 }

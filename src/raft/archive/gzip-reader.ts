@@ -53,7 +53,7 @@ export function gzipReader(options: {
           at += held.length - before;
           offset += held.length - before;
           if (held.length >= longestHeader)
-            throw new Damaged({ code: 'gzip-header', detail: 'it does not end' });
+            throw new Damaged({ code: 'gzip-header', detail: 'it is too long' });
           continue;
         }
         claimsCompression = held[8] !== 0 && held[9] === 255;
@@ -105,7 +105,9 @@ export function gzipReader(options: {
     // A compression hint on stored data indicates a damaged header. zlib writes that too, but then also names
     // an operating system. Go, which writes the snapshots, sets neither.
     if (claimsCompression && !inflate.compressed) {
-      report(problem({ code: 'gzip-header', detail: 'it speaks of compression where there is none' }));
+      report(
+        problem({ code: 'gzip-header', detail: 'it has a compression hint, but the data is not compressed' }),
+      );
     }
   }
 
@@ -149,15 +151,14 @@ function headerLength(bytes: Uint8Array): number | undefined {
   const refuse = (detail: string): never => {
     throw new Damaged({ code: 'gzip-header', detail });
   };
-  if (method !== 8) refuse(`compression method ${method} does not exist`);
-  if ((flags & (Flag.reserved | Flag.text)) !== 0) refuse('flags that no writer sets');
+  if (method !== 8) refuse(`unknown compression method ${method}`);
+  if ((flags & (Flag.reserved | Flag.text)) !== 0) refuse('unexpected flags');
   const time = new DataView(bytes.buffer, bytes.byteOffset).getUint32(4, true);
-  if (time !== 0 && (time & (time - 1)) === 0)
-    refuse('a time that is one flipped bit, where servers write 0');
+  if (time !== 0 && (time & (time - 1)) === 0) refuse('the time has one flipped bit; servers write 0');
   const hint = bytes[8] as number;
-  if (hint !== 0 && hint !== 2 && hint !== 4) refuse('a compression hint that does not exist');
+  if (hint !== 0 && hint !== 2 && hint !== 4) refuse('unknown compression hint');
   const system = bytes[9] as number;
-  if (system > 19 && system !== 255) refuse('a system that does not exist');
+  if (system > 19 && system !== 255) refuse('unknown operating system');
 
   let at = 10;
   if (flags & Flag.extra) {

@@ -1,6 +1,4 @@
-/**
- * Reads, verifies and writes raft snapshots as plain bytes, without access to a server, files or the network.
- */
+/** Reads, verifies and writes raft snapshots as plain bytes, without a server, files or the network. */
 export type { ByteSource } from './byte-source.ts';
 export type { Crc32 } from './crc32.ts';
 export {

@@ -120,14 +120,14 @@ export function inflateRaw(emit: (bytes: Uint8Array) => void): Inflate {
         endOfBlock();
         break;
       }
-      if (symbol > 285) throw new InflateError('a length that does not exist');
+      if (symbol > 285) throw new InflateError('invalid length code');
       let extra = lengthExtra[symbol - 257] as number;
       const length = (lengthBase[symbol - 257] as number) + (next & ((1 << extra) - 1));
       position += extra;
       next = bitsAt(input, position);
       entry = (distanceTable[next & mask] as number) || longCode(distances, next);
       position += entry & 15;
-      if (entry >> 4 > 29) throw new InflateError('a distance that does not exist');
+      if (entry >> 4 > 29) throw new InflateError('invalid distance code');
       extra = distanceExtra[entry >> 4] as number;
       const distance = (distanceBase[entry >> 4] as number) + (bitsAt(input, position) & ((1 << extra) - 1));
       position += extra;
@@ -176,7 +176,7 @@ export function inflateRaw(emit: (bytes: Uint8Array) => void): Inflate {
         if (entry !== 0 && (entry & 15) <= bits) return entry;
         const slow = decodeSlowly(of, hold, bits);
         if (slow >= 0) return slow;
-        if (slow !== needMoreBits) throw new InflateError('a code that does not exist');
+        if (slow !== needMoreBits) throw new InflateError('invalid Huffman code');
         if (!need(bits + 1)) return -1;
       }
     }
@@ -197,7 +197,7 @@ export function inflateRaw(emit: (bytes: Uint8Array) => void): Inflate {
           if (!need(3)) return at;
           lastBlock = take(1) === 1;
           const kind = take(2);
-          if (kind === 3) throw new InflateError('a block of a kind that does not exist');
+          if (kind === 3) throw new InflateError('invalid block type');
           if (kind === 0) {
             toByteBoundary();
             step = Step.storedLength;
@@ -270,7 +270,7 @@ export function inflateRaw(emit: (bytes: Uint8Array) => void): Inflate {
             lengths.fill(value, lengthsRead, lengthsRead + repeat);
             lengthsRead += repeat;
           }
-          if (lengths[256] === 0) throw new InflateError('a block that cannot end');
+          if (lengths[256] === 0) throw new InflateError('missing end-of-block code');
           literals = made(huffmanCode(lengths.subarray(0, literalCount), true));
           distances = made(huffmanCode(lengths.subarray(literalCount), true));
           step = Step.symbol;
@@ -291,7 +291,7 @@ export function inflateRaw(emit: (bytes: Uint8Array) => void): Inflate {
           compressed = true;
           if (symbol < 256) window.bytes[window.place++] = symbol;
           else {
-            if (symbol > 285) throw new InflateError('a length that does not exist');
+            if (symbol > 285) throw new InflateError('invalid length code');
             matchLength = symbol;
             step = Step.lengthBits;
           }
@@ -309,7 +309,7 @@ export function inflateRaw(emit: (bytes: Uint8Array) => void): Inflate {
           if (entry < 0) return at;
           take(entry & 15);
           distanceSymbol = entry >>> 4;
-          if (distanceSymbol > 29) throw new InflateError('a distance that does not exist');
+          if (distanceSymbol > 29) throw new InflateError('invalid distance code');
           step = Step.distanceBits;
           break;
         }
@@ -341,7 +341,7 @@ export function inflateRaw(emit: (bytes: Uint8Array) => void): Inflate {
 }
 
 function made(code: HuffmanCode | undefined): HuffmanCode {
-  if (code === undefined) throw new InflateError('code lengths that make no code');
+  if (code === undefined) throw new InflateError('invalid code lengths');
   return code;
 }
 
@@ -353,6 +353,6 @@ function bitsAt(input: DataView, position: number): number {
 /** Decodes a code that is not in the fast table, from at least 15 bits. */
 function longCode(code: HuffmanCode, next: number): number {
   const entry = decodeSlowly(code, next, 15);
-  if (entry < 0) throw new InflateError('a code that does not exist');
+  if (entry < 0) throw new InflateError('invalid Huffman code');
   return entry;
 }

@@ -102,7 +102,7 @@ export function problem(facts: SnapshotProblemFacts): SnapshotProblem {
 function sentence(p: SnapshotProblemFacts): string {
   switch (p.code) {
     case 'empty':
-      return 'the archive is empty; no byte came';
+      return 'the archive is empty; no data was received';
     case 'truncated': {
       const member = p.member === undefined ? '' : `, inside "${p.member}"`;
       return `the archive ends too early, at byte ${p.archiveOffset} in its ${p.within}${member}; take the snapshot again`;
@@ -116,21 +116,21 @@ function sentence(p: SnapshotProblemFacts): string {
     case 'gzip-crc':
       return 'the CRC-32 at the end does not match the data; the archive is damaged';
     case 'gzip-length':
-      return `the length at the end says ${p.expected}, the data has ${p.actual} bytes (modulo 2^32)`;
+      return `the gzip trailer declares ${p.expected} bytes, but the data has ${p.actual} bytes (modulo 2^32)`;
     case 'gzip-concatenated':
       return `a second gzip stream begins at byte ${p.archiveOffset}; a snapshot is exactly one`;
     case 'trailing-bytes':
-      return `something follows the end of the ${p.after}, at byte ${p.archiveOffset}`;
+      return `unexpected data follows the end of the ${p.after}, at byte ${p.archiveOffset}`;
     case 'not-tar':
-      return 'not a snapshot: gzip with something else than a tar in it';
+      return 'not a snapshot: the gzip stream does not contain a tar';
     case 'tar-checksum':
       return `the tar header at unpacked byte ${p.unpackedOffset} does not match its checksum`;
     case 'tar-header':
       return `the tar header at unpacked byte ${p.unpackedOffset} cannot be used: ${p.detail}`;
     case 'too-large':
       return p.bound === 'ratio'
-        ? `the archive unpacks to far more than it is (more than ${p.limit} bytes by now), as no snapshot does; reading was stopped`
-        : `more than the ${p.limit} bytes allowed (${p.bound}); raise the limit if this is meant`;
+        ? `the compression ratio is too high for a snapshot (more than ${p.limit} bytes unpacked); reading was stopped`
+        : `more than the ${p.limit} bytes allowed (${p.bound}); raise the limit if this size is expected`;
     case 'member-missing':
       return `"${p.member}" is missing`;
     case 'member-unexpected':
@@ -158,9 +158,9 @@ function sentence(p: SnapshotProblemFacts): string {
     case 'sealed-sums-malformed':
       return `SHA256SUMS.sealed: ${p.detail}`;
     case 'sealed-sums-refused':
-      return 'the unseal key does not open SHA256SUMS.sealed; the snapshot is of another cluster or from before a rekey';
+      return 'the unseal key does not decrypt SHA256SUMS.sealed; the snapshot is of another cluster or from before a rekey';
     case 'sealed-sums-mismatch':
-      return 'SHA256SUMS.sealed opens with the unseal key and holds other sums; SHA256SUMS was changed';
+      return 'the unseal key decrypts SHA256SUMS.sealed, but it contains different checksums; SHA256SUMS was changed';
     case 'archive-sum':
       return `the archive has another SHA-256 than expected (${p.actual}, not ${p.expected})`;
   }

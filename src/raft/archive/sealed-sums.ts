@@ -41,7 +41,7 @@ export async function openSealedSums(
   const sealed = bytesOf(Blob.ciphertext);
   const byKms = bytesOf(Blob.iv) !== undefined || (bytesOf(Blob.keyInfo)?.length ?? 0) > 0;
   const malformed = (detail: string) => problem({ code: 'sealed-sums-malformed', detail });
-  if (sealed === undefined) return malformed('not what a server writes');
+  if (sealed === undefined) return malformed('not in the format that servers write');
   if (sealed.length < nonceBytes + tagBytes && !byKms) return malformed('too short to be sealed');
   try {
     const iv = sealed.slice(0, nonceBytes);
@@ -50,7 +50,7 @@ export async function openSealedSums(
   } catch {
     if (byKms)
       return malformed(
-        'sealed by a key service (auto-unseal); only a server with that seal can open it, or openSnapshot',
+        'encrypted by a KMS (auto-unseal); only a server with that seal, or openSnapshot, can decrypt it',
       );
     return problem({ code: 'sealed-sums-refused' });
   }

@@ -16,14 +16,16 @@ export function parseSha256Sums(text: string): {
   const problems: SnapshotProblem[] = [];
   const lines = text.split('\n');
   if (lines.pop() !== '') {
-    problems.push(problem({ code: 'sums-line', line: lines.length + 1, detail: 'it does not end' }));
+    problems.push(
+      problem({ code: 'sums-line', line: lines.length + 1, detail: 'it does not end with a newline' }),
+    );
   }
   for (const [at, line] of lines.entries()) {
     const refuse = (detail: string) => problems.push(problem({ code: 'sums-line', line: at + 1, detail }));
     const [, sum, name] = /^([0-9a-f]{64}) {2}(.+)$/.exec(line) ?? [];
     const member = summed.find(known => known === name);
     if (sum === undefined) refuse('not 64 lower-case hex digits, two spaces and a name');
-    else if (member === undefined) refuse('it speaks of a file that a snapshot does not have');
+    else if (member === undefined) refuse('it names a file that a snapshot does not have');
     else if (sums.has(member)) refuse(`"${member}" has a line already`);
     else sums.set(member, sum);
     if (problems.length > 8) break;

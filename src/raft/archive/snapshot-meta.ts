@@ -55,7 +55,8 @@ function metaOf(json: unknown): SnapshotMeta {
     throw new MetaError(`${name} is not a whole number`);
   };
   const version = count('Version');
-  if (version > 1) throw new MetaError(`Version ${version} is newer than what can be read here (1)`);
+  if (version > 1)
+    throw new MetaError(`Version ${version} is not supported; the newest supported version is 1`);
   if (typeof fields.ID !== 'string') throw new MetaError('ID is not a string');
   const servers = fieldsOf(fields.Configuration, 'Configuration').Servers ?? [];
   if (!Array.isArray(servers)) throw new MetaError('Configuration.Servers is not a list');
@@ -74,7 +75,7 @@ function serverOf(json: unknown): SnapshotServer {
   const { ID, Address, Suffrage } = fieldsOf(json, 'a server');
   const suffrage = suffrages[Suffrage as number];
   if (typeof ID !== 'string' || typeof Address !== 'string' || suffrage === undefined) {
-    throw new MetaError('a server has no ID, no Address or a Suffrage that does not exist');
+    throw new MetaError('a server has no ID, no Address or an unknown Suffrage');
   }
   return { id: ID, address: Address, suffrage };
 }

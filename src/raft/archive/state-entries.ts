@@ -91,10 +91,10 @@ export function stateReader(options: {
     runLeft = length;
     run = undefined;
     if (field === Field.key) {
-      if (length > longestKey) throw new StateError('a key longer than any storage takes');
+      if (length > longestKey) throw new StateError('a key exceeds the maximum key length');
       run = [];
     } else if (field === Field.value && (key === undefined || isWanted)) {
-      if (length > maxValueBytes) throw new StateError(`a value past the bound of ${maxValueBytes} bytes`);
+      if (length > maxValueBytes) throw new StateError(`a value exceeds the limit of ${maxValueBytes} bytes`);
       run = [];
     }
     part = Part.run;
@@ -147,7 +147,7 @@ export function stateReader(options: {
         number = 0;
         scale = 1;
         endNumber(whole);
-      } else if (scale > 2 ** 45) throw new StateError('a length that no record has');
+      } else if (scale > 2 ** 45) throw new StateError('invalid record length');
     }
   }
 

@@ -69,7 +69,7 @@ export function tarReader(options: {
       throw new Damaged({ code: 'tar-header', detail, unpackedOffset });
     };
     const type = String.fromCharCode(header[156] || 0x30);
-    const bytes = pax.size ?? sizeField(header) ?? refuse('its size is no number');
+    const bytes = pax.size ?? sizeField(header) ?? refuse('its size is not a number');
     const prefix = text(header, 257, 6) === 'ustar' ? text(header, 345, 155) : '';
     const name = pax.path ?? (prefix === '' ? '' : `${prefix}/`) + text(header, 0, 100);
     left = bytes;
@@ -82,7 +82,7 @@ export function tarReader(options: {
       });
     } else {
       pax = {};
-      if (type === 'L' || type === 'K') refuse('it speaks of a long name, and no file of a snapshot has one');
+      if (type === 'L' || type === 'K') refuse('it declares a long name, which no snapshot file has');
       member = name;
       sink = open({ name, bytes, type, modifiedAt: Number.parseInt(text(header, 136, 12), 8) || 0 });
     }

@@ -9,7 +9,7 @@ export function tarHeader(file: {
   readonly modifiedAt: number;
 }): Uint8Array {
   if (file.bytes >= 8 ** 11)
-    throw new InvalidInputError('entries', 'come to 8 GiB or more, past what is written here');
+    throw new InvalidInputError('entries', 'total 8 GiB or more, which is not supported');
   const block = new Uint8Array(blockBytes);
   const put = (at: number, text: string): void => {
     for (let to = 0; to < text.length; to++) block[at + to] = text.charCodeAt(to);

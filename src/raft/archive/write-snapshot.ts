@@ -57,7 +57,7 @@ export function writeArchive(
   checkSeal(unsealKey, nonce);
   checkNumber('modifiedAtMs', options.modifiedAtMs ?? 0, { min: 0, unit: 'milliseconds' });
   if ((entries[Symbol.iterator]() as unknown) === entries) {
-    throw new InvalidInputError('entries', 'can be walked only once; pass a list');
+    throw new InvalidInputError('entries', 'can be iterated only once; pass an array');
   }
   const pieces = gzipPieces(tarPieces(options, hasher), compressionOf[options.flavor]);
   return new ReadableStream<Uint8Array>({
@@ -98,7 +98,8 @@ async function* tarPieces(
     stateSum.update(record);
     yield record;
   }
-  if (written !== size) throw new InvalidInputError('entries', 'were others the second time; pass a list');
+  if (written !== size)
+    throw new InvalidInputError('entries', 'changed between the two iterations; pass an array');
   yield tarPadding(size);
 
   const lines: [SummedMember, string][] = [

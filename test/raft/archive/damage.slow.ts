@@ -189,13 +189,13 @@ describe('a gzip that says something untrue', () => {
   });
 
   it.each([
-    [2, 9, 'compression method 9 does not exist'],
-    [3, 0x20, 'flags that no writer sets'],
-    [3, 1, 'flags that no writer sets'],
-    [5, 0x10, 'a time that is one flipped bit, where servers write 0'],
-    [8, 1, 'a compression hint that does not exist'],
-    [8, 2, 'it speaks of compression where there is none'],
-    [9, 0x7f, 'a system that does not exist'],
+    [2, 9, 'unknown compression method 9'],
+    [3, 0x20, 'unexpected flags'],
+    [3, 1, 'unexpected flags'],
+    [5, 0x10, 'the time has one flipped bit; servers write 0'],
+    [8, 1, 'unknown compression hint'],
+    [8, 2, 'it has a compression hint, but the data is not compressed'],
+    [9, 0x7f, 'unknown operating system'],
   ])('is refused for byte %i of its header', async (at, value, detail) => {
     const wrong = openbao.bytes.slice();
     wrong[at] = value;
@@ -207,7 +207,7 @@ describe('a gzip that says something untrue', () => {
     wrong.set([0x1f, 0x8b, 8, 8, 0, 0, 0, 0, 0, 255]);
     for (const length of [1, 100, 10_000]) {
       const { problems } = await verifySnapshot(inPieces(wrong, length));
-      expect(problems).toMatchObject([{ code: 'gzip-header', detail: 'it does not end' }]);
+      expect(problems).toMatchObject([{ code: 'gzip-header', detail: 'it is too long' }]);
     }
   });
 });
@@ -261,14 +261,14 @@ describe('members', () => {
     '\u0080\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff',
   ])('is refused for a size that is no number', async size => {
     const problems = await problemsOf(archiveOf([{ ...meta, size }, state, sums, sealed]));
-    expect(problems).toMatchObject([{ code: 'tar-header', detail: 'its size is no number' }]);
+    expect(problems).toMatchObject([{ code: 'tar-header', detail: 'its size is not a number' }]);
   });
 
   it.each([
     ['x', Buffer.from('99 size=1\n'), 'its extended attributes cannot be read'],
     ['x', Buffer.from('10 size=x\n'), 'its extended attributes cannot be read'],
     ['x', Buffer.alloc(9000), 'its extended attributes are too long'],
-    ['L', Buffer.from('x'), 'it speaks of a long name, and no file of a snapshot has one'],
+    ['L', Buffer.from('x'), 'it declares a long name, which no snapshot file has'],
   ])('is refused for unusable attributes of type %s', async (type, data, detail) => {
     const problems = await problemsOf(archiveOf([{ name: 'attributes', data, type }, ...files]));
     expect(problems).toMatchObject([{ code: 'tar-header', detail }]);
@@ -375,7 +375,7 @@ describe('SHA256SUMS.sealed', () => {
     const data = Buffer.concat([sealed.data.subarray(0, -2), Uint8Array.of(0x2a, 4, 0x1a, 2, 0x6b, 0x31)]);
     const { problems } = await verifySnapshot(withSealed(data), { unsealKey: new Uint8Array(32) });
     expect(problems[0]?.message).toBe(
-      'SHA256SUMS.sealed: sealed by a key service (auto-unseal); only a server with that seal can open it, or openSnapshot',
+      'SHA256SUMS.sealed: encrypted by a KMS (auto-unseal); only a server with that seal, or openSnapshot, can decrypt it',
     );
   });
 });
@@ -407,7 +407,7 @@ describe('meta.json', () => {
     [
       'a newer version',
       text.replace('"Version":1', '"Version":2'),
-      'Version 2 is newer than what can be read here (1)',
+      'Version 2 is not supported; the newest supported version is 1',
     ],
     ['no index', text.replace('"Index"', '"index"'), 'Index is not a whole number'],
     ['a negative term', text.replace('"Term":3', '"Term":-3'), 'Term is not a whole number'],
@@ -424,7 +424,7 @@ describe('meta.json', () => {
     [
       'a server without an id',
       text.replace('"ID":"node1",', ''),
-      'a server has no ID, no Address or a Suffrage that does not exist',
+      'a server has no ID, no Address or an unknown Suffrage',
     ],
   ])('is refused with %s', async (_, changed, detail) => {
     expect(await problemsOf(withMeta(changed))).toMatchObject([{ code: 'meta-invalid', detail }]);

@@ -97,12 +97,12 @@ describe('inflateRaw', () => {
   });
 
   it.each([
-    ['a block of a kind that does not exist', [0x07]],
+    ['invalid block type', [0x07]],
     ['the length of a stored block does not match its complement', [0x01, 0x01, 0x00, 0x00, 0x00]],
     ['padding bits that are not zero', [0x09, 0x00, 0x00, 0xff, 0xff]],
     ['too many codes in a block header', [0xfd, 0xff, 0xff]],
     ['a match reaches back before the beginning', [0x03, 0x02, 0x00]],
-    ['code lengths that make no code', [0x05, 0x00, 0x00, 0x00]],
+    ['invalid code lengths', [0x05, 0x00, 0x00, 0x00]],
   ])('says: %s', (message, bytes) => {
     const inflate = inflateRaw(() => {});
     const push = (): number => inflate.push(Uint8Array.from([...bytes, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0]));

@@ -97,11 +97,11 @@ describe('state.bin', () => {
     ['has a field longer than its record', record(0x0a, 9, 0x61), 'a field longer than its record'],
     ['has a field without its length', record(0x0a), 'a record that ends inside a field'],
     ['is no storage', record(0x0d, 1, 2, 3, 4), 'not a storage record'],
-    ['claims a record of 2^60 bytes', new Uint8Array(9).fill(0xff), 'a length that no record has'],
+    ['claims a record of 2^60 bytes', new Uint8Array(9).fill(0xff), 'invalid record length'],
     [
       'has a key of a megabyte',
       Uint8Array.of(0xff, 0xff, 0x7f, 0x0a, 0x80, 0x80, 0x40),
-      'a key longer than any storage takes',
+      'a key exceeds the maximum key length',
     ],
   ])('is refused when it %s, although the sums fit', async (_, data, detail) => {
     const { verdict } = await inspectSnapshot(withState(data));

@@ -133,8 +133,8 @@ it('keeps the problems, and nothing else, in the JSON of the error', async () =>
   expect(JSON.parse(JSON.stringify(error))).toEqual({
     name: 'SnapshotInvalidError',
     code: 'SNAPSHOT_INVALID',
-    message: 'snapshot: the archive is empty; no byte came',
+    message: 'snapshot: the archive is empty; no data was received',
     retryable: false,
-    problems: [{ code: 'empty', message: 'the archive is empty; no byte came' }],
+    problems: [{ code: 'empty', message: 'the archive is empty; no data was received' }],
   });
 });

@@ -96,7 +96,7 @@ describe('writeSnapshot', () => {
     expect(() => writeSnapshot({ ...plain, nonce: new Uint8Array(11) })).toThrow('nonce: not 12 bytes');
     function* once(): Generator<SnapshotEntry> {}
     expect(() => writeSnapshot({ ...plain, entries: once() })).toThrow(
-      'entries: can be walked only once; pass a list',
+      'entries: can be iterated only once; pass an array',
     );
   });
 
@@ -108,7 +108,7 @@ describe('writeSnapshot', () => {
       },
     };
     await expect(bytesOf(writeSnapshot({ ...plain, entries }))).rejects.toThrow(
-      'entries: were others the second time; pass a list',
+      'entries: changed between the two iterations; pass an array',
     );
   });
 
@@ -161,7 +161,7 @@ describe('snapshotEntries', () => {
     );
     const walk = snapshotEntries(written, { maxValueBytes: 1999 }).next();
     await expect(walk).rejects.toMatchObject({
-      message: 'snapshot: state.bin at byte 8: a value past the bound of 1999 bytes',
+      message: 'snapshot: state.bin at byte 8: a value exceeds the limit of 1999 bytes',
     });
   });
 });

@@ -136,7 +136,7 @@ describe("the fake's transport", () => {
     });
     await expect(asked).rejects.toMatchObject({
       code: 'TRANSPORT_TIMEOUT',
-      message: 'no answer within 5 ms',
+      message: 'no response within 5 ms',
     });
   });
 
