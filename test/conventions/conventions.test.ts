@@ -208,13 +208,16 @@ describe('an option that protects is obeyed or refused', () => {
   const returning = allMethods.filter(
     ({ name, result }) => result !== checker.getVoidType() && !status.test(name),
   );
+  const cannotWrap =
+    'This method cannot return a wrapping token. List the fields of `data` or `auth` that it reads in ' +
+    "`needs`, or call checkOptions(options, { rejects: ['wrapTtl'] }) if the response may lack them";
   it.each(named(returning))('wrapTtl of %s', async (_, method) => {
     const outcome = await tryCall(method, {
       change: { path: [placeOfOptions(method), 'wrapTtl'], value: '1h' },
     });
     const canWrap = ['wrap_info', 'creation_path', 'body'].some(name => has(method.result, name));
     if (canWrap && !isRefused(outcome, 'wrapTtl')) expect(outcome.wrapped).toBe(true);
-    else expect(verdict(outcome, 'wrapTtl')).toBe('refused');
+    else expect(verdict(outcome, 'wrapTtl'), cannotWrap).toBe('refused');
   });
 });
 

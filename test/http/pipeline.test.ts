@@ -214,6 +214,18 @@ describe('an answer', () => {
     await expect(send({ needs: ['data.keys'] })).rejects.toMatchObject({ code: 'PROTOCOL' });
     await expect(send({ needs: ['data.keys'] })).resolves.toMatchObject({ status: 200 });
   });
+
+  test.each([
+    ['data', 'INVALID_INPUT', 0],
+    ['data.keys', 'INVALID_INPUT', 0],
+    ['auth.client_token', 'INVALID_INPUT', 0],
+    ['database', 'PROTOCOL', 1],
+    ['wrap_info.token', 'PROTOCOL', 1],
+  ])('that must have %s and be wrapped fails with %s after %i requests', async (field, code, requests) => {
+    const { send, sent } = open([{ body: {} }]);
+    await expect(send({ needs: [field], wrapTtl: '5m' })).rejects.toMatchObject({ code });
+    expect(sent).toHaveLength(requests);
+  });
 });
 
 describe('a redirect', () => {

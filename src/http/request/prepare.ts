@@ -112,8 +112,7 @@ function checkCall(call: Call, writes: boolean): void {
   checkOptions(call.query, rules.query);
   if (writes && !storesBody(call)) checkOptions(call.body, rules.body);
   if (wrapTtl !== undefined) {
-    if (call.needs?.some(field => /^(?:data|auth)\b/.test(field)))
-      checkOptions(call, { rejects: ['wrapTtl'] });
+    if (call.needs?.some(isRemovedByWrapping)) checkOptions(call, { rejects: ['wrapTtl'] });
     // Servers interpret 0 as "do not wrap".
     if (durationMs(wrapTtl, 'wrapTtl') <= 0) throw new InvalidInputError('wrapTtl', 'must be greater than 0');
   }
@@ -121,6 +120,16 @@ function checkCall(call: Call, writes: boolean): void {
   if (answerTimeoutMs !== undefined) checkTimeLimit('answerTimeoutMs', answerTimeoutMs);
   if (maxAnswerBytes !== undefined)
     checkNumber('maxAnswerBytes', maxAnswerBytes, { unit: 'bytes', max: Number.POSITIVE_INFINITY });
+}
+
+/**
+ * Returns whether a wrapped response lacks this field, because the server moves `data` and `auth` into the
+ * wrapping token. A request that needs such a field could only fail with `wrapTtl`, and would do so after the
+ * server had issued the secret, so it is rejected before it is sent.
+ */
+function isRemovedByWrapping(field: string): boolean {
+  const [topLevel] = field.split('.');
+  return topLevel === 'data' || topLevel === 'auth';
 }
 
 /** The body of these routes is the caller's own data, whose fields can have any name. */

@@ -37,7 +37,10 @@ export interface CallOptions {
 /** Options of {@link VaultClient.request}. */
 export interface RequestOptions extends CallOptions {
   readonly headers?: Readonly<Record<string, string>> | undefined;
-  /** Wraps the response in a wrapping token with this TTL, for example `5m`. */
+  /**
+   * Wraps the response in a wrapping token with this TTL, for example `5m`. A wrapped response has no `data`
+   * and no `auth`, so a request whose {@link needs} lists a field of either is rejected with `INVALID_INPUT`.
+   */
   readonly wrapTtl?: string | undefined;
   /** Whether a failed request may be retried. Default: `safe` for GET, LIST and SCAN, otherwise `unsent`. */
   readonly repeat?: Repeat | undefined;
