@@ -1,4 +1,4 @@
-/** What every room needs and none owns: errors, secrets, time, durations, JSON, bytes. Knows no protocol. */
+/** Shared utilities that depend on no protocol: errors, secrets, time, durations, JSON and bytes. */
 export { concatBytes, fromBase64, toBase64, toHex } from './bytes.ts';
 export { checkInteger, checkNumber, checkTimeLimit, type NumberRange } from './check-number.ts';
 export { type Clock, clockJumps, dateOf, longestTimerMs, type Random, systemClock } from './clock.ts';

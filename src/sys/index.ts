@@ -1,4 +1,4 @@
-/** The server: one method of `vault.sys` for each request. Procedures of several steps are in `seal` and `lifecycle`. */
+/** The system backend: one method of `vault.sys` per request. Procedures are in `seal` and `lifecycle`. */
 export { AuditDevicesApi } from './audit.ts';
 export { AuthMethodsApi } from './auth-methods.ts';
 export { CapabilitiesApi } from './capabilities.ts';

@@ -5,9 +5,9 @@ import { Damaged, problem, type SnapshotProblem, type TruncatedWithin } from './
 
 /** The outer layer: exactly one gzip stream (RFC 1952), read as it arrives. */
 export interface GzipReader {
-  /** Takes in a piece. Throws {@link Damaged} where nothing more can be learnt from the rest. */
+  /** Consumes a chunk. Throws {@link Damaged} if the damage makes the rest of the stream unreadable. */
   push(bytes: Uint8Array): void;
-  /** Where the bytes ended, when that was too early. */
+  /** Returns the part in which the input was truncated, or `undefined` if the stream is complete. */
   truncatedWithin(): TruncatedWithin | undefined;
   /** False when all data is in stored blocks, as OpenBao from 2.6 on writes it. */
   readonly compressed: boolean;
@@ -15,7 +15,7 @@ export interface GzipReader {
 
 const Part = { header: 0, data: 1, trailer: 2, end: 3 } as const;
 
-/** No name, comment and extra field together come near this. */
+/** A real header stays far below this size, even with a name, a comment and an extra field. */
 const longestHeader = 4096;
 
 export function gzipReader(options: {
@@ -37,7 +37,7 @@ export function gzipReader(options: {
     emit(bytes);
   });
 
-  /** Puts `bytes` behind what is held. Only a few bytes of a piece are ever held. */
+  /** Appends `bytes` to the buffer, which never holds more than a small part of a chunk. */
   function hold(bytes: Uint8Array): void {
     held = concatBytes([held, bytes]);
   }
@@ -53,7 +53,7 @@ export function gzipReader(options: {
           at += held.length - before;
           offset += held.length - before;
           if (held.length >= longestHeader)
-            throw new Damaged({ code: 'gzip-header', detail: 'it does not end' });
+            throw new Damaged({ code: 'gzip-header', detail: 'it is too long' });
           continue;
         }
         claimsCompression = held[8] !== 0 && held[9] === 255;
@@ -102,9 +102,12 @@ export function gzipReader(options: {
     if (length !== actualLength) {
       report(problem({ code: 'gzip-length', expected: length, actual: actualLength }));
     }
-    // zlib sets a hint on stored data too, and names a system; Go, which writes snapshots, does neither
+    // A compression hint on stored data indicates a damaged header. zlib writes that too, but then also names
+    // an operating system. Go, which writes the snapshots, sets neither.
     if (claimsCompression && !inflate.compressed) {
-      report(problem({ code: 'gzip-header', detail: 'it speaks of compression where there is none' }));
+      report(
+        problem({ code: 'gzip-header', detail: 'it has a compression hint, but the data is not compressed' }),
+      );
     }
   }
 
@@ -135,9 +138,9 @@ export function gzipReader(options: {
 const Flag = { text: 1, headerCrc: 2, extra: 4, name: 8, comment: 16, reserved: 0xe0 } as const;
 
 /**
- * The length of the header `bytes` begins with; undefined while more bytes are needed. What no writer sets is
- * refused, because every header bit is then one whose change is noticed: servers write flags 0, time 0,
- * hint 0 and system 255.
+ * Returns the length of the gzip header at the start of `bytes`, or `undefined` if more bytes are needed.
+ * Values that no gzip writer produces are rejected, so that a flip of any header bit is detected: servers
+ * write flags 0, time 0, compression hint 0 and operating system 255.
  */
 function headerLength(bytes: Uint8Array): number | undefined {
   if (bytes[0] !== 0x1f || (bytes.length > 1 && bytes[1] !== 0x8b)) {
@@ -148,15 +151,14 @@ function headerLength(bytes: Uint8Array): number | undefined {
   const refuse = (detail: string): never => {
     throw new Damaged({ code: 'gzip-header', detail });
   };
-  if (method !== 8) refuse(`compression method ${method} does not exist`);
-  if ((flags & (Flag.reserved | Flag.text)) !== 0) refuse('flags that no writer sets');
+  if (method !== 8) refuse(`unknown compression method ${method}`);
+  if ((flags & (Flag.reserved | Flag.text)) !== 0) refuse('unexpected flags');
   const time = new DataView(bytes.buffer, bytes.byteOffset).getUint32(4, true);
-  if (time !== 0 && (time & (time - 1)) === 0)
-    refuse('a time that is one flipped bit, where servers write 0');
+  if (time !== 0 && (time & (time - 1)) === 0) refuse('the time has one flipped bit; servers write 0');
   const hint = bytes[8] as number;
-  if (hint !== 0 && hint !== 2 && hint !== 4) refuse('a compression hint that does not exist');
+  if (hint !== 0 && hint !== 2 && hint !== 4) refuse('unknown compression hint');
   const system = bytes[9] as number;
-  if (system > 19 && system !== 255) refuse('a system that does not exist');
+  if (system > 19 && system !== 255) refuse('unknown operating system');
 
   let at = 10;
   if (flags & Flag.extra) {

@@ -1,7 +1,7 @@
 /** The four files of a snapshot, in the order the servers write them. */
 export type SnapshotMemberName = 'meta.json' | 'state.bin' | 'SHA256SUMS' | 'SHA256SUMS.sealed';
 
-/** Where in its layers an archive ended too early. */
+/** The part of an archive in which it was truncated. */
 export type TruncatedWithin =
   | 'gzip-header'
   | 'gzip-data'
@@ -12,16 +12,16 @@ export type TruncatedWithin =
   | 'tar-end';
 
 /**
- * One reason why a snapshot is refused, as a closed set told apart by `code`. Offsets count bytes from 0:
- * `archiveOffset` in the file as it is, `unpackedOffset` in the tar inside it.
+ * One reason why a snapshot is invalid, as a union that is discriminated by `code`. Offsets count bytes from
+ * 0: `archiveOffset` in the compressed file, and `unpackedOffset` in the tar inside it.
  */
 export type SnapshotProblem = { readonly message: string } & SnapshotProblemFacts;
 
-/** Every reason with its own facts; {@link SnapshotProblem} adds the words for people. */
+/** The details of each problem. {@link SnapshotProblem} adds a human-readable message. */
 export type SnapshotProblemFacts =
-  /** No byte came at all. */
+  /** The input contained no bytes. */
   | { readonly code: 'empty' }
-  /** The bytes ended before the archive did. `member` is the file that was being read, if any. */
+  /** The input ended before the end of the archive. `member` is the file that was being read, if any. */
   | {
       readonly code: 'truncated';
       readonly within: TruncatedWithin;
@@ -29,27 +29,30 @@ export type SnapshotProblemFacts =
       readonly archiveOffset: number;
       readonly unpackedOffset: number;
     }
-  /** `looksLike` is a guess from the first bytes. */
+  /** The input is not gzip. `looksLike` is a guess based on its first bytes. */
   | { readonly code: 'not-gzip'; readonly looksLike: 'json' | 'html' | 'tar' | 'unknown' }
-  /** Begins like gzip, with a header no writer of snapshots makes. */
+  /** The input begins like gzip, but has a header that no snapshot writer produces. */
   | { readonly code: 'gzip-header'; readonly detail: string }
   | { readonly code: 'gzip-data'; readonly detail: string; readonly archiveOffset: number }
   | { readonly code: 'gzip-crc'; readonly expected: number; readonly actual: number }
-  /** The length in the trailer, which counts modulo 2^32. */
+  /** The length in the gzip trailer, which is stored modulo 2^32, does not match the data. */
   | { readonly code: 'gzip-length'; readonly expected: number; readonly actual: number }
   /** A second gzip stream follows the first. */
   | { readonly code: 'gzip-concatenated'; readonly archiveOffset: number }
-  /** Something follows the end of the gzip stream, or of the tar in it. */
+  /** Extra bytes follow the end of the gzip stream, or of the tar in it. */
   | { readonly code: 'trailing-bytes'; readonly after: 'gzip' | 'tar'; readonly archiveOffset: number }
   | { readonly code: 'not-tar' }
   | { readonly code: 'tar-checksum'; readonly unpackedOffset: number }
   | { readonly code: 'tar-header'; readonly detail: string; readonly unpackedOffset: number }
-  /** A bound was reached: `ratio` is the one against archives that unpack to far more than they are. */
+  /**
+   * A size limit was exceeded. `ratio` is the limit on the compression ratio, which protects against
+   * decompression bombs.
+   */
   | { readonly code: 'too-large'; readonly bound: 'archive' | 'unpacked' | 'ratio'; readonly limit: number }
   | { readonly code: 'member-missing'; readonly member: SnapshotMemberName }
   | { readonly code: 'member-unexpected'; readonly member: string }
   | { readonly code: 'member-duplicated'; readonly member: SnapshotMemberName }
-  /** The right name on a link, a folder or a device. */
+  /** A member has an expected name, but is a link, a directory or a device. */
   | { readonly code: 'member-type'; readonly member: SnapshotMemberName; readonly type: string }
   | {
       readonly code: 'member-too-large';
@@ -59,9 +62,9 @@ export type SnapshotProblemFacts =
     }
   /** A line of SHA256SUMS, counted from 1, that is not `<64 hex digits>  <name>`. */
   | { readonly code: 'sums-line'; readonly line: number; readonly detail: string }
-  /** SHA256SUMS does not speak of this file. */
+  /** SHA256SUMS has no line for this file. */
   | { readonly code: 'sums-missing'; readonly member: 'meta.json' | 'state.bin' }
-  /** The file is not the one that was summed. */
+  /** The file does not match its checksum. */
   | {
       readonly code: 'sum-mismatch';
       readonly member: 'meta.json' | 'state.bin';
@@ -69,21 +72,29 @@ export type SnapshotProblemFacts =
       readonly actual: string;
     }
   | { readonly code: 'meta-invalid'; readonly detail: string }
-  /** `Size` in meta.json against the bytes of state.bin. */
+  /** `Size` in meta.json differs from the size of state.bin. */
   | { readonly code: 'size-mismatch'; readonly expected: number; readonly actual: number }
-  /** A record of state.bin that cannot be read. Found only where records are read at all. */
+  /** A record of state.bin cannot be parsed. Only functions that read the records detect this. */
   | { readonly code: 'state-invalid'; readonly detail: string; readonly stateOffset: number }
   | { readonly code: 'sealed-sums-empty' }
-  /** SHA256SUMS.sealed is not what a server writes, or was sealed by a KMS and needs that to open. */
+  /**
+   * SHA256SUMS.sealed is not in the servers' format, or was encrypted by a KMS and can be decrypted only by
+   * that KMS.
+   */
   | { readonly code: 'sealed-sums-malformed'; readonly detail: string }
-  /** The unseal key does not open SHA256SUMS.sealed: other keys, another cluster, or damage. */
+  /**
+   * The unseal key does not decrypt SHA256SUMS.sealed. It is from another key generation or cluster, or the
+   * file is damaged.
+   */
   | { readonly code: 'sealed-sums-refused' }
-  /** It opened, and holds other sums than SHA256SUMS. */
+  /** SHA256SUMS.sealed was decrypted, but its checksums differ from those in SHA256SUMS. */
   | { readonly code: 'sealed-sums-mismatch' }
-  /** The archive is not the one whose SHA-256 the caller knows. */
+  /** The SHA-256 of the archive differs from `expectedSha256`. */
   | { readonly code: 'archive-sum'; readonly expected: string; readonly actual: string };
 
-/** Adds the sentence for people. It never holds bytes of the archive but short names of members. */
+/**
+ * Adds the human-readable message. It never contains data from the archive, except for short member names.
+ */
 export function problem(facts: SnapshotProblemFacts): SnapshotProblem {
   return { ...facts, message: sentence(facts) };
 }
@@ -91,7 +102,7 @@ export function problem(facts: SnapshotProblemFacts): SnapshotProblem {
 function sentence(p: SnapshotProblemFacts): string {
   switch (p.code) {
     case 'empty':
-      return 'the archive is empty; no byte came';
+      return 'the archive is empty; no data was received';
     case 'truncated': {
       const member = p.member === undefined ? '' : `, inside "${p.member}"`;
       return `the archive ends too early, at byte ${p.archiveOffset} in its ${p.within}${member}; take the snapshot again`;
@@ -105,21 +116,21 @@ function sentence(p: SnapshotProblemFacts): string {
     case 'gzip-crc':
       return 'the CRC-32 at the end does not match the data; the archive is damaged';
     case 'gzip-length':
-      return `the length at the end says ${p.expected}, the data has ${p.actual} bytes (modulo 2^32)`;
+      return `the gzip trailer declares ${p.expected} bytes, but the data has ${p.actual} bytes (modulo 2^32)`;
     case 'gzip-concatenated':
       return `a second gzip stream begins at byte ${p.archiveOffset}; a snapshot is exactly one`;
     case 'trailing-bytes':
-      return `something follows the end of the ${p.after}, at byte ${p.archiveOffset}`;
+      return `unexpected data follows the end of the ${p.after}, at byte ${p.archiveOffset}`;
     case 'not-tar':
-      return 'not a snapshot: gzip with something else than a tar in it';
+      return 'not a snapshot: the gzip stream does not contain a tar';
     case 'tar-checksum':
       return `the tar header at unpacked byte ${p.unpackedOffset} does not match its checksum`;
     case 'tar-header':
       return `the tar header at unpacked byte ${p.unpackedOffset} cannot be used: ${p.detail}`;
     case 'too-large':
       return p.bound === 'ratio'
-        ? `the archive unpacks to far more than it is (more than ${p.limit} bytes by now), as no snapshot does; reading was stopped`
-        : `more than the ${p.limit} bytes allowed (${p.bound}); raise the limit if this is meant`;
+        ? `the compression ratio is too high for a snapshot (more than ${p.limit} bytes unpacked); reading was stopped`
+        : `more than the ${p.limit} bytes allowed (${p.bound}); raise the limit if this size is expected`;
     case 'member-missing':
       return `"${p.member}" is missing`;
     case 'member-unexpected':
@@ -147,9 +158,9 @@ function sentence(p: SnapshotProblemFacts): string {
     case 'sealed-sums-malformed':
       return `SHA256SUMS.sealed: ${p.detail}`;
     case 'sealed-sums-refused':
-      return 'the unseal key does not open SHA256SUMS.sealed; the snapshot is of another cluster or from before a rekey';
+      return 'the unseal key does not decrypt SHA256SUMS.sealed; the snapshot is of another cluster or from before a rekey';
     case 'sealed-sums-mismatch':
-      return 'SHA256SUMS.sealed opens with the unseal key and holds other sums; SHA256SUMS was changed';
+      return 'the unseal key decrypts SHA256SUMS.sealed, but it contains different checksums; SHA256SUMS was changed';
     case 'archive-sum':
       return `the archive has another SHA-256 than expected (${p.actual}, not ${p.expected})`;
   }
@@ -162,7 +173,7 @@ const guess = {
   unknown: '',
 } as const;
 
-/** Ends the reading of an archive from any depth. Caught by the verifier, never seen by a caller. */
+/** Aborts the reading of an archive from any layer. The verifier catches it, so callers never see it. */
 export class Damaged extends Error {
   readonly problem: SnapshotProblem;
 
