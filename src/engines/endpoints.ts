@@ -8,7 +8,7 @@ import type { Requester } from '../routes.ts';
 
 type Parts = Omit<Call, 'route'>;
 
-/** Sends the requests of one engine or page of the API, and takes the answers out of their envelopes. */
+/** Sends the requests of one engine or API section, and extracts the data from the responses. */
 export class Endpoints {
   readonly #vault: Requester;
   readonly #params: Call['params'];
@@ -24,7 +24,7 @@ export class Endpoints {
     return describeRequest({ route, params: { ...this.#params, ...params } });
   }
 
-  /** Returns the status, and the envelope if the answer has one. */
+  /** Returns the status, and the envelope if the response has one. */
   async send<Data>(
     route: string,
     parts: Parts = {},
@@ -38,28 +38,28 @@ export class Endpoints {
     return { ...(body as Envelope<Data> | undefined), status };
   }
 
-  /** Returns the `data` of an answer that must have some. */
+  /** Returns the `data` of a response, which must have some. */
   async data<Data>(route: string, parts?: Parts): Promise<Data> {
     return (await this.send<Data>(route, { needs: ['data'], ...parts })).data as Data;
   }
 
-  /** Returns one field of `data`, which the answer must have. */
+  /** Returns one field of `data`, which the response must have. */
   async field<Value = string>(name: string, route: string, parts?: Parts): Promise<Value> {
     const data = await this.data<Record<string, Value>>(route, { ...parts, needs: [`data.${name}`] });
     return data[name] as Value;
   }
 
-  /** Sends a write or a delete that ends in the same state when it is repeated. It returns nothing to wrap. */
+  /** Sends an idempotent write or delete. `wrapTtl` is ignored, because there is no result to wrap. */
   async set(route: string, parts?: Parts): Promise<void> {
     await this.send(route, { ...parts, wrapTtl: undefined, repeat: 'safe' });
   }
 
-  /** Returns the names of a list without pages; `[]` if there are none. */
+  /** Returns the names of an unpaginated list, or `[]` if there are none. */
   list(route: string, parts?: Parts): Promise<readonly string[]> {
     return listKeys(this.#keys(route, parts));
   }
 
-  /** Returns all names of a list that OpenBao may cut into pages. */
+  /** Returns all names of a list that OpenBao may paginate. */
   listPages(route: string, options?: ListOptions): Promise<readonly string[]> {
     return listPages(this.#vault, query => this.#keys(route, { ...options, query }), options, route);
   }

@@ -1,4 +1,7 @@
-/** Secrets engines and parts of `sys/` that few programs need: a function each, so that a bundle has only those it calls. */
+/**
+ * Secrets engines and less common `sys/` APIs. Each is a separate function, so that a bundle contains only
+ * those that it calls.
+ */
 
 export {
   type BackgroundWorkOptions,

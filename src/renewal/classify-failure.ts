@@ -2,7 +2,7 @@ import { isVaultError, type VaultErrorCode } from '../core/errors.ts';
 import type { PermissionDeniedError } from '../http/errors/error-from-response.ts';
 import type { Failure } from './state.ts';
 
-/** The server answered, and refuses. */
+/** The codes with which a healthy server rejects a request. */
 const refusals: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
   'PERMISSION_DENIED',
   'INVALID_REQUEST',
@@ -10,11 +10,11 @@ const refusals: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
   'UNSUPPORTED_BY_SERVER',
 ]);
 
-/** Returns what a failed login means for the next one. */
+/** Classifies a failed login, which decides whether and when the next one is attempted. */
 export function classifyLogin(error: unknown): Failure {
   if (!isVaultError(error)) return { kind: 'transient', code: 'LOGIN_FAILED' };
   const { code } = error;
-  // `CredentialsError` and `MfaRequiredError` say themselves what helps.
+  // `CredentialsError` and `MfaRequiredError` state in `remedy` whether another attempt can help.
   if ('remedy' in error) return { kind: error.remedy === 'none' ? 'hopeless' : 'unchanged', code };
   if (code === 'CREDENTIALS_REJECTED') return { kind: 'rejected', code };
   if (code === 'INVALID_INPUT') return { kind: 'unchanged', code };
@@ -25,7 +25,7 @@ export function classifyLogin(error: unknown): Failure {
   return { kind: 'transient', code, retryAfterMs: retryAfterOf(error) };
 }
 
-/** Returns what a failed renewal means: the token cannot be renewed at all, or not now. */
+/** Classifies a failed renewal as permanent (the token cannot be renewed) or transient. */
 export function classifyRenewal(error: unknown): Failure {
   if (!isVaultError(error)) return { kind: 'transient', code: 'SERVER_ERROR' };
   const { code } = error;
@@ -35,9 +35,9 @@ export function classifyRenewal(error: unknown): Failure {
 }
 
 /**
- * Tells whether a request failed because its token is dead: revoked, expired, or from another cluster. A policy that
- * denies a path answers with a list (`1 error occurred: ...`). For a dead token the answer is only `permission denied`,
- * or has `invalid token` in the list from Vault 1.17 on.
+ * Returns whether a request failed because its token is invalid: revoked, expired, or from another cluster.
+ * If a policy denies the path, the server responds with a list (`1 error occurred: ...`). For an invalid
+ * token it responds with a bare `permission denied` or, from Vault 1.17 on, with `invalid token` in the list.
  */
 export function isDeadTokenError(error: unknown): boolean {
   if (!isVaultError(error, 'PERMISSION_DENIED')) return false;

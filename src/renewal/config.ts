@@ -1,19 +1,22 @@
 export interface RenewalConfig {
-  /** From 0 up to 1: spreads processes, so that they do not renew at the same moment. */
+  /** A number from 0 up to 1 that shifts the renewal time, so that processes do not all renew at once. */
   readonly phase: number;
-  /** The lifetime to ask for at a renewal. Without it, the server decides. */
+  /** The TTL to request at a renewal. Without it, the server decides. */
   readonly incrementMs: number | undefined;
-  /** The longest delay after a first failure. It doubles with each further one; the delay is random below it. */
+  /**
+   * The backoff limit after the first failure. It doubles with each failure, and the delay is random below
+   * it.
+   */
   readonly baseDelayMs: number;
-  /** The longest delay after any number of failures. */
+  /** The backoff limit after any number of failures. */
   readonly maxDelayMs: number;
-  /** The same while requests wait for a token. */
+  /** The backoff limit while requests are waiting for a token. */
   readonly maxDelayWantedMs: number;
   /** The first delay after a login that was denied, perhaps by a lockout. */
   readonly deniedMinMs: number;
-  /** The longest delay after such logins. */
+  /** The maximum delay after denied logins. */
   readonly deniedMaxMs: number;
-  /** The longest time for one login, renewal or lookup. */
+  /** The timeout of one login, renewal or lookup. */
   readonly operationMs: number;
   /** Replaces `operationMs` for logins. */
   readonly loginMs?: number | undefined;

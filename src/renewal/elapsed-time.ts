@@ -1,6 +1,6 @@
 import { type Clock, clockJumps } from '../core/clock.ts';
 
-/** A steady time that also counts the time for which the machine slept, as the server's clock does. */
+/** A monotonic time that also counts the time for which the machine was suspended, as the server does. */
 export class ElapsedTime {
   readonly #readClocks: ReturnType<typeof clockJumps>;
   #seenMs = 0;
@@ -10,7 +10,7 @@ export class ElapsedTime {
     this.#readClocks = clockJumps(clock);
   }
 
-  /** How far this time was ahead of the steady clock when it was last read. */
+  /** How far this time was ahead of the monotonic clock when it was last read. */
   get sleptMs(): number {
     return Math.max(this.#seenMs, this.#reportedMs);
   }
@@ -21,7 +21,7 @@ export class ElapsedTime {
     return nowMs + this.sleptMs;
   }
 
-  /** Adds a jump that a session noticed. One that both notice counts once. */
+  /** Adds a clock jump that a session detected. A jump that this class also detected is counted only once. */
   report(jumpedMs: number): void {
     this.#reportedMs += jumpedMs;
   }

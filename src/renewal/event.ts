@@ -7,9 +7,9 @@ interface EventParts {
   tick: object;
   /** A request needs a token and there is none. */
   wanted: object;
-  /** The source of the credentials reports that it has others now. */
+  /** The source of the credentials reports that they have changed. */
   changed: object;
-  /** Asks for a login whatever the state. With `changed`, it is repeated until it succeeds. */
+  /** Forces a login in any state. With the reason `changed`, the login is retried until it succeeds. */
   ask: { readonly reason?: 'changed' };
   close: object;
   loginDone: { readonly work: number; readonly grant: Grant };
@@ -18,7 +18,7 @@ interface EventParts {
   renewFailed: { readonly work: number; readonly failure: Failure };
   /** A request with this token got a 403. */
   refused: { readonly serial: number };
-  /** This token is known to be dead. */
+  /** This token is known to be invalid. */
   lost: { readonly serial: number };
   /** A token was looked up. `alive` is `undefined` if the lookup itself failed. */
   probeDone: {
@@ -26,9 +26,9 @@ interface EventParts {
     readonly alive: boolean | undefined;
     readonly grant: Pick<Grant, 'sentMs' | 'ttlMs'> | undefined;
   };
-  /** A request spent one use of the token; `uses` are left. */
+  /** A request consumed one use of the token. `uses` is the number that remains. */
   spent: { readonly serial: number; readonly uses: number };
-  /** The wall clock ran ahead of the steady clock: the machine slept, or someone set its time. */
+  /** The wall clock ran ahead of the monotonic clock: the machine was suspended, or its time was set. */
   jumped: { readonly byMs: number };
 }
 
@@ -44,30 +44,30 @@ export type EventOf<Type extends keyof EventParts> = EventBase & { readonly type
 
 export type RenewalEvent = { [Type in keyof EventParts]: EventOf<Type> }[keyof EventParts];
 
-/** An event without the time and the random number, which whoever runs the machine adds. */
+/** An event without the time and the random number, which the runner of the state machine adds. */
 export type PlainRenewalEvent = RenewalEvent extends infer Each
   ? Each extends RenewalEvent
     ? Omit<Each, keyof EventBase>
     : never
   : never;
 
-/** What whoever runs the machine has to do now. */
+/** An action that the runner of the state machine must perform. */
 export type RenewalEffect =
   | { readonly type: 'login'; readonly work: number; readonly reason: LoginReason }
   | { readonly type: 'renew'; readonly work: number; readonly serial: number }
-  /** Abort the login or renewal of this number; its result no longer counts. */
+  /** Abort the login or renewal with this id, and ignore its result. */
   | { readonly type: 'abort'; readonly work: number }
-  /** Look this token up, and answer with `probeDone`. */
+  /** Look this token up, and report the result with `probeDone`. */
   | { readonly type: 'probe'; readonly serial: number }
-  /** What the lookup found; `undefined` if it could not tell. */
+  /** The result of the lookup. `alive` is `undefined` if it was inconclusive. */
   | { readonly type: 'verdict'; readonly serial: number; readonly alive: boolean | undefined }
   /** Use the token that the login just returned. */
   | { readonly type: 'adopt'; readonly serial: number; readonly reason: LoginReason }
-  /** Stop using this token, and revoke it if it is still alive. */
+  /** Stop using this token, and revoke it if it is still valid. */
   | { readonly type: 'retire'; readonly serial: number; readonly alive: boolean }
   /** Revoke the token that just arrived: nobody needs it any more. */
   | { readonly type: 'discard' }
-  /** Reject the requests that wait: there will be no token for now. */
+  /** Reject the waiting requests, because there will be no token for now. */
   | { readonly type: 'refuseCallers' }
   | { readonly type: 'timedOut'; readonly kind: 'login' | 'renew'; readonly reason: LoginReason }
   | { readonly type: 'expired' | 'lost' };
@@ -77,7 +77,7 @@ export interface Step {
   readonly effects: readonly RenewalEffect[];
 }
 
-/** One step while it is worked out: a copy of the state to change, and the effects so far. */
+/** The working data of one step: a mutable copy of the state, and the effects collected so far. */
 export interface Context {
   readonly draft: { -readonly [Key in keyof RenewalState]: RenewalState[Key] };
   readonly effects: RenewalEffect[];

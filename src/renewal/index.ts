@@ -1,2 +1,2 @@
-/** When to renew, replace or give up what has a lifetime: tokens and leases. Has no timer, and sends nothing. */
+/** Decides when to renew, replace or drop tokens and leases. It has no timers and sends no requests. */
 export type { LoginReason } from './state.ts';

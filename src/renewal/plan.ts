@@ -12,14 +12,14 @@ import {
 } from './state.ts';
 
 /**
- * The part of its lifetime after which a token is renewed: 60 to 73 percent. Each process has its own `phase`, so that
- * many of them do not renew at the same moment.
+ * Returns the fraction of its TTL after which a token is renewed: 60 to 73 percent. Each process has its own
+ * `phase`, so that many of them do not renew at the same moment.
  */
 export function renewalFraction(phase: number): number {
   return 0.6 + phase * (2 / 15);
 }
 
-/** The time after which a token that could not be renewed is replaced by a login: 85 percent of its lifetime. */
+/** Returns when to stop retrying a renewal and log in instead: after 85 percent of the token's TTL. */
 export function lastCallMs({ sentMs, ttlMs }: HeldToken): number {
   return sentMs + ttlMs * 0.85;
 }
@@ -43,14 +43,14 @@ export function planNext(context: Context, token: HeldToken, earliestMs = 0): vo
   else if (token.replaceable) planLogin(context, plan.atMs, plan.reason);
 }
 
-/** Plans a login from `atMs` on. If one is running already, it is enough. */
+/** Schedules a login for `atMs`, unless one is already running. */
 export function planLogin(context: Context, atMs: number, reason: LoginReason): void {
   const { draft } = context;
   if (draft.work?.kind === 'login') return;
   draft.plan = stuck(draft) ? noPlan : { atMs, action: 'login', reason };
 }
 
-/** Plans renewals of the token in use between logins that fail, so that a failing login never lets it expire. */
+/** Schedules an interim renewal of the current token between failing logins, so that it does not expire. */
 export function planBeside(context: Context): void {
   const { draft, nowMs } = context;
   const { token, plan, work, renewAtMs } = draft;
@@ -61,13 +61,16 @@ export function planBeside(context: Context): void {
 
 const shortestDelayMs = 25;
 
-/** A random delay below a bound that doubles with each failure, up to `maxMs`. */
+/** Returns an exponential backoff with jitter: a random delay below a limit that doubles up to `maxMs`. */
 export function backoffMs(failures: number, baseMs: number, maxMs: number, jitter: number): number {
   const bound = Math.min(maxMs, baseMs * 2 ** Math.min(failures - 1, 30));
   return Math.max(Math.min(shortestDelayMs, bound), jitter * bound);
 }
 
-/** The delay after a failure that may pass: shorter while requests wait, never shorter than the server asked for. */
+/**
+ * Returns the delay after a transient failure. It is shorter while requests are waiting, but never shorter
+ * than the server's `Retry-After`.
+ */
 export function nextDelayMs(context: Context): number {
   const { draft, config, event, nowMs } = context;
   const { baseDelayMs, maxDelayMs, maxDelayWantedMs } = config;
@@ -79,7 +82,7 @@ export function nextDelayMs(context: Context): number {
   return Math.max(wanted ? wantedMs : idleMs, draft.notBeforeMs - nowMs);
 }
 
-/** The delay before a renewal between logins that fail. A lockout delays logins only. */
+/** Returns the delay before an interim renewal. It ignores a lockout, which affects only logins. */
 export function besideDelayMs(context: Context): number {
   const { draft, config, event } = context;
   return draft.trouble?.kind === 'denied'

@@ -2,22 +2,27 @@ import { VaultError, type VaultErrorCode } from '../core/errors.ts';
 
 /** What a login or a renewal granted. */
 export interface Grant {
-  /** When its request was sent. The server starts counting a little later, so the token never ends earlier than here. */
+  /**
+   * When the request was sent. The server starts the TTL a little later, so counting from here never
+   * overestimates it.
+   */
   readonly sentMs: number;
   /** 0 for a token that does not expire. */
   readonly ttlMs: number;
   readonly renewable: boolean;
-  /** How often it can be used; `undefined` for no limit. */
+  /** The number of remaining uses, or `undefined` if there is no limit. */
   readonly uses: number | undefined;
   /** Batch tokens are never renewed, looked up or revoked. */
   readonly batch: boolean;
-  /** False for a token that somebody else made: asking again returns the same one until its source changes. */
+  /**
+   * False for a token that the caller supplied: another login returns the same one until its source changes.
+   */
   readonly replaceable: boolean;
 }
 
 /**
- * Returns the lifetime that an answer grants to a token or a lease. Checks it, so that a wrong answer of a proxy or of a
- * login method cannot lead to a timer that never fires, or always.
+ * Returns the lifetime that a response grants to a token or a lease. It is validated, so that a wrong
+ * response from a proxy or a login method cannot cause a timer that never fires, or that fires continuously.
  *
  * @throws {@link VaultError} `PROTOCOL`.
  */
@@ -34,27 +39,33 @@ export function lifetimeOf(
   return { sentMs, ttlMs: seconds * 1000, renewable: renewable === true };
 }
 
-/** The times and uses of the token in use. The machine never sees the token itself. */
+/** The times and use count of the current token. The state machine never sees the token itself. */
 export interface HeldToken extends Grant {
   readonly serial: number;
   readonly obtainedMs: number;
-  /** Its first lifetime. A renewal that grants less means that its maximum lifetime is near. */
+  /** The initial TTL. A renewal that grants less shows that the token is approaching its maximum TTL. */
   readonly fullTtlMs: number;
   readonly expiresMs: number;
-  /** The last renewal granted less than asked for: its maximum lifetime is near. */
+  /** Whether the last renewal granted less than requested, because the maximum TTL is near. */
   readonly capped: boolean;
-  /** For a token that cannot be replaced: how long the machine may have slept since the server last confirmed it. */
+  /**
+   * For a token that cannot be replaced: how long the machine may have been suspended since the server last
+   * confirmed the token.
+   */
   readonly doubtMs?: number;
   readonly firstUses: number;
-  /** Uses that no request may spend. The server revokes leases made with the last use at once. */
+  /**
+   * Uses that no request may consume, because the server immediately revokes a lease created with the last
+   * use.
+   */
   readonly reserve: number;
 }
 
 /** Why a login or a renewal failed, as far as it decides what to do next. */
 export interface Failure {
-  /** The auth method locks nobody out, so other credentials may be tried at once. */
+  /** The auth method has no user lockout, so other credentials may be tried at once. */
   readonly noLockout?: boolean;
-  /** The engine declined a renewal with status 500. That may be for good, and a login may work. */
+  /** The engine rejected a renewal with status 500. That may be permanent, while a login may still work. */
   readonly declined?: boolean;
   readonly kind: /** Sealed, no leader, rate limit, network: the same request may work later. */
     | 'transient'
@@ -64,9 +75,12 @@ export interface Failure {
     | 'rejected'
     /** The credentials are still those that were rejected. Nothing was sent. */
     | 'unchanged'
-    /** Logins are denied: a lockout, a wrong mount, an address that is not allowed. Retried after a long delay. */
+    /**
+     * Logins are denied: a lockout, a wrong mount, an address that is not allowed. Retried after a long
+     * delay.
+     */
     | 'denied'
-    /** Only new credentials or a call of `login()` can help. No login is made before. */
+    /** Only new credentials or a call of `login()` can help, so no login is attempted until then. */
     | 'hopeless';
   readonly code: VaultErrorCode;
   readonly retryAfterMs?: number | undefined;
@@ -85,7 +99,7 @@ export type LoginReason =
 
 export type Condition = 'opening' | 'fresh' | 'renewing' | 'degraded' | 'expired' | 'revoked' | 'closed';
 
-/** Everything that the state machine in `step.ts` knows. */
+/** The complete state of the state machine in `step.ts`. */
 export interface RenewalState {
   readonly closed: boolean;
   readonly token: HeldToken | undefined;
@@ -95,34 +109,36 @@ export interface RenewalState {
         readonly kind: 'login' | 'renew';
         readonly reason: LoginReason;
         readonly untilMs: number;
-        /** A renewal between logins that fail. The next login stays planned. */
+        /** Whether this is an interim renewal between failing logins. The next login stays scheduled. */
         readonly beside: boolean;
-        /** How long the machine slept since the request was sent. What it grants is that much older. */
+        /** How long the machine was suspended since the request was sent. The grant is that much older. */
         readonly sleptMs?: number;
       }
     | undefined;
   readonly probe: { readonly serial: number; readonly untilMs: number; readonly jumped: boolean } | undefined;
   readonly plan: { readonly atMs: number; readonly action: 'login' | 'renew'; readonly reason: LoginReason };
-  /** When to renew the token in use between logins that fail. */
+  /** When the next interim renewal is due. These keep the current token valid while logins fail. */
   readonly renewAtMs: number;
-  /** No login before this time, because of a rate limit, a lockout, or tokens that died soon after their login. */
+  /**
+   * The earliest time for a login after a rate limit, a lockout, or tokens that were lost soon after login.
+   */
   readonly notBeforeMs: number;
   /** The earliest time for the next login while requests wait for a token. */
   readonly wantedAtMs: number;
   readonly failures: number;
   readonly denials: number;
-  /** How many tokens in a row died soon after their login. */
+  /** How many tokens in a row became invalid soon after their login. */
   readonly shortLives: number;
   /** The last failure; `undefined` after a success. */
   readonly trouble: Failure | undefined;
-  /** True while logins are refused: requests then fail at once instead of waiting. */
+  /** True while logins are rejected. Requests then fail at once instead of waiting. */
   readonly refused: boolean;
-  /** A renewal needs approval by people. No other renewal is requested, for any token. */
+  /** True once a renewal has required control group approval. No token is renewed after that. */
   readonly unrenewed: boolean;
   readonly lost: boolean;
   readonly condition: Condition;
   readonly sinceMs: number;
-  /** When the next event `tick` is due. */
+  /** When the next `tick` event is due. */
   readonly wakeMs: number;
   readonly lastSerial: number;
   readonly lastWork: number;
@@ -159,12 +175,15 @@ export function usable(token: HeldToken | undefined, nowMs: number): token is He
   return token !== undefined && nowMs < token.expiresMs && (token.uses ?? never) > token.reserve;
 }
 
-/** Whether no login is planned until there are new credentials or somebody calls `login()`. */
+/** Whether logins are suspended until there are new credentials or `login()` is called. */
 export function stuck({ refused, trouble }: RenewalState): boolean {
   return refused && trouble?.kind === 'hopeless';
 }
 
-/** Whether looking a token up costs nothing and can tell something. It would spend a use, and a batch token only expires. */
+/**
+ * Whether a lookup of the token is free and informative. It would consume a use of a token with limited uses,
+ * and a batch token becomes invalid only by expiring.
+ */
 export function mayLookUp(token: HeldToken): boolean {
   return !token.batch && token.uses === undefined;
 }

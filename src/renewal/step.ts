@@ -29,11 +29,11 @@ import {
 } from './transitions.ts';
 
 /**
- * Decides what happens to a token next: returns the new state, and the effects that the caller has to carry out, such
- * as a login. It is a pure function without timer, clock, random numbers or requests. Sessions run it, and so do
- * leases, where a login means to issue new credentials.
+ * Decides what happens to a token next. Returns the new state and the effects that the caller must perform,
+ * such as a login. It is a pure function without timers, clock, random numbers or requests. Sessions use it,
+ * and so do leases, for which a "login" issues new credentials.
  *
- * Times are milliseconds of one clock that never jumps. `Infinity` means never.
+ * Times are milliseconds on a monotonic clock. `Infinity` means never.
  */
 export function step(state: RenewalState, event: RenewalEvent, config: RenewalConfig): Step {
   const draft = { ...state };
@@ -65,7 +65,7 @@ const handlers: {
   wanted,
   changed,
   ask: (context, event) => {
-    // When it ended, it would replace this login by the next renewal.
+    // If a running renewal were allowed to finish, it would schedule the next renewal in place of this login.
     abortRenewal(context);
     context.draft.refused = false;
     context.draft.notBeforeMs = 0;
@@ -76,7 +76,8 @@ const handlers: {
 
 function close(context: Context): void {
   const { draft, effects } = context;
-  abortRenewal(context); // a login goes on: its token has to be revoked
+  // A running login is not aborted, because the token that it returns has to be revoked.
+  abortRenewal(context);
   if (draft.token !== undefined)
     effects.push({ type: 'retire', serial: draft.token.serial, alive: draft.token.uses !== 0 });
   draft.closed = true;

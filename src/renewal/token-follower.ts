@@ -16,20 +16,23 @@ export interface FollowedSession {
   onEvent(listener: (event: FollowedEvent) => void): () => void;
 }
 
-/** Ties a lease to the token that made it, which it dies with. The session does not revoke a token that has a tie. */
+/**
+ * Binds a lease to the token that created it, because the server revokes the lease with that token. The
+ * session does not revoke a token while it has a binding.
+ */
 export interface TokenTie {
-  /** Whether the token works now. */
+  /** Whether the token is currently valid. */
   works(): boolean;
   /** Whether the session no longer renews the token. */
   outdated(): boolean;
-  /** The time until the token ends: 0 if it has, `Infinity` while the session renews it. */
+  /** The time until the token expires: 0 if it is invalid, `Infinity` while the session renews it. */
   leftMs(): number;
-  /** Call it when the request has ended. Until then each new token may be the one that it is sent with. */
+  /** Call this when the request has finished. Until then, it may still be sent with any new token. */
   answered(): void;
   release(): void;
 }
 
-/** For a client without a session: nothing is known about its token. */
+/** The binding for a client without a session, about whose token nothing is known. */
 export const noTie: TokenTie = {
   works: () => true,
   outdated: () => false,
@@ -38,21 +41,21 @@ export const noTie: TokenTie = {
   release() {},
 };
 
-/** Follows the tokens of a session, for what dies with them. */
+/** Tracks the tokens of a session on behalf of the leases and certificates that are revoked with them. */
 export class TokenFollower {
   readonly close: () => void;
   readonly #session: FollowedSession;
   readonly #clock: Clock;
   readonly #time: ElapsedTime;
-  /** For each request that is running, what ties it to one more token. */
+  /** For each request in flight, a function that binds it to the current token as well. */
   readonly #requests = new Set<() => void>();
-  /** The token in use, or the next one while there is none. */
+  /** The current token, or a placeholder for the next one while there is none. */
   #token: { endsMs: number };
   #tokenless: boolean;
-  /** When a token dies, those that it replaced count as dead too. */
+  /** Counts lost tokens. When a token becomes invalid, the tokens that it replaced count as invalid too. */
   #deaths = 0;
 
-  /** @param onEvent - Called for each event of the session, when the ties know of it. */
+  /** @param onEvent - Called for each event of the session, after the bindings have been updated. */
   constructor(session: FollowedSession, clock: Clock, onEvent: (event: FollowedEvent) => void) {
     this.#session = session;
     this.#clock = clock;
@@ -65,12 +68,12 @@ export class TokenFollower {
     });
   }
 
-  /** Returns whether the session has a token. This also makes it notice a freeze or a suspend. */
+  /** Returns whether the session has a token. The call also makes it detect a process freeze or a suspend. */
   check(): boolean {
     return this.#session.health?.().ready !== false;
   }
 
-  /** Call it before the request that makes a lease. */
+  /** Returns a binding to the current token. Call it before the request that creates a lease. */
   tie(): TokenTie {
     this.check();
     const deaths = this.#deaths;

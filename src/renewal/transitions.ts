@@ -11,12 +11,12 @@ import {
   usable,
 } from './state.ts';
 
-// What each event changes: one function for an event of event.ts.
+// The state transitions, with one function for each event of event.ts.
 
-/** While requests wait, the source of rejected credentials is asked again this often at most. */
+/** While requests are waiting, the source of rejected credentials is read again at most this often. */
 const sourceGapMs = 1000;
 
-/** From the second token in a row that dies within this time, logins are delayed. */
+/** Logins are delayed from the second token in a row that becomes invalid within this time. */
 const shortLifeMs = 30_000;
 
 const longestRetryAfterMs = 15 * 60_000;
@@ -48,10 +48,10 @@ export function loginDone(context: Context, event: EventOf<'loginDone'>): void {
   wentWell(context);
   draft.denials = 0;
   draft.lost = false;
-  endProbe(context, false); // requests that got a 403 try again with the new token
+  endProbe(context, false); // Requests that got a 403 are retried with the new token.
   effects.push({ type: 'adopt', serial: draft.lastSerial, reason });
   if (replaced !== undefined) {
-    // The old token did not die soon, so counting starts again.
+    // The old token lasted until it was replaced, which ends a series of early losses.
     draft.shortLives = 0;
     effects.push({ type: 'retire', serial: replaced.serial, alive: replaced.uses !== 0 });
   }
@@ -80,14 +80,14 @@ export function loginFailed(context: Context, event: EventOf<'loginFailed'>): vo
     }
     case 'rejected':
     case 'unchanged':
-      // Only the source of the credentials is asked again. The method sends nothing until they are different.
+      // The retry only reads the source of the credentials. The method sends nothing until they change.
       draft.wantedAtMs = nowMs + sourceGapMs;
       planLogin(context, nowMs + backoffMs(draft.failures, baseDelayMs, maxDelayMs, event.jitter), reason);
       break;
     default:
       planLogin(context, nowMs + nextDelayMs(context), reason);
   }
-  // This login is not repeated. The token in use is renewed as before.
+  // Such a login is not retried, so the current token goes back to its normal renewal schedule.
   const over = failure.kind === 'hopeless' || reason === 'asked';
   if (over && usable(draft.token, nowMs)) planNext(context, draft.token, nowMs + nextDelayMs(context));
 }
@@ -100,7 +100,7 @@ export function renewDone(context: Context, event: EventOf<'renewDone'>): void {
   draft.work = undefined;
   draft.shortLives = 0;
   const expectedMs = Math.min(token.fullTtlMs, config.incrementMs ?? never);
-  // After a login 0 means "never expires"; after a renewal it means that the maximum lifetime is reached.
+  // A TTL of 0 means "never expires" after a login, but "the maximum TTL is reached" after a renewal.
   const capped = grant.ttlMs < expectedMs;
   draft.token = {
     ...token,
@@ -111,7 +111,7 @@ export function renewDone(context: Context, event: EventOf<'renewDone'>): void {
     capped,
     doubtMs: 0,
   };
-  // The login with the new credentials is still planned.
+  // An interim renewal must not cancel the scheduled login with the new credentials.
   if (work.beside && draft.plan.reason === 'changed') return;
   wentWell(context);
   planNext(context, draft.token);
@@ -124,10 +124,11 @@ export function renewFailed(context: Context, event: EventOf<'renewFailed'>): vo
   const { failure } = event;
   const { beside } = work;
   draft.work = undefined;
-  // Between logins that fail, `trouble` keeps saying why they fail, and the next login comes first.
+  // A failed interim renewal must not overwrite `lastFailure`, which says why the logins fail. The next login
+  // also runs before the renewal is retried.
   if (!beside) failed(context, failure);
   if (failure.declined && token.replaceable && !beside) {
-    planLogin(context, nowMs, 'renewal-refused'); // if that fails too, renewals go on beside it
+    planLogin(context, nowMs, 'renewal-refused'); // If the login fails too, interim renewals continue.
     return;
   }
   if (failure.kind !== 'refused') {
@@ -216,7 +217,8 @@ export function jumped(context: Context, { byMs }: EventOf<'jumped'>): void {
   const { token, work } = draft;
   if (work !== undefined) draft.work = { ...work, sleptMs: (work.sleptMs ?? 0) + byMs };
   if (token === undefined || token.expiresMs === never) return;
-  // Either the machine slept or someone set its clock. Assume that it slept, but do not give up the only token for that.
+  // Either the machine was suspended or its clock was set. Assume a suspend, but do not drop a token that
+  // cannot be replaced on that assumption alone.
   draft.token = token.replaceable
     ? { ...token, sentMs: token.sentMs - byMs, expiresMs: token.expiresMs - byMs }
     : { ...token, doubtMs: (token.doubtMs ?? 0) + byMs };
@@ -263,7 +265,7 @@ function wentWell({ draft }: Context): void {
   draft.refused = false;
 }
 
-/** Stops using a token that is dead, and everything that is done for it. */
+/** Drops an invalid token, and cancels its renewal and its lookup. */
 export function dropToken(context: Context, token: HeldToken): void {
   const { draft, effects } = context;
   draft.token = undefined;
@@ -273,13 +275,13 @@ export function dropToken(context: Context, token: HeldToken): void {
   effects.push({ type: 'retire', serial: token.serial, alive: false });
 }
 
-/** Ends the lookup of the token in use, if there is one, and reports what it found. */
+/** Ends the lookup of the current token, if there is one, and reports its result. */
 export function endProbe({ draft, effects }: Context, alive: boolean | undefined): void {
   if (draft.probe !== undefined) effects.push({ type: 'verdict', serial: draft.probe.serial, alive });
   draft.probe = undefined;
 }
 
-/** Makes room for a login. */
+/** Aborts a running renewal, so that a login can start. */
 export function abortRenewal({ draft, effects }: Context): void {
   if (draft.work?.kind !== 'renew') return;
   effects.push({ type: 'abort', work: draft.work.id });

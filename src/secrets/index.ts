@@ -1,4 +1,4 @@
-/** Secrets: the KV engines, a cache for them, checked configuration, and leases. */
+/** The KV engines, a cache for their secrets, validated configuration, and leases. */
 
 export type { CacheKeeping } from './cache/cache-entry.ts';
 export type { CacheClient, CacheEvent, CacheHolder, SecretCacheOptions } from './cache/cache-options.ts';

@@ -1,9 +1,9 @@
 import type { Clock } from '../core/clock.ts';
 import type { Requester } from '../routes.ts';
 
-/** The client for work that must not act on the old data of a standby. `VaultClient` satisfies it. */
+/** The client for operations that must not act on stale data from a standby. `VaultClient` satisfies it. */
 export interface LeaderReader extends Requester {
   readonly clock: Clock;
-  /** Returns a client whose reads include everything that anyone wrote before. */
+  /** Returns a client whose reads reflect all earlier writes, by any client. */
   withReads(reads: 'leader'): Requester;
 }

@@ -1,8 +1,8 @@
 import { eitherSignal } from '../core/either-signal.ts';
 
 /**
- * Runs `work` for up to `concurrency` items at a time, and yields the results in the order of the items. It reads no
- * further ahead than that. If the loop ends early, the work that still runs is aborted and awaited.
+ * Runs `work` for up to `concurrency` items at a time, and yields the results in the order of the items. It
+ * reads no further ahead than that. If the loop ends early, the work that still runs is aborted and awaited.
  */
 export async function* mapInOrder<Item, Result>(
   items: Iterable<Item> | AsyncIterable<Item>,
@@ -15,7 +15,7 @@ export async function* mapInOrder<Item, Result>(
   try {
     for await (const item of items) {
       const result = work(item, signal);
-      result.catch(() => {}); // thrown when its turn comes
+      result.catch(() => {}); // The error is thrown later, when this result is awaited in order.
       running.push(result);
       if (running.length >= options.concurrency) yield await (running.shift() as Promise<Result>);
     }

@@ -13,19 +13,19 @@ export type SecretInput = SecretData | (object & { readonly [Symbol.iterator]?: 
 export interface Kv2VersionInfo {
   readonly version: number;
   readonly created_time: string;
-  /** `""` if it is not deleted. */
+  /** The deletion time, or `""` if the version is not deleted. */
   readonly deletion_time: string;
   readonly destroyed: boolean;
   readonly custom_metadata?: Readonly<Record<string, string>> | null;
 }
 
 export interface Kv2Secret<Data = SecretData> {
-  /** `null` if this version is deleted or destroyed. */
+  /** The data, or `null` if this version is deleted or destroyed. */
   readonly data: Data | null;
   readonly metadata: Kv2VersionInfo;
 }
 
-/** A secret with its data and the version that it has. */
+/** A secret with its data and the metadata of its version. */
 export interface KvSecret<Data = SecretData> extends Kv2Secret<Data> {
   readonly data: Data;
 }
@@ -34,15 +34,15 @@ export interface Kv2ConfigRequest {
   readonly max_versions?: number | undefined;
   readonly cas_required?: boolean | undefined;
   readonly delete_version_after?: Duration | undefined;
-  /** OpenBao: `writeMetadata` must pass `metadata_cas`. Vault ignores it. */
+  /** Whether `writeMetadata` must pass `metadata_cas`. OpenBao only; Vault ignores it. */
   readonly metadata_cas_required?: boolean | undefined;
 }
 
 export interface Kv2MetadataRequest extends Kv2ConfigRequest {
   readonly custom_metadata?: Readonly<Record<string, string>> | undefined;
   /**
-   * OpenBao: pass the `current_metadata_version` that you read, to write only if nobody else did since; 0 if there
-   * must be none. Vault ignores it.
+   * For check-and-set, the `current_metadata_version` that you read, or 0 if there must be no metadata yet.
+   * OpenBao only; Vault ignores it.
    */
   readonly metadata_cas?: number | undefined;
 }
@@ -76,12 +76,12 @@ export interface Kv2Metadata {
   readonly updated_time: string;
   readonly max_versions: number;
   readonly cas_required: boolean;
-  /** Go duration. */
+  /** A Go duration, such as `1h0m0s`. */
   readonly delete_version_after: string;
   readonly custom_metadata: Readonly<Record<string, string>> | null;
-  /** OpenBao. */
+  /** OpenBao only. */
   readonly current_metadata_version?: number;
-  /** OpenBao. */
+  /** OpenBao only. */
   readonly metadata_cas_required?: boolean;
   /** Vault 1.21 and later. */
   readonly last_updated_by?: Kv2Author | null;
@@ -90,9 +90,9 @@ export interface Kv2Metadata {
 export interface Kv2Config {
   readonly max_versions: number;
   readonly cas_required: boolean;
-  /** Go duration. */
+  /** A Go duration, such as `1h0m0s`. */
   readonly delete_version_after: string;
-  /** OpenBao. */
+  /** OpenBao only. */
   readonly metadata_cas_required?: boolean;
 }
 

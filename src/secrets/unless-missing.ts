@@ -1,6 +1,9 @@
 import { isVaultError } from '../core/errors.ts';
 
-/** Returns `undefined` if nothing is at the path. A 404 with a reason, such as an unknown namespace, stays an error. */
+/**
+ * Returns `undefined` if nothing is at the path. A 404 with a reason, such as an unknown namespace, stays an
+ * error.
+ */
 export async function unlessMissing<Value>(answer: Promise<Value>): Promise<Value | undefined> {
   try {
     return await answer;

@@ -1,4 +1,4 @@
-/** A login that lasts: sessions, and the ways to log in that they use. Knows nothing of secrets or clusters. */
+/** Sessions, which keep a token valid, and their login methods. Independent of secrets and clusters. */
 export type { LoginReason } from '../renewal/index.ts';
 export { type AppRoleMethodOptions, appRole } from './methods/approle-method.ts';
 export type { AuthMethod, GrantedToken, LoginContext } from './methods/auth-method.ts';

@@ -18,7 +18,7 @@ import type { SessionEvent } from './session-event.ts';
 import type { SessionHealth } from './session-health.ts';
 import type { SessionOptions } from './session-options.ts';
 
-/** The session that `openSession` returns: gives its client a token for every request, and finds out what a 403 means. */
+/** The session that `openSession` returns. It supplies a token for every request, and diagnoses a 403. */
 export class LiveSession<Client extends Requester> implements Session<Client> {
   readonly vault: Client;
   readonly #clock: Clock;
@@ -80,7 +80,7 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
   health(): SessionHealth {
     const renewal = this.#renewal;
     const nowMs = renewal.now();
-    // After a freeze, the timer may not have run yet.
+    // After the process was frozen, the timer may not have fired yet.
     if (nowMs >= (renewal.state.token?.expiresMs ?? never)) renewal.step({ type: 'tick' });
     return renewal.report.health(nowMs);
   }
@@ -122,7 +122,8 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
     renewal.now();
     const before = renewal.state.lastSerial;
     renewal.step({ type: 'ask' });
-    // A request that waits is served by the token in use, so this waits for the login itself.
+    // The queue of waiting requests would resolve at once with the current token, so this waits for the event
+    // of the login itself.
     await new Promise<void>((resolve, reject) => {
       const stop = this.onEvent(event => {
         if (event.type === 'login' && renewal.state.lastSerial > before) resolve();
@@ -140,7 +141,7 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
     }
     if (this.#closing === undefined) {
       let done = (): void => {};
-      // Set first, because a listener may call close() again.
+      // The promise is stored before closing starts, because a listener may call close() again.
       this.#closing = new Promise(resolve => {
         done = resolve;
       });
@@ -155,13 +156,13 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
 
   async #close({ revoke = true, timeoutMs = 5000 }: CloseOptions): Promise<void> {
     const { report, tokens, waiting } = this.#renewal;
-    // Held, because the token is revoked below, after its requests have ended.
+    // The hold delays the revocation of the token until its requests have finished.
     const release = this.hold();
     const cleaning = new AbortController();
     const cleaned = revoke ? this.#cleanUp(cleaning.signal) : undefined;
     try {
       this.#stopWatching();
-    } catch {} // an error in the login method must not keep the token alive
+    } catch {} // An error in the login method must not prevent the revocation of the token.
     this.#renewal.stop();
     waiting.reject(() => report.closedError());
     this.#controller.abort(report.closedError());
@@ -183,7 +184,10 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
     report.feed.close();
   }
 
-  /** Leases end with a revoked token. Those of a batch token, or of somebody else's, have to be revoked one by one. */
+  /**
+   * Revokes leases one by one if their token cannot be revoked: a batch token, or one that the caller
+   * supplied. Otherwise, revoking the token revokes its leases.
+   */
   async #cleanUp(signal: AbortSignal): Promise<void> {
     const { live, tokens } = this.#renewal;
     if (live === undefined || tokens.allRevocable) return;
@@ -207,12 +211,12 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
     return waiting;
   }
 
-  /** Finds out what a 403 means. Returns whether to send the request again, because its token was dead. */
+  /** Diagnoses a 403. Returns true if the token was invalid, so that the request should be retried. */
   async #refused(text: string, error: ResponseError, signal: AbortSignal | undefined): Promise<boolean> {
     if (this.#closing !== undefined) return false;
     const renewal = this.#renewal;
     const token = renewal.tokens.find(text);
-    // Replaced meanwhile: try again with the new token.
+    // The token was replaced in the meantime, so the request is retried with the new one.
     if (token === undefined || token !== renewal.live) return true;
     const { serial } = token;
     const held = renewal.state.token;

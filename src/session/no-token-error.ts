@@ -12,7 +12,8 @@ export function noTokenError(
 ): VaultError {
   const where = `session (${method})`;
   const why = cause === undefined ? 'the login has not finished' : messageOf(cause);
-  // A failed `login()` is not repeated while the old token works.
+  // The scheduled action may be a renewal, because a failed `login()` is not retried while the old token
+  // works.
   const next = plan.action === 'login' ? dateOf(plan.atMs)?.toISOString() : undefined;
   if (!refused) {
     const code = lastSerial === 0 ? 'LOGIN_FAILED' : 'SESSION_EXPIRED';
@@ -21,7 +22,7 @@ export function noTokenError(
   }
   if (isVaultError(cause, 'APPROVAL_PENDING') || cause instanceof MfaRequiredError) return cause;
   if (trouble?.kind === 'denied') {
-    // A wrong request, such as an expired JWT, is no lockout.
+    // An invalid request, such as one with an expired JWT, does not indicate a lockout.
     const noLock =
       trouble.code === 'INVALID_REQUEST' || cause instanceof AuthMountMissingError || trouble.noLockout;
     const lock = noLock ? '' : '; five rejected logins lock the role for 15 minutes';
@@ -34,7 +35,9 @@ export function noTokenError(
   return new VaultError(trouble?.code ?? 'LOGIN_FAILED', `${where}: ${why}; ${wait}`, { cause });
 }
 
-/** Returns the message of an error of this package. Other errors may contain secrets, so theirs is not shown. */
+/**
+ * Returns the message of an error of this package. Other errors may contain secrets, so theirs is not shown.
+ */
 export function messageOf(error: unknown): string {
   return isVaultError(error) ? error.message : 'the login method threw an error of its own';
 }

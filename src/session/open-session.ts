@@ -9,15 +9,15 @@ import type { Session, SessionClient } from './session.ts';
 import type { SessionOptions } from './session-options.ts';
 
 /**
- * Logs in, and keeps a valid token for as long as the session is open. Its `session.vault` is a client that sends every
- * request with that token.
+ * Logs in, and keeps a valid token for as long as the session is open. `session.vault` is a client that sends
+ * every request with that token.
  *
- * - The session renews the token after 60 to 73 percent of its lifetime. It logs in again before the token's maximum
- *   lifetime ends, and revokes the old token when the new one works.
- * - After a 403 the session checks its token. If the token is dead, it logs in once for all waiting requests and retries
- *   them. If the path is denied, the request throws at once.
- * - Rejected credentials are not sent again, see {@link AuthMethod}. A login that people have to approve is not requested
- *   again either, until there are other credentials or you call `login()`.
+ * - The session renews the token after 60 to 73 percent of its TTL. It logs in again before the token reaches
+ *   its maximum TTL, and revokes the old token once the new one works.
+ * - After a 403, the session checks its token. If the token is invalid, it logs in once for all waiting
+ *   requests and retries them. If a policy denies the path, the request throws at once.
+ * - Rejected credentials are not sent again; see {@link AuthMethod}. A login that needs control group
+ *   approval is not retried either, until the credentials change or you call `login()`.
  *
  * The session does not keep the process alive, except while a request waits for a token.
  *
@@ -32,15 +32,18 @@ import type { SessionOptions } from './session-options.ts';
  * await session.close(); // revokes the token
  * ```
  *
- * @throws {@link VaultError} `CREDENTIALS_REJECTED`, `WRAP_TAMPERED` or `LOGIN_FAILED` at once if the first login is
- * rejected, and `LOGIN_FAILED` if the server is unreachable for longer than `openWithinMs`.
+ * @throws {@link VaultError} `CREDENTIALS_REJECTED`, `WRAP_TAMPERED` or `LOGIN_FAILED` at once if the first
+ * login is rejected, and `LOGIN_FAILED` if the server is unreachable for longer than `openWithinMs`.
  */
 export function openSession<Client extends Requester>(
   source: ClientOrSession<SessionClient<Client>>,
   method: AuthMethod,
   options?: SessionOptions,
 ): Promise<Session<Client> & Required<Pick<Session, 'currentToken'>>>;
-/** The signature that `ReturnType` and typed mocks see, so that a mock may return any {@link Session}. */
+/**
+ * Logs in, and keeps a valid token for as long as the session is open. This overload is the one that
+ * `ReturnType` and typed mocks see, so that a mock may return any {@link Session}.
+ */
 export function openSession<Client extends Requester>(
   source: ClientOrSession<SessionClient<Client>>,
   method: AuthMethod,

@@ -16,10 +16,10 @@ import { SessionToken, SessionTokens } from './session-tokens.ts';
 import { grantOf, loginClient, lookUpSelf, renewSelf } from './token-requests.ts';
 import { WaitingRequests } from './waiting-requests.ts';
 
-/** A lookup of the token in use. There is one at most. */
+/** A lookup of the current token. At most one runs at a time. */
 export interface TokenLookup {
   readonly serial: number;
-  /** Whether the token is alive; `undefined` if the lookup could not tell. */
+  /** Whether the token is valid, or `undefined` if the lookup was inconclusive. */
   readonly alive: Promise<boolean | undefined>;
   readonly end: (alive: boolean | undefined) => void;
 }
@@ -36,7 +36,7 @@ export class RenewalRunner {
   goodUntilMs = 0;
   identity = '';
   lookup: TokenLookup | undefined;
-  /** The last login, until its token is in use or revoked. */
+  /** The last login. It resolves when its token has been adopted or revoked. */
   login: Promise<void> | undefined;
   readonly #vault: SessionClient<Requester>;
   /** The client without a token. */
@@ -68,7 +68,7 @@ export class RenewalRunner {
     this.#readClocks = clockJumps(vault.clock);
   }
 
-  /** Reads both clocks and returns the steady time. */
+  /** Returns the monotonic time, after reporting any jump of the wall clock to the state machine. */
   now(): number {
     const { nowMs, jumpedMs } = this.#readClocks();
     this.#sleptMs += jumpedMs;
@@ -78,10 +78,11 @@ export class RenewalRunner {
     return nowMs;
   }
 
-  /** Passes an event to the state machine, and does what follows from it. */
+  /** Passes an event to the state machine, and performs the resulting effects. */
   step(event: PlainRenewalEvent, arrived?: SessionToken): void {
     this.#queue.push({ event, arrived });
-    if (this.#stepping) return; // called by a listener: the loop below takes it next
+    // A listener has called this during a step. The running loop takes the event next.
+    if (this.#stepping) return;
     this.#stepping = true;
     const { clock, random } = this.#vault;
     try {
@@ -103,7 +104,7 @@ export class RenewalRunner {
     this.#setTimer();
   }
 
-  /** Takes one use of a token whose uses may be counted. */
+  /** Returns the token for one request, and counts the use if its uses are limited. */
   take(live: SessionToken): string {
     const { token } = this.state;
     const text = this.tokens.take(live);
@@ -111,7 +112,7 @@ export class RenewalRunner {
     return text;
   }
 
-  /** Stops the timer and the lookup. A login goes on, since its token has to be revoked. */
+  /** Stops the timer and the lookup. A running login continues, because its token has to be revoked. */
   stop(): void {
     this.step({ type: 'close' });
     this.#cancelTimer?.();
@@ -178,7 +179,7 @@ export class RenewalRunner {
         continue;
       }
       request.resolve(this.take(live));
-      // The next request is served when this use has been counted.
+      // The next request is served only after the state machine has counted this use.
       if (token.uses !== undefined) return;
     }
   }
@@ -233,7 +234,8 @@ export class RenewalRunner {
     const { mfa } = this.#options;
     const { name } = this.#method;
     const sentMs = clock.monotonicMs();
-    // A method that fails before it waits for anything must not report that inside of the step that started it.
+    // This yields first, so that a method that fails synchronously is not reported inside the step that
+    // started it.
     await Promise.resolve();
     if (signal.aborted) return;
     const vault = loginClient(this.#base);
@@ -243,9 +245,9 @@ export class RenewalRunner {
     if (granted?.client_token === '') granted = await completeLogin(vault, name, granted, { signal, mfa });
     const grant = grantOf(name, granted, sentMs);
     const arrived = new SessionToken(granted);
-    this.now(); // the machine may have slept during the request
+    this.now(); // The machine may have been suspended during the request.
     this.step({ type: 'loginDone', work, grant }, arrived);
-    // Nobody needs the token if the login was aborted meanwhile, or the session is closed.
+    // This revokes the token unless it was adopted: the login may have been aborted, or the session closed.
     await this.tokens.discard(arrived);
   }
 
@@ -277,7 +279,7 @@ export class RenewalRunner {
     const sentMs = this.#vault.clock.monotonicMs();
     const sleptMs = this.#sleptMs;
     const found = await lookUpSelf(this.#base, token.text, this.#config, { sentMs, signal });
-    // After a suspend, the lifetime in the answer is out of date.
+    // After a suspend, the TTL in the response is out of date.
     const grant = sleptMs === this.#sleptMs ? found.grant : undefined;
     if (this.lookup === lookup) this.step({ type: 'probeDone', serial, alive: found.alive, grant });
   }
@@ -288,7 +290,10 @@ export class RenewalRunner {
   }
 }
 
-/** Failures that do not pass by waiting, if nothing has ever worked: a wrong server, a certificate that is not trusted. */
+/**
+ * Whether an error shows a wrong configuration if no login has succeeded yet, such as a wrong server or an
+ * untrusted certificate. Waiting does not fix those.
+ */
 function isHopelessAtFirst(error: unknown): error is VaultError {
   if (!isVaultError(error)) return false;
   const { code, retryable } = error;

@@ -3,8 +3,8 @@ import type { PendingApproval } from '../http/errors/approval-pending.ts';
 import type { LoginReason } from '../renewal/state.ts';
 
 /**
- * What happens in a session, for logs and metrics. No event contains a token, a secret_id or a role_id. Tokens are named by
- * their accessors.
+ * An event of a session, for logs and metrics. No event contains a token, a secret_id or a role_id. Tokens
+ * are identified by their accessors.
  */
 export type SessionEvent =
   | {
@@ -16,7 +16,7 @@ export type SessionEvent =
       readonly policies: readonly string[];
       readonly expiresAt: Date | undefined;
       readonly renewable: boolean;
-      /** Something an operator should know: this is a root token, or it never expires. */
+      /** A warning for operators if the token is a root token or never expires. */
       readonly warning: string | undefined;
     }
   | {
@@ -28,7 +28,7 @@ export type SessionEvent =
       readonly message: string;
       /** True if the server rejected the login or denied it, perhaps because of a lockout. */
       readonly refused: boolean;
-      /** When the next login is planned; `undefined` if only `login()` or other credentials lead to one. */
+      /** When the next login is scheduled, or `undefined` if that takes `login()` or new credentials. */
       readonly nextAt: Date | undefined;
       /** Set if a control group has to approve the login. Requests then throw the error itself. */
       readonly approval: PendingApproval | undefined;
@@ -40,7 +40,7 @@ export type SessionEvent =
       readonly at: Date;
       readonly accessor: string;
       readonly expiresAt: Date | undefined;
-      /** True if the token's maximum lifetime is near. The session logs in before it ends. */
+      /** True if the token is approaching its maximum TTL. The session logs in again before it expires. */
       readonly capped: boolean;
     }
   | {
@@ -53,7 +53,7 @@ export type SessionEvent =
       readonly refused: boolean;
       readonly nextAt: Date | undefined;
     }
-  /** The token died before it expired: somebody revoked it or its parent. */
+  /** The token became invalid before it expired, because it or its parent was revoked. */
   | { readonly type: 'token-lost'; readonly at: Date; readonly accessor: string }
   | { readonly type: 'token-expired'; readonly at: Date; readonly accessor: string }
   /** The session revoked a token that it had replaced, or the last one when it closed. */
@@ -65,7 +65,7 @@ export type SessionEvent =
       readonly code: VaultErrorCode;
       readonly message: string;
     }
-  /** The wall clock jumped ahead: the machine slept, or someone set its time. */
+  /** The wall clock jumped ahead: the machine was suspended, or its time was set. */
   | { readonly type: 'clock-jumped'; readonly at: Date; readonly byMs: number }
   | { readonly type: 'closed'; readonly at: Date };
 

@@ -5,7 +5,7 @@ import { messageOf } from './no-token-error.ts';
 interface Common {
   /** When the session changed to this state. */
   readonly since: Date;
-  /** The state in words, for people. */
+  /** A human-readable description of the state. */
   readonly what: string;
 }
 
@@ -15,10 +15,10 @@ export interface HealthReason {
 }
 
 /**
- * The state of a session. `ready` is true while requests have a valid token. Use it for metrics and alerts: in a readiness
- * probe, it would take all replicas out of service during an outage of the server.
+ * The state of a session. `ready` is true while requests have a valid token. Use it for metrics and alerts:
+ * in a readiness probe, it would take all replicas out of service during an outage of the server.
  *
- * - `fresh`: the token works, and its renewal is planned.
+ * - `fresh`: the token works, and its renewal is scheduled.
  * - `renewing`: a renewal or a login is running. `ready` says whether the old token still works.
  * - `degraded`: the token works, but the last renewal or login failed. See `reason` and `nextAt`.
  * - `expired`: the token expired before there was a new one.
@@ -65,7 +65,7 @@ export function healthOf(
     code: state.trouble?.code ?? 'SESSION_EXPIRED',
     message: lastError === undefined ? silence : messageOf(lastError),
   };
-  // The token may have expired since the last event, so this looks at the time as well.
+  // The token may have expired since the last event, so `ready` is used as well as the stored condition.
   if (state.closed) return { state: 'closed', ready: false, since, what: 'the session is closed' };
   if (ready && state.trouble !== undefined) {
     const what = `the token works; the last renewal or login failed: ${reason.message}`;

@@ -6,20 +6,24 @@ import type { RenewalConfig } from '../renewal/config.ts';
 import type { SessionEvent } from './session-event.ts';
 
 export interface SessionOptions {
-  /** The lifetime to ask for at a renewal, for example `1h`. By default the server decides. */
+  /** The TTL to request at a renewal, for example `1h`. By default the server decides. */
   readonly increment?: Duration | undefined;
   /**
-   * How long `openSession` keeps trying while the server is unreachable, sealed or has no leader. Default 30 000. With 0
-   * it returns at once, and requests wait for the login.
+   * How long `openSession` retries while the server is unreachable, sealed or has no leader. Default 30 000.
+   * With 0, it returns at once, and requests wait for the login.
    */
   readonly openWithinMs?: number | undefined;
-  /** How long a request waits for a token if there is none. Make it longer than one login may take. Default 15 000. */
+  /**
+   * How long a request waits for a token if there is none. Make it longer than one login may take.
+   * Default 15 000.
+   */
   readonly waitMs?: number | undefined;
-  /** The longest time for one login, renewal or lookup. Default 10 000. */
+  /** The timeout of one login, renewal or lookup. Default 10 000. */
   readonly operationMs?: number | undefined;
   /**
-   * The delays after failures. Each is random, below a limit that doubles from `baseMs` up to `maxMs`, or up to
-   * `maxWaitedForMs` while requests wait for a token. Default 250, 30 000 and 1 000.
+   * The exponential backoff after failures. Each delay is random, below a limit that doubles from `baseMs` up
+   * to `maxMs`, or up to `maxWaitedForMs` while requests wait for a token. The defaults are 250, 30 000 and
+   * 1 000.
    */
   readonly backoff?:
     | {
@@ -28,30 +32,34 @@ export interface SessionOptions {
         readonly maxWaitedForMs?: number | undefined;
       }
     | undefined;
-  /** The first and the longest delay after a denied login, which may be a lockout. Default 30 000 and 300 000. */
+  /**
+   * The initial and the maximum delay after a denied login, which may be a lockout. The defaults are 30 000
+   * and 300 000.
+   */
   readonly deniedBackoff?:
     | { readonly minMs?: number | undefined; readonly maxMs?: number | undefined }
     | undefined;
   /**
-   * Returns the second factor if the server wants one for a login, for example `() => ({ phone: nextCode() })`, with each
-   * code under the `id` or the `name` of its method. Its time counts as part of the login: if a person has to answer, set
-   * `operationMs` long enough. Without this option, such a login fails with {@link MfaRequiredError}.
+   * Returns the second factor if a login requires MFA, for example `() => ({ phone: nextCode() })`, with each
+   * code under the `id` or the `name` of its MFA method. The call counts towards the timeout of the login, so
+   * raise `operationMs` if it prompts a person. Without this option, such a login fails with
+   * {@link MfaRequiredError}.
    */
   readonly mfa?: MfaAnswer | undefined;
   /**
-   * The name of this process among its replicas, for example the name of its host or pod. It spreads their renewals over
-   * time. Default: random.
+   * The name of this process among its replicas, for example the name of its host or pod. It spreads their
+   * renewals over time. Default: random.
    */
   readonly identity?: string | undefined;
   /** Whether to revoke replaced tokens, instead of letting them expire. Default true. */
   readonly revokeReplaced?: boolean | undefined;
   /** Called for every event. Its errors are ignored. */
   readonly onEvent?: ((event: SessionEvent) => void) | undefined;
-  /** Closes the session when it fires, also while the session opens. */
+  /** Closes the session when it fires, even while the session is still opening. */
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Checks the options and returns those of the state machine. */
+/** Validates the options and returns the configuration of the state machine. */
 export function renewalConfig(options: SessionOptions, random: Random): RenewalConfig {
   const { increment, identity, operationMs = 10_000, backoff, deniedBackoff } = options;
   return {

@@ -76,7 +76,10 @@ export class SessionReport {
     this.emit({ type: 'renewed', accessor, expiresAt: this.expiresAt, capped: token?.capped ?? true });
   }
 
-  /** Keeps the error, as the `cause` of later ones. The error of a login that people have to approve is needed to unwrap it. */
+  /**
+   * Stores an error as the `cause` of later ones. While logins are suspended, a renewal error does not
+   * replace the login's error, which is needed to unwrap the login after a control group has approved it.
+   */
   note(kind: Work, error: unknown): void {
     if (kind === 'login' || !stuck(this.#state())) this.#lastError = error;
   }

@@ -10,11 +10,14 @@ export class SessionToken {
   serial = 0;
   readonly accessor: string;
   readonly policies: readonly string[];
-  /** Whom it stands for: its entity, or the token itself if it has none. `''` if neither is known. */
+  /** The token's entity id, or its accessor if it has no entity. `''` if neither is known. */
   readonly identity: string;
-  /** Requests that are running with it. */
+  /** The number of requests in flight that use this token. */
   inFlight = 0;
-  /** Callers of `Session.hold()`: what they made with the token, such as leases, dies with it. */
+  /**
+   * The number of `Session.hold()` calls that protect something, such as a lease, that is revoked with this
+   * token.
+   */
   holds = 0;
   retired = false;
   revocable: boolean;
@@ -34,8 +37,8 @@ export class SessionToken {
 }
 
 /**
- * The tokens of a session: the one in use, and replaced ones that are still needed. A replaced token is revoked when its
- * last request has ended and nobody holds it.
+ * The tokens of a session: the current one, and replaced ones that are still needed. A replaced token is
+ * revoked when its last request has finished and nobody holds it.
  */
 export class SessionTokens {
   readonly #byText = new Map<string, SessionToken>();
@@ -124,7 +127,7 @@ export class SessionTokens {
         signal,
       });
     } catch (error) {
-      // It may be dead already, perhaps by an earlier attempt whose answer was lost.
+      // The token may be invalid already, perhaps because of an earlier attempt whose response was lost.
       if (!isDeadTokenError(error)) {
         const { code, message } = isVaultError(error)
           ? error

@@ -6,15 +6,18 @@ import type { Requester } from '../routes.ts';
 import type { SessionEvent } from './session-event.ts';
 import type { SessionHealth } from './session-health.ts';
 
-/** A login that lasts, from {@link openSession}. */
+/** A session that keeps a valid token by renewing it and logging in again. See {@link openSession}. */
 export interface Session<Client = VaultClient> extends AsyncDisposable {
   /** The client, which sends every request with a valid token. */
   readonly vault: Client;
-  /** When the token in use expires; `undefined` if it never does, or there is none. */
+  /** When the current token expires, or `undefined` if it never does or there is none. */
   readonly expiresAt: Date | undefined;
-  /** An opaque name for the identity of the last token. It changes if a login returns a token of another identity. */
+  /**
+   * An opaque name for the identity of the last token. It changes if a login returns a token of another
+   * identity.
+   */
   readonly identity: string;
-  /** Returns the state of the session, for a readiness probe. Does not ask the server. */
+  /** Returns the state of the session, for a readiness probe. Sends no request. */
   health(): SessionHealth;
   /** Fires when the session is closed. */
   readonly signal: AbortSignal;
@@ -22,24 +25,28 @@ export interface Session<Client = VaultClient> extends AsyncDisposable {
   readonly events: AsyncIterable<SessionEvent>;
   /** Calls `listener` for every event. Returns a function that unsubscribes it. */
   onEvent(listener: (event: SessionEvent) => void): () => void;
-  /** Logs in now, whatever the state, and also with credentials that were rejected before. For manual use. */
+  /**
+   * Forces a login in any state, even with credentials that were rejected before. It is meant for manual use.
+   */
   login(): Promise<void>;
   /**
-   * Keeps the token in use alive when it is replaced, until you call the returned function. Needed for what dies with its
-   * token, such as child tokens.
+   * Keeps the current token from being revoked when it is replaced, until you call the returned function. Use
+   * it to protect anything that is revoked together with the token, such as child tokens.
    */
   hold(): () => void;
   /**
-   * Returns the token in use, for example for a `login` command to store. Without one, it waits and fails as a request
-   * does. The session revokes the token when it replaces it or closes: to keep it, close with `{ revoke: false }`.
+   * Returns the current token, for example for a `login` command to store. If there is none, it waits and
+   * fails as a request does. The session revokes the token when it replaces it or closes. To keep it, close
+   * with `{ revoke: false }`.
    *
-   * A session from {@link openSession} always has this method. It is optional for your own implementations and mocks.
+   * A session from {@link openSession} always has this method. It is optional for your own implementations
+   * and mocks.
    */
   currentToken?(options?: { readonly signal?: AbortSignal | undefined }): Promise<Secret>;
   /**
-   * Waits for running requests, then revokes the token, and with it its leases. A batch token or one that somebody else
-   * made stays valid, so the leases of each `LeaseSet` of this session are revoked instead. Later requests throw
-   * `SESSION_CLOSED`. May be called more than once.
+   * Waits for running requests, then revokes the token, and with it its leases. A batch token or a token that
+   * you supplied stays valid, so the leases of each `LeaseSet` of this session are revoked instead. Later
+   * requests throw `SESSION_CLOSED`. May be called more than once.
    */
   close(options?: CloseOptions): Promise<void>;
 }
@@ -53,8 +60,11 @@ export interface SessionClient<Client extends Requester> extends Requester {
 }
 
 export interface CloseOptions {
-  /** Whether to revoke the token and its leases. Default true. A token that somebody else made is never revoked. */
+  /** Whether to revoke the token and its leases. Default true. A token that you supplied is never revoked. */
   readonly revoke?: boolean | undefined;
-  /** The longest time for running requests to end and for the token and its leases to be revoked. Default 5000. */
+  /**
+   * The time limit for running requests to finish and for the token and its leases to be revoked.
+   * Default 5000.
+   */
   readonly timeoutMs?: number | undefined;
 }

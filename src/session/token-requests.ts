@@ -24,25 +24,25 @@ export function grantOf(where: string, granted: GrantedToken, sentMs: number): G
     throw new VaultError('PROTOCOL', `${where}: the login returned no token that can be sent in a header`);
   return {
     ...lifetimeOf(where, answer, sentMs),
-    // A lookup that spent the last use answers -1.
+    // The server reports -1 if the lookup itself consumed the last use.
     uses: num_uses ? Math.max(num_uses, 0) : undefined,
     batch: token_type === 'batch',
     replaceable: !given,
   };
 }
 
-/** Returns the client for a login method. No cache answers its requests. */
+/** Returns the client for a login method. Its requests bypass the cache of an agent or proxy. */
 export function loginClient(base: Requester): Requester {
   const request = base.request.bind(base) as (route: string, options: object) => unknown;
   return {
     request: ((route: string, options?: object) =>
       request(route, uncached(options ?? {}))) as Requester['request'],
-    // The state machine repeats logins. The client's own delays would come on top.
+    // The state machine retries logins with its own backoff, to which the client's delays would be added.
     send: call => base.send(uncached({ retryWaits: false, ...call })),
   };
 }
 
-/** Renews a token with itself. */
+/** Renews a token through `renew-self`. */
 export async function renewSelf(
   vault: Requester,
   token: string,
@@ -64,7 +64,9 @@ export async function renewSelf(
   return grantOf('renew-self', { ...(auth as GrantedToken), client_token: token }, sentMs);
 }
 
-/** Finds out whether a token is alive, and for how long. Never throws: `alive` is `undefined` if the lookup failed. */
+/**
+ * Looks up whether a token is valid, and its TTL. Never throws: `alive` is `undefined` if the lookup failed.
+ */
 export async function lookUpSelf(
   vault: Requester,
   token: string,
@@ -85,7 +87,7 @@ export async function lookUpSelf(
     const known = typeof ttl === 'number' && ttl >= 0;
     return { alive: true, grant: known ? { sentMs, ttlMs: ttl * 1000 } : undefined };
   } catch (error) {
-    // If a policy denies the lookup, the token is alive.
+    // If a policy denies the lookup, the token is valid.
     const denied = isVaultError(error, 'PERMISSION_DENIED');
     return { alive: denied ? !isDeadTokenError(error) : undefined, grant: undefined };
   }

@@ -3,7 +3,7 @@ import { never } from '../renewal/state.ts';
 
 interface WaitingRequest {
   readonly untilMs: number;
-  /** False for one that only waits until there is a token, and does not use it. */
+  /** False for a caller that only waits until there is a token, and does not use it. */
   readonly takes: boolean;
   readonly resolve: (token: string) => void;
   readonly reject: (error: Error) => void;
@@ -14,7 +14,7 @@ export class WaitingRequests {
   readonly all: Set<WaitingRequest> = new Set();
   #keepAlive: ReturnType<typeof setInterval> | undefined;
 
-  /** When the first request has waited long enough. All wait equally long, so it is the oldest. */
+  /** When the first request times out. All have the same timeout, so that is the oldest one. */
   get firstUntilMs(): number {
     for (const { untilMs } of this.all) return untilMs;
     return never;
@@ -33,7 +33,7 @@ export class WaitingRequests {
     });
   }
 
-  /** Rejects the requests that have waited long enough at `nowMs`; by default all of them. */
+  /** Rejects the requests that have timed out at `nowMs`, or by default all of them. */
   reject(error: () => Error, nowMs: number = never): void {
     for (const request of [...this.all]) if (nowMs >= request.untilMs) request.reject(error());
   }

@@ -4,18 +4,24 @@ import { notify } from '../../core/notify.ts';
 import type { PollOptions } from '../../core/poll.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 
-/** How to wait for work that the server does in the background. It continues if you stop waiting. */
+/**
+ * The options for waiting on work that the server does in the background. The work continues if you stop
+ * waiting.
+ */
 export interface BackgroundWorkOptions {
   readonly signal?: AbortSignal | undefined;
-  /** The longest wait in milliseconds. Default 600 000. */
+  /** The maximum time to wait, in milliseconds. Default 600 000. */
   readonly timeoutMs?: number | undefined;
-  /** Is called each time the work is found unfinished. Servers do not say how far it is: `done` is 0 of 1. */
+  /**
+   * Called after each poll that finds the work unfinished. Servers report no progress, so `done` is always 0
+   * of 1.
+   */
   readonly onProgress?:
     | ((progress: { readonly elapsedMs: number; readonly done?: number; readonly total?: number }) => void)
     | undefined;
 }
 
-/** Checks the options, so call it before the work starts. */
+/** Returns the options for polling. It validates them, so call it before the work starts. */
 export function pollOptions(
   clock: Clock,
   where: string,

@@ -1,4 +1,4 @@
-/** Pages of `sys/` for administrators: namespaces, quotas, plugins, leases, remount and password policies. */
+/** The administrative APIs of `sys/`: namespaces, quotas, plugins, leases, remount and password policies. */
 export type { BackgroundWorkOptions } from './background-work.ts';
 export { type IrrevocableLease, type IrrevocableOptions, type Leases, leases } from './leases.ts';
 export { type Namespace, type Namespaces, namespaces } from './namespaces.ts';

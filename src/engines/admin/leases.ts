@@ -49,7 +49,10 @@ export class Leases extends LeasesApi {
     return ids.sort();
   }
 
-  /** Returns how many leases are below a prefix. It sends the requests of {@link list}: servers only count irrevocable ones. */
+  /**
+   * Returns the number of leases below a prefix. It sends the same requests as {@link list}, because servers
+   * can only count irrevocable leases.
+   */
   async count(prefix = '', options?: WalkOptions): Promise<number> {
     let count = 0;
     for await (const _ of this.#walk(prefix, options)) count++;
@@ -74,7 +77,7 @@ export class Leases extends LeasesApi {
   }
 
   /**
-   * Returns how many leases the server could not revoke, in all and by mount accessor.
+   * Returns how many leases the server could not revoke, in total and by mount accessor.
    *
    * Wire: `GET /sys/leases/count`. Token: read. Retried: yes.
    */
@@ -87,8 +90,8 @@ export class Leases extends LeasesApi {
   }
 
   /**
-   * Removes all leases below a prefix, even if their engine fails to revoke them. Such credentials keep working until you
-   * remove them yourself, so try {@link revokePrefix} first.
+   * Removes all leases below a prefix, even if their engine fails to revoke them. Such credentials keep
+   * working until you remove them yourself, so try {@link revokePrefix} first.
    *
    * Wire: `POST /sys/leases/revoke-force/{prefix}`. Token: update and sudo. Retried: yes.
    */
@@ -97,7 +100,8 @@ export class Leases extends LeasesApi {
   }
 
   /**
-   * Starts a cleanup of leases whose token is gone. Only the server's log says when it ends.
+   * Starts a cleanup of leases whose token no longer exists. Only the server's log shows when it has
+   * finished.
    *
    * Wire: `POST /sys/leases/tidy`. Token: update. Retried: yes.
    */

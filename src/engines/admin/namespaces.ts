@@ -10,20 +10,20 @@ import { type BackgroundWorkOptions, pollOptions } from './background-work.ts';
 
 export interface Namespace {
   readonly id: string;
-  /** From the root namespace, with a slash at the end. */
+  /** The path from the root namespace, with a trailing slash. */
   readonly path: string;
   readonly custom_metadata: Readonly<Record<string, string>> | null;
-  /** OpenBao. */
+  /** OpenBao only. */
   readonly uuid?: string;
-  /** OpenBao. */
+  /** OpenBao only. */
   readonly locked?: boolean;
-  /** OpenBao: it is being deleted. */
+  /** Whether the namespace is being deleted. OpenBao only. */
   readonly tainted?: boolean;
 }
 
 /**
- * Returns the methods for the namespaces directly inside that of the client. On the community edition of Vault, they
- * throw `UNSUPPORTED_BY_SERVER`.
+ * Returns the methods for the direct children of the client's namespace. On the community edition of Vault,
+ * they throw `UNSUPPORTED_BY_SERVER`.
  *
  * @example
  * ```ts
@@ -60,17 +60,29 @@ export class Namespaces {
     );
   }
 
-  /** Returns a namespace, or throws `NOT_FOUND`. Wire: `GET /sys/namespaces/{name}`. Token: read. Retried: yes. */
+  /**
+   * Returns a namespace, or throws `NOT_FOUND`.
+   *
+   * Wire: `GET /sys/namespaces/{name}`. Token: read. Retried: yes.
+   */
   read(name: string, options?: CallOptions): Promise<Namespace> {
     return supported(this.#endpoints.data('GET /sys/namespaces/{name}', at(name, options)));
   }
 
-  /** Returns the names, each with a slash at the end. Wire: `LIST /sys/namespaces`. Token: list. Retried: yes. */
+  /**
+   * Returns the names of the child namespaces, each with a trailing slash.
+   *
+   * Wire: `LIST /sys/namespaces`. Token: list. Retried: yes.
+   */
   list(options?: CallOptions): Promise<readonly string[]> {
     return supported(this.#endpoints.list('LIST /sys/namespaces', options));
   }
 
-  /** Changes some metadata; `null` removes an entry. Wire: `PATCH /sys/namespaces/{name}`. Token: patch. Retried: yes. */
+  /**
+   * Changes some metadata; `null` removes an entry.
+   *
+   * Wire: `PATCH /sys/namespaces/{name}`. Token: patch. Retried: yes.
+   */
   patch(
     name: string,
     change: { readonly custom_metadata: Readonly<Record<string, string | null>> },
@@ -86,7 +98,8 @@ export class Namespaces {
   }
 
   /**
-   * Permanently removes a namespace with all its secrets, and waits until it is gone. Delete its children first.
+   * Permanently deletes a namespace with all its secrets, and waits until the deletion has finished. Delete
+   * its children first.
    *
    * Wire: `DELETE /sys/namespaces/{name}`, then `GET`. Token: delete and read. Retried: yes.
    */
@@ -106,7 +119,8 @@ export class Namespaces {
   }
 
   /**
-   * Blocks requests to a namespace and its children. Returns the key for {@link unlock}, which is shown only once.
+   * Blocks requests to a namespace and its children. Returns the key for {@link unlock}, which is shown only
+   * once.
    *
    * Wire: `POST /sys/namespaces/api-lock/lock/{name}`. Token: update. Retried: never.
    */
@@ -118,7 +132,7 @@ export class Namespaces {
   }
 
   /**
-   * Allows requests again. A root token needs no key.
+   * Unlocks a namespace, so that it accepts requests again. A root token needs no key.
    *
    * Wire: `POST /sys/namespaces/api-lock/unlock/{name}`. Token: update. Retried: only if nothing was sent.
    */
@@ -130,12 +144,12 @@ export class Namespaces {
   }
 }
 
-/** Takes a name as `list` returns it. */
+/** Accepts a name with a trailing slash, as `list` returns it. */
 function at(name: string, options: CallOptions | undefined): CallOptions & { params: { name: string } } {
   return { ...options, params: { name: typeof name === 'string' ? name.replace(/\/$/, '') : name } };
 }
 
-/** Vault's 404 for this would look like a namespace that does not exist. */
+/** Translates the 404 of Vault's community edition, which would look like a namespace that does not exist. */
 async function supported<Value>(answer: Promise<Value>): Promise<Value> {
   try {
     return await answer;

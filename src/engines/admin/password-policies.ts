@@ -6,14 +6,14 @@ import type { CallOptions, Requester } from '../../routes.ts';
 import { Endpoints } from '../endpoints.ts';
 
 export interface PasswordRules {
-  /** Characters, from 4 to 100. */
+  /** The number of characters, from 4 to 100. */
   readonly length: number;
   /** Passwords use the characters of all rules, and at least `minChars` (default 0) of each. */
   readonly rules: readonly { readonly charset: string; readonly minChars?: number | undefined }[];
 }
 
 /**
- * Returns the methods for the rules by which the server generates passwords.
+ * Returns the methods for password policies, which define how the server generates passwords.
  *
  * @example
  * ```ts
@@ -25,7 +25,7 @@ export function passwordPolicies(vault: ClientOrSession<Requester>): PasswordPol
   return new PasswordPolicies(vault);
 }
 
-/** Rules for generated passwords, from {@link passwordPolicies}. */
+/** The password policies of a server, from {@link passwordPolicies}. */
 export class PasswordPolicies {
   readonly #endpoints: Endpoints;
 
@@ -33,7 +33,11 @@ export class PasswordPolicies {
     this.#endpoints = new Endpoints(vault);
   }
 
-  /** Creates or replaces a policy, from rules or HCL. Wire: `POST /sys/policies/password/{name}`. Token: update. Retried: yes. */
+  /**
+   * Creates or replaces a policy, from rules or HCL.
+   *
+   * Wire: `POST /sys/policies/password/{name}`. Token: update. Retried: yes.
+   */
   async write(name: string, policy: PasswordRules | string, options?: CallOptions): Promise<void> {
     const body = { policy: typeof policy === 'string' ? policy.replace(/^\ufeff/, '') : render(policy) };
     await this.#endpoints.set('POST /sys/policies/password/{name}', { ...options, params: { name }, body });
@@ -52,12 +56,20 @@ export class PasswordPolicies {
     return this.#endpoints.list('LIST /sys/policies/password', options);
   }
 
-  /** Removes a policy if it exists. Wire: `DELETE /sys/policies/password/{name}`. Token: delete. Retried: yes. */
+  /**
+   * Removes a policy if it exists.
+   *
+   * Wire: `DELETE /sys/policies/password/{name}`. Token: delete. Retried: yes.
+   */
   delete(name: string, options?: CallOptions): Promise<void> {
     return this.#endpoints.set('DELETE /sys/policies/password/{name}', { ...options, params: { name } });
   }
 
-  /** Returns a new password, which is not stored. Wire: `GET /sys/policies/password/{name}/generate`. Token: read. Retried: yes. */
+  /**
+   * Returns a new password, which is not stored.
+   *
+   * Wire: `GET /sys/policies/password/{name}/generate`. Token: read. Retried: yes.
+   */
   async generate(name: string, options?: CallOptions): Promise<Secret> {
     const call = { ...options, params: { name } };
     return new Secret(

@@ -8,17 +8,20 @@ import { Endpoints } from '../endpoints.ts';
 export interface PluginRef {
   readonly type: 'auth' | 'database' | 'secret';
   readonly name: string;
-  /** A semantic version. Without it: the built-in plugin, or the one that was registered without a version. */
+  /**
+   * A semantic version. Without it, this refers to the built-in plugin, or the one registered without a
+   * version.
+   */
   readonly version?: string | undefined;
 }
 
 export interface PluginRequest extends PluginRef {
   /** The name of the file in the server's `plugin_directory`. */
   readonly command: string;
-  /** Of that file, in hex. */
+  /** The SHA-256 checksum of that file, in hex. */
   readonly sha256: string;
   readonly args?: readonly string[] | undefined;
-  /** Each as `NAME=value`. */
+  /** The environment variables of the plugin, each as `NAME=value`. */
   readonly env?: readonly (string | Secret)[] | undefined;
 }
 
@@ -33,7 +36,10 @@ export interface PluginInfo extends Omit<PluginSummary, 'type'> {
   readonly args: readonly string[] | null;
 }
 
-/** Returns the methods for the plugin catalog: the engines, auth methods and database drivers that a server can run. */
+/**
+ * Returns the methods for the plugin catalog: the engines, auth methods and database drivers that a server
+ * can run.
+ */
 export function plugins(vault: ClientOrSession<Requester>): Plugins {
   return new Plugins(vault);
 }
@@ -46,12 +52,20 @@ export class Plugins {
     this.#endpoints = new Endpoints(vault);
   }
 
-  /** Returns every version of every plugin, built-in ones too. Wire: `GET /sys/plugins/catalog`. Token: read. Retried: yes. */
+  /**
+   * Returns every version of every plugin, built-in ones too.
+   *
+   * Wire: `GET /sys/plugins/catalog`. Token: read. Retried: yes.
+   */
   list(options?: CallOptions): Promise<readonly PluginSummary[]> {
     return this.#endpoints.field('detailed', 'GET /sys/plugins/catalog', options);
   }
 
-  /** Returns how a plugin is run. Wire: `GET /sys/plugins/catalog/{type}/{name}`. Token: read and sudo. Retried: yes. */
+  /**
+   * Returns how a plugin is run.
+   *
+   * Wire: `GET /sys/plugins/catalog/{type}/{name}`. Token: read and sudo. Retried: yes.
+   */
   async read(plugin: PluginRef, options?: CallOptions): Promise<PluginInfo> {
     const call = { ...options, params: paramsOf(plugin), query: { version: plugin.version } };
     return await this.#endpoints.data('GET /sys/plugins/catalog/{type}/{+name}', call);
@@ -73,7 +87,11 @@ export class Plugins {
     await this.#endpoints.set('POST /sys/plugins/catalog/{type}/{+name}', { ...options, params, body });
   }
 
-  /** Removes one version from the catalog. Wire: `DELETE /sys/plugins/catalog/{type}/{name}`. Token: delete and sudo. Retried: yes. */
+  /**
+   * Removes one version from the catalog.
+   *
+   * Wire: `DELETE /sys/plugins/catalog/{type}/{name}`. Token: delete and sudo. Retried: yes.
+   */
   async deregister(plugin: PluginRef, options?: CallOptions): Promise<void> {
     const call = { ...options, params: paramsOf(plugin), query: { version: plugin.version } };
     await this.#endpoints.set('DELETE /sys/plugins/catalog/{type}/{+name}', call);
@@ -94,7 +112,7 @@ export class Plugins {
   }
 }
 
-/** Servers take an unknown type for the start of the name. */
+/** Validates the type, because servers treat an unknown type as the start of the name. */
 function paramsOf(plugin: PluginRef): Readonly<Record<string, string>> {
   if (!['auth', 'database', 'secret'].includes(plugin?.type))
     throw new InvalidInputError('type', 'must be "auth", "database" or "secret"');

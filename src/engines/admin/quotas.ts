@@ -6,17 +6,20 @@ import type { CallOptions, Requester } from '../../routes.ts';
 import { Endpoints } from '../endpoints.ts';
 
 export interface RateLimitRequest {
-  /** Requests in each interval, for each client address and node. */
+  /** The number of requests allowed in each interval, for each client address and node. */
   readonly rate: number;
-  /** A namespace, a mount or a path in one; `''` for the whole server. Required, so that an update cannot widen a limit by accident. */
+  /**
+   * A namespace, a mount or a path in one, or `''` for the entire server. It is required, so that an update
+   * cannot widen a limit by accident.
+   */
   readonly path: string;
-  /** Whole seconds. Default 1. */
+  /** The interval, in whole seconds. Default 1. */
   readonly interval?: Duration | undefined;
   /** How long a client stays blocked after it reached the limit. */
   readonly block_interval?: Duration | undefined;
   /** Limits only the logins to this role of the auth method at `path`. */
   readonly role?: string | undefined;
-  /** Also applies to child namespaces. */
+  /** Whether the limit also applies to child namespaces. */
   readonly inheritable?: boolean | undefined;
 }
 
@@ -25,9 +28,9 @@ export interface RateLimit {
   readonly type: 'rate-limit';
   readonly rate: number;
   readonly path: string;
-  /** Seconds. */
+  /** The interval in seconds. */
   readonly interval: number;
-  /** Seconds. */
+  /** How long a client stays blocked, in seconds. */
   readonly block_interval: number;
   readonly role: string;
   readonly inheritable: boolean;
@@ -36,9 +39,9 @@ export interface RateLimit {
 export interface QuotaConfig {
   readonly rate_limit_exempt_paths: readonly string[];
   readonly enable_rate_limit_audit_logging: boolean;
-  /** Sends `Retry-After`, which this client follows. */
+  /** Whether the server sends `Retry-After`, which this client honors. */
   readonly enable_rate_limit_response_headers: boolean;
-  /** Vault. */
+  /** Vault only. */
   readonly absolute_rate_limit_exempt_paths?: readonly string[] | null;
 }
 
@@ -62,7 +65,11 @@ export class Quotas {
     this.#endpoints = new Endpoints(vault);
   }
 
-  /** Creates a limit, or replaces all its fields. Wire: `POST /sys/quotas/rate-limit/{name}`. Token: update. Retried: yes. */
+  /**
+   * Creates a limit, or replaces all its fields.
+   *
+   * Wire: `POST /sys/quotas/rate-limit/{name}`. Token: update. Retried: yes.
+   */
   async writeRateLimit(name: string, limit: RateLimitRequest, options?: CallOptions): Promise<void> {
     checkNumber('rate', limit?.rate);
     if (typeof limit.path !== 'string')
@@ -78,7 +85,11 @@ export class Quotas {
     });
   }
 
-  /** Returns a limit, or throws `NOT_FOUND`. Wire: `GET /sys/quotas/rate-limit/{name}`. Token: read. Retried: yes. */
+  /**
+   * Returns a limit, or throws `NOT_FOUND`.
+   *
+   * Wire: `GET /sys/quotas/rate-limit/{name}`. Token: read. Retried: yes.
+   */
   readRateLimit(name: string, options?: CallOptions): Promise<RateLimit> {
     return this.#endpoints.data('GET /sys/quotas/rate-limit/{name}', { ...options, params: { name } });
   }
@@ -88,19 +99,27 @@ export class Quotas {
     return this.#endpoints.list('LIST /sys/quotas/rate-limit', options);
   }
 
-  /** Removes a limit if it exists. Wire: `DELETE /sys/quotas/rate-limit/{name}`. Token: delete. Retried: yes. */
+  /**
+   * Removes a limit if it exists.
+   *
+   * Wire: `DELETE /sys/quotas/rate-limit/{name}`. Token: delete. Retried: yes.
+   */
   deleteRateLimit(name: string, options?: CallOptions): Promise<void> {
     return this.#endpoints.set('DELETE /sys/quotas/rate-limit/{name}', { ...options, params: { name } });
   }
 
-  /** Returns the settings that all limits share. Wire: `GET /sys/quotas/config`. Token: read. Retried: yes. */
+  /**
+   * Returns the settings that all limits share.
+   *
+   * Wire: `GET /sys/quotas/config`. Token: read. Retried: yes.
+   */
   readConfig(options?: CallOptions): Promise<QuotaConfig> {
     return this.#endpoints.data('GET /sys/quotas/config', options);
   }
 
   /**
-   * Changes the settings that you pass, and keeps the others. A plain write would reset them, so that health checks and
-   * unsealing would lose their exemption.
+   * Changes the settings that you pass, and keeps the others. A plain write would reset them, so that health
+   * checks and unsealing would lose their exemption.
    *
    * Wire: `GET`, then `POST /sys/quotas/config`. Token: read and update. Retried: yes.
    */

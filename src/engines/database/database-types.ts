@@ -1,14 +1,20 @@
 import type { Duration } from '../../core/duration.ts';
 
-/** How the server reaches a database. Fields that are not listed here go to the plugin. */
+/**
+ * The settings with which the server connects to a database. Fields that are not listed here go to the
+ * plugin.
+ */
 export interface DatabaseConnectionInput {
   /** For example `postgresql-database-plugin`. Required for a new connection. */
   readonly plugin_name?: string;
   readonly plugin_version?: string;
-  /** Write `{{username}}` and `{{password}}` in it. Otherwise the password cannot be rotated. */
+  /**
+   * The connection URL. Use the templates `{{username}}` and `{{password}}`, or the password cannot be
+   * rotated.
+   */
   readonly connection_url?: string;
   readonly username?: string;
-  /** Secret. */
+  /** The password of the connection's user. Keep it secret. */
   readonly password?: string;
   /** The roles that may use this connection; `*` is a wildcard. Default: none. */
   readonly allowed_roles?: readonly string[];
@@ -36,13 +42,13 @@ export interface DatabaseConnection {
 export interface DatabaseRole {
   /** The name of the connection. */
   readonly db_name: string;
-  /** May use `{{name}}`, `{{password}}` and `{{expiration}}`. */
+  /** The statements that create a user. They may use `{{name}}`, `{{password}}` and `{{expiration}}`. */
   readonly creation_statements: readonly string[];
-  /** If empty, the plugin uses its own. */
+  /** The statements that drop a user. If empty, the plugin uses its defaults. */
   readonly revocation_statements: readonly string[];
   readonly renew_statements: readonly string[];
   readonly rollback_statements: readonly string[];
-  /** Seconds. 0: the mount's. */
+  /** The TTL in seconds, or 0 for that of the mount. */
   readonly default_ttl: number;
   readonly max_ttl: number;
   readonly credential_type: 'password' | 'rsa_private_key' | 'client_certificate';
@@ -55,18 +61,18 @@ export interface DatabaseRoleInput extends Partial<Omit<DatabaseRole, 'default_t
   readonly max_ttl?: Duration;
 }
 
-/** What a role with the `credential_type` `password` returns. */
+/** The credentials of a role whose `credential_type` is `password`. */
 export interface DatabaseCredentials {
   readonly username: string;
-  /** Secret. */
+  /** The password of the user. Keep it secret. */
   readonly password: string;
 }
 
 /** When the password of a static role changes. */
 export interface DatabaseRotation {
-  /** RFC 3339. */
+  /** The time of the last rotation, in RFC 3339 format. */
   readonly last_vault_rotation: string;
-  /** Seconds. Absent if there is a schedule. */
+  /** The time between rotations in seconds. It is absent if there is a schedule. */
   readonly rotation_period?: number;
   readonly rotation_schedule?: string;
   readonly rotation_window?: number;
@@ -77,15 +83,15 @@ export interface DatabaseStaticRole
   extends DatabaseRotation,
     Pick<DatabaseRole, 'db_name' | 'credential_type' | 'credential_config'> {
   readonly username: string;
-  /** If empty, the plugin uses its own. */
+  /** The statements that change the password. If empty, the plugin uses its defaults. */
   readonly rotation_statements: readonly string[];
 }
 
 /** The fields to set. A new role also needs `db_name`, and a period or a schedule. */
 export interface DatabaseStaticRoleInput extends Partial<Omit<DatabaseStaticRole, keyof DatabaseRotation>> {
-  /** Cannot be changed later. */
+  /** The database user. It cannot be changed later. */
   readonly username: string;
-  /** At least 5 seconds. */
+  /** The time between rotations, at least 5 seconds. */
   readonly rotation_period?: Duration;
   /** Vault only: a cron expression, instead of `rotation_period`. */
   readonly rotation_schedule?: string;

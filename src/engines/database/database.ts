@@ -20,8 +20,8 @@ import type {
 } from './database-types.ts';
 
 /**
- * Returns the methods of a database engine, which creates database users with a lease and rotates the passwords of
- * existing ones.
+ * Returns the methods of a database engine, which creates database users with a lease and rotates the
+ * passwords of existing ones.
  *
  * @example
  * ```ts
@@ -47,7 +47,8 @@ export class Database {
   }
 
   /**
-   * Creates a database user and returns it with its lease. The user is dropped when the lease or the token ends.
+   * Creates a database user and returns it with its lease. The user is dropped when the lease or the token
+   * expires or is revoked.
    *
    * Wire: `GET /{database}/creds/{name}`. Token: read. Retried: only if nothing was sent.
    */
@@ -65,8 +66,8 @@ export class Database {
   }
 
   /**
-   * Returns the argument for `LeaseSet.issue`, which keeps a user of this role alive and replaces it in time. Sends
-   * nothing.
+   * Returns the argument for `LeaseSet.issue`, which renews a user of this role and replaces it before it
+   * expires. Sends no request.
    */
   leased<Data = DatabaseCredentials>(
     role: string,
@@ -90,7 +91,8 @@ export class Database {
   /**
    * Creates a connection, or changes the given fields. After {@link rotateRoot}, leave out `password`.
    *
-   * Wire: `POST /{database}/config/{name}`. Token: create, or update if it exists. Retried: only if nothing was sent.
+   * Wire: `POST /{database}/config/{name}`. Token: create, or update if it exists. Retried: only if nothing
+   * was sent.
    */
   async writeConnection(
     name: string,
@@ -124,7 +126,8 @@ export class Database {
   }
 
   /**
-   * Deletes a connection with its password. Revoke its leases first: their users cannot be dropped without it.
+   * Deletes a connection with its password. Revoke its leases first: their users cannot be dropped without
+   * it.
    *
    * Wire: `DELETE /{database}/config/{name}`. Token: delete. Retried: yes.
    */
@@ -142,7 +145,8 @@ export class Database {
   }
 
   /**
-   * Replaces the password of the connection's own user. Nobody can read the new one, so keep another administrator.
+   * Replaces the password of the connection's own user. Nobody can read the new one, so keep another
+   * administrator.
    *
    * Wire: `POST /{database}/rotate-root/{name}`. Token: update. Retried: only if nothing was sent.
    */
@@ -186,7 +190,7 @@ export class Database {
   }
 
   /**
-   * Deletes a role. Its users stay until their leases end, and those cannot be renewed.
+   * Deletes a role. Its users remain until their leases expire, and those leases cannot be renewed.
    *
    * Wire: `DELETE /{database}/roles/{name}`. Token: delete. Retried: yes.
    */
@@ -195,10 +199,11 @@ export class Database {
   }
 
   /**
-   * Creates a static role, or changes the given fields. Creating it replaces the user's password at once. Never name the
-   * connection's own user: the server would lock itself out of the database.
+   * Creates a static role, or changes the given fields. Creating it replaces the user's password at once.
+   * Never name the connection's own user: the server would lock itself out of the database.
    *
-   * Wire: `POST /{database}/static-roles/{name}`. Token: create, or update if it exists. Retried: only if nothing was sent.
+   * Wire: `POST /{database}/static-roles/{name}`. Token: create, or update if it exists. Retried: only if
+   * nothing was sent.
    */
   async writeStaticRole(name: string, role: DatabaseStaticRoleInput, options?: CallOptions): Promise<void> {
     await this.#endpoints.send('POST /{+database}/static-roles/{name}', {

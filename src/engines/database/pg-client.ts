@@ -3,11 +3,11 @@ import type { PoolLogin, PoolLogins } from './pool-logins.ts';
 export type Release = (destroy?: unknown) => void;
 export type Callback = (error: unknown, client?: PgClient, release?: Release) => void;
 
-/** What is used of `pg.Client`. */
+/** The part of `pg.Client` that is used here. */
 export interface PgClient {
   readonly user?: string;
   readonly connectionParameters: object;
-  /** `pg.native` has none. */
+  /** This is absent in `pg.native`. */
   readonly connection?: { on(event: 'errorMessage', listener: (error: { code: string }) => void): void };
   release: Release;
   connect(callback?: Callback): Promise<PgClient> | undefined;
@@ -25,13 +25,16 @@ export interface PgConfig {
 
 export type PgClientClass = new (config?: PgConfig) => PgClient;
 
-/** The credentials of each client. One that has an entry before it connects uses that entry. */
+/** The credentials of each client. A client that has an entry before it connects logs in with that entry. */
 export const loginOf: WeakMap<PgClient, PoolLogin> = new WeakMap();
 
-/** A dropped user's connections stay open. Their queries find no privilege, no table, no function or no role. */
+/**
+ * The errors that suggest a dropped user. Its connections stay open, but their queries fail for a missing
+ * privilege, table, function or role.
+ */
 const droppedUserCodes = ['42501', '42P01', '42883', '42704'];
 
-/** `pg` can wait for a password, but not for the name of the user. This client waits for both. */
+/** Returns a client class that awaits both user name and password. `pg` itself can only await a password. */
 export function clientWithLogin(Client: PgClientClass, options: PgConfig, logins: PoolLogins): PgClientClass {
   return class extends Client {
     readonly #limitMs: number | undefined;
@@ -42,7 +45,7 @@ export function clientWithLogin(Client: PgClientClass, options: PgConfig, logins
     constructor(config?: PgConfig) {
       super(config);
       this.#limitMs = config?.connectionTimeoutMillis;
-      // The constructor of `pg` calls `stream`, which may open a socket.
+      // `stream` is left out, because the constructor of `pg` calls it, and it may open a socket.
       this.#hasOwnUser =
         config !== options && this.user !== new Client({ ...options, stream: undefined }).user;
     }
@@ -91,7 +94,7 @@ export function clientWithLogin(Client: PgClientClass, options: PgConfig, logins
         release();
         throw error;
       } finally {
-        this.#set({ password: null }); // `pg` attaches the client to errors
+        this.#set({ password: null }); // `pg` attaches the client to errors, which would expose the password.
       }
     }
 

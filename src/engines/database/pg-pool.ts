@@ -5,7 +5,7 @@ import { type CheckoutPool, PoolCheckout } from './pool-checkout.ts';
 import { PoolLogins } from './pool-logins.ts';
 import { type PoolCredentials, poolSource } from './pool-source.ts';
 
-/** What is used of `pg.Pool`. */
+/** The part of `pg.Pool` that is used here. */
 interface PgPool extends CheckoutPool {
   Client: PgClientClass;
   options: CheckoutPool['options'] & {
@@ -18,19 +18,21 @@ interface PgPool extends CheckoutPool {
   query(...args: unknown[]): unknown;
 }
 
-/** Lets go of a replaced user also if its connections stay idle. */
+/** The default connection lifetime, which releases a replaced user even if its connections stay idle. */
 const defaultLifetimeSeconds = 300;
 
 /**
- * Returns a pool of `pg` that lasts as long as the process, while its database user or password changes. Pass it to an
- * ORM as you would any other pool.
+ * Returns a `pg` pool that keeps working while its credentials are rotated. Pass it to an ORM as you would
+ * any other pool.
  *
- * Once a new user has logged in, each connection of the old one finishes its query or transaction and is then closed. The
- * old user is revoked when its last connection has ended. While the server cannot supply new credentials, the pool uses
- * the last ones for as long as the database accepts them. Call `pool.end()` before you close the session.
+ * Once a new user has logged in, each connection of the old one finishes its query or transaction and is then
+ * closed. The old user is revoked when its last connection has closed. While the server cannot supply new
+ * credentials, the pool uses the last ones for as long as the database accepts them. Call `pool.end()` before
+ * you close the session.
  *
  * @param Pool - `pg.Pool`, of pg 8.17 or later. This package imports no driver.
- * @param credentials - A lease, or for a static role `call => database(session).staticCredentials('reports', call)`.
+ * @param credentials - A lease, or for a static role
+ * `call => database(session).staticCredentials('reports', call)`.
  * @param config - For `new Pool`, without user and password. `maxLifetimeSeconds` is 300 by default.
  * @example
  * ```ts
@@ -52,7 +54,7 @@ export function pgPool<Config extends object | undefined, Pool extends object>(
     new Pool({ maxLifetimeSeconds: defaultLifetimeSeconds, ...config } as Config);
   if (!made || !('Client' in made)) throw new InvalidInputError('Pool', 'must be the class Pool of "pg"');
   const pool = made as unknown as PgPool;
-  pool.options ??= {}; // a mock may have none
+  pool.options ??= {}; // A mock may have no options.
   pool.Client = clientWithLogin(pool.Client, pool.options, logins);
   const connect = pool.connect.bind(pool) as () => Promise<PgClient>;
   const checkout = new PoolCheckout(pool, connect, logins, systemClock);
@@ -72,7 +74,7 @@ function routeThrough(checkout: PoolCheckout, pool: PgPool): void {
       isInQuery = false;
     }
   };
-  // A mock may have its spy as a field, which has to stay.
+  // A mock may have a spy as its own `query` property, which must not be replaced.
   if (!Object.hasOwn(pool, 'query')) pool.query = query;
   pool.connect = callback => {
     const connected = checkout.checkOut(isInQuery);

@@ -3,7 +3,7 @@ import { waitAtMost } from '../../core/wait.ts';
 import { isRejectedLogin, loginOf, type PgClient, type PgClientClass, type PgConfig } from './pg-client.ts';
 import type { PoolLogin, PoolLogins } from './pool-logins.ts';
 
-/** What is used of `pg.Pool` to check connections out. */
+/** The part of `pg.Pool` that is used to check connections out. */
 export interface CheckoutPool {
   readonly Client: PgClientClass;
   readonly options: PgConfig;
@@ -12,7 +12,10 @@ export interface CheckoutPool {
   readonly ending: boolean;
 }
 
-/** How long rejected logins are retried. Before the first success the likely cause is a wrong setting, so it is less. */
+/**
+ * How long rejected logins are retried. The time is shorter before the first success, when the likely cause
+ * is a wrong setting.
+ */
 const retryForMs = 30_000;
 const retryFirstForMs = 5000;
 const probeTimeoutMs = 10_000;
@@ -28,7 +31,10 @@ export class PoolCheckout {
   readonly #clock: Clock;
   /** Callers that wait for an open connection, because new ones are being rejected. */
   readonly #waiting = new Set<() => void>();
-  /** A new connection always gets its first query, so that a failing check cannot cause connections without end. */
+  /**
+   * Connections that were checked out before. A new one skips the health check, so that a failing check
+   * cannot open connections endlessly.
+   */
   readonly #used = new WeakSet<PgClient>();
   /** Connections that were kept although a query failed on them. */
   readonly #failed = new WeakSet<PgClient>();
@@ -72,7 +78,7 @@ export class PoolCheckout {
     );
   }
 
-  /** Whether the pool must not close a connection for its age or idleness now. If so, that is made up for later. */
+  /** Whether the pool must keep old and idle connections open for now. If so, a later sweep closes them. */
   keepsConnections(): boolean {
     const keeps = !this.#pool.ending && this.#logins.keepsConnections;
     if (keeps && !this.#isSweepPlanned) {
@@ -104,7 +110,10 @@ export class PoolCheckout {
     this.#closeIdle();
   }
 
-  /** Closes the idle connections that are due. The only public way is to check all of them out and release them. */
+  /**
+   * Closes the idle connections that are due. The only public way is to check all of them out and release
+   * them.
+   */
   #closeIdle(): void {
     if (this.keepsConnections() || this.#pool.ending) return;
     for (let idle = this.#pool.idleCount - this.#pool.waitingCount; idle > 0; idle--)
@@ -115,7 +124,10 @@ export class PoolCheckout {
     return this.#statusOf(client) === 'retired' || (this.#expired.has(client) && !this.keepsConnections());
   }
 
-  /** Returns `undefined` at the deadline. Without a backoff, the pool is called at once, as its `end()` expects. */
+  /**
+   * Connects once the backoff allows it, or returns `undefined` at the deadline. Without a backoff, the pool
+   * is called synchronously, which its `end()` relies on.
+   */
   #connectInTurn(deadlineMs: number): Promise<PgClient | undefined> {
     if (this.#waiting.size === 0 && this.#takeTurn()) return this.#connect();
     let turn: () => void;
@@ -130,7 +142,10 @@ export class PoolCheckout {
     );
   }
 
-  /** Returns whether an open connection is free or a login is due. In the latter case, the next login has to wait. */
+  /**
+   * Returns whether an open connection is idle or a login is due. In the latter case, it delays the next
+   * login.
+   */
   #takeTurn(): boolean {
     const { idleCount, waitingCount, ending } = this.#pool;
     if (ending || idleCount > waitingCount) return true;
@@ -193,7 +208,10 @@ export class PoolCheckout {
     return login === undefined ? 'current' : this.#logins.statusOf(login);
   }
 
-  /** Tries new credentials on a connection outside the pool, which may be full. Only the first attempt is awaited. */
+  /**
+   * Tries new credentials on a connection outside the pool, which may be full. Only the first attempt is
+   * awaited.
+   */
   #probe(): Promise<unknown> | undefined {
     const { newest, isRotating } = this.#logins;
     if (!isRotating || this.#pool.ending || this.#logins.source.state === 'ended') return undefined;
@@ -216,9 +234,9 @@ export class PoolCheckout {
       client.on('error', ignore);
       await client.connect()?.finally(() => client.end(ignore));
     } catch (error) {
-      // With "too many connections", only closing those of the old user makes room for the new one.
+      // After "too many connections", the new user can connect only if the old user's connections are closed.
       if (Object(error).code === '53300') this.#logins.accepted(login);
-      // The client has counted a rejection. Any other failure needs the backoff too.
+      // The client has already counted a rejected login. Any other failure needs the backoff too.
       else if (!isRejectedLogin(error)) this.#logins.failed(login);
     }
   }

@@ -3,12 +3,12 @@ import { InvalidInputError } from '../../core/errors.ts';
 import type { DatabaseCredentials } from './database-types.ts';
 import type { PoolSource } from './pool-source.ts';
 
-/** One set of credentials, and what the database has said about it. */
+/** One set of credentials, and the results of logging in to the database with it. */
 export interface PoolLogin {
   readonly data: DatabaseCredentials | undefined;
   /** Newer credentials have a higher number. */
   readonly serial: number;
-  /** Includes those that are logging in. */
+  /** The number of connections, including those that are still logging in. */
   connections: number;
   /** Failed attempts since the last successful one. */
   failures: number;
@@ -19,7 +19,10 @@ export interface PoolLogin {
 const firstDelayMs = 50;
 const maxDelayMs = 1000;
 
-/** Decides which credentials a pool uses. New ones replace the old ones only when the database has accepted them. */
+/**
+ * Decides which credentials a pool uses. New ones replace the old ones only when the database has accepted
+ * them.
+ */
 export class PoolLogins {
   readonly source: PoolSource;
   readonly #clock: Clock;
@@ -39,7 +42,10 @@ export class PoolLogins {
     return this.#newest;
   }
 
-  /** The credentials for the next connection. The old ones stand in while their connections delay their revocation. */
+  /**
+   * The credentials for the next connection. While the newest are backing off, the old ones are used, as long
+   * as their open connections keep them from being revoked.
+   */
   get next(): PoolLogin {
     const { newest } = this;
     const old = this.#accepted;
@@ -61,7 +67,9 @@ export class PoolLogins {
     return state !== 'ended' && (state !== 'fresh' || this.isRotating);
   }
 
-  /** `doubtful` connections belong to a user that the server may have dropped. */
+  /**
+   * Classifies the connections of a login. `doubtful` ones belong to a user that the server may have dropped.
+   */
   statusOf(login: PoolLogin): 'current' | 'doubtful' | 'retired' {
     const { revokes, state } = this.source;
     if (!revokes) return 'current';
@@ -71,7 +79,7 @@ export class PoolLogins {
 
   /** Counts a connection until the returned function is called. */
   use(login: PoolLogin): () => void {
-    // `pg` would fall back on PGUSER and ~/.pgpass.
+    // Without a user name, `pg` would fall back on PGUSER and ~/.pgpass.
     if (!login.data?.username)
       throw new InvalidInputError('credentials', 'must have a username and a password');
     if (login.connections++ === 0) login.release = this.source.hold();
@@ -101,7 +109,7 @@ export class PoolLogins {
     login.retryAtMs = this.#clock.monotonicMs() + delayMs;
   }
 
-  /** Asks the server in the background whether an operator has revoked the user. */
+  /** Checks with the server in the background whether an operator has revoked the user. */
   suspect(login: PoolLogin): void {
     if (login === this.newest) void this.source.poll(this.source.state !== 'stale');
   }

@@ -11,19 +11,27 @@ export type PoolCredentials = RenewingLease<DatabaseCredentials> | ReadCredentia
 
 /** Where a pool gets its credentials. During an outage of the server, it keeps offering the last ones. */
 export interface PoolSource {
-  /** Whether the open connections of replaced credentials stop working. A new password does not affect them. */
+  /**
+   * Whether the open connections of replaced credentials stop working. A new password does not affect them.
+   */
   readonly revokes: boolean;
   readonly newest: DatabaseCredentials | undefined;
   /**
-   * `failing`: they work, but were not renewed. `stale`: they have expired, and there are no newer ones. `ended`: the
-   * lease was closed, or it has ended and the server denies a new one.
+   * The state of the credentials. `failing`: they work, but were not renewed. `stale`: they have expired, and
+   * there are no newer ones. `ended`: the lease was closed, or it is invalid and the server denies a new one.
    */
   readonly state: 'fresh' | 'failing' | 'stale' | 'ended';
   /** Why there are no newer credentials. */
   readonly problem: unknown;
-  /** Updates `newest` for a connection that has `limitMs` to log in. Throws if there are no credentials to try. */
+  /**
+   * Updates `newest` for a connection that has `limitMs` to log in. Throws if there are no credentials to
+   * try.
+   */
   read(limitMs: number | undefined, isRejected: boolean): Promise<void>;
-  /** Asks for credentials if they have expired or, with `verify`, were revoked. Does not wait out an outage. */
+  /**
+   * Requests new credentials if they have expired or, with `verify`, were revoked. Does not wait out an
+   * outage.
+   */
   poll(verify?: boolean): Promise<void>;
   /** Delays the revocation of `newest` until the returned function is called. */
   hold(): () => void;
@@ -44,12 +52,13 @@ export function poolSource(credentials: PoolCredentials): PoolSource {
 
 function leasedSource(lease: RenewingLease<DatabaseCredentials>): PoolSource {
   let failure: unknown;
-  /** A denial holds until there are new credentials, also while the lease tries again or the server is down. */
+  /** A denial stands until there are new credentials, even while the lease retries or the server is down. */
   let ended: { readonly data: DatabaseCredentials; readonly error: unknown } | undefined;
   const hasEnded = (): boolean => !lease.usable && ended !== undefined && ended.data === lease.data;
 
   async function poll(verify = false): Promise<void> {
-    // `problem` may be that of a renewal. Only the response to the next attempt shows whether new ones are denied.
+    // `problem` may come from a renewal. Only the response to the next attempt shows whether new credentials
+    // are denied.
     const timeoutMs = isDenial(lease.problem) && !hasEnded() ? patienceMs : 1;
     failure = await lease.ready({ verify, timeoutMs }).then(
       () => undefined,
@@ -85,7 +94,7 @@ function leasedSource(lease: RenewingLease<DatabaseCredentials>): PoolSource {
   };
 }
 
-/** Whether the server is up and refuses the request, or the login for it. */
+/** Whether the server is up and rejects the request, or the login for it. */
 function isDenial(error: unknown): boolean {
   if (!isVaultError(error)) return false;
   if (error.code === 'LOGIN_FAILED') return isDenial(error.cause);

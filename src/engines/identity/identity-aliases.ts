@@ -5,7 +5,10 @@ import type { Endpoints } from '../endpoints.ts';
 import { IdentityRecords } from './identity-records.ts';
 import type { Entity, Group, GroupAliasRequest, IdentityAlias } from './identity-types.ts';
 
-/** `identity(vault).entityAliases` and `.groupAliases`. In the routes, `{kind}` is `entity` or `group`. */
+/**
+ * The methods of `identity(vault).entityAliases` and `.groupAliases`. In the routes, `{kind}` is `entity` or
+ * `group`.
+ */
 export class IdentityAliases<Request extends GroupAliasRequest> {
   readonly #endpoints: Endpoints;
   readonly #kind: 'entity' | 'group';
@@ -18,17 +21,17 @@ export class IdentityAliases<Request extends GroupAliasRequest> {
   }
 
   /**
-   * Links a name at an auth method to an entity or group, and returns the id of the alias. If an entity's alias
-   * exists, for example from an earlier login, it is moved there.
+   * Links a name at an auth method to an entity or group, and returns the id of the alias. If an entity's
+   * alias exists, for example from an earlier login, it is moved there.
    *
-   * A group has only one alias. A write that would replace it, or take it from another group, throws `INVALID_INPUT`. Use
-   * {@link update} for that.
+   * A group has only one alias. A write that would replace it, or take it from another group, throws
+   * `INVALID_INPUT`. Use {@link update} for that.
    *
-   * Wire: `POST /identity/lookup/{kind}`, then `POST /identity/{kind}-alias` or {@link update}. Token: update.
-   * Retried: a new alias only if nothing was sent; calling this again is safe.
+   * Wire: `POST /identity/lookup/{kind}`, then `POST /identity/{kind}-alias` or {@link update}.
+   * Token: update. Retried: a new alias only if nothing was sent; calling this again is safe.
    */
   async write(request: Request, options?: CallOptions): Promise<string> {
-    // Without it, the server would make up a new owner.
+    // Without `canonical_id`, the server would create a new owner.
     credentialText('canonical_id', request?.canonical_id);
     const owner = await this.#owners.lookup(request, options);
     const aliases = owner === undefined ? [] : 'aliases' in owner ? owner.aliases : [owner.alias];
@@ -46,7 +49,11 @@ export class IdentityAliases<Request extends GroupAliasRequest> {
     return id;
   }
 
-  /** Changes the name, auth method or owner. Wire: `POST /identity/{kind}-alias/id/{id}`. Token: update. Retried: yes. */
+  /**
+   * Changes the name, auth method or owner.
+   *
+   * Wire: `POST /identity/{kind}-alias/id/{id}`. Token: update. Retried: yes.
+   */
   update(id: string, request: Request, options?: CallOptions): Promise<void> {
     return this.#endpoints.set(`POST /identity/${this.#kind}-alias/id/{id}`, {
       ...options,
@@ -55,7 +62,11 @@ export class IdentityAliases<Request extends GroupAliasRequest> {
     });
   }
 
-  /** Returns an alias, or throws `NOT_FOUND`. Wire: `GET /identity/{kind}-alias/id/{id}`. Token: read. Retried: yes. */
+  /**
+   * Returns an alias, or throws `NOT_FOUND`.
+   *
+   * Wire: `GET /identity/{kind}-alias/id/{id}`. Token: read. Retried: yes.
+   */
   read(id: string, options?: CallOptions): Promise<IdentityAlias> {
     return this.#endpoints.data(`GET /identity/${this.#kind}-alias/id/{id}`, { ...options, params: { id } });
   }
@@ -65,7 +76,11 @@ export class IdentityAliases<Request extends GroupAliasRequest> {
     return this.#endpoints.list(`LIST /identity/${this.#kind}-alias/id`, options);
   }
 
-  /** Removes an alias and keeps its owner. Wire: `DELETE /identity/{kind}-alias/id/{id}`. Token: delete. Retried: yes. */
+  /**
+   * Removes an alias and keeps its owner.
+   *
+   * Wire: `DELETE /identity/{kind}-alias/id/{id}`. Token: delete. Retried: yes.
+   */
   delete(id: string, options?: CallOptions): Promise<void> {
     return this.#endpoints.set(`DELETE /identity/${this.#kind}-alias/id/{id}`, {
       ...options,
@@ -73,11 +88,14 @@ export class IdentityAliases<Request extends GroupAliasRequest> {
     });
   }
 
-  /** Servers silently drop the alias that a group had. A lookup needs no other permission than `write` has. */
+  /**
+   * Throws if a group has an alias, which servers would silently drop. It uses the lookup endpoint, which
+   * needs no permission beyond those of `write`.
+   */
   async #expectNoAlias(id: string, options: CallOptions | undefined): Promise<void> {
     const call = { ...options, body: { id }, repeat: 'safe' } as const;
     const { data } = await this.#endpoints.send<Group>('POST /identity/lookup/group', call);
-    // Nobody logs in through an alias whose auth method is gone.
+    // An alias whose auth method was disabled may be replaced, because nobody can log in through it.
     if (!data?.alias?.mount_path) return;
     const { name, mount_path } = data.alias;
     throw taken(

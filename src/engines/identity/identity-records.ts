@@ -4,7 +4,9 @@ import type { CallOptions } from '../../routes.ts';
 import type { Endpoints } from '../endpoints.ts';
 import type { AliasName, IdentityRef } from './identity-types.ts';
 
-/** `identity(vault).entities` and `.groups`. In the routes, `{kind}` is `entity` or `group`. */
+/**
+ * The methods of `identity(vault).entities` and `.groups`. In the routes, `{kind}` is `entity` or `group`.
+ */
 export class IdentityRecords<Stored, Request> {
   readonly #endpoints: Endpoints;
   readonly #kind: string;
@@ -15,10 +17,11 @@ export class IdentityRecords<Stored, Request> {
   }
 
   /**
-   * Creates the record with this name, or changes the fields that you pass. Returns it as it is stored. A list or
-   * `metadata` replaces the old one as a whole.
+   * Creates the record with this name, or changes the fields that you pass. Returns the stored record. A list
+   * or `metadata` replaces the old value entirely.
    *
-   * Wire: `POST /identity/{kind}/name/{name}` or `…/id/{id}`, then `GET`. Token: update and read. Retried: yes.
+   * Wire: `POST /identity/{kind}/name/{name}` or `…/id/{id}`, then `GET`. Token: update and read.
+   * Retried: yes.
    */
   async write(ref: IdentityRef, request?: Request, options?: CallOptions): Promise<Stored> {
     checkOptions(options, { rejects: ['wrapTtl'] });
@@ -31,13 +34,21 @@ export class IdentityRecords<Stored, Request> {
     return await this.read(ref, options);
   }
 
-  /** Returns a record, or throws `NOT_FOUND`. Wire: `GET /identity/{kind}/name/{name}` or `…/id/{id}`. Token: read. Retried: yes. */
+  /**
+   * Returns a record, or throws `NOT_FOUND`.
+   *
+   * Wire: `GET /identity/{kind}/name/{name}` or `…/id/{id}`. Token: read. Retried: yes.
+   */
   async read(ref: IdentityRef, options?: CallOptions): Promise<Stored> {
     const { by, params } = this.#at(ref);
     return await this.#endpoints.data(`GET /identity/${this.#kind}/${by}`, { ...options, params });
   }
 
-  /** Changes the name and keeps the id. Wire: `POST /identity/{kind}/id/{id}`. Token: update. Retried: yes. */
+  /**
+   * Changes the name and keeps the id.
+   *
+   * Wire: `POST /identity/{kind}/id/{id}`. Token: update. Retried: yes.
+   */
   rename(record: { readonly id: string }, name: string, options?: CallOptions): Promise<void> {
     return this.#endpoints.set(`POST /identity/${this.#kind}/id/{id}`, {
       ...options,
@@ -46,7 +57,11 @@ export class IdentityRecords<Stored, Request> {
     });
   }
 
-  /** Returns the record that has this alias, if any. Wire: `POST /identity/lookup/{kind}`. Token: update. Retried: yes. */
+  /**
+   * Returns the record that has this alias, if any.
+   *
+   * Wire: `POST /identity/lookup/{kind}`. Token: update. Retried: yes.
+   */
   async lookup(alias: AliasName, options?: CallOptions): Promise<Stored | undefined> {
     const body = { alias_name: alias?.name, alias_mount_accessor: alias?.mount_accessor };
     const { data } = await this.#endpoints.send<Stored>(`POST /identity/lookup/${this.#kind}`, {

@@ -1,6 +1,6 @@
 type Labels = Readonly<Record<string, string>>;
 
-/** An entity or a group: its name, or anything with its `id`. */
+/** A reference to an entity or a group: its name, or any object with its `id`. */
 export type IdentityRef = string | { readonly id: string };
 
 /** An account or a group, as an auth method knows it. */
@@ -36,13 +36,13 @@ export interface IdentityAlias extends IdentityRecord, GroupAliasRequest {
 }
 
 export interface IdentityRequest {
-  /** Added to the policies of its tokens, also of those that exist already. */
+  /** Policies that are added to those of its tokens, including existing tokens. */
   readonly policies?: readonly string[] | undefined;
   readonly metadata?: Labels | undefined;
 }
 
 export interface EntityRequest extends IdentityRequest {
-  /** Its tokens are refused, but not revoked. */
+  /** Whether the entity is disabled. Its tokens are then denied, but not revoked. */
   readonly disabled?: boolean | undefined;
 }
 
@@ -67,7 +67,7 @@ export interface GroupRequest extends IdentityRequest {
 export interface Group extends IdentityRecord {
   readonly type: 'internal' | 'external';
   readonly policies: readonly string[] | null;
-  /** `{}` if it has none. */
+  /** The alias of the group, or `{}` if it has none. */
   readonly alias: Partial<IdentityAlias>;
   readonly member_entity_ids: readonly string[] | null;
   readonly member_group_ids: readonly string[] | null;
@@ -79,8 +79,8 @@ export interface Group extends IdentityRecord {
 export interface MergeEntitiesRequest {
   readonly from_entity_ids: readonly string[];
   readonly to_entity_id: string;
-  /** Required if both have an alias at the same auth method. */
+  /** The aliases to keep. It is required if both entities have an alias at the same auth method. */
   readonly conflicting_alias_ids_to_keep?: readonly string[] | undefined;
-  /** Keep the MFA secret of the target where both have one. */
+  /** Whether to keep the MFA secret of the target if both entities have one. */
   readonly force?: boolean | undefined;
 }

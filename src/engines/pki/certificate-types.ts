@@ -9,9 +9,9 @@ export interface CertificateOptions extends Pick<SessionOptions, 'backoff' | 'id
   /** The path of the PKI engine. Default `pki`. */
   readonly mount?: string | undefined;
   readonly request: CertificateRequest;
-  /** How long to keep trying for the first certificate while the server is unreachable or sealed. Default 30 000. */
+  /** How long to retry the first certificate while the server is unreachable or sealed. Default 30 000. */
   readonly openWithinMs?: number | undefined;
-  /** The longest time for one attempt. Default 30 000, because large RSA keys take seconds. */
+  /** The timeout of one attempt. Default 30 000, because generating a large RSA key takes seconds. */
   readonly operationMs?: number | undefined;
   /** Called for every event, from the first attempt on. Its errors are ignored. */
   readonly onEvent?: ((event: CertificateEvent) => void) | undefined;
@@ -24,12 +24,12 @@ export interface CertificateVersion {
   /** What to present to peers: the certificate, then its chain without roots. */
   readonly cert: string;
   readonly key: Secret;
-  /** The issuer and the authorities above it, as far as the engine knows them. */
+  /** The issuing CA and the CAs above it, as far as the engine knows them. */
   readonly ca: string;
   readonly serialNumber: string;
-  /** Its own end, or the earlier time when it has no valid path to a root any more. */
+  /** When the certificate expires or, if that is earlier, when its last valid path to a root does. */
   readonly expiresAt: Date;
-  /** The server's warnings, names that it left out, and an authority that ends soon. */
+  /** The server's warnings, and warnings about names that it left out and about a CA that expires soon. */
   readonly warnings?: readonly string[];
 }
 
@@ -40,12 +40,12 @@ export type PlainCertificateEvent =
       readonly serialNumber: string;
       readonly expiresAt: Date;
       readonly warnings: readonly string[];
-      /** Set if an authority above it ends soon. */
+      /** Set if a CA in the certificate's chain expires soon. */
       readonly expiringAuthority?: { readonly name: string; readonly expiresAt: Date };
     }
   /** An attempt failed, and `current` stays as it is. */
   | { readonly type: 'issue-failed'; readonly code: VaultErrorCode; readonly message: string }
-  /** `current` has expired, or was revoked with its token. Attempts go on. */
+  /** `current` has expired, or was revoked with its token. Retries continue. */
   | { readonly type: 'expired'; readonly serialNumber: string }
   | { readonly type: 'closed' };
 
@@ -55,9 +55,12 @@ export type CertificateEvent = PlainCertificateEvent & { readonly at: Date };
 export interface CertificateHealth {
   /** Whether `current` is valid and still being renewed, and every listener of `onChange` has a valid one. */
   readonly ready: boolean;
-  /** `degraded`: it is valid, but the last attempt to replace it failed, or a listener did. */
+  /**
+   * The state. It is `degraded` if the certificate is valid, but the last attempt to replace it or a listener
+   * failed.
+   */
   readonly state: 'fresh' | 'degraded' | 'expired' | 'closed';
-  /** When the next attempt is due; `undefined` while one is running, or if none is planned. */
+  /** When the next attempt is due, or `undefined` while one is running or if none is scheduled. */
   readonly renewsAt: Date | undefined;
 }
 
@@ -85,14 +88,15 @@ export interface ListenerOptions {
 /** What {@link certificate} returns. */
 export interface CertificateHandle extends RenewingCertificate {
   /**
-   * Returns `current` if it is valid, or else waits for a valid one, as after a freeze or an outage.
+   * Returns `current` if it is valid, or else waits for a valid certificate, as after a process freeze or an
+   * outage.
    *
    * @throws {@link VaultError} `TIMEOUT` after `timeoutMs` (default 30 000), or `SESSION_CLOSED`.
    */
   ready(options?: CallOptions): Promise<CertificateVersion>;
   /**
-   * Calls `listener` with new certificates, one call at a time and in order. A call that fails is reported and
-   * repeated with the newest. Returns a function that unsubscribes it.
+   * Calls `listener` with new certificates, one call at a time and in order. A call that fails is reported,
+   * and retried with the newest certificate. Returns a function that unsubscribes the listener.
    */
   onChange(listener: (version: CertificateVersion) => unknown, options?: ListenerOptions): () => void;
 }

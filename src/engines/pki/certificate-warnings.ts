@@ -4,8 +4,8 @@ import { readAltNames, readCertificate } from './read-certificate.ts';
 export type AskedNames = CertificateRequest & { readonly csr?: string };
 
 /**
- * Returns the server's warnings, each once, and one for each name that it left out. Servers silently drop what they do
- * not take for a host name, and names from a source that the role does not use.
+ * Returns the server's warnings without duplicates, and one for each name that it left out. Servers silently
+ * drop names that they do not recognize as host names, and names from a source that the role does not use.
  */
 export function certificateWarnings(
   request: AskedNames,
@@ -26,7 +26,7 @@ export function certificateWarnings(
 
 function askedNames(request: AskedNames): Readonly<Record<string, readonly string[]>> {
   const { common_name, exclude_cn_from_sans, csr } = request;
-  // A common name with a blank is meant for people.
+  // A common name with a space is a display name, which is not expected among the alternative names.
   const isAddress = common_name && !exclude_cn_from_sans && !/\s/.test(common_name);
   return {
     common_name: isAddress ? [String(common_name)] : [],
@@ -42,7 +42,10 @@ function listOf(names: NameList | undefined): string[] {
   return all.map(name => String(name).trim()).filter(Boolean);
 }
 
-/** One spelling for each name: URLs have one for URIs, IPv6 addresses and international hosts. */
+/**
+ * Normalizes a name for comparison. `URL` supplies the canonical form of URIs, IPv6 addresses and
+ * international host names.
+ */
 function comparable(name: string): string {
   const lower = name.toLowerCase().replace(/^::ffff:(?=\d+\.)/, '');
   try {

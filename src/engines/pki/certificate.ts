@@ -20,15 +20,16 @@ const outages: readonly VaultErrorCode[] = [
 ];
 
 /**
- * Returns a certificate that renews itself. After about two thirds of its lifetime it is replaced by a new one with a
- * new key. While the server is unreachable, the old one stays in use and attempts go on. Renewals end with the session, and
- * do not keep the process alive.
+ * Returns a certificate that renews itself. After about two thirds of its lifetime, it is replaced by a new
+ * one with a new key. While the server is unreachable, the old one stays in use and retries continue.
+ * Renewals stop when the session closes, and do not keep the process alive.
  *
- * Wire: `POST /{pki}/issue/{role}`. Token: update. Retried: yes; after a lost answer, the server has one certificate
- * whose key nobody holds.
+ * Wire: `POST /{pki}/issue/{role}`. Token: update. Retried: yes; after a lost response, the server has one
+ * certificate whose key nobody holds.
  *
  * @param source - A session or a client.
- * @throws the server's refusal of the first certificate at once, and the last error of an outage after `openWithinMs`.
+ * @throws the server's error at once if it rejects the first certificate, and the last error of an outage
+ * after `openWithinMs`.
  * @example
  * ```ts
  * const tls = await certificate(session, { role: 'web', request: { common_name: 'app.example.com', ttl: '24h' } });

@@ -1,8 +1,8 @@
 import { type CertificateFields, readCertificate } from './read-certificate.ts';
 
 /**
- * Returns the authorities to present to peers. A peer that is shown a root that it does not know stops there, although a
- * cross-signed copy would lead to one that it trusts.
+ * Returns the CA certificates to present to peers, without roots and expired ones. A peer stops at a root
+ * that it does not know, even if a cross-signed copy would lead to one that it trusts.
  */
 export function presentedChain(chain: readonly string[], nowMs: number): readonly string[] {
   return chain.filter(pem => {
@@ -11,7 +11,7 @@ export function presentedChain(chain: readonly string[], nowMs: number): readonl
   });
 }
 
-/** Returns the authority with whose expiry a certificate loses its last path to the top of its chain. */
+/** Returns the CA whose expiry breaks the last valid path from a certificate to the top of its chain. */
 export function limitingAuthority(pem: string, chain: readonly string[]): CertificateFields | undefined {
   const leaf = readCertificate(pem);
   const authorities = chain.flatMap(each => readCertificate(each) ?? []);
@@ -31,12 +31,12 @@ function hasPath(leaf: CertificateFields, authorities: readonly CertificateField
   return false;
 }
 
-/** A root, or an intermediate whose root the engine does not know. */
+/** Whether this is the top of a chain: a root, or an intermediate whose root the engine does not know. */
 function isTop(one: CertificateFields, authorities: readonly CertificateFields[]): boolean {
   return isIssuedBy(one, one) || !authorities.some(above => isIssuedBy(one, above));
 }
 
-/** A new root may have the name of the old one. Then only the keys tell them apart. */
+/** Compares key ids as well as names, because a new root may have the same name as the old one. */
 function isIssuedBy(
   { issuer, issuerKeyId }: CertificateFields,
   { subject, keyId }: CertificateFields,

@@ -10,12 +10,16 @@ interface Held extends IssuedVersion {
   readonly tie: TokenTie;
 }
 
-/** The certificates that may be in use: the newest, and those that listeners and open connections still have. */
+/**
+ * The certificates that may be in use: the newest, and those that listeners and open connections still have.
+ */
 export class HeldCertificates {
   readonly #clock: Clock;
   readonly #time: ElapsedTime;
   readonly #listeners = new Set<Handover<Held>>();
-  /** Their ties keep the session from revoking their tokens, and them with it. */
+  /**
+   * The certificates with a lease. Their bindings keep the session from revoking their tokens, and so them.
+   */
   readonly #leased = new Set<Held>();
   #newest: Held | undefined;
 
@@ -25,11 +29,11 @@ export class HeldCertificates {
   }
 
   get current(): CertificateVersion {
-    // `certificate()` returns only after the first one.
+    // This is always set, because `certificate()` returns only after the first certificate was issued.
     return (this.#newest as Held).version;
   }
 
-  /** The token that the newest certificate dies with. */
+  /** The binding to the token that the newest certificate is revoked with. */
   get tie(): TokenTie {
     return this.#newest?.tie ?? noTie;
   }
@@ -67,7 +71,7 @@ export class HeldCertificates {
     };
   }
 
-  /** Lets the session revoke the tokens of certificates that have ended, and that nobody has. */
+  /** Lets the session revoke the tokens of certificates that have expired and are no longer in use. */
   releaseEnded(): void {
     for (const held of this.#leased) {
       const used = held === this.#newest || [...this.#listeners].some(listener => listener.uses(held));

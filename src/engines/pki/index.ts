@@ -1,4 +1,6 @@
-/** X.509 certificates from a PKI engine, once or renewed. Knows neither TLS nor files. */
+/**
+ * X.509 certificates from a PKI engine, issued once or renewed automatically. Independent of TLS and files.
+ */
 export { certificate } from './certificate.ts';
 export type {
   CertificateEvent,

@@ -20,7 +20,7 @@ export function issueCall(params: Call['params'], request: PkiIssueRequest): Iss
   return { route: 'POST /{+pki}/issue/{role}', params, body: certificateBody(request), needs };
 }
 
-/** Checks a request, and returns it as servers take it. */
+/** Validates a request, and returns it in the form that servers accept. */
 export function certificateBody(request: CertificateRequest): CertificateRequest {
   if (typeof request !== 'object' || request === null || Array.isArray(request)) {
     throw new InvalidInputError('request', 'must be an object such as { common_name: "app.example.com" }');
@@ -29,10 +29,13 @@ export function certificateBody(request: CertificateRequest): CertificateRequest
   return { ...request, alt_names: joinNames('alt_names', request.alt_names) };
 }
 
-/** Joins a list for a field that servers take only as a string. One item never becomes two names. */
+/**
+ * Joins a list for a field that servers accept only as a string. An item with a comma is rejected, because it
+ * would become two names.
+ */
 export function joinNames(where: string, names: NameList | undefined): string | undefined {
   if (names === undefined) return undefined;
-  // OpenBao silently leaves out a name with a blank before it.
+  // OpenBao silently leaves out a name with a leading space.
   if (typeof names === 'string')
     return names
       .split(',')

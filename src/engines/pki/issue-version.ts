@@ -15,19 +15,19 @@ import type { CertificateFields } from './read-certificate.ts';
 
 export interface IssuedVersion {
   readonly version: CertificateVersion & { readonly warnings: readonly string[] };
-  /** When it was asked for, and when it ends, in elapsed time. */
+  /** When the certificate was requested, and when it expires, on the clock of `ElapsedTime`. */
   readonly sentMs: number;
   readonly endsMs: number;
-  /** Set if an authority above it ends soon. */
+  /** Set if a CA in its chain expires soon. */
   readonly expiring: { readonly name: string; readonly expiresAt: Date } | undefined;
-  /** The server revokes it together with the token that asked for it. */
+  /** Whether it has a lease, so that the server revokes it together with the token that requested it. */
   readonly leased: boolean;
 }
 
 /** Thirty days. */
 const noticeMs = 2_592_000_000;
 
-/** Asks for one certificate, and works out how long it lasts. */
+/** Requests one certificate, and calculates when it expires. */
 export async function issueVersion(
   vault: VaultClient,
   call: IssueCall,
@@ -40,12 +40,12 @@ export async function issueVersion(
   const authority = limitingAuthority(data.certificate, chain);
   const ownEndMs = Number(data.expiration) * 1000;
   const expiresMs = Math.min(ownEndMs, authority?.notAfterMs ?? ownEndMs);
-  // Peers judge it by their own clocks, so go by the one that is further ahead: ours or the server's.
+  // Peers check the expiry with their own clocks, so this uses the later of our time and the server's.
   const ourMs = vault.clock.nowMs();
   const serverMs = Date.parse(reply.header('date') ?? '') || 0;
   const nowMs = Math.max(ourMs, serverMs);
   if (!(expiresMs > nowMs)) throw expiredError(call, authority, serverMs || ourMs);
-  const roundedOffMs = serverMs > ourMs ? 1000 : 0; // the header has whole seconds
+  const roundedOffMs = serverMs > ourMs ? 1000 : 0; // The `Date` header has whole seconds.
   const endsSoon = authority !== undefined && isNearEnd(authority, ownEndMs - nowMs, nowMs);
   return {
     version: {
@@ -68,9 +68,12 @@ export async function issueVersion(
   };
 }
 
-/** Servers refuse a certificate that would outlive its issuer. Then this asks for the time that is left. */
+/**
+ * Sends the request. Servers reject a certificate that would outlive its issuer, in which case this requests
+ * the issuer's remaining lifetime.
+ */
 async function sendWithinIssuer(vault: VaultClient, call: IssueCall): ReturnType<VaultClient['send']> {
-  // The state machine repeats attempts. The client's own delays would come on top.
+  // The state machine retries with its own backoff, to which the client's delays would be added.
   const send = (end?: PkiRequest) =>
     vault.send(uncached({ ...call, body: { ...call.body, ...end }, retryWaits: false }));
   try {
@@ -82,13 +85,17 @@ async function sendWithinIssuer(vault: VaultClient, call: IssueCall): ReturnType
     if (!(leftMs > 0)) throw error;
     return await send({ ttl: undefined, not_after }).catch((second: unknown) => {
       if (!isVaultError(second, 'INVALID_REQUEST') && !isBlocked(second)) throw second;
-      // A role, a policy or a gateway can forbid `not_after`. A TTL needs room for the difference of the clocks.
+      // A role, a policy or a gateway can forbid `not_after`. A TTL is used instead, with a margin for clock
+      // skew.
       return send({ ttl: Math.ceil((leftMs * 0.9) / 1000) });
     });
   }
 }
 
-/** In its last thirty days, or the last third of a short life; but at least two lifetimes of the certificate ahead. */
+/**
+ * Whether a CA is in its last 30 days or, if it is short-lived, in the last third of its lifetime. The notice
+ * period is at least twice the lifetime of the certificate.
+ */
 function isNearEnd({ notBeforeMs, notAfterMs }: CertificateFields, lifeMs: number, nowMs: number): boolean {
   return notAfterMs - nowMs <= Math.max(Math.min(noticeMs, (notAfterMs - notBeforeMs) / 3), 2 * lifeMs);
 }

@@ -29,16 +29,16 @@ import { HeldCertificates } from './held-certificates.ts';
 import { type IssueCall, issueCall } from './issue-call.ts';
 import { type IssuedVersion, issueVersion } from './issue-version.ts';
 
-/** Timers stand still while a machine sleeps, so the wall clock is read at least this often. */
+/** Timers stop while a machine is suspended, so the wall clock is read at least this often. */
 const longestSleepMs = 60_000;
 
 /** Keeps a wrong clock from causing a flood of requests. */
 const shortestLifeMs = 1000;
 
-/** Shorter than after a denied login, because there is no lockout to wait for. */
+/** These delays are shorter than after a denied login, because there is no lockout to wait for. */
 const deniedBackoff = { minMs: 1000, maxMs: 30_000 };
 
-/** Runs the state machine of `renewal/` for one certificate. A login of the machine issues a new one. */
+/** Runs the state machine of `renewal/` for one certificate, with a "login" issuing a new certificate. */
 export class LiveCertificate implements CertificateHandle {
   readonly #vault: VaultClient;
   readonly #clock: Clock;
@@ -48,7 +48,7 @@ export class LiveCertificate implements CertificateHandle {
   readonly #held: HeldCertificates;
   readonly #tokens: TokenFollower | undefined;
   readonly #feed = new EventFeed<CertificateEvent>();
-  /** How each attempt ended, for those who wait. */
+  /** The result of each attempt, for the callers that are waiting. */
   readonly #outcomes = new EventFeed<CertificateVersion | VaultError>();
   readonly #cleanUps = new Set<() => void>();
   #state: RenewalState = initialRenewal;
@@ -123,7 +123,7 @@ export class LiveCertificate implements CertificateHandle {
     );
     const wait = { clock: this.#clock, signal, where: 'certificate' };
     try {
-      // In short pieces, so that a freeze does not use up the time.
+      // The wait is split into short slices, so that a process freeze does not use up the timeout.
       for (let leftMs = timeoutMs; leftMs > 0; leftMs -= 1000) {
         const found = await waitAtMost(Math.min(leftMs, 1000), next, wait);
         if (found) return found.value;
@@ -139,7 +139,9 @@ export class LiveCertificate implements CertificateHandle {
     return this.obtain(() => false, signal);
   }
 
-  /** Asks for a certificate now, and waits for it as long as `waitsOn` says after each failure. */
+  /**
+   * Requests a certificate now and waits for it. After each failure, `keepsWaiting` decides whether to go on.
+   */
   obtain(waitsOn: (error: VaultError) => boolean, signal?: AbortSignal): Promise<CertificateVersion> {
     if (this.#state.closed) return Promise.reject(closedError());
     return abortable({ signal, where: 'certificate' }, (resolve, reject) => {
@@ -169,7 +171,7 @@ export class LiveCertificate implements CertificateHandle {
 
   #step(event: PlainRenewalEvent): void {
     const atMs = this.#time.nowMs();
-    // Without a valid certificate, peers are always waiting.
+    // The shorter backoff for waiting requests applies, because peers always need a valid certificate.
     const full = { ...event, atMs, jitter: this.#vault.random(), waiting: true };
     const { state, effects } = step(this.#state, full, this.#config);
     this.#state = state;
@@ -187,14 +189,17 @@ export class LiveCertificate implements CertificateHandle {
     this.#held.releaseEnded();
   }
 
-  /** After a freeze or a suspend, a caller can come before the timer. */
+  /**
+   * Runs overdue work, because a caller can arrive before the timer fires after a process freeze or a
+   * suspend.
+   */
   #catchUp(): void {
     const { token, wakeMs } = this.#state;
     if (this.#time.nowMs() >= wakeMs || (token && this.#held.tie.leftMs() === 0)) this.#wake();
   }
 
   #carryOut(effect: RenewalEffect): void {
-    if (this.#state.closed) return; // by a listener
+    if (this.#state.closed) return; // A listener may have closed it during an earlier effect.
     switch (effect.type) {
       case 'login':
         void this.#issue(effect.work);
@@ -249,7 +254,8 @@ export class LiveCertificate implements CertificateHandle {
     const { serialNumber, expiresAt, warnings } = version;
     this.#held.add(issued, tie);
     this.#step({ type: 'loginDone', work, grant: grantOf(issued) });
-    await Promise.resolve(); // a synchronous listener has it now, also for `health()`
+    // This lets a synchronous listener take the certificate first, so that `health()` reflects it.
+    await Promise.resolve();
     this.#outcomes.publish(version);
     this.#emit({
       type: 'issued',
@@ -262,11 +268,14 @@ export class LiveCertificate implements CertificateHandle {
   }
 
   #sessionDid(type: string): void {
-    if (type === 'login') this.#step({ type: 'changed' }); // repeats an attempt that failed
+    // A new token is a reason to retry a failed attempt.
+    if (type === 'login') this.#step({ type: 'changed' });
     if (['login', 'token-lost', 'token-expired', 'clock-jumped'].includes(type)) this.#followToken();
   }
 
-  /** A certificate with a lease ends with its token. */
+  /**
+   * Replaces a certificate with a lease when its token is replaced, because it is revoked with that token.
+   */
   #followToken(): void {
     this.#catchUp();
     if (this.#state.token && this.#held.tie.outdated()) this.#step({ type: 'ask', reason: 'changed' });
@@ -282,7 +291,10 @@ export class LiveCertificate implements CertificateHandle {
   }
 }
 
-/** To the machine it is a batch token: it cannot be extended or looked up, only replaced. */
+/**
+ * Describes a certificate to the state machine as a batch token, which cannot be renewed or looked up, only
+ * replaced.
+ */
 function grantOf({ sentMs, endsMs }: IssuedVersion): Grant {
   const ttlMs = Math.max(endsMs - sentMs, shortestLifeMs);
   return { sentMs, ttlMs, renewable: false, uses: undefined, batch: true, replaceable: true };
@@ -296,7 +308,7 @@ function classify(error: VaultError): Failure {
   return failure.kind === 'refused' || code === 'PROTOCOL' ? { kind: 'denied', code } : failure;
 }
 
-/** Without the listener's error, which may quote the key. */
+/** Warns without the listener's error, which may quote the private key. */
 function warn(): void {
   console.warn('certificate: a listener failed and will be called again; pass onError to get the error');
 }

@@ -14,14 +14,17 @@ export interface CertificateRequest {
   readonly other_sans?: NameList | undefined;
   readonly user_ids?: NameList | undefined;
   readonly exclude_cn_from_sans?: boolean | undefined;
-  /** Default: the role's. The server shortens it to the role's `max_ttl`. */
+  /** The TTL, by default that of the role. The server caps it at the role's `max_ttl`. */
   readonly ttl?: Duration | undefined;
 }
 
 export interface PkiRequest extends CertificateRequest {
-  /** A fixed end instead of `ttl`, as `2030-01-01T00:00:00Z`. */
+  /** A fixed expiry instead of `ttl`, such as `2030-01-01T00:00:00Z`. */
   readonly not_after?: string | undefined;
-  /** Default `pem`. `der` is returned as base64. With `pem_bundle`, `certificate` contains the private key too. */
+  /**
+   * Default `pem`. `der` is returned as base64. With `pem_bundle`, `certificate` contains the private key
+   * too.
+   */
   readonly format?: 'pem' | 'der' | 'pem_bundle' | undefined;
   readonly remove_roots_from_chain?: boolean | undefined;
 }
@@ -39,32 +42,32 @@ export interface PkiSignRequest extends PkiRequest {
 export interface SignedCertificate {
   readonly certificate: string;
   readonly issuing_ca: string;
-  /** The issuer first. Absent if `remove_roots_from_chain` leaves nothing. */
+  /** The CA chain, with the issuer first. It is absent if `remove_roots_from_chain` leaves nothing. */
   readonly ca_chain?: readonly string[];
-  /** Hex with colons. */
+  /** The serial number, in hex with colons. */
   readonly serial_number: string;
-  /** Seconds since 1970. */
+  /** When the certificate expires, in seconds since the Unix epoch. */
   readonly expiration: number;
   /** The server's warnings, and one for each name that it left out. Absent if there are none. */
   readonly warnings?: readonly string[];
 }
 
 export interface IssuedCertificate extends SignedCertificate {
-  /** The server keeps no copy. */
+  /** The private key. The server keeps no copy. */
   readonly private_key: string;
   readonly private_key_type: string;
 }
 
 export interface StoredCertificate {
   readonly certificate: string;
-  /** Seconds since 1970; 0 if it is not revoked. */
+  /** When the certificate was revoked, in seconds since the Unix epoch, or 0 if it is not revoked. */
   readonly revocation_time: number;
 }
 
 /** The settings of a role that all servers have. */
 export interface PkiRole {
   readonly issuer_ref: string;
-  /** Seconds; 0 for the mount's. */
+  /** The TTL in seconds, or 0 for that of the mount. */
   readonly ttl: number;
   readonly max_ttl: number;
   /** Seconds by which a certificate is backdated, for peers whose clock is behind. */
@@ -109,9 +112,11 @@ export interface PkiRole {
   readonly province: readonly string[];
   readonly street_address: readonly string[];
   readonly postal_code: readonly string[];
-  /** Each certificate gets a lease, and is revoked together with the token that asked for it. */
+  /** Whether each certificate gets a lease, and is revoked together with the token that requested it. */
   readonly generate_lease: boolean;
-  /** The server keeps no copy of certificates. They cannot be listed, or revoked by serial number. */
+  /**
+   * Whether the server skips storing certificates. They then cannot be listed, or revoked by serial number.
+   */
   readonly no_store: boolean;
 }
 

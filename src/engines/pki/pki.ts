@@ -21,8 +21,8 @@ import type {
 } from './pki-types.ts';
 
 /**
- * Returns the methods of a PKI engine, which issues, signs and revokes X.509 certificates. For a certificate that
- * renews itself, use {@link certificate}.
+ * Returns the methods of a PKI engine, which issues, signs and revokes X.509 certificates. For a certificate
+ * that renews itself, use {@link certificate}.
  *
  * @example
  * ```ts
@@ -44,8 +44,8 @@ export class Pki {
   }
 
   /**
-   * Returns a new private key and its certificate. The key exists nowhere else. Check `warnings`: servers leave out
-   * names that they do not take for a host.
+   * Returns a new private key and its certificate. The key exists nowhere else. Check `warnings`, because
+   * servers leave out names that they do not recognize as host names.
    *
    * Wire: `POST /{pki}/issue/{role}`. Token: update. Retried: only if nothing was sent.
    */
@@ -55,7 +55,7 @@ export class Pki {
   }
 
   /**
-   * Returns a certificate for a signing request, so that the private key stays where it was made.
+   * Returns a certificate for a signing request (CSR), so that the private key stays where it was generated.
    *
    * Wire: `POST /{pki}/sign/{role}`. Token: update. Retried: only if nothing was sent.
    */
@@ -71,8 +71,8 @@ export class Pki {
   }
 
   /**
-   * Revokes a certificate and returns when that first happened, in seconds since 1970. Returns `undefined` for a
-   * certificate that has expired: servers do not revoke those.
+   * Revokes a certificate and returns when it was first revoked, in seconds since the Unix epoch. Returns
+   * `undefined` for an expired certificate, which servers do not revoke.
    *
    * Wire: `POST /{pki}/revoke`. Token: update. Retried: yes.
    *
@@ -85,7 +85,7 @@ export class Pki {
     if (typeof which !== 'object' || which === null) {
       throw new InvalidInputError('which', 'must be { serial_number } or { certificate }');
     }
-    // The answer of `issue` fits here too, and its private key must not be sent.
+    // A caller may pass the result of `issue`, whose private key must not be sent.
     const body =
       'certificate' in which
         ? { certificate: onlyBlock('certificate', 'CERTIFICATE', which.certificate) }
@@ -99,7 +99,8 @@ export class Pki {
   }
 
   /**
-   * Returns a certificate and whether it is revoked. Wire: `GET /{pki}/cert/{serial}`. Token: none. Retried: yes.
+   * Returns a certificate and whether it is revoked. Wire: `GET /{pki}/cert/{serial}`. Token: none.
+   * Retried: yes.
    *
    * @param serialNumber - Hex, with or without colons.
    * @throws {@link NotFoundError} if the server does not store it.
@@ -108,36 +109,50 @@ export class Pki {
     return await this.#stored(withColons(serialNumber), options);
   }
 
-  /** Returns the serial numbers of stored certificates. Wire: `LIST /{pki}/certs`. Token: list. Retried: yes. */
+  /**
+   * Returns the serial numbers of stored certificates.
+   *
+   * Wire: `LIST /{pki}/certs`. Token: list. Retried: yes.
+   */
   listCertificates(options?: CallOptions): Promise<readonly string[]> {
     const page = async ({ after, limit }: PageQuery): Promise<Envelope<KeyList>> => {
-      // OpenBao returns serial numbers with colons, but compares `after` with stored names, which have hyphens.
+      // OpenBao returns serial numbers with colons, but compares `after` with stored names, which have
+      // hyphens.
       const query = { after: after?.replaceAll(':', '-'), limit };
       return (await this.#endpoints.send('LIST /{+pki}/certs', { ...options, query })) as Envelope<KeyList>;
     };
     return listPages(this.#vault, page, options);
   }
 
-  /** Returns the certificate of the default issuer as PEM. Wire: `GET /{pki}/cert/ca`. Token: none. Retried: yes. */
+  /**
+   * Returns the certificate of the default issuer as PEM.
+   *
+   * Wire: `GET /{pki}/cert/ca`. Token: none. Retried: yes.
+   */
   async readCa(options?: CallOptions): Promise<string> {
     return (await this.#stored('ca', options)).certificate;
   }
 
   /**
-   * Returns the default issuer and the authorities above it, as one PEM text. Wire: `GET /{pki}/cert/ca_chain`.
-   * Token: none. Retried: yes.
+   * Returns the default issuer and the CAs above it, as one PEM text.
+   *
+   * Wire: `GET /{pki}/cert/ca_chain`. Token: none. Retried: yes.
    */
   async readCaChain(options?: CallOptions): Promise<string> {
     return (await this.#stored('ca_chain', options)).certificate;
   }
 
-  /** Returns the revocation list of the default issuer as PEM. Wire: `GET /{pki}/cert/crl`. Token: none. Retried: yes. */
+  /**
+   * Returns the revocation list of the default issuer as PEM.
+   *
+   * Wire: `GET /{pki}/cert/crl`. Token: none. Retried: yes.
+   */
   async readCrl(options?: CallOptions): Promise<string> {
     return (await this.#stored('crl', options)).certificate;
   }
 
   /**
-   * Creates a root authority whose key never leaves the server. Each call adds one; the first is the default issuer.
+   * Creates a root CA whose key never leaves the server. Each call adds one; the first is the default issuer.
    *
    * Wire: `POST /{pki}/root/generate/internal`. Token: update. Retried: only if nothing was sent.
    */
@@ -169,7 +184,11 @@ export class Pki {
     return this.#endpoints.listPages('LIST /{+pki}/roles', options);
   }
 
-  /** Deletes a role. Its certificates stay valid. Wire: `DELETE /{pki}/roles/{name}`. Token: delete. Retried: yes. */
+  /**
+   * Deletes a role. Its certificates stay valid.
+   *
+   * Wire: `DELETE /{pki}/roles/{name}`. Token: delete. Retried: yes.
+   */
   async deleteRole(name: string, options?: CallOptions): Promise<void> {
     await this.#endpoints.set('DELETE /{+pki}/roles/{name}', { ...options, params: { name } });
   }
@@ -201,7 +220,9 @@ function withColons(serial: string): string {
   return serial.toLowerCase().replaceAll(/(\w\w)[:-]?(?=\w)/g, '$1:');
 }
 
-/** Returns the first PEM block of a kind. The same file often holds the private key, which must not be sent. */
+/**
+ * Returns the first PEM block of a kind. The same file often holds the private key, which must not be sent.
+ */
 function onlyBlock(where: string, label: string, text: string): string {
   const form = new RegExp(`-----BEGIN (NEW )?${label}-----[^-]+-----END (NEW )?${label}-----`);
   const block = typeof text === 'string' ? form.exec(text)?.[0] : undefined;

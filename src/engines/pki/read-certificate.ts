@@ -1,7 +1,7 @@
 import { toHex } from '../../core/bytes.ts';
 import { type DerValue, readDer, readDocument } from './read-der.ts';
 
-/** What orders a chain. Signatures are not verified: peers do that. */
+/** The fields that are needed to build a chain. Signatures are not verified here, because peers do that. */
 export interface CertificateFields {
   readonly commonName: string;
   /** This and the next three are hex, only for comparing. A missing key id is empty. */

@@ -3,11 +3,14 @@ import { fromBase64 } from '../../core/bytes.ts';
 export interface DerValue {
   readonly tag: number;
   readonly bytes: Uint8Array;
-  /** Empty unless it is constructed, as a sequence is. */
+  /** The nested values of a constructed value, such as a sequence. Otherwise it is empty. */
   readonly parts: readonly DerValue[];
 }
 
-/** Reads the first certificate or signing request of a PEM text, or plain base64. `undefined` if it is neither. */
+/**
+ * Reads the first certificate or signing request of a PEM text, or plain base64. `undefined` if it is
+ * neither.
+ */
 export function readDocument(text: string): DerValue | undefined {
   try {
     return readDer(fromBase64(/-BEGIN [A-Z ]*CERTIFICATE[A-Z ]*-+([^-]+)/.exec(text)?.[1] ?? text))[0];

@@ -7,9 +7,9 @@ export interface SshSignRequest {
   readonly valid_principals?: string | readonly string[] | undefined;
   /** Default `user`. */
   readonly cert_type?: 'user' | 'host' | undefined;
-  /** Default: the role's. More than its `max_ttl` is refused. */
+  /** The TTL, by default that of the role. The server rejects more than the role's `max_ttl`. */
   readonly ttl?: Duration | undefined;
-  /** What sshd logs. The role needs `allow_user_key_ids`. */
+  /** The key id, which sshd logs. The role needs `allow_user_key_ids`. */
   readonly key_id?: string | undefined;
   /** For example `{ 'permit-pty': '' }`. Replaces the role's defaults. */
   readonly extensions?: Readonly<Record<string, string>> | undefined;
@@ -19,11 +19,11 @@ export interface SshSignRequest {
 export interface SshCertificate {
   /** The content of a `-cert.pub` file. */
   readonly signed_key: string;
-  /** Hex. */
+  /** The serial number, in hex. */
   readonly serial_number: string;
 }
 
-/** A role that signs keys. Its lists are strings with commas, and `*` allows everything. */
+/** A role that signs keys. Its lists are comma-separated strings, and `*` allows everything. */
 export interface SshRole {
   readonly allow_user_certificates: boolean;
   readonly allow_host_certificates: boolean;
@@ -44,7 +44,7 @@ export interface SshRole {
   readonly key_id_format: string;
   readonly allowed_user_key_lengths: Readonly<Record<string, readonly number[]>>;
   readonly algorithm_signer: string;
-  /** Seconds; 0 for the mount's. */
+  /** The TTL in seconds, or 0 for that of the mount. */
   readonly ttl: number;
   readonly max_ttl: number;
   readonly not_before_duration: number;

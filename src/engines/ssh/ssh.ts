@@ -56,8 +56,8 @@ export class Ssh {
   }
 
   /**
-   * Creates the signing key and returns its public half. If there is one already, Vault refuses, and OpenBao signs
-   * with the new one from then on.
+   * Creates the CA key pair and returns its public key. If there is one already, Vault rejects the request,
+   * whereas OpenBao signs with the new key from then on.
    *
    * Wire: `POST /{ssh}/config/ca`. Token: update. Retried: only if nothing was sent.
    */
@@ -68,12 +68,20 @@ export class Ssh {
     });
   }
 
-  /** Returns the public key for sshd's `TrustedUserCAKeys`. Wire: `GET /{ssh}/config/ca`. Token: read. Retried: yes. */
+  /**
+   * Returns the public key for sshd's `TrustedUserCAKeys`.
+   *
+   * Wire: `GET /{ssh}/config/ca`. Token: read. Retried: yes.
+   */
   readCa(options?: CallOptions): Promise<string> {
     return this.#endpoints.field('public_key', 'GET /{+ssh}/config/ca', options);
   }
 
-  /** Creates or replaces a role that signs keys. Wire: `POST /{ssh}/roles/{name}`. Token: update. Retried: yes. */
+  /**
+   * Creates or replaces a role that signs keys.
+   *
+   * Wire: `POST /{ssh}/roles/{name}`. Token: update. Retried: yes.
+   */
   async writeRole(name: string, role: SshRoleInput, options?: CallOptions): Promise<void> {
     await this.#endpoints.set('POST /{+ssh}/roles/{name}', {
       ...options,
@@ -92,7 +100,11 @@ export class Ssh {
     return this.#endpoints.listPages('LIST /{+ssh}/roles', options);
   }
 
-  /** Deletes a role. Its certificates stay valid. Wire: `DELETE /{ssh}/roles/{name}`. Token: delete. Retried: yes. */
+  /**
+   * Deletes a role. Its certificates stay valid.
+   *
+   * Wire: `DELETE /{ssh}/roles/{name}`. Token: delete. Retried: yes.
+   */
   async deleteRole(name: string, options?: CallOptions): Promise<void> {
     await this.#endpoints.set('DELETE /{+ssh}/roles/{name}', { ...options, params: { name } });
   }

@@ -2,7 +2,7 @@ import { isVaultError, type VaultError } from '../../core/errors.ts';
 import type { Fields } from './encode-fields.ts';
 import type { TransitItems } from './transit-types.ts';
 
-/** An item with its fields for the wire, or with the reason why it cannot be sent. */
+/** An item with its encoded fields, or with the reason why it cannot be sent. */
 export interface Entry<Item> {
   readonly item: Item;
   readonly index: number;
@@ -10,7 +10,10 @@ export interface Entry<Item> {
   readonly error?: VaultError;
 }
 
-/** OpenBao refuses JSON with more than 1000 strings, names included. The rest is for the shared options. */
+/**
+ * OpenBao rejects JSON with more than 1000 strings, field names included. The other 20 are for the shared
+ * options.
+ */
 const maxStrings = 980;
 /** Far below the servers' 32 MiB, so that a few batches in memory stay small. */
 const maxBytes = 1_000_000;
@@ -27,7 +30,7 @@ export async function* cutBatches<Item>(
     const entry = entryOf(item, index++, encode);
     const values = Object.values(entry.fields ?? {});
     const size = values.reduce<number>((sum, value) => sum + String(value).length, 0);
-    // Servers refuse a whole batch in which only some items have a context.
+    // Servers reject an entire batch if only some of its items have a context.
     const hasContext: boolean = entry.fields ? Boolean(entry.fields['context']) : hadContext;
     const fits =
       batch.length < batchSize && strings + 2 * values.length <= maxStrings && bytes + size <= maxBytes;

@@ -6,20 +6,26 @@ import type { Operation } from './operations.ts';
 
 export type Fields = Record<string, unknown>;
 
-/** Returns options as the server takes them. Refuses unknown ones: a misspelled `associated_data` would protect nothing. */
+/**
+ * Encodes options for the server. Unknown ones are rejected, because a misspelled `associated_data` would
+ * protect nothing.
+ */
 export function encodeOptions(options: object, known: readonly string[]): Fields {
   const fields: Fields = {};
   for (const [name, value] of Object.entries(options)) {
     if (value === undefined) continue;
     if (known.includes(name)) fields[name] = encodeField(name, value, name);
-    // The options of `encrypt` and `sign` also serve for the way back, where the value names its own version.
+    // The options of `encrypt` and `sign` may be reused for `decrypt` and `verify`, which ignore
+    // `key_version` because the value contains its own version.
     else if (name !== 'key_version')
       throw new InvalidInputError(name, `is not an option of this call; it takes ${known.join(', ')}`);
   }
   return fields;
 }
 
-/** Returns the fields of an item that the server needs. Its other fields are the caller's, and are never sent. */
+/**
+ * Returns the fields of an item that the server needs. Its other fields are the caller's, and are never sent.
+ */
 export function encodeItem({ required, perItem }: Operation<unknown>, item: unknown, prefix = ''): Fields {
   const isBare =
     typeof item !== 'object' || item === null || ArrayBuffer.isView(item) || item instanceof Secret;

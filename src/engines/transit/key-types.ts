@@ -12,27 +12,27 @@ export type TransitKeyType =
   | (string & {});
 
 export interface TransitKeySettings {
-  /** Cannot be turned off again. */
+  /** Whether the key can be exported. It cannot be turned off again. */
   readonly exportable?: boolean | undefined;
-  /** Cannot be turned off again. */
+  /** Whether the key can be backed up in plaintext. It cannot be turned off again. */
   readonly allow_plaintext_backup?: boolean | undefined;
-  /** At least an hour; 0 for never. */
+  /** The time between automatic rotations: at least an hour, or 0 for never. */
   readonly auto_rotate_period?: Duration | undefined;
 }
 
 export interface TransitKeyRequest extends TransitKeySettings {
   /** Default `aes256-gcm96`. */
   readonly type?: TransitKeyType | undefined;
-  /** Every use needs a `context`, which selects a subkey. */
+  /** Whether every use needs a `context`, from which a subkey is derived. */
   readonly derived?: boolean | undefined;
-  /** The same plaintext and context always produce the same ciphertext. Needs `derived`. */
+  /** Whether the same plaintext and context always produce the same ciphertext. It requires `derived`. */
   readonly convergent_encryption?: boolean | undefined;
-  /** Bytes, for the type `hmac`. */
+  /** The key size in bytes, for the type `hmac`. */
   readonly key_size?: number | undefined;
 }
 
 export interface TransitKeyConfig extends TransitKeySettings {
-  /** Older versions no longer decrypt or verify. You can lower it again until you trim the key. */
+  /** The oldest version that can decrypt or verify. You can lower it again until you trim the key. */
   readonly min_decryption_version?: number | undefined;
   readonly min_encryption_version?: number | undefined;
   readonly deletion_allowed?: boolean | undefined;
@@ -40,7 +40,7 @@ export interface TransitKeyConfig extends TransitKeySettings {
 
 export interface TransitPublicKey {
   readonly name: string;
-  /** PEM; base64 for Ed25519. */
+  /** The public key as PEM, or as base64 for Ed25519. */
   readonly public_key: string;
   readonly creation_time: string;
   readonly certificate_chain?: string;
@@ -49,13 +49,16 @@ export interface TransitPublicKey {
 export interface TransitKey {
   readonly name: string;
   readonly type: TransitKeyType;
-  /** By version: the public key, or for a symmetric key its creation time in seconds since 1970. */
+  /**
+   * For each version, the public key or, for a symmetric key, its creation time in seconds since the Unix
+   * epoch.
+   */
   readonly keys?: Readonly<Record<string, number | TransitPublicKey>>;
   readonly latest_version: number;
   readonly min_available_version: number;
   readonly min_decryption_version: number;
   readonly min_encryption_version: number;
-  /** Seconds. */
+  /** The time between automatic rotations, in seconds. */
   readonly auto_rotate_period: number;
   readonly derived: boolean;
   readonly convergent_encryption?: boolean;
@@ -67,6 +70,6 @@ export interface TransitKey {
   readonly supports_decryption: boolean;
   readonly supports_signing: boolean;
   readonly supports_derivation: boolean;
-  /** OpenBao. */
+  /** OpenBao only. */
   readonly soft_deleted?: boolean;
 }

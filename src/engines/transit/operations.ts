@@ -6,7 +6,9 @@ export interface Operation<Value> {
   readonly route: string;
   /** The fields that every item must have. An item that is not an object stands for the first. */
   readonly required: readonly [string, ...string[]];
-  /** The options that servers read from each item of a batch. They ignore these beside the batch. */
+  /**
+   * The options that servers read from each item of a batch, and ignore at the top level of a batch request.
+   */
   readonly perItem: readonly string[];
   /** The options that apply to a whole request. */
   readonly shared: readonly string[];

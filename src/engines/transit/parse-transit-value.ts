@@ -2,8 +2,8 @@ import { fromBase64 } from '../../core/bytes.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 
 /**
- * Returns the key version and the raw bytes of a ciphertext, a signature or an HMAC, without a request. Use it to find
- * values that need a rewrap, or to check a signature with another library.
+ * Returns the key version and the raw bytes of a ciphertext, a signature or an HMAC, without a request. Use
+ * it to find values that need a rewrap, or to check a signature with another library.
  */
 export function parseTransitValue(value: string): {
   readonly keyVersion: number;

@@ -63,7 +63,7 @@ export async function* runBatches<Item, Value>(
   }
 }
 
-/** A string and bytes are iterable too, and would be encrypted piece by piece. */
+/** Rejects a string and bytes, which are iterable too, and would be encrypted piece by piece. */
 function checkItems(items: unknown): void {
   const isObject = typeof items === 'object' && items !== null && !ArrayBuffer.isView(items);
   if (isObject && (Symbol.iterator in items || Symbol.asyncIterator in items)) return;

@@ -5,12 +5,12 @@ import type { Fields } from './encode-fields.ts';
 
 type BatchCall = Call & { readonly body: Fields };
 
-/** Servers fail a whole batch with these, though only some of its items are the cause. */
+/** The errors with which servers fail an entire batch, although only some of its items are the cause. */
 const causedByItems = /failed to RSA (?:de|en)crypt[^\n]*|context should be set either in all[^\n]*/;
 
 /**
- * Returns one result for each item. Halves a batch that is too large for a server or proxy, or that fails as a whole
- * because of an item, until that item is alone.
+ * Returns one result for each item. Halves a batch that is too large for a server or proxy, or that fails as
+ * a whole because of an item, until that item is alone.
  */
 export async function sendBatch(
   endpoints: Endpoints,
@@ -30,8 +30,9 @@ export async function sendBatch(
 }
 
 /**
- * One bad item turns the status into 400 or 500, mostly with all results in the body. If the request itself failed, it
- * is sent again without accepting that status, so that the client retries and reports it like any other.
+ * One bad item turns the status into 400 or 500, mostly with all results in the body. If the request itself
+ * failed, it is sent again without accepting that status, so that the client retries and reports it like any
+ * other.
  */
 async function sendWhole(
   endpoints: Endpoints,

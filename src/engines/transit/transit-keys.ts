@@ -5,7 +5,7 @@ import type { CallOptions } from '../../routes.ts';
 import type { Endpoints } from '../endpoints.ts';
 import type { TransitKey, TransitKeyConfig, TransitKeyRequest } from './key-types.ts';
 
-/** `transit(vault).keys`: creates, rotates and removes the keys of an engine. */
+/** Creates, rotates and deletes the keys of a transit engine. It is available as `transit(vault).keys`. */
 export class TransitKeys {
   readonly #endpoints: Endpoints;
 
@@ -18,7 +18,8 @@ export class TransitKeys {
    *
    * Wire: `POST /{transit}/keys/{name}`. Token: update. Retried: yes.
    *
-   * @throws {@link VaultError} `INVALID_REQUEST` if the existing key differs in a setting that cannot be changed.
+   * @throws {@link VaultError} `INVALID_REQUEST` if the existing key differs in a setting that cannot be
+   * changed.
    */
   async create(name: string, request: TransitKeyRequest = {}, options?: CallOptions): Promise<TransitKey> {
     const route = 'POST /{+transit}/keys/{name}';
@@ -39,7 +40,11 @@ export class TransitKeys {
     return key;
   }
 
-  /** Returns the settings, versions and public halves of a key. Wire: `GET /{transit}/keys/{name}`. Token: read. Retried: yes. */
+  /**
+   * Returns the settings, versions and public keys of a key.
+   *
+   * Wire: `GET /{transit}/keys/{name}`. Token: read. Retried: yes.
+   */
   read(name: string, options?: CallOptions): Promise<TransitKey> {
     return this.#endpoints.data('GET /{+transit}/keys/{name}', { ...options, params: { name } });
   }
@@ -49,7 +54,11 @@ export class TransitKeys {
     return this.#endpoints.listPages('LIST /{+transit}/keys', options);
   }
 
-  /** Changes the settings that you pass. Wire: `POST /{transit}/keys/{name}/config`. Token: update. Retried: yes. */
+  /**
+   * Changes the settings that you pass.
+   *
+   * Wire: `POST /{transit}/keys/{name}/config`. Token: update. Retried: yes.
+   */
   configure(name: string, config: TransitKeyConfig, options?: CallOptions): Promise<void> {
     return this.#endpoints.set('POST /{+transit}/keys/{name}/config', {
       ...options,
@@ -59,7 +68,8 @@ export class TransitKeys {
   }
 
   /**
-   * Adds a version, which encrypts and signs from now on. Older versions still decrypt and verify.
+   * Rotates a key by adding a version, which encrypts and signs from then on. Older versions still decrypt
+   * and verify.
    *
    * Wire: `POST /{transit}/keys/{name}/rotate`. Token: update. Retried: only if nothing was sent.
    */
@@ -68,7 +78,8 @@ export class TransitKeys {
   }
 
   /**
-   * Permanently removes the versions below this one. Raise `min_decryption_version` and `min_encryption_version` first.
+   * Permanently removes the versions below this one. Raise `min_decryption_version` and
+   * `min_encryption_version` first.
    *
    * Wire: `POST /{transit}/keys/{name}/trim`. Token: update. Retried: yes.
    */
@@ -108,7 +119,8 @@ export class TransitKeys {
   }
 
   /**
-   * Returns all versions and settings of a key, unencrypted. It needs `exportable` and `allow_plaintext_backup`.
+   * Returns all versions and settings of a key, unencrypted. It needs `exportable` and
+   * `allow_plaintext_backup`.
    *
    * Wire: `GET /{transit}/backup/{name}`. Token: read. Retried: yes.
    */

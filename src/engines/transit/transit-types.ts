@@ -2,7 +2,7 @@ import type { VaultError } from '../../core/errors.ts';
 import type { Secret } from '../../core/secret.ts';
 import type { CallOptions } from '../../routes.ts';
 
-/** Bytes, or a string that stands for its UTF-8. The client adds the base64. */
+/** Bytes, or a string that is encoded as UTF-8. The client does the base64 encoding. */
 export type TransitInput = Uint8Array | string | Secret;
 
 export type TransitHash = 'sha1' | `sha${2 | 3}-${224 | 256 | 384 | 512}`;
@@ -13,7 +13,9 @@ export interface TransitContext {
 }
 
 export interface TransitBinding extends TransitContext {
-  /** Authenticated but not encrypted, for example the id of a row. Decryption needs the same value. */
+  /**
+   * Data that is authenticated but not encrypted, such as the id of a row. Decryption needs the same value.
+   */
   readonly associated_data?: TransitInput | undefined;
 }
 
@@ -27,15 +29,15 @@ export interface EncryptOptions extends DecryptOptions, TransitVersion {}
 export interface RewrapOptions extends CallOptions, TransitContext, TransitVersion {}
 
 export interface VerifySignatureOptions extends CallOptions, TransitContext {
-  /** Default `sha2-256`. Ed25519 has its own. */
+  /** The hash function. Default `sha2-256`. Ed25519 always uses its own. */
   readonly hash_algorithm?: TransitHash | 'none' | undefined;
-  /** The input is a digest already. Use it for large files. */
+  /** Whether the input is already a digest. Use it for large files. */
   readonly prehashed?: boolean | undefined;
-  /** RSA. Default `pss`. */
+  /** The signature scheme for RSA keys. Default `pss`. */
   readonly signature_algorithm?: 'pss' | 'pkcs1v15' | undefined;
-  /** ECDSA. Default `asn1`. */
+  /** The signature encoding for ECDSA keys. Default `asn1`. */
   readonly marshaling_algorithm?: 'asn1' | 'jws' | undefined;
-  /** RSA with PSS. Default `auto`. */
+  /** The salt length for RSA with PSS. Default `auto`. */
   readonly salt_length?: 'auto' | 'hash' | number | undefined;
 }
 
@@ -56,14 +58,14 @@ export interface DataKeyOptions extends RewrapOptions {
 export interface DataKey {
   /** The key itself. Not enumerable, so logs and JSON leave it out. */
   readonly plaintext: Uint8Array;
-  /** Store this beside the data. `decrypt` turns it into the key again. */
+  /** The encrypted key, to store with the data. `decrypt` turns it into the key again. */
   readonly ciphertext: string;
 }
 
 /** An array, a generator, a database cursor or a stream of objects. */
 export type TransitItems<Item> = Iterable<Item> | AsyncIterable<Item>;
 
-/** For each item, in their order: the item as you passed it, and its result. */
+/** The results in the order of the items, each with the item as you passed it. */
 export type TransitResults<Item, Value> = AsyncGenerator<
   { readonly item: Item; readonly value: Value },
   void,
@@ -71,12 +73,18 @@ export type TransitResults<Item, Value> = AsyncGenerator<
 >;
 
 export interface TransitBatchOptions<Item> {
-  /** The most items in one request. Default 250. Batches are smaller where the server's limits require it. */
+  /**
+   * The maximum number of items in one request. Default 250. Batches are smaller where the server's limits
+   * require it.
+   */
   readonly batchSize?: number | undefined;
-  /** The most requests at a time. Default 4. */
+  /** The maximum number of concurrent requests. Default 4. */
   readonly concurrency?: number | undefined;
-  /** Is called for an item that fails, which is then skipped. Without it, the first such item ends the loop with its error. */
+  /**
+   * Called for an item that fails, which is then skipped. Without it, the first such item ends the loop with
+   * its error.
+   */
   readonly onError?: ((error: VaultError, item: Item) => unknown) | undefined;
-  /** Is called after each batch. */
+  /** Called after each batch. */
   readonly onProgress?: ((progress: { readonly done: number; readonly failed: number }) => void) | undefined;
 }

@@ -49,7 +49,8 @@ export class Transit {
   }
 
   /**
-   * Returns the ciphertext of a value, such as `vault:v1:…`. If the token also has `create`, a missing key is created.
+   * Returns the ciphertext of a value, such as `vault:v1:…`. If the token also has `create`, a missing key is
+   * created.
    *
    * Wire: `POST /{transit}/encrypt/{name}`. Token: update. Retried: yes.
    */
@@ -57,7 +58,10 @@ export class Transit {
     return this.#one(operations.encrypt, name, { plaintext }, options);
   }
 
-  /** Like {@link encrypt} for any number of items: sends them in batches as you iterate, and yields results in order. */
+  /**
+   * Encrypts any number of items, as {@link encrypt} does. Sends them in batches as you iterate, and yields
+   * the results in order.
+   */
   encryptMany<Item extends TransitInput | (TransitBinding & { readonly plaintext: TransitInput })>(
     name: string,
     items: TransitItems<Item>,
@@ -67,7 +71,8 @@ export class Transit {
   }
 
   /**
-   * Returns the bytes that were encrypted. Throws `INVALID_REQUEST` if the ciphertext was changed or belongs to another key.
+   * Returns the bytes that were encrypted. Throws `INVALID_REQUEST` if the ciphertext was changed or belongs
+   * to another key.
    *
    * Wire: `POST /{transit}/decrypt/{name}`. Token: update. Retried: yes.
    */
@@ -75,7 +80,10 @@ export class Transit {
     return this.#one(operations.decrypt, name, { ciphertext }, options);
   }
 
-  /** Like {@link decrypt}, but returns a string. Throws `INVALID_INPUT` if the plaintext is not UTF-8. */
+  /**
+   * Decrypts a ciphertext as {@link decrypt} does, but returns a string. Throws `INVALID_INPUT` if the
+   * plaintext is not UTF-8.
+   */
   async decryptText(name: string, ciphertext: string, options?: DecryptOptions): Promise<string> {
     const bytes = await this.decrypt(name, ciphertext, options);
     try {
@@ -85,7 +93,10 @@ export class Transit {
     }
   }
 
-  /** Like {@link decrypt} for any number of items: sends them in batches as you iterate, and yields results in order. */
+  /**
+   * Decrypts any number of items, as {@link decrypt} does. Sends them in batches as you iterate, and yields
+   * the results in order.
+   */
   decryptMany<Item extends string | (TransitBinding & { readonly ciphertext: string })>(
     name: string,
     items: TransitItems<Item>,
@@ -95,8 +106,8 @@ export class Transit {
   }
 
   /**
-   * Encrypts a ciphertext again with the newest version of its key, without revealing the plaintext. Servers cannot
-   * rewrap a value that has `associated_data`.
+   * Encrypts a ciphertext again with the newest version of its key, without revealing the plaintext. Servers
+   * cannot rewrap a value that has `associated_data`.
    *
    * Wire: `POST /{transit}/rewrap/{name}`. Token: update. Retried: yes.
    */
@@ -104,7 +115,10 @@ export class Transit {
     return this.#one(operations.rewrap, name, { ciphertext }, options);
   }
 
-  /** Like {@link rewrap} for any number of items: sends them in batches as you iterate, and yields results in order. */
+  /**
+   * Rewraps any number of items, as {@link rewrap} does. Sends them in batches as you iterate, and yields the
+   * results in order.
+   */
   rewrapMany<Item extends string | (TransitContext & { readonly ciphertext: string })>(
     name: string,
     items: TransitItems<Item>,
@@ -122,7 +136,10 @@ export class Transit {
     return this.#one(operations.sign, name, { input }, options);
   }
 
-  /** Like {@link sign} for any number of items: sends them in batches as you iterate, and yields results in order. */
+  /**
+   * Signs any number of items, as {@link sign} does. Sends them in batches as you iterate, and yields the
+   * results in order.
+   */
   signMany<Item extends TransitInput | (TransitContext & { readonly input: TransitInput })>(
     name: string,
     items: TransitItems<Item>,
@@ -144,7 +161,10 @@ export class Transit {
     return this.#one(operations.verify, name, signed, options);
   }
 
-  /** Like {@link verify} for any number of items: sends them in batches as you iterate, and yields results in order. */
+  /**
+   * Verifies any number of signatures, as {@link verify} does. Sends them in batches as you iterate, and
+   * yields the results in order.
+   */
   verifyMany<Item extends TransitContext & { readonly input: TransitInput; readonly signature: string }>(
     name: string,
     items: TransitItems<Item>,
@@ -162,7 +182,10 @@ export class Transit {
     return this.#one(operations.hmac, name, { input }, options);
   }
 
-  /** Like {@link hmac} for any number of items: sends them in batches as you iterate, and yields results in order. */
+  /**
+   * Computes the HMACs of any number of items, as {@link hmac} does. Sends them in batches as you iterate,
+   * and yields the results in order.
+   */
   hmacMany<Item extends TransitInput | { readonly input: TransitInput }>(
     name: string,
     items: TransitItems<Item>,
@@ -172,7 +195,7 @@ export class Transit {
   }
 
   /**
-   * Returns whether an HMAC matches the input, also one from an older version of the key.
+   * Returns whether an HMAC matches the input, even if it was computed with an older version of the key.
    *
    * Wire: `POST /{transit}/verify/{name}`. Token: update. Retried: yes.
    */
@@ -184,7 +207,10 @@ export class Transit {
     return this.#one(operations.verifyHmac, name, hashed, options);
   }
 
-  /** Like {@link verifyHmac} for any number of items: sends them in batches as you iterate, and yields results in order. */
+  /**
+   * Verifies any number of HMACs, as {@link verifyHmac} does. Sends them in batches as you iterate, and
+   * yields the results in order.
+   */
   verifyHmacMany<Item extends { readonly input: TransitInput; readonly hmac: string }>(
     name: string,
     items: TransitItems<Item>,

@@ -11,9 +11,9 @@ const decoder: TextDecoder = new TextDecoder();
 
 /** One secret in a cache. Its age counts from before its request was sent. */
 export class CacheEntry {
-  /** Whether it was read since the cache last looked for one to remove. */
+  /** Whether it was read since the last eviction scan. */
   used = false;
-  /** Set instead of a secret if people have to approve the read first. */
+  /** Set instead of a secret if the read needs control group approval. */
   pending: ApprovalPendingError | undefined;
   readonly names: { readonly mount: string; readonly path: string };
   readonly #keep: CacheKeeping;
@@ -36,7 +36,7 @@ export class CacheEntry {
     else this.#data = freezeDeep(data);
   }
 
-  /** Uses the clock that ran further, because the steady clock stops while the machine sleeps. */
+  /** Uses whichever clock advanced more, because the monotonic clock stops while the machine is suspended. */
   ageMs(clock: Clock): number {
     return Math.max(clock.monotonicMs() - this.#steadyMs, clock.nowMs() - this.#wallMs);
   }

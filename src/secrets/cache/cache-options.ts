@@ -11,7 +11,7 @@ export interface CacheClient extends Requester {
   withNamespace(namespace: string): Requester;
 }
 
-/** The session that a cache needs. What the cache holds belongs to the identity that read it. */
+/** The session that a cache needs. Cached secrets belong to the identity that read them. */
 export interface CacheHolder {
   readonly vault: CacheClient;
   readonly identity: string;
@@ -19,33 +19,36 @@ export interface CacheHolder {
 }
 
 export interface SecretCacheOptions {
-  /** How long reads return a secret from the cache without asking the server. Default 60 000. */
+  /** How long reads return a secret from the cache without a request to the server. Default 60 000. */
   readonly ttlMs?: number | undefined;
   /**
-   * The greatest age of a secret that is ever returned. Between `ttlMs` and this age a secret is stale: only reads with
-   * `stale: true` get it. Default: `ttlMs`, so nothing is ever stale.
+   * The maximum age of a secret that is ever returned. Between `ttlMs` and this age a secret is stale, and
+   * only reads with `stale: true` get it. Default: `ttlMs`, so nothing is ever stale.
    */
   readonly maxAgeMs?: number | undefined;
-  /** How many secrets are kept. Those not used for longest are removed first. Default 1000. */
+  /** The maximum number of cached secrets. The least recently used are evicted first. Default 1000. */
   readonly maxEntries?: number | undefined;
   /**
-   * `objects` (default) keeps the parsed secrets, frozen and shared by all readers. `bytes` keeps only bytes, which are
-   * overwritten with zeros when they are removed, and parses them again for each read. Strings cannot be overwritten.
+   * `objects` (default) keeps the parsed secrets, frozen and shared by all readers. `bytes` keeps only bytes,
+   * which are overwritten with zeros when they are removed, and parses them again for each read. Strings
+   * cannot be overwritten.
    */
   readonly keep?: CacheKeeping | undefined;
-  /** Closes the cache. */
+  /** Closes the cache when it fires. */
   readonly signal?: AbortSignal | undefined;
   readonly onEvent?: ((event: CacheEvent) => void) | undefined;
 }
 
-/** What a cache does besides returning what it keeps. Has the path of a secret, never its content. */
+/**
+ * An event of a cache, for anything but a plain cache hit. It has the path of a secret, never its content.
+ */
 export interface CacheEvent {
   readonly type: 'read' | 'stale' | 'fallback' | 'fallback-failed' | 'refresh-failed' | 'evicted';
   readonly at: Date;
   readonly mount: string;
   readonly path: string;
   readonly ageMs: number;
-  /** Why the server could not be asked. */
+  /** The error code, if the secret could not be read from the server. */
   readonly code: VaultErrorCode | undefined;
   /** Set if a control group has to approve a read. The next reads throw the error itself. */
   readonly approval: PendingApproval | undefined;

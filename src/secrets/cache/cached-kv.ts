@@ -5,7 +5,10 @@ import { Kv2, type Kv2WriteOptions } from '../kv/kv2.ts';
 import type { Kv2VersionInfo, SecretData, SecretInput } from '../routes.ts';
 import type { CachedReadOptions, CachedSecret, CacheStore } from './cached-secret.ts';
 
-/** A KV engine of version 2 that is read through a cache: `secretCache(…).kv(mount)`. Writes go to the server at once. */
+/**
+ * A KV v2 engine with a read-through cache, from `secretCache(…).kv(mount)`. Writes go straight to the
+ * server.
+ */
 export class CachedKv2 {
   readonly #cache: CacheStore;
   readonly #kv: Kv2;
@@ -20,8 +23,8 @@ export class CachedKv2 {
   }
 
   /**
-   * Returns the data of a secret from the cache or the server, in its newest version or the given one. A deleted version
-   * is an error, as for `Kv2.get`.
+   * Returns the data of a secret from the cache or the server, in its newest version or the given one. A
+   * deleted version is an error, as for `Kv2.get`.
    *
    * @throws {@link NotFoundError} if there is no such secret or version, or it is deleted or destroyed.
    */
@@ -31,14 +34,15 @@ export class CachedKv2 {
   ): Promise<CachedSecret<Data> & { readonly data: Data }> {
     const secret = await this.read(path, options);
     if (secret.data !== null) return { ...secret, data: secret.data };
-    // Deleted: this request throws the error that says when, or returns the secret if it was restored meanwhile.
+    // The version is deleted. An uncached `get` throws the error with the deletion time, or returns the
+    // secret if it was restored in the meantime.
     const { signal, timeoutMs, version } = options ?? {};
     return { ...(await this.#kv.get<Data>(path, { signal, timeoutMs, version })), from: 'server', ageMs: 0 };
   }
 
   /**
-   * Returns a secret from the cache or the server, also if its version is deleted: `data` is `null` then. Use {@link get}
-   * if you need the data.
+   * Returns a secret from the cache or the server, even if its version is deleted, in which case `data` is
+   * `null`. Use {@link get} if you need the data.
    */
   async read<Data extends object = SecretData>(
     path: string,
@@ -66,7 +70,10 @@ export class CachedKv2 {
     return await this.#writing(path, () => this.#kv.patch(path, data, options));
   }
 
-  /** Deletes the newest version, or the given ones, as `Kv2.delete` does, and removes the secret from the cache. */
+  /**
+   * Deletes the newest version, or the given ones, as `Kv2.delete` does, and removes the secret from the
+   * cache.
+   */
   async delete(
     path: string,
     options?: CallOptions & { readonly versions?: readonly number[] | undefined },
@@ -74,7 +81,7 @@ export class CachedKv2 {
     await this.#changing(path, () => this.#kv.delete(path, options));
   }
 
-  /** Removes a secret from the cache in all versions. The next read asks the server. */
+  /** Removes all versions of a secret from the cache. The next read goes to the server. */
   forget(path: string): void {
     this.#cache.forget(this.#prefix + trim(path));
   }
@@ -90,12 +97,15 @@ export class CachedKv2 {
     try {
       return await change();
     } finally {
-      this.forget(path); // also after a failure: the server may have carried it out
+      this.forget(path); // Even a write that failed may have been applied by the server.
     }
   }
 }
 
-/** A KV engine of version 1 that is read through a cache: `secretCache(…).kv1(mount)`. Writes go to the server at once. */
+/**
+ * A KV v1 engine with a read-through cache, from `secretCache(…).kv1(mount)`. Writes go straight to the
+ * server.
+ */
 export class CachedKv1 {
   readonly #cache: CacheStore;
   readonly #kv: Kv1;
@@ -117,7 +127,10 @@ export class CachedKv1 {
     return this.read(path, options) as Promise<CachedSecret<Data> & { readonly data: Data }>;
   }
 
-  /** The same as {@link get}, whose type says that `data` is never `null`. */
+  /**
+   * Returns a secret from the cache or the server. Prefer {@link get}, whose type says that `data` is never
+   * `null`.
+   */
   async read<Data extends object = SecretData>(
     path: string,
     options?: CachedReadOptions<Data>,
@@ -143,7 +156,7 @@ export class CachedKv1 {
     await this.#changing(path, () => this.#kv.delete(path, options));
   }
 
-  /** Removes a secret from the cache. The next read asks the server. */
+  /** Removes a secret from the cache. The next read goes to the server. */
   forget(path: string): void {
     this.#cache.forget(this.#prefix + trim(path));
   }
@@ -158,10 +171,13 @@ export class CachedKv1 {
   }
 }
 
-/** Stands for the client's own namespace in keys. `''` is the root namespace, and no namespace can be called `.`. */
+/**
+ * Stands for the client's own namespace in keys. `''` is the root namespace, and no namespace can be called
+ * `.`.
+ */
 const ownNamespace = '.';
 
-/** Removes a slash at either end, which means nothing to the server either. */
+/** Removes a leading and a trailing slash, which the server ignores too. */
 export function trim(path: string): string {
   return typeof path === 'string' ? path.replace(/^\/|\/$/g, '') : path;
 }

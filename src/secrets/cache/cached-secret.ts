@@ -3,29 +3,31 @@ import type { Kv2VersionInfo, SecretData } from '../routes.ts';
 
 export interface CachedReadOptions<Data> extends CallOptions {
   /**
-   * Returns a stale secret at once instead of waiting, and reads it again in the background. While the server is unreachable,
-   * the secret is returned until it is `maxAgeMs` old.
+   * Returns a stale secret at once instead of waiting, and refreshes it in the background. While the server
+   * is unreachable, the secret is returned until it is `maxAgeMs` old.
    */
   readonly stale?: boolean | undefined;
   /**
-   * What to return if the server is down and the cache has nothing for this read: a value, a function, or a file
-   * (`fallbackFile` of `./node`). It is used at once if the server is known to be down, and otherwise after 5 seconds
-   * without a usable response. The request continues in the background.
+   * What to return if the server is down and the cache has nothing for this read: a value, a function, or a
+   * file (`fallbackFile` of `./node`). It is used at once if the server is known to be down, and otherwise
+   * after 5 seconds without a usable response. The request continues in the background.
    *
-   * It is not used if the server denies the read or has no such secret, nor for a configuration error such as a wrong
-   * auth mount. If the fallback fails too, the cache emits an
-   * event, and the read waits for the server.
+   * It is not used if the server denies the read or has no such secret, nor for a configuration error such as
+   * a wrong auth mount. If the fallback fails too, the cache emits an event, and the read waits for the
+   * server.
    */
   readonly fallback?: Data | (() => Data | Promise<Data>) | undefined;
 }
 
 export interface CachedSecret<Data = SecretData> {
-  /** `null` for a deleted or destroyed version, which is never kept. */
+  /** The data, or `null` for a deleted or destroyed version, which is never cached. */
   readonly data: Data | null;
-  /** `undefined` for KV 1 and for a fallback. */
+  /** The version's metadata, or `undefined` for KV v1 and for a fallback. */
   readonly metadata: Kv2VersionInfo | undefined;
   readonly from: 'server' | 'cache' | 'stale' | 'fallback';
-  /** The greatest possible age. 0 from the server, and for a fallback, whose age is not known. */
+  /**
+   * An upper bound for the secret's age. It is 0 for a fresh read, and for a fallback, whose age is unknown.
+   */
   readonly ageMs: number;
 }
 
@@ -35,7 +37,7 @@ export interface CacheStore {
   give<Data>(request: CachedRequest<Data>): Promise<CachedSecret<Data>>;
   /** Removes a secret in all versions. */
   forget(secret: string): void;
-  /** Reports a version that was written. Older ones that a standby still returns are not kept. */
+  /** Records a version that was written, so that older ones from a lagging standby are not cached. */
   wrote?(secret: string, version: Kv2VersionInfo): void;
 }
 

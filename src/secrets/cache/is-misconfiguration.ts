@@ -1,11 +1,14 @@
 import { isVaultError } from '../../core/errors.ts';
 import { isTrustFailure, transportErrorCode } from '../../http/transport.ts';
 
-/** How servers say that a role does not exist, or is not for this service account. */
+/** Matches the errors for a role that does not exist, or that does not allow this service account. */
 const wrongRole =
   /invalid role name|role .* could not be found|(service account name|namespace) not authorized/;
 
-/** Whether a failed login or connection shows that a setting is wrong, so that waiting for the server does not help. */
+/**
+ * Whether a failed login or connection shows that a setting is wrong, so that waiting for the server does not
+ * help.
+ */
 export function isMisconfiguration(error: unknown): boolean {
   if (!isVaultError(error)) return false;
   switch (error.code) {

@@ -4,11 +4,11 @@ import type { CacheEntry } from './cache-entry.ts';
 interface Limits {
   readonly maxAgeMs: number;
   readonly maxEntries: number;
-  /** Called for a secret that had to free some space for another. */
+  /** Called for a secret that is evicted to make room for another. */
   readonly onEvict: (entry: CacheEntry) => void;
 }
 
-/** The secrets that a cache keeps. Removes those that are too old, and those not used for longest if there are too many. */
+/** The entries of a cache. Expired entries are removed, and the least recently used if there are too many. */
 export class KeptSecrets {
   readonly #clock: Clock;
   readonly #limits: Limits;
@@ -30,7 +30,7 @@ export class KeptSecrets {
 
   set(key: string, entry: CacheEntry): void {
     this.delete(key);
-    // Before it is added: it is not used yet, and would be the one to go.
+    // Eviction comes first, because the new entry has not been used yet and would be the one evicted.
     while (this.#entries.size >= this.#limits.maxEntries) this.#evictOne();
     this.#entries.set(key, entry);
     this.#planSweep(this.lifeMs(entry));
@@ -52,12 +52,15 @@ export class KeptSecrets {
     this.#cancelSweep = undefined;
   }
 
-  /** How old an entry may become. What waits for approval is kept until its wrapping token expires. */
+  /**
+   * Returns the maximum age of an entry. A read that awaits approval is kept until its wrapping token
+   * expires.
+   */
   lifeMs({ pending }: CacheEntry): number {
     return pending === undefined ? this.#limits.maxAgeMs : pending.ttlSeconds * 1000;
   }
 
-  /** Removes the oldest entry that was not used since it was last looked at here. */
+  /** Evicts the oldest entry that was not used since the last scan (the second-chance algorithm). */
   #evictOne(): void {
     for (const [key, entry] of this.#entries) {
       if (entry.used) {

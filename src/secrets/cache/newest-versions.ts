@@ -1,7 +1,10 @@
 import type { Clock } from '../../core/clock.ts';
 import type { Kv2VersionInfo } from '../routes.ts';
 
-/** Longer than a standby lags behind. After a snapshot is restored, older versions are accepted again this much later. */
+/**
+ * How long a version is remembered. It is longer than the replication lag of a standby. After a snapshot
+ * restore, older versions are accepted again once this time has passed.
+ */
 const rememberMs = 60_000;
 
 /** The newest version of each secret that was written or read in the last minute. */
@@ -15,7 +18,7 @@ export class NewestVersions {
     this.#most = most;
   }
 
-  /** Records a version. Returns false if a newer one is known: the answer came from a standby that lags behind. */
+  /** Records a version. Returns false if a newer one is known, as for a response from a lagging standby. */
   note(secret: string, info: Kv2VersionInfo): boolean {
     const atMs = this.#clock.monotonicMs();
     const known = this.#seen.get(secret);
@@ -32,7 +35,10 @@ export class NewestVersions {
   }
 }
 
-/** Versions start at 1 again after a secret was deleted with all its metadata, so this compares the times as well. */
+/**
+ * Versions start at 1 again after a secret was deleted with all its metadata, so this compares the times as
+ * well.
+ */
 function isOlder(one: Kv2VersionInfo, other: Kv2VersionInfo): boolean {
   return one.version < other.version && !(Date.parse(one.created_time) > Date.parse(other.created_time));
 }

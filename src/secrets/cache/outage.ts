@@ -30,7 +30,7 @@ export function isOutage(error: unknown): error is VaultError {
   return isUnanswered(error) && !isMisconfiguration(error);
 }
 
-/** These failures are about the server as a whole. A rate limit, for example, may be about one path. */
+/** Whether a failure affects the whole server. A rate limit, for example, may affect only one path. */
 function isDown(error: unknown): boolean {
   if (!isOutage(error)) return false;
   return ['NETWORK', 'TIMEOUT', 'SEALED', 'NO_ACTIVE_NODE'].includes(error.code) || isGatewayFailure(error);
@@ -38,9 +38,11 @@ function isDown(error: unknown): boolean {
 
 /** How long a read with a fallback waits for a server that sends no usable response. */
 const silenceMs = 5000;
-/** A failure that takes this long delays readers. After a faster one, asking again costs them nothing. */
+/**
+ * A failure that takes this long delays readers. After a faster one, the next reader can afford to try again.
+ */
 const noticeableMs = 200;
-/** After this long without a request, nobody knows whether an outage lasts. */
+/** How long an outage is remembered. Without a request in that time, it is unknown whether it continues. */
 const rememberMs = 30_000;
 
 /** A read that is running. It may consist of several requests. */
@@ -48,11 +50,11 @@ export interface RunningRead {
   readonly done: Promise<unknown>;
   /** When it began, or when the server last responded to a request that it depends on. */
   progressMs: number;
-  /** Resolves when no address of the server accepts connections. The read goes on retrying. */
+  /** Resolves when no address of the server accepts connections. The read keeps retrying. */
   readonly unreachable: Promise<VaultError>;
 }
 
-/** Returns the `unreachable` of a read, and the option of its requests that resolves it. */
+/** Returns the `unreachable` promise of a read, and the `onUnreachable` request option that resolves it. */
 export function watchReachability(): Pick<RunningRead, 'unreachable'> & {
   onUnreachable(error: VaultError): void;
 } {
@@ -63,7 +65,7 @@ export function watchReachability(): Pick<RunningRead, 'unreachable'> & {
   return { unreachable, onUnreachable };
 }
 
-/** The part of a session that tells about its logins. A program's stand-in for a session may have neither method. */
+/** The part of a session that reports on its logins. A user's own implementation may have neither method. */
 interface Logins {
   health?(): { readonly ready: boolean };
   onEvent?(listener: (event: LoginEvent) => void): () => void;
@@ -73,7 +75,10 @@ type LoginEvent =
   | { readonly type: 'login' }
   | { readonly type: 'login-failed'; readonly code: VaultErrorCode; readonly message: string };
 
-/** Decides how long a read with a fallback waits: through 5 s of silence, and not at all while the server is down. */
+/**
+ * Decides how long a read with a fallback waits: up to 5 s without a response, and not at all while the
+ * server is known to be down.
+ */
 export class Outage {
   readonly #clock: Clock;
   readonly #where: string;
@@ -88,8 +93,8 @@ export class Outage {
   }
 
   /**
-   * Waits for a read. Returns `undefined` if it succeeded in time, and otherwise the reason to use the fallback. The
-   * read keeps running then.
+   * Waits for a read. Returns `undefined` if it succeeded in time, and otherwise the reason to use the
+   * fallback. The read keeps running then.
    *
    * @throws the error of the read.
    */
@@ -116,7 +121,7 @@ export class Outage {
     });
   }
 
-  /** Call this when a read has ended. */
+  /** Records the outcome of a finished read, which may start or end an outage. */
   ended(read: RunningRead, error?: unknown): void {
     const nowMs = this.#clock.monotonicMs();
     const tookMs = nowMs - read.progressMs;
@@ -130,12 +135,15 @@ export class Outage {
     return nowMs < this.#untilMs ? 0 : progressMs + silenceMs - nowMs;
   }
 
-  /** A read that hangs or fails shows no outage if another one got a response meanwhile. */
+  /** Records an outage, unless another read got a response while this one was hanging or failing. */
   #remember({ progressMs }: RunningRead): void {
     if (this.#respondedMs <= progressMs) this.#untilMs = this.#clock.monotonicMs() + rememberMs;
   }
 
-  /** A read is not sent before its session has a token, so until then only the login tells how the server is. */
+  /**
+   * Follows the login, which is the only sign of the server's state until the session has a token for the
+   * read.
+   */
   #followLogin(read: RunningRead, onDown: (reason: VaultError) => void): (() => void) | undefined {
     if (this.#session.health?.().ready !== false) return undefined;
     const stop = this.#session.onEvent?.(event => {

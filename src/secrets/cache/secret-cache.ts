@@ -24,16 +24,16 @@ import { NewestVersions } from './newest-versions.ts';
 import { isOutage, isUnanswered, Outage, type RunningRead, watchReachability } from './outage.ts';
 
 /**
- * Returns a cache for secrets of the KV engine. Reads come from memory for `ttlMs`, and many reads of one secret at a
- * time cost one request.
+ * Returns a cache for secrets of the KV engine. Reads are served from memory for `ttlMs`, and concurrent
+ * reads of one secret share one request.
  *
  * - A denied or deleted secret is removed from the cache at once.
  * - A write through the cache is seen by the next read.
- * - A read that people have to approve is requested once. All reads throw its {@link ApprovalPendingError} until the
- *   wrapping token in it expires, or `forget` is called.
- * - Secrets are kept apart by identity, namespace, path and version. The cache of a session is cleared when the session
- *   closes.
- * - Only a request that is running keeps the process alive. `close()` ends those.
+ * - A read that needs control group approval is requested once. All reads throw its
+ *   {@link ApprovalPendingError} until the wrapping token in it expires, or `forget` is called.
+ * - Secrets are cached separately for each identity, namespace, path and version. The cache of a session is
+ *   cleared when the session closes.
+ * - Only a request in flight keeps the process alive. `close()` aborts those.
  *
  * @example
  * ```ts
@@ -123,7 +123,7 @@ export class SecretCache {
     return new CachedKv1(this.#store, this.#at(options.namespace), trim(mount), options.namespace);
   }
 
-  /** Removes all secrets, and overwrites their bytes. Reads that are running keep nothing. */
+  /** Removes all secrets, and overwrites their bytes. The results of reads in flight are not cached. */
   clear(): void {
     this.#kept.clear();
     this.#newest.clear();
@@ -131,7 +131,10 @@ export class SecretCache {
     this.#flights.clear();
   }
 
-  /** Removes all secrets, aborts the reads that are running and ends {@link events}. Later reads throw `ABORTED`. */
+  /**
+   * Removes all secrets, aborts the reads that are running and ends {@link events}. Later reads throw
+   * `ABORTED`.
+   */
   close(): void {
     this.clear();
     this.#closed.abort();
@@ -223,7 +226,9 @@ export class SecretCache {
     return undefined;
   }
 
-  /** Lets a request go on after its reader got something else. Its failure becomes an event. */
+  /**
+   * Lets a request continue after its reader got a stale value or a fallback. Its failure becomes an event.
+   */
   #leaveRunning<Data>(flight: Flight, request: CachedRequest<Data>): void {
     if (flight.inBackground) return;
     flight.inBackground = true;
@@ -233,7 +238,10 @@ export class SecretCache {
     });
   }
 
-  /** Sends one request for all who ask meanwhile. A reader who aborts leaves it running for the others. */
+  /**
+   * Returns the request in flight for a key, or starts one. A reader that aborts leaves it running for the
+   * others.
+   */
   #flight<Data>(key: string, request: CachedRequest<Data>): Flight {
     let flight = this.#flights.get(key);
     if (flight === undefined) {
@@ -258,9 +266,9 @@ export class SecretCache {
       const call = { timeoutMs: request.options?.timeoutMs, signal: this.#closed.signal, onUnreachable };
       const { data, metadata } = await request.load(call);
       this.#outage.ended(flight);
-      // The session logged in as someone else meanwhile: the answer may belong to either.
+      // If the session logged in as someone else meanwhile, the response may belong to either identity.
       if (this.#identity !== identity) flight.keeps = false;
-      // A standby that lags may answer with an older version than the one in the cache.
+      // A lagging standby may respond with an older version than the one in the cache.
       const isNewest = request.version === undefined && metadata !== undefined;
       if (isNewest && !this.#newest.note(request.secret, metadata)) flight.keeps = false;
       if (data === null) {
@@ -275,7 +283,7 @@ export class SecretCache {
     } catch (error) {
       this.#outage.ended(flight, error);
       if (this.#identity !== identity) flight.keeps = false;
-      // Denied or not found: what is in the cache may not be read any more.
+      // After "denied" or "not found", the cached secret must not be served any more.
       if (flight.keeps && !isUnanswered(error)) this.#kept.delete(key);
       if (flight.keeps && isVaultError(error, 'APPROVAL_PENDING')) {
         entry.pending = error as unknown as ApprovalPendingError;
@@ -300,9 +308,12 @@ export class SecretCache {
   }
 }
 
-/** One request that is running, for all who wait for it. */
+/** One request in flight, shared by all readers that wait for it. */
 interface Flight extends RunningRead {
-  /** False if a write has made the answer out of date before it arrived. */
+  /**
+   * Whether the response may be cached. It is false if, for example, a write has outdated it before it
+   * arrived.
+   */
   keeps: boolean;
   inBackground: boolean;
   done: Promise<CachedSecret>;

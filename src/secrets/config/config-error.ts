@@ -1,15 +1,20 @@
 import { InvalidInputError } from '../../core/errors.ts';
 
 export interface WrongField {
-  /** Such as `mail.apiKey` or `hosts[0]`. Empty for the configuration as a whole. */
+  /**
+   * The path of the field, such as `mail.apiKey` or `hosts[0]`. It is empty for the configuration as a whole.
+   */
   readonly field: string;
-  /** The secrets that its value comes from. For a missing field, all that were read. */
+  /** The secrets that the value comes from. For a missing field, these are all that were read. */
   readonly secrets: readonly string[];
-  /** Such as `must be a number`. */
+  /** What is wrong with the field, such as `must be a number`. */
   readonly problem: string;
 }
 
-/** The secrets of {@link loadConfig} do not match its schema. The code is `INVALID_INPUT`. It contains no value. */
+/**
+ * Thrown by {@link loadConfig} if the secrets do not match the schema. The code is `INVALID_INPUT`. The error
+ * contains no secret values.
+ */
 export class ConfigError extends InvalidInputError {
   override readonly name: string = 'ConfigError';
   readonly fields: readonly WrongField[];

@@ -2,7 +2,10 @@ import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { isOutage, type Outage, type RunningRead } from '../cache/outage.ts';
 import { isRecord, type Layer } from './merge-layers.ts';
 
-/** Returns the reason to use a fallback in place of this read, if there is one. The rules are those of the cache. */
+/**
+ * Returns the reason to use a fallback in place of this read, if there is one. The rules are those of the
+ * cache.
+ */
 export async function reasonToFallBack(outage: Outage, read: RunningRead): Promise<unknown> {
   try {
     return await outage.wait(read);
@@ -17,7 +20,7 @@ export async function readFallback(fallback: unknown): Promise<Layer[]> {
     const value: unknown = await (typeof fallback === 'function' ? fallback() : fallback);
     if (isRecord(value)) return [{ secret: 'fallback', value }];
   } catch (error) {
-    if (isVaultError(error)) throw error; // others may quote a value
+    if (isVaultError(error)) throw error; // Other errors may quote a secret value.
   }
   throw new InvalidInputError('fallback', 'must return an object, and not throw');
 }

@@ -20,7 +20,9 @@ interface Reading {
 
 const route = 'GET /sys/internal/ui/mounts/{+from}';
 
-/** `onMountFound` is called when the mount lookup of a secret has got its response, before the secret is read. */
+/**
+ * `onMountFound` is called when the mount lookup of a secret has got its response, before the secret is read.
+ */
 type Read<Result> = (onMountFound?: () => void) => Promise<Result>;
 
 /** Checks `from`, and returns a function that reads all its secrets at once. */
@@ -29,7 +31,8 @@ export function configSecrets(from: readonly ConfigPath[], reading: Reading): Re
   const readers = from.map((each, index) => secretReader(`from[${index}]`, each, reading));
   return async onMountFound => {
     const reads = readers.map(read => read(onMountFound));
-    // A late answer must not arrive during the next check, and an outage must not hide a refusal.
+    // All reads are awaited, so that a late response cannot arrive during the next check, and so that an
+    // outage of one read cannot hide the rejection of another.
     for (const read of await Promise.allSettled(reads))
       if (read.status === 'rejected' && !isOutage(read.reason)) throw read.reason;
     const layers = await Promise.all(reads);
@@ -65,7 +68,7 @@ function secretReader(
   };
 }
 
-/** Only the server knows where a mount such as `teams/shop` ends. */
+/** Splits a path into mount and secret. Only the server knows where a mount such as `teams/shop` ends. */
 async function splitAtMount(
   where: string,
   secret: string,
@@ -76,7 +79,7 @@ async function splitAtMount(
     const { body } = await vault.send({ ...call, route, params: { from: secret } });
     found = (body as { readonly data?: typeof found } | undefined)?.data;
   } catch (error) {
-    // The read that follows gives a better reason.
+    // If the lookup is blocked, the read that follows fails with a more useful error.
     if (!isBlocked(error)) throw error;
   }
   const { type = 'kv', path: name = secret.slice(0, secret.indexOf('/') + 1) } = found ?? {};
@@ -94,7 +97,7 @@ function notASecret(where: string): InvalidInputError {
   return new InvalidInputError(where, 'must be a mount and the path of a secret, such as "secret/orders"');
 }
 
-/** Names the secret as `from` spells it. */
+/** Adds the path of the secret, as `from` spells it, to a permission error. */
 function naming(secret: string, error: unknown): unknown {
   if (error instanceof PermissionDeniedError)
     return new PermissionDeniedError(error.code, error, `loadConfig needs a token that may read ${secret}`);

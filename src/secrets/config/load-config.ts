@@ -14,52 +14,61 @@ import type { StandardSchema } from './standard-schema.ts';
 import { validateLayers } from './validate-layers.ts';
 
 export interface LoadConfigOptions<Config> extends PollOptions {
-  /** KV secrets, each with its mount. Later ones win; objects are merged field by field. */
+  /**
+   * The KV secrets to read, each with its mount. Later ones take precedence, and objects are merged by field.
+   */
   readonly from: ConfigPath | readonly ConfigPath[];
   /** Any Standard Schema, such as one of zod or valibot. */
   readonly schema: StandardSchema<Config>;
   /**
-   * What to start with in place of all secrets, if the server is down or is silent for 5 seconds: an object, a
-   * function, or `fallbackFile` of `./node`, as for a cached read. The schema checks it.
+   * The configuration to start with, in place of all secrets, if the server is down or does not respond for 5
+   * seconds. As for a cached read, it is an object, a function, or `fallbackFile` from `./node`. It is
+   * validated with the schema.
    */
   readonly fallback?: object | (() => object | Promise<object>) | undefined;
-  /** Polls for changes. Default false. */
+  /** Whether to poll for changes. Default false. */
   readonly watch?: boolean | undefined;
-  /** Called after `current` has changed, one call at a time. A call that fails is reported and repeated. */
+  /** Called after `current` has changed, one call at a time. A call that fails is reported and retried. */
   readonly onChange?: ((config: Config) => unknown) | undefined;
 }
 
-/** A checked configuration, from {@link loadConfig}. Safe to log, unlike its `current`. */
+/**
+ * A validated configuration, from {@link loadConfig}. The object is safe to log, but its `current` is not.
+ */
 export interface LoadedConfig<Config> extends WatchHandle {
   /** The last configuration that matched the schema. Read it once to get fields that belong together. */
   readonly current: Config;
-  /** Reads the secrets now, also without `watch`. Throws as `loadConfig` does, and then `current` stays. */
+  /**
+   * Reads the secrets now, even without `watch`. Throws as `loadConfig` does, leaving `current` unchanged.
+   */
   check(): Promise<void>;
 }
 
-/** An object for each version, because a schema may return the same value twice. */
+/** Wraps each configuration in its own object, because a schema may return the same value twice. */
 interface Version<Config> {
   readonly config: Config;
-  /** The merged secrets that it was made of. */
+  /** The JSON of the merged secrets that it was built from. */
   readonly json: string;
 }
 
 interface Start<Config> {
   readonly version: Version<Config>;
-  /** The first read, which goes on after a fallback. */
+  /** The first read, which continues in the background after a fallback. */
   readonly reading: Promise<Layer[]>;
   /** Why `version` is the fallback, if it is. */
   readonly outage?: unknown;
 }
 
 /**
- * Reads several KV secrets at once, merges them, and checks the result with a schema. With `watch`, it follows their
- * changes, and keeps the last good configuration through outages and bad updates. It does not keep the process alive.
+ * Reads several KV secrets concurrently, merges them, and validates the result with a schema. With `watch`,
+ * it polls for changes, and keeps the last good configuration through outages and invalid updates. It does
+ * not keep the process alive.
  *
- * Wire: `GET /sys/internal/ui/mounts/{path}` once for each secret, then as {@link watchSecret}. Token: read. Retried: yes.
+ * Wire: `GET /sys/internal/ui/mounts/{path}` once for each secret, then as {@link watchSecret}. Token: read.
+ * Retried: yes.
  *
  * @param source - A session or a client.
- * @throws {@link ConfigError} with every wrong field and its secret, and no value.
+ * @throws {@link ConfigError} with every invalid field and its secret, but without values.
  * @throws {@link NotFoundError} if a secret that is not optional is missing or deleted.
  * @example
  * ```ts

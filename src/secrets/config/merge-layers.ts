@@ -1,4 +1,6 @@
-/** What one secret says about the configuration, or about a part of it. `undefined` if it says nothing. */
+/**
+ * What one secret contributes to the configuration, or to a part of it. `value` is `undefined` for nothing.
+ */
 export interface Layer {
   readonly secret: string;
   readonly value: unknown;
@@ -22,7 +24,7 @@ export function isRecord(value: unknown): value is Readonly<Record<string, unkno
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** Leaves out the layers that say nothing, and those that a later one replaces. */
+/** Leaves out the layers without a value, and those that a later one replaces. */
 function inEffect(layers: readonly Layer[]): readonly Layer[] {
   const given = layers.filter(({ value }) => value !== undefined);
   const lastWhole = given.findLastIndex(({ value }) => !isRecord(value));

@@ -1,6 +1,6 @@
 import type { SchemaIssue } from './standard-schema.ts';
 
-/** Our words, each with the names that zod and valibot have for its rule. */
+/** Our description of each problem, with the names that zod and valibot use for the rule. */
 const problems: Readonly<Record<string, readonly unknown[]>> = {
   'must be a string': ['string'],
   'must be a number': ['number'],
@@ -18,8 +18,8 @@ const problems: Readonly<Record<string, readonly unknown[]>> = {
 };
 
 /**
- * Says what is wrong without any text of the validator. Its messages quote values, also trimmed, parsed or in part, so
- * no search could remove them.
+ * Describes an issue without using the validator's message. Those messages quote secret values, sometimes
+ * trimmed, parsed or in part, so they cannot be redacted reliably.
  */
 export function problemOf(issue: SchemaIssue): string {
   const rules = ['expected', 'format', 'code', 'type'].map((name): unknown => Reflect.get(issue, name));

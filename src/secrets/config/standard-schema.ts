@@ -11,7 +11,7 @@ export type SchemaResult<Output> =
   | { readonly issues: readonly SchemaIssue[] };
 
 export interface SchemaIssue {
-  /** May contain the value. */
+  /** The validator's message, which may contain a secret value. */
   readonly message: string;
   readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
 }

@@ -3,7 +3,7 @@ import { isRecord, type Layer, layersOf, mergeLayers } from './merge-layers.ts';
 import { problemOf } from './problem-of.ts';
 import type { SchemaIssue, SchemaResult, StandardSchema } from './standard-schema.ts';
 
-/** Returns what the schema makes of the merged secrets, or throws a {@link ConfigError}. */
+/** Returns the schema's output for the merged secrets, or throws a {@link ConfigError}. */
 export async function validateLayers<Output>(
   schema: StandardSchema<Output>,
   layers: readonly Layer[],
@@ -12,7 +12,7 @@ export async function validateLayers<Output>(
   try {
     result = await schema['~standard'].validate(mergeLayers(layers));
   } catch {
-    // No `cause`: the errors of `JSON.parse` and `new URL` quote their input.
+    // The error has no `cause`, because the errors of `JSON.parse` and `new URL` quote their input.
     const problem = 'made a function of the schema throw; let it report an issue instead';
     throw new ConfigError([{ field: '', secrets: secretsOf(layers), problem }]);
   }
@@ -28,7 +28,10 @@ function pathsOf(issue: SchemaIssue): PropertyKey[][] {
   return 'keys' in issue && Array.isArray(issue.keys) ? issue.keys.map(key => [...path, key]) : [path];
 }
 
-/** Follows a path only while it consists of names. After a transform, it can go on with parts of a value. */
+/**
+ * Describes the field at the path of an issue. The path is followed only while it consists of field names,
+ * because after a transform it can continue with parts of a secret value.
+ */
 function wrongField(all: readonly Layer[], path: readonly PropertyKey[], issue: SchemaIssue): WrongField {
   let layers = all;
   let field = '';
@@ -46,7 +49,9 @@ function wrongField(all: readonly Layer[], path: readonly PropertyKey[], issue: 
   return { field, secrets: secretsOf(layers), problem };
 }
 
-/** Whether a key that no secret has is a name from the schema, and not a part of a value that became a key. */
+/**
+ * Whether a key that no secret has is a name from the schema, and not a part of a value that became a key.
+ */
 function isMissingField(layers: readonly Layer[], key: PropertyKey, { message }: SchemaIssue): boolean {
   const parent = mergeLayers(layers);
   return isRecord(parent) && (/received (undefined|NaN)$/.test(message) || !hasValue(parent, String(key)));

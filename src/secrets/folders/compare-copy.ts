@@ -1,6 +1,6 @@
 import { lifetimeOf, type StoredSecret } from './write-copy.ts';
 
-/** Ends that are closer together than this count as the same. */
+/** Deletion times that are closer together than this count as the same. */
 const toleranceMs = 60_000;
 
 /** Says how a copy with the same data differs from its original, and what to do about it. */

@@ -4,8 +4,8 @@ import { readLive } from './open-folder.ts';
 import type { Transfer } from './transfer-secret.ts';
 
 /**
- * Throws if a source without secrets is a mistake. Otherwise returns what to check: after a finished move, the source is
- * empty too.
+ * Throws if an empty source shows that the path is wrong. Otherwise returns a hint for `nextSteps`, because
+ * the source is also empty after a finished move.
  */
 export async function explainEmptySource({ from, to, source, call }: Transfer): Promise<string> {
   // A transfer does not need permission for these two requests.

@@ -1,31 +1,34 @@
 import { VaultError } from '../../core/errors.ts';
 
-/** What a copy or a move did. Paths are those of the source, from the top of its mount. */
+/** The result of a copy or a move. Paths are those of the source, relative to its mount. */
 export interface FolderReport {
   /** Secrets that are at the target now, including those that were there already. */
   readonly done: readonly string[];
   /** Secrets whose newest version is deleted or destroyed. They were not touched. */
   readonly skipped: readonly string[];
-  /** What to check, if anything: copies that expire at another time or lack metadata, or a source without secrets. */
+  /**
+   * What to check, if anything: copies that expire at another time or lack metadata, or a source without
+   * secrets.
+   */
   readonly nextSteps?: readonly string[] | undefined;
 }
 
 export interface LeftSecret {
-  /** Ends in a slash for a folder that could not be listed. */
+  /** The path at the source. It ends in a slash for a folder that could not be listed. */
   readonly path: string;
   /**
    * - `conflict`: the target has other data.
    * - `changed`: someone wrote to the source during the move.
    * - `failed`: see `error`.
-   * - `not-tried`: an outage or the signal stopped the work before.
+   * - `not-tried`: an outage or the signal stopped the transfer before it reached this secret.
    */
   readonly reason: 'conflict' | 'changed' | 'failed' | 'not-tried';
   readonly error?: VaultError;
 }
 
 /**
- * A copy or a move did not finish. Each secret in `left` is at the source, the target, or both; the same call continues
- * from there. The code is `ABORTED` if your signal stopped it, otherwise `NOT_CONVERGED`.
+ * Thrown if a copy or a move did not finish. Each secret in `left` is at the source, the target, or both. Run
+ * the same call again to resume. The code is `ABORTED` if your signal stopped it, otherwise `NOT_CONVERGED`.
  */
 export class FolderIncompleteError extends VaultError implements FolderReport {
   override readonly name: string = 'FolderIncompleteError';

@@ -11,9 +11,9 @@ import { unlessMissing } from '../unless-missing.ts';
 /** A folder in a mount that is known to be a KV engine. */
 export interface Folder {
   readonly kv: Kv1 | Kv2;
-  /** The same however the engine was reached. */
+  /** Identifies the engine, whichever client or namespace it was reached through. */
   readonly uuid: string;
-  /** With a slash at the end; `''` for the top. */
+  /** The path with a trailing slash, or `''` for the root of the mount. */
   readonly path: string;
 }
 
@@ -25,7 +25,8 @@ interface Mount {
 }
 
 /**
- * Asks the server what is mounted there. In other engines, a read can create credentials and a delete can remove a key.
+ * Looks up the mount and verifies that it is a KV engine. In other engines, a read can create credentials and
+ * a delete can remove a key.
  *
  * @param prefix - Goes before `mount` and `path` in messages.
  */

@@ -7,7 +7,10 @@ import { mapInOrder } from '../map-in-order.ts';
 import type { SecretData } from '../routes.ts';
 import { openFolder, pathsIn, readLive } from './open-folder.ts';
 
-/** `total` grows while the folders are listed. After that, `done` counts up to it. */
+/**
+ * The progress of a folder operation. `total` grows while the folders are listed, and then `done` counts up
+ * to it.
+ */
 export interface FolderProgress {
   readonly done: number;
   readonly total: number;
@@ -18,13 +21,13 @@ export interface ReadFolderOptions extends Omit<WalkOptions, 'onProgress'> {
 }
 
 export interface FolderSecret<Data = SecretData> extends AnyKvSecret<Data> {
-  /** From the top of the mount. */
+  /** The path of the secret, relative to the mount. */
   readonly path: string;
 }
 
 /**
- * Returns the paths of all secrets below a folder of a KV engine, at any depth. They are sorted and start at the top of
- * the mount. Version 2 also lists deleted secrets.
+ * Returns the paths of all secrets below a folder of a KV engine, at any depth. They are sorted and relative
+ * to the mount. KV v2 also lists deleted secrets.
  *
  * Wire: one `LIST` for each folder. Token: list. Retried: yes.
  */
@@ -39,8 +42,8 @@ export async function listFolder(
 }
 
 /**
- * Yields every secret below a folder of a KV engine, sorted by path, and skips deleted ones. It reads only `concurrency`
- * secrets ahead of your loop.
+ * Yields every secret below a folder of a KV engine, sorted by path, and skips deleted ones. It reads only
+ * `concurrency` secrets ahead of your loop.
  *
  * Wire: {@link listFolder}, then one `GET` for each secret. Token: list and read. Retried: yes.
  *

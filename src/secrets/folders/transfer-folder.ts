@@ -14,24 +14,30 @@ import { type Transfer, transferSecret } from './transfer-secret.ts';
 
 export interface FolderPlace {
   readonly mount: string;
-  /** `''` for the whole engine. */
+  /** The folder, or `''` for the entire engine. */
   readonly path: string;
 }
 
 export interface CopyFolderOptions extends Omit<ReadFolderOptions, 'onError'> {
   readonly from: FolderPlace;
-  /** `vault` is a client for another namespace or cluster. */
+  /** The target folder. Set `vault` to a client for another namespace or cluster to copy there. */
   readonly to: FolderPlace & { readonly vault?: LeaderReader | undefined };
-  /** Replace other data at the target. Version 2 keeps that as an older version; version 1 does not. */
+  /**
+   * Whether to replace different data at the target. KV v2 keeps that data as an older version; KV v1 does
+   * not.
+   */
   readonly overwrite?: boolean | undefined;
 }
 
 export interface MoveFolderOptions extends CopyFolderOptions {
-  /** Version 2: permanently remove each original with its name and its older versions, which are not copied. */
+  /**
+   * For KV v2, whether to permanently remove each original with its name and its older versions, which are
+   * not copied.
+   */
   readonly purge?: boolean | undefined;
 }
 
-/** These may stand in the plan or after it. */
+/** The options that may be passed either in the plan or in the argument after it. */
 type RunOptions = Omit<ReadFolderOptions, 'onError'>;
 
 /** The target may be a session too. */
@@ -40,13 +46,16 @@ type WithSession<Options> = Omit<Options, 'to'> & {
 };
 
 /**
- * Copies the newest data of every secret below a folder, between KV engines of either version, and reads each copy back.
- * Secrets that are new at the target also get the settings and `custom_metadata`. Running it again is safe.
- * `nextSteps` names each copy that expires at another time than its original, or lacks its metadata.
+ * Copies the newest data of every secret below a folder, between KV engines of either version, and reads each
+ * copy back. Secrets that are new at the target also get the settings and `custom_metadata`. The call is
+ * idempotent. `nextSteps` lists each copy that expires at a different time than its original, or lacks its
+ * metadata.
  *
- * Token: list and read at the source; read, create and update at the target. In version 2, on `data/` and `metadata/`.
+ * Token: list and read at the source; read, create and update at the target. In version 2, on `data/` and
+ * `metadata/`.
  *
- * @throws {@link FolderIncompleteError} with the secrets that are left. After any other error, nothing was written.
+ * @throws {@link FolderIncompleteError} with the secrets that are left. After any other error, nothing was
+ * written.
  * @example
  * ```ts
  * await copyFolder(vault, { from: { mount: 'old', path: 'apps' }, to: { mount: 'secret', path: 'apps' } });
@@ -61,12 +70,14 @@ export async function copyFolder(
 }
 
 /**
- * Like {@link copyFolder}, then deletes each original once its copy is verified. In version 2, `undelete` restores it.
+ * Moves every secret below a folder. It copies as {@link copyFolder} does, then deletes each original once
+ * its copy is verified. In KV v2, `undelete` restores an original.
  *
- * Servers have no conditional delete. In version 1 and with `purge`, a write between the last check and the delete is
- * lost, so stop other writers first.
+ * Servers have no conditional delete. In version 1 and with `purge`, a write between the last check and the
+ * delete is lost, so stop other writers first.
  *
- * Token: also update on `delete/` at the source; with `purge`, delete on `metadata/` too; in version 1, delete.
+ * Token: also update on `delete/` at the source; with `purge`, delete on `metadata/` too; in version 1,
+ * delete.
  */
 export async function moveFolder(
   vault: ClientOrSession<LeaderReader>,
@@ -99,7 +110,7 @@ async function transferFolder(
 
   const nextSteps: string[] = [];
   let stopped = false;
-  /** After an outage, each remaining secret would wait through its own retries. */
+  /** Skips the work after an outage, because each remaining secret would wait through its own retries. */
   const attempt = async (path: string, work: () => Promise<void>): Promise<void> => {
     try {
       if (stopped) left.set(path, { path, reason: 'not-tried' });
@@ -162,7 +173,8 @@ async function prepare(
   const from = await openFolder(vault.withReads('leader'), options.from, call, 'from.');
   const to = await openFolder(other.withReads('leader'), options.to, call, 'to.');
   const overlaps = from.uuid === to.uuid && (from.path.startsWith(to.path) || to.path.startsWith(from.path));
-  // A cluster that was restored from a snapshot has the same uuid. Copying a folder onto itself changes nothing.
+  // A cluster that was restored from a snapshot has the same mount uuid, so this may be a copy between two
+  // clusters. If it is not, copying a folder onto itself changes nothing.
   const mayBeRestore = source === 'keep' && other !== vault && from.path === to.path;
   if (overlaps && !mayBeRestore)
     throw new InvalidInputError(

@@ -17,7 +17,10 @@ export interface Transfer {
   readonly call: CallOptions;
 }
 
-/** Copies one secret, reads the copy back, and only then removes the original. It can be repeated after any step. */
+/**
+ * Copies one secret, reads the copy back, and only then removes the original. It can be retried after any
+ * step.
+ */
 export async function transferSecret(
   transfer: Transfer,
   path: string,
@@ -30,7 +33,7 @@ export async function transferSecret(
   const original = { secret, metadata };
 
   const target = to.path + path.slice(from.path.length);
-  // Before the data, so that `cas` catches every write after that read.
+  // The metadata is read before the data, so that `cas` detects every write after the data was read.
   const before = await metadataOf(to, target, call);
   let found = await readLive(to.kv, target, call);
   if (!isSame(found?.data, secret.data)) {
@@ -41,7 +44,7 @@ export async function transferSecret(
   }
   if (found === undefined || !isSame(found.data, secret.data)) return 'conflict';
 
-  // A secret that is new in version 2 got the settings of the original.
+  // A secret that is new at a KV v2 target was given the settings of the original.
   const copy = { secret: found, metadata: to.kv instanceof Kv2 ? (before ?? metadata) : undefined };
   if (source === 'purge' && lacksCustomMetadata(original, copy))
     throw new InvalidInputError(
@@ -65,10 +68,11 @@ async function removeOriginal(
   if (!isSame(await readLive(kv, path, call), copied)) return 'changed';
   if (!(kv instanceof Kv2)) await kv.delete(path, call);
   else {
-    // By number: a version that someone writes at this moment stays.
+    // Versions are deleted by number, so that one that somebody writes at this moment survives.
     const versions = Object.keys(metadata?.versions ?? {}).map(Number);
     await kv.delete(path, { ...call, versions });
-    // Only after that delete: if Vault crashes while it purges a live secret, every later read of it fails with 500.
+    // The purge must follow the soft delete: if Vault crashes while it purges a live secret, every later read
+    // of that secret fails with 500.
     if (source === 'purge') {
       if ((await readLive(kv, path, call)) !== undefined) return 'changed';
       await kv.deleteMetadata(path, call);

@@ -15,7 +15,10 @@ export function lifetimeOf(metadata: Kv2Metadata | undefined): string | undefine
   return metadata?.delete_version_after === '0s' ? undefined : metadata?.delete_version_after;
 }
 
-/** Writes a copy unless someone has written since `before` was read. A new secret also gets the original's settings. */
+/**
+ * Writes a copy unless someone has written since `before` was read. A new secret also gets the original's
+ * settings.
+ */
 export async function writeCopy(
   { kv, path, before }: { readonly kv: Kv2; readonly path: string; readonly before: Kv2Metadata | undefined },
   { secret, metadata }: StoredSecret,
@@ -23,7 +26,8 @@ export async function writeCopy(
 ): Promise<void> {
   const wanted = before === undefined ? metadata : undefined;
   const lifetime = lifetimeOf(wanted);
-  // A lifetime applies to later writes only. So it comes after a version that has no end.
+  // `delete_version_after` applies only to later writes. If the original version does not expire, it is
+  // therefore set after the copy is written.
   const ends = Boolean(secret.metadata?.deletion_time);
   const settings = {
     max_versions: wanted?.max_versions || undefined,

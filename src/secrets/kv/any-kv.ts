@@ -14,8 +14,8 @@ export interface AnyKvSecret<Data = SecretData> {
 }
 
 /**
- * `vault.secrets(mount)`: what both versions of the KV engine can do. Routes, capabilities and retries are those of
- * {@link Kv1} or {@link Kv2}.
+ * The operations that KV v1 and v2 have in common, from `vault.secrets(mount)`. Routes, capabilities and
+ * retries are those of {@link Kv1} or {@link Kv2}.
  */
 export class AnyKv {
   readonly #requester: Requester;
@@ -26,7 +26,9 @@ export class AnyKv {
     this.#mount = mount;
   }
 
-  /** Returns the newest data of a secret. Throws `NOT_FOUND` if there is no such secret, or if it is deleted. */
+  /**
+   * Returns the newest data of a secret. Throws `NOT_FOUND` if there is no such secret, or if it is deleted.
+   */
   get<Data extends object = SecretData>(path: string, options?: CallOptions): Promise<AnyKvSecret<Data>>;
   async get<Data extends object>(
     path: string,
@@ -45,7 +47,7 @@ export class AnyKv {
       knownMount(requester, mount).version = 2;
       return secret;
     } catch (error) {
-      // An engine of version 1 may have the secret all the same.
+      // The version is unknown and the v2 read failed, but a KV v1 engine may still have the secret.
       if (!isRefusal(error) && !isVaultError(error, 'NOT_FOUND')) throw error;
       const again =
         version === 'denied'
@@ -56,12 +58,18 @@ export class AnyKv {
     }
   }
 
-  /** Writes a secret. All its old data is replaced; version 2 keeps that as an older version. Version 1 refuses `cas`. */
+  /**
+   * Writes a secret, replacing all its data. KV v2 keeps the old data as an older version. KV v1 rejects
+   * `cas`.
+   */
   async write(path: string, data: SecretInput, options?: Kv2WriteOptions): Promise<void> {
     await this.#use<unknown>(options, kv => kv.write(path, data, options));
   }
 
-  /** Deletes a secret, as `vault kv delete` does: permanently in version 1, and only its newest version in version 2. */
+  /**
+   * Deletes a secret, as `vault kv delete` does: permanently in version 1, and only its newest version in
+   * version 2.
+   */
   delete(path: string, options?: CallOptions): Promise<void> {
     return this.#use(options, kv => kv.delete(path, options));
   }
@@ -71,7 +79,10 @@ export class AnyKv {
     return this.#use(options, kv => kv.list(path, options));
   }
 
-  /** Waits for the version as for any answer: a guess could write to the wrong path, or miss a secret. */
+  /**
+   * Runs a call on the right KV version. It waits for the version lookup with the usual retries, because a
+   * guess could write to the wrong path, or miss a secret.
+   */
   async #use<Result>(
     options: CallOptions | undefined,
     call: (kv: Kv1 | Kv2) => Promise<Result>,
@@ -84,11 +95,11 @@ export class AnyKv {
       try {
         return await call(new Kv1(requester, mount));
       } catch (error) {
-        // After an upgrade the old paths are gone, or the policy no longer allows them.
+        // After an upgrade to KV v2, the old paths no longer exist, or the policy no longer allows them.
         if (!isRefusal(error) || (await ask()) !== 2) throw error;
       }
     }
-    // Also if the token may not know the version: the server's refusal then says why.
+    // KV v2 is also assumed if the version lookup was denied. If the call is denied too, its error says why.
     return await call(new Kv2(requester, mount));
   }
 }

@@ -6,10 +6,14 @@ import type { Requester } from '../../routes.ts';
 /** The clocks of two nodes of one cluster are assumed to differ by less than this. */
 const nodeSkewMs = 1000;
 
-/** How long before a full second the server's clock is read. The second value is for a slow link. */
+/**
+ * How long before a full second the server's clock is read. The second margin allows for a slow connection.
+ */
 const marginsMs = [50, 300];
 
-/** Tells whether a timestamp of the server lies before the start of a call, also if the client's clock is wrong. */
+/**
+ * Determines whether a server timestamp is before the start of a call, even if the client's clock is wrong.
+ */
 export class CallTimer {
   readonly #requester: Requester;
   readonly #clock: Clock;
@@ -17,7 +21,7 @@ export class CallTimer {
   readonly #startMs: number;
   readonly #monotonicStartMs: number;
 
-  /** The call starts now. */
+  /** Records the present moment as the start of the call. */
   constructor(requester: Requester, clock: Clock, signal: AbortSignal | undefined) {
     this.#requester = requester;
     this.#clock = clock;
@@ -26,15 +30,18 @@ export class CallTimer {
     this.#monotonicStartMs = clock.monotonicMs();
   }
 
-  /** Returns whether `time` is before the call. If in doubt it is not; that costs less than {@link ageOf}. */
+  /** Returns whether `time` is before the call, and false if in doubt. This is cheaper than {@link ageOf}. */
   async isOlder(time: string, date: string | undefined): Promise<boolean> {
     const timeMs = Date.parse(time);
     if (!(this.#latestMs(timeMs) < (parseDate(date) ?? this.#clock.nowMs() - nodeSkewMs))) return false;
-    // The header may come from a gateway whose clock is ahead.
+    // The `Date` header may come from a gateway whose clock is ahead.
     return timeMs < this.#startMs || (await this.ageOf(time, date)) === 'before-call';
   }
 
-  /** `unknown`: too shortly before the call to rule out that two nodes differ, or no server tells its time. */
+  /**
+   * Classifies `time` relative to the start of the call. The result is `unknown` if it is so shortly before
+   * the call that clock skew between nodes could explain it, or if no server reports its time.
+   */
   async ageOf(time: string, date: string | undefined): Promise<'before-call' | 'during-call' | 'unknown'> {
     const timeMs = Date.parse(time);
     const dateMs = parseDate(date);
@@ -49,10 +56,10 @@ export class CallTimer {
   }
 
   /**
-   * Returns how long before the call `timeMs` lies at least, by the server's clock alone.
+   * Returns a lower bound for how long before the call `timeMs` lies, using only the server's clock.
    *
-   * Servers tell their time in whole seconds. So this reads it just before the next second would begin if `timeMs` were
-   * the start of the call. If that second has begun already, `timeMs` is older.
+   * Servers report their time in whole seconds. This therefore reads it just before the next second would
+   * begin if `timeMs` were the start of the call. If that second has already begun, `timeMs` is older.
    */
   async #measureLeadMs(timeMs: number): Promise<number | undefined> {
     const sentMs = this.#clock.monotonicMs();
@@ -69,7 +76,9 @@ export class CallTimer {
     return leadMs;
   }
 
-  /** The `Date` header may come from a gateway with a clock of its own, but the health of a node does not. */
+  /**
+   * Reads the time from `sys/health`, because the `Date` header may come from a gateway with its own clock.
+   */
   async #readLeadMs(timeMs: number): Promise<number | undefined> {
     try {
       const { body } = await this.#requester.send({
@@ -92,12 +101,12 @@ export class CallTimer {
     return timeMs >= this.#startMs && timeMs <= this.#clock.nowMs();
   }
 
-  /** Returns the latest that the server's clock can show now, unless `timeMs` is before the call. */
+  /** Returns the latest time that the server's clock can show now, unless `timeMs` is before the call. */
   #latestMs(timeMs: number): number {
     return timeMs + this.#elapsedMs();
   }
 
-  /** The monotonic clock stops while the machine sleeps, and the wall clock may be set back. */
+  /** Uses both clocks: the monotonic one stops during a suspend, and the wall clock may be set back. */
   #elapsedMs(): number {
     const clock = this.#clock;
     return Math.max(clock.monotonicMs() - this.#monotonicStartMs, clock.nowMs() - this.#startMs);

@@ -20,9 +20,12 @@ export interface ReadVersion {
   readonly date: string | undefined;
 }
 
-/** What can show whether a write was applied. */
+/** The information from which to determine whether a write was applied. */
 export interface Evidence {
-  /** Reads a version at the active node, by default the newest. Returns `undefined` if there is no such version. */
+  /**
+   * Reads a version at the active node, by default the newest. Returns `undefined` if there is no such
+   * version.
+   */
   read(version?: number): Promise<ReadVersion | undefined>;
   /** The data as it was sent. The caller may change its object afterwards. */
   readonly json: string;
@@ -34,10 +37,11 @@ export interface Evidence {
 }
 
 /**
- * Searches the versions that were created during a call for the one that it wrote. Returns `undefined` if there is none,
- * so that the write can be retried.
+ * Searches the versions that were created during a call for the one that the call wrote. Returns `undefined`
+ * if there is none, so that the write can be retried.
  *
- * @throws if that cannot be found out: a version that may be this write is gone, or its age is unclear.
+ * @throws if the outcome is unknown, because a version that may be this write is deleted or its age is
+ * unclear.
  */
 export async function findLostWrite(
   write: LostWrite,
@@ -59,7 +63,7 @@ export async function findLostWrite(
       if (age === 'during-call' && data !== null) return metadata;
       throw undecided(version);
     }
-    // Newer versions of other clients may hide ours. With `cas` it can have only one number.
+    // Newer versions from other clients may hide ours. With `cas`, ours can only be version `cas + 1`.
     const next = cas === undefined ? version - 1 : cas + 1;
     if (next === 0 || next === version || (await timer.isOlder(metadata.created_time, found.date)))
       return undefined;
@@ -79,7 +83,8 @@ async function hasOurData(
   const sent = parseJson(json);
   if (kind === 'write') return isSame(sent, stored.data);
   if (!isPatched(stored.data, sent, stored.data)) return false;
-  // Another client's patch of other fields keeps ours too. Only the version before shows which patch this was.
+  // A later patch of other fields by another client also contains our values. Only the previous version shows
+  // which patch created this one.
   const { version } = stored.metadata;
   const previous = version > 1 ? await read(version - 1).catch(unlessBlocked) : undefined;
   return isPatched(previous?.secret.data ?? stored.data, sent, stored.data);

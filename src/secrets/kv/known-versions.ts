@@ -7,16 +7,20 @@ export type KvVersion = 1 | 2;
 /** What is known about one mount. */
 export interface KnownMount {
   version?: KvVersion | undefined;
-  /** When the question for the version last timed out. */
+  /** When the version lookup last timed out. */
   timedOutMs?: number;
-  /** Whether it last failed as on a slow or busy cluster, and not as with a mock that does not know its path. */
+  /**
+   * Whether the last lookup failed because of a slow or busy cluster, rather than a mock that lacks its path.
+   */
   busy?: boolean;
-  /** Whether the response about the version looked like that of a mock. */
+  /** Whether the response to the version lookup looked like that of a mock. */
   isMocked?: boolean;
-  /** The versions that the latest writes made, by path. */
+  /** The versions that the latest writes created, by path. */
   written?: Map<string, Kv2VersionInfo>;
   readonly clock: Clock;
-  /** Questions that are running. Clients do not share them: one token may be denied what another may know. */
+  /**
+   * The lookups in flight. Clients do not share them, because one token may be denied where another is not.
+   */
   readonly asking: WeakMap<Requester, Promise<KvVersion | 'denied' | 'unanswered'>>;
 }
 
@@ -28,10 +32,10 @@ interface Place {
 const places = new WeakMap<Requester, Place>();
 const known = new WeakMap<object, Map<string, KnownMount>>();
 
-/** A program that makes a mount or a namespace for each customer must not fill the memory. */
+/** Bounds the memory of a program that creates a mount or a namespace for each customer. */
 const mostMounts = 10_000;
 
-/** Lets a client share the versions of mounts with all that have the same pipeline and namespace. */
+/** Lets a client share the KV versions of mounts with all clients of the same pipeline and namespace. */
 export function shareKvVersions(client: Requester, place: Place): void {
   places.set(client, place);
 }

@@ -9,18 +9,19 @@ import { type KnownMount, type KvVersion, knownMount } from './known-versions.ts
 
 const route = 'GET /sys/internal/ui/mounts/{+mount}';
 
-/** The longest that the question delays a request which can do without the answer. */
+/** The maximum time for which the version lookup delays a request that can proceed without it. */
 const longestWaitMs = 1000;
-/** After a timeout, such requests do not ask for this long. */
+/** After a timeout, such requests skip the lookup for this long. */
 const pauseMs = 60_000;
 
 /**
- * Checks that a mount has this version of the KV engine, before a request that the other version would misunderstand.
- * Asks once for each mount, and again before it throws, because the mount may have been upgraded. Returns false if the
- * question got no answer: the request goes ahead all the same.
+ * Checks that a mount has this version of the KV engine, before a request that the other version would
+ * misinterpret. The version is looked up once for each mount, and again before this throws, because the mount
+ * may have been upgraded. Returns false if the lookup got no response, in which case the request proceeds
+ * anyway.
  *
- * Wire: `GET /sys/internal/ui/mounts/{mount}`. Token: any that has access to the mount; this does not count as a use.
- * Retried: only on other nodes.
+ * Wire: `GET /sys/internal/ui/mounts/{mount}`. Token: any that has access to the mount; this does not count
+ * as a use. Retried: only on other nodes.
  *
  * @param next - The request that follows. If it is invalid, this throws and sends nothing.
  * @throws {@link VaultError} `UNSUPPORTED_BY_SERVER`.
@@ -38,9 +39,9 @@ export async function requireVersion(
 }
 
 /**
- * Returns the version of a KV engine, if the server tells it at once.
+ * Returns the version of a KV engine, if it is cached or the server reports it promptly.
  *
- * @param expected - Asks the server again if the version that the client remembers is another one.
+ * @param expected - The version is looked up again if the cached one differs from this.
  */
 export async function kvVersion(
   client: Requester,
@@ -63,7 +64,10 @@ export async function kvVersion(
   return await waitFor(asking, { signal, where });
 }
 
-/** Asks the server, with the usual retries. `denied` if the token may not know, or a gateway does not pass the path. */
+/**
+ * Looks up the version with the usual retries. Returns `denied` if the token or a gateway does not allow the
+ * lookup.
+ */
 export async function askVersion(
   client: Requester,
   mount: string,
@@ -75,7 +79,7 @@ export async function askVersion(
     const { data } = (reply.body ?? {}) as {
       data?: { type?: unknown; options?: { version?: unknown } | null } | null;
     };
-    // A mock may answer every path with a secret.
+    // A mock may respond to every path with a secret.
     if (data?.type === undefined && data?.options === undefined) return 'denied';
     const version = data.options?.version === '2' ? 2 : 1;
     knownMount(client, mount).version = version;
@@ -95,14 +99,15 @@ const busyCodes: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
 ]);
 
 function withoutAnswer(known: KnownMount, error: unknown): KvVersion | 'unanswered' {
-  // No request failed, but its input or its session did. The caller's request would fail alike.
+  // An error without a route comes from the input or the session, so the caller's request would fail in the
+  // same way.
   if (!isVaultError(error) || !('route' in error)) throw error;
   if (error.code === 'TIMEOUT') known.timedOutMs = known.clock.monotonicMs();
   known.busy = busyCodes.has(error.code) || isGatewayFailure(error);
   return known.version ?? 'unanswered';
 }
 
-/** Returns the error of a method for the other version. */
+/** Returns the error for a method that was called on the other KV version. */
 export function wrongVersion(wanted: KvVersion, what = ''): VaultError {
   const message =
     wanted === 2

@@ -8,7 +8,7 @@ import type { CallOptions, Requester } from '../../routes.ts';
 import type { SecretData, SecretInput } from '../routes.ts';
 import { requireVersion } from './kv-version.ts';
 
-/** `vault.kv1(mount)`: a KV version 1 engine. It keeps only the newest data of a secret. */
+/** A KV version 1 engine, from `vault.kv1(mount)`. It keeps only the newest data of a secret. */
 export class Kv1 {
   readonly #requester: Requester;
   readonly #mount: string;
@@ -34,7 +34,8 @@ export class Kv1 {
   }
 
   /**
-   * Writes a secret. All its old data is replaced. Wire: `POST /{kv1}/{path}`. Token: create or update. Retried: yes.
+   * Writes a secret. All its old data is replaced. Wire: `POST /{kv1}/{path}`. Token: create or update.
+   * Retried: yes.
    */
   async write(path: string, data: SecretInput, options?: CallOptions): Promise<void> {
     checkOptions(options, { kv: true, rejects: ['cas'] });
@@ -59,8 +60,8 @@ export class Kv1 {
   }
 
   /**
-   * Returns the names of secrets and folders; folders end in a slash. Wire: `LIST /{kv1}/{path}`. Token: list.
-   * Retried: yes.
+   * Returns the names of secrets and folders; folders end in a slash. Wire: `LIST /{kv1}/{path}`.
+   * Token: list. Retried: yes.
    */
   async list(path = '', options?: CallOptions): Promise<readonly string[]> {
     checkOptions(options, { kv: true, rejects: ['wrapTtl'] });
@@ -72,8 +73,8 @@ export class Kv1 {
   }
 
   /**
-   * Engines of version 2 refuse most of these requests. This asks for the version before the others, each time,
-   * because the mount may have been upgraded.
+   * Checks the version before a request to a path that KV v2 also serves; KV v2 rejects all others by itself.
+   * The check runs each time, because the mount may have been upgraded.
    */
   async #check(route: string, path: string, call: CallOptions & Pick<Call, 'params'>): Promise<void> {
     if (partsOfVersion2.test(path)) await requireVersion(this.#requester, this.#mount, 1, { ...call, route });
@@ -89,7 +90,7 @@ export class Kv1 {
 
 const partsOfVersion2 = /^\/?(config|data|metadata|detailed-metadata|subkeys|delete|undelete|destroy)(\/|$)/;
 
-/** An engine of version 2 explains its 404 in a warning. */
+/** Turns the 404 of a KV v2 engine, which explains itself in a warning, into an error about the version. */
 async function told<Value>(answer: Promise<Value>): Promise<Value> {
   try {
     return await answer;

@@ -20,13 +20,14 @@ export function writeBody({ data, cas }: LostWrite): WriteBody {
 
 const lookupsAfterTimeout = 3;
 
-/** The lookup of a KV write; see `Call.findLost`. */
+/** Looks up whether a KV write whose response was lost has been applied. See `Call.findLost`. */
 export async function findLostResponse(
   write: LostWrite,
   evidence: Evidence,
   failure: VaultError | undefined,
 ): Promise<{ readonly data: Kv2VersionInfo } | undefined> {
-  // A write that has timed out may still be running, and a read can overtake it. Only `cas` would stop a second one.
+  // A write that timed out may still be running, and a read can overtake it. Without `cas`, a retry could
+  // then write a second version.
   const mayDouble = write.cas === undefined && failure !== undefined && isTimeout(failure);
   for (let lookups = mayDouble ? lookupsAfterTimeout : 1; lookups > 0; lookups--) {
     const data = await findLostWrite(write, evidence);

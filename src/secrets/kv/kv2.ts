@@ -33,19 +33,19 @@ import { requireVersion, wrongVersion } from './kv-version.ts';
 import { findLostResponse, writeBody } from './kv2-write.ts';
 
 /**
- * Pass the version that you read as `cas` to write only if nobody else did since. 0 writes only if there is no such
- * secret.
+ * The options of a KV v2 write. For check-and-set, pass the version that you read as `cas`: the write
+ * succeeds only if that is still the newest. With 0, it succeeds only if there is no such secret.
  */
 export interface Kv2WriteOptions extends CallOptions {
   readonly cas?: number | undefined;
 }
 
-/** The version to read. Default: the newest. */
+/** The options of a KV v2 read. `version` is the version to read, by default the newest. */
 export interface Kv2ReadOptions extends CallOptions {
   readonly version?: number | undefined;
 }
 
-/** `vault.kv(mount)`: a KV version 2 engine, which keeps older versions of a secret. */
+/** A KV version 2 engine, from `vault.kv(mount)`. It keeps older versions of a secret. */
 export class Kv2 {
   readonly #requester: Requester;
   readonly #mount: string;
@@ -56,7 +56,7 @@ export class Kv2 {
   }
 
   /**
-   * Returns the data of a secret: the newest version, or the one that you ask for.
+   * Returns the data of a secret, in its newest version or the one given as `version`.
    *
    * Wire: `GET /{kv2}/data/{path}`. Token: read. Retried: yes.
    *
@@ -69,9 +69,10 @@ export class Kv2 {
    * console.log(data.password.length);
    * ```
    *
-   * @throws {@link NotFoundError} if there is no such secret or version, or if it is deleted. Then {@link read}
-   * returns its metadata and {@link undelete} restores its data.
-   * @throws {@link VaultError} `UNSUPPORTED_BY_SERVER` if the engine has version 1, like every method here.
+   * @throws {@link NotFoundError} if there is no such secret or version, or if it is deleted. Then
+   * {@link read} returns its metadata and {@link undelete} restores its data.
+   * @throws {@link VaultError} `UNSUPPORTED_BY_SERVER` if the engine is KV v1, as every method of this class
+   * does.
    */
   get<Data extends object = SecretData>(path: string, options?: Kv2ReadOptions): Promise<KvSecret<Data>>;
   async get<Data extends object>(
@@ -92,8 +93,8 @@ export class Kv2 {
   }
 
   /**
-   * Returns a secret even if it is deleted: then `data` is `null`, and `metadata` says when that happened. Use {@link
-   * get} if you only need the data.
+   * Returns a secret even if it is deleted. In that case `data` is `null`, and `metadata` has the deletion
+   * time. Use {@link get} if you only need the data.
    *
    * Wire: `GET /{kv2}/data/{path}`. Token: read. Retried: yes.
    *
@@ -112,12 +113,12 @@ export class Kv2 {
   /**
    * Writes a new version of a secret. All its old data is replaced.
    *
-   * Before the first write to a mount, the client asks the server for the version of the engine.
+   * Before the first write to a mount, the client looks up the version of the engine.
    *
-   * Wire: `POST /{kv2}/data/{path}`. Token: create or update. Retried: yes. If a response is lost, this reads the
-   * secret to find out whether it was written. Without the permission to read, the write then fails. After a
-   * timeout, only a write with `cas` is retried. A lost write cannot be told from equal data that another client
-   * wrote at the same time, so put the owner's id into a lock.
+   * Wire: `POST /{kv2}/data/{path}`. Token: create or update. Retried: yes. If a response is lost, this reads
+   * the secret to find out whether the write was applied. Without the permission to read, the write then
+   * fails. After a timeout, only a write with `cas` is retried. A lost write cannot be distinguished from
+   * equal data that another client wrote at the same time, so include the owner's id in a lock.
    *
    * @throws {@link InvalidInputError} if JSON would change the data. `where` is the path of the field.
    * @throws {@link InvalidRequestError} `CHECK_AND_SET_FAILED` if `cas` is not the newest version.
@@ -138,8 +139,8 @@ export class Kv2 {
   /**
    * Deletes the newest version, or those in `versions`. {@link undelete} restores them.
    *
-   * Wire: `DELETE /{kv2}/data/{path}`, or `POST /{kv2}/delete/{path}` with `versions`. Token: delete, or update with
-   * `versions`. Retried: with `versions` yes, otherwise only if nothing was sent.
+   * Wire: `DELETE /{kv2}/data/{path}`, or `POST /{kv2}/delete/{path}` with `versions`. Token: delete, or
+   * update with `versions`. Retried: with `versions` yes, otherwise only if nothing was sent.
    */
   async delete(
     path: string,
@@ -180,8 +181,8 @@ export class Kv2 {
   }
 
   /**
-   * Returns the versions and settings of a secret, without its data. Wire: `GET /{kv2}/metadata/{path}`. Token: read.
-   * Retried: yes.
+   * Returns the versions and settings of a secret, without its data. Wire: `GET /{kv2}/metadata/{path}`.
+   * Token: read. Retried: yes.
    */
   async readMetadata(path: string, options?: CallOptions): Promise<Kv2Metadata> {
     checkOptions(options, { kv: true, rejects: ['wrapTtl'] });
@@ -192,9 +193,13 @@ export class Kv2 {
     return metadata;
   }
 
-  /** Changes the settings of a secret. Wire: `POST /{kv2}/metadata/{path}`. Token: create or update. Retried: yes. */
+  /**
+   * Changes the settings of a secret.
+   *
+   * Wire: `POST /{kv2}/metadata/{path}`. Token: create or update. Retried: yes.
+   */
   async writeMetadata(path: string, metadata: Kv2MetadataRequest, options?: CallOptions): Promise<void> {
-    // After a lost answer, the check would refuse the repetition.
+    // After a lost response, a retry would fail the `metadata_cas` check.
     const repeat = metadata.metadata_cas === undefined ? 'safe' : 'unsent';
     const call = { ...this.#at(path, options), body: metadata, repeat } as const;
     await this.#request('POST /{+kv2}/metadata/{+path}', call);
@@ -213,8 +218,8 @@ export class Kv2 {
   }
 
   /**
-   * Returns the names of secrets and folders; folders end in a slash. Wire: `LIST /{kv2}/metadata/{path}`. Token:
-   * list. Retried: yes.
+   * Returns the names of secrets and folders; folders end in a slash. Wire: `LIST /{kv2}/metadata/{path}`.
+   * Token: list. Retried: yes.
    */
   async list(path = '', options: ListOptions = {}): Promise<readonly string[]> {
     checkOptions(options, { kv: true, rejects: ['wrapTtl'] });
@@ -250,13 +255,14 @@ export class Kv2 {
     checkOptions(options, { kv: true, obeys: ['version'], rejects: ['wrapTtl'] });
     const version = options?.version;
     const params = { kv2: this.#mount, path };
-    // One literal: an object that is spread into another is slow to read, which doubled the time of a request.
+    // This is a single object literal, because an object that is spread into another is slow to read, enough
+    // to double the time of a request.
     const reply = await this.#requester.send({
       ...options,
       route: readRoute,
       params,
       query: version === undefined ? undefined : { version: versionNumber('version', version) },
-      accept: isNotFound, // a deleted version is a 404 with data
+      accept: isNotFound, // A deleted version is a 404 with data.
     });
     const { status, body, node } = reply;
     const { data, errors, warnings } = (body ?? {}) as Partial<Envelope<Kv2Secret<Data>>> & {
@@ -292,7 +298,8 @@ export class Kv2 {
     const known = knownMount(this.#requester, this.#mount);
     const evidence: Evidence = {
       read: async version => {
-        // A standby may lack the write. Finding the leader costs a request that a scripted mock does not expect.
+        // A standby may lack the write. Finding the leader costs a request that a scripted mock does not
+        // expect.
         const fromLeader = !known.isMocked;
         const found = await unlessMissing(this.#load<object>(path, { ...rest, version, fromLeader }));
         return found && { secret: found.secret, date: found.reply.header('date') };
@@ -304,19 +311,22 @@ export class Kv2 {
     };
     const findLost: Call['findLost'] = failure => findLostResponse(write, evidence, failure);
     const answer = await this.#requester.request(route, Object.assign(call, { findLost }));
-    // Only if the server did not tell the version.
+    // A KV v1 engine can get this far only if the version lookup had no result.
     if (answer?.data?.version === undefined)
       throw wrongVersion(2, '; the data was stored there below "data/"');
     noteWrite(known, path, answer.data);
     return answer.data;
   }
 
-  /** Sends a request that an engine of version 1 would store as a secret, or answer with an empty list. */
+  /**
+   * Sends a request, with a version check: KV v1 would store it as a secret, or respond with an empty list.
+   */
   async #request<Route extends Kv2Route>(route: Route, call: CallOf<Route>): Promise<ReplyOf<Route>> {
     const checked = await this.#check({ ...call, route });
     const answer = this.#requester.request(route, ...([call] as unknown as CallArguments<Route>));
     if (checked) return await answer;
-    // The request may outlast an outage that the question did not.
+    // The version lookup got no response, but the request is retried for longer and may outlast the outage.
+    // The version is therefore checked again afterwards.
     await unlessMissing(answer);
     await this.#check({ ...call, route });
     return await answer;
@@ -339,7 +349,10 @@ export class Kv2 {
 
 const readRoute = 'GET /{+kv2}/data/{+path}';
 
-/** The fields of the error for a 404, which the pipeline passes on because a deleted version has that status too. */
+/**
+ * The fields of the error for a 404, which the pipeline passes on because a deleted version has that status
+ * too.
+ */
 function notFound(
   params: RequestName['params'],
   node: string,

@@ -5,15 +5,16 @@ import type { Kv2MetadataRequest } from '../routes.ts';
 import { requireVersion } from './kv-version.ts';
 
 export interface Kv2MetadataPatch extends Omit<Kv2MetadataRequest, 'custom_metadata'> {
-  /** `null` removes an entry. Entries that you leave out stay. */
+  /** The entries to change. `null` removes an entry, and entries that you leave out are kept. */
   readonly custom_metadata?: Readonly<Record<string, string | null>> | undefined;
 }
 
 /**
- * Changes some settings or `custom_metadata` entries of a secret in a KV version 2 engine, and keeps the others. Throws
- * `NOT_FOUND` if there is no such secret.
+ * Changes some settings or `custom_metadata` entries of a secret in a KV version 2 engine, and keeps the
+ * others. Throws `NOT_FOUND` if there is no such secret.
  *
- * Wire: `PATCH /{kv2}/metadata/{path}`. Token: patch. Retried: yes; with `metadata_cas`, only if nothing was sent.
+ * Wire: `PATCH /{kv2}/metadata/{path}`. Token: patch. Retried: yes; with `metadata_cas`, only if nothing was
+ * sent.
  */
 export async function patchMetadata(
   source: ClientOrSession<Requester>,

@@ -7,17 +7,23 @@ import type { CallOptions } from '../../routes.ts';
 import { mapInOrder } from '../map-in-order.ts';
 
 export interface WalkOptions extends CallOptions {
-  /** The most requests at a time. Default 8. */
+  /** The maximum number of concurrent requests. Default 8. */
   readonly concurrency?: number | undefined;
-  /** Is called for a path that is denied or has an unusable name, which is then skipped. Without it, the error is thrown. */
+  /**
+   * Called for a path that is denied or has an unusable name, which is then skipped. Without it, the error is
+   * thrown.
+   */
   readonly onError?: ((error: VaultError, path: string) => void) | undefined;
-  /** Is called after each folder, with the number of folders listed (also as `done`) and of entries found in them. */
+  /**
+   * Called after each folder, with the number of folders listed (also as `done`) and of entries found in
+   * them.
+   */
   readonly onProgress?:
     | ((progress: { readonly folders: number; readonly found: number; readonly done?: number }) => void)
     | undefined;
 }
 
-/** Checks the path of a folder, and returns it with a slash at the end; `''` for the top. */
+/** Validates the path of a folder, and returns it with a trailing slash, or `''` for the root. */
 export function asFolder(where: string, path: string): string {
   if (path === '' || path === '/') return '';
   try {
@@ -28,12 +34,12 @@ export function asFolder(where: string, path: string): string {
   return `${path.replace(/^\/|\/$/g, '')}/`;
 }
 
-/** Returns the checked limit for requests at a time. */
+/** Validates and returns the maximum number of concurrent requests. */
 export function concurrencyOf({ concurrency = 8 }: Pick<WalkOptions, 'concurrency'>): number {
   return checkInteger('concurrency', concurrency, { min: 1 });
 }
 
-/** Returns whether an error is about one path, so that others may still work. An outage is not. */
+/** Returns whether an error affects only one path, unlike an outage, so that other paths may still work. */
 export function isAboutPath(error: unknown): error is VaultError {
   const codes = [
     'PERMISSION_DENIED',
@@ -55,7 +61,7 @@ export async function* walkFolders(
   const limits = { concurrency: concurrencyOf(options), signal };
   const pathsIn = async (folder: string, signal: AbortSignal): Promise<readonly string[]> => {
     try {
-      // A folder without a name would be taken for the top.
+      // A folder with an empty name would be mistaken for the root.
       if (folder === '/') throw new InvalidInputError('path', 'has an empty segment ("//")');
       return (await list(folder, { signal, timeoutMs })).map(name => folder + name);
     } catch (error) {

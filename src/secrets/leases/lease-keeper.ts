@@ -37,10 +37,10 @@ export class LeaseKeeper implements LeaseHost {
   readonly #due = new DueQueue<LiveLease<unknown>>();
   readonly #waiting: (() => Promise<void>)[] = [];
   readonly #stops: (() => void)[] = [];
-  /** Aborts the revocations of a set that closes. */
+  /** Aborts the revocations while the set is closing. */
   readonly #giveUp = new AbortController();
   #removeCleanup: (() => void) | undefined;
-  /** The token for revocations, once the session has closed and left it valid. */
+  /** The token for revocations, if the session has closed without revoking it. */
   #lastToken: string | undefined;
   #running = 0;
   #catchingUp = false;
@@ -63,10 +63,11 @@ export class LeaseKeeper implements LeaseHost {
       baseDelayMs: 1000,
       maxDelayMs: 60_000,
       maxDelayWantedMs: 1000,
-      // Short, because a denied issue is no lockout: it works again as soon as the policy allows it.
+      // These delays are short, because denied credentials cause no lockout. The request works again as soon
+      // as the policy allows it.
       deniedMinMs: 1000,
       deniedMaxMs: 60_000,
-      // Long, because with many leases a request may have to wait for its turn.
+      // The timeout is long, because with many leases a request may have to wait in the queue.
       operationMs: 60_000,
     };
     if (this.#holder !== undefined) {
@@ -97,7 +98,8 @@ export class LeaseKeeper implements LeaseHost {
     for (const stop of this.#stops) stop();
     this.#cancelTimer?.();
     const leases = [...this.leases];
-    // Requests that still wait for their turn now only revoke leases that were replaced.
+    // Once the leases are stopped, queued renewals do nothing. Only the revocations of replaced leases still
+    // run.
     for (const lease of leases) lease.stop();
     if (options.revoke !== false) await this.#revokeAll([...leases]);
     for (const lease of leases) lease.release();
@@ -106,7 +108,10 @@ export class LeaseKeeper implements LeaseHost {
     this.feed.close();
   }
 
-  /** Gives up when no lease could be revoked for a while: the server is unreachable, and the leases expire by themselves. */
+  /**
+   * Revokes the leases, and gives up if none could be revoked for a while. The server is then unreachable,
+   * and the leases expire by themselves.
+   */
   async #revokeAll(queue: LiveLease<unknown>[]): Promise<void> {
     const silence = this.#giveUp;
     const wait = (): (() => void) => this.#clock.schedule(longestSilenceMs, () => silence.abort());
@@ -134,7 +139,7 @@ export class LeaseKeeper implements LeaseHost {
     if (this.#catchingUp || this.#closed) return;
     this.#catchingUp = true;
     try {
-      // Sessions first: if a token has expired, so have its leases.
+      // Sessions are checked first, because the leases of an expired token have expired too.
       for (const follower of this.#followers.values()) follower.check();
       const nowMs = this.nowMs();
       for (let lease = this.#due.take(nowMs); lease !== undefined; lease = this.#due.take(nowMs))
@@ -210,7 +215,7 @@ export class LeaseKeeper implements LeaseHost {
     const follower = new TokenFollower(session, this.#clock, ({ type, byMs = 0 }) => {
       if (type === 'clock-jumped') {
         if (session === this.#holder) this.#time.report(byMs);
-        queueMicrotask(() => this.catchUp()); // when the session has dealt with it
+        queueMicrotask(() => this.catchUp()); // The session must handle the jump first.
       } else if (tokenChanges.includes(type)) {
         for (const lease of [...this.leases]) lease.followToken();
       }
@@ -224,5 +229,5 @@ export class LeaseKeeper implements LeaseHost {
 const tokenChanges = ['login', 'token-lost', 'token-expired', 'closed'];
 const longestSilenceMs = 10_000;
 
-/** Timers stand still while a machine sleeps, so the wall clock is read at least this often. */
+/** Timers stop while a machine is suspended, so the wall clock is read at least this often. */
 const longestSleepMs = 60_000;

@@ -5,7 +5,7 @@ import { type Grant, lifetimeOf } from '../../renewal/state.ts';
 import type { Requester } from '../../routes.ts';
 
 /**
- * Returns what an answer grants to a lease.
+ * Returns what a response grants to a lease.
  *
  * @throws VaultError `PROTOCOL` if it has no lifetime.
  */
@@ -29,7 +29,7 @@ export async function renewLease(
   return await vault.request('POST /sys/leases/renew', uncached({ body, repeat: 'safe', signal }));
 }
 
-/** Whether the server answered a renewal or a lookup by saying that the lease has ended. */
+/** Whether the server responded to a renewal or a lookup that the lease has expired or does not exist. */
 export function isDeadLeaseError(error: unknown): boolean {
   return (
     isVaultError(error, 'INVALID_REQUEST') &&
@@ -37,7 +37,7 @@ export function isDeadLeaseError(error: unknown): boolean {
   );
 }
 
-/** Asks whether a lease has ended. False if the server does not say so, whatever the reason. */
+/** Looks up whether a lease has expired or was revoked. Returns false unless the server confirms that. */
 export function hasEnded(vault: Requester, lease_id: string): Promise<boolean> {
   const call = { body: { lease_id }, repeat: 'safe', retryWaits: false, timeoutMs: 10_000 } as const;
   return vault.send({ ...call, route: 'POST /sys/leases/lookup' }).then(() => false, isDeadLeaseError);

@@ -10,13 +10,13 @@ import { LeaseKeeper } from './lease-keeper.ts';
 import { LiveLease } from './live-lease.ts';
 
 export interface LeaseSetOptions {
-  /** The number of requests at a time, for all leases together. Default 8. */
+  /** The maximum number of concurrent requests, for all leases together. Default 8. */
   readonly concurrency?: number | undefined;
-  /** The lifetime to ask for at a renewal, for example `1h`. By default the server decides. */
+  /** The TTL to request at a renewal, for example `1h`. By default the server decides. */
   readonly increment?: Duration | undefined;
   /**
-   * How long to wait before replaced credentials are revoked. Make it longer than a connection of your pool lives. They
-   * are not renewed meanwhile. Default 0.
+   * How long to wait before replaced credentials are revoked. Set it above the lifetime of a connection in
+   * your pool. The credentials are not renewed in the meantime. Default 0.
    */
   readonly revokeAfterMs?: number | undefined;
   /** Closes the set when it fires. */
@@ -26,13 +26,13 @@ export interface LeaseSetOptions {
 }
 
 /**
- * Keeps credentials with a lease alive, such as database users. It renews each lease after 60 to 73 percent of its
- * lifetime. When a lease cannot be renewed any more, it requests new credentials before the old ones expire.
+ * Keeps dynamic credentials valid, such as database users. It renews each lease after 60 to 73 percent of its
+ * TTL. When a lease cannot be renewed any more, it requests new credentials before the old ones expire.
  *
- * Leases die with the token they were made with. If you pass a session or its client, all credentials are requested again
- * when the session changes its token, and the old token stays alive until then. To revoke single leases, the token needs
- * `update` on `sys/leases/revoke`, which the default policy does not allow. Closing the session closes the set, and ends
- * its leases.
+ * A lease is revoked together with the token that created it. If you pass a session or its client, all
+ * credentials are requested again when the session replaces its token, and the old token stays valid until
+ * then. To revoke individual leases, the token needs `update` on `sys/leases/revoke`, which the default
+ * policy does not grant. Closing the session closes the set and revokes its leases.
  *
  * The set does not keep the process alive, except while somebody awaits `ready()`.
  *
@@ -63,7 +63,7 @@ export class LeaseSet implements AsyncDisposable {
     if (onEvent !== undefined) this.#keeper.feed.listen(onEvent);
   }
 
-  /** The number of leases that are kept alive. */
+  /** The number of leases that the set is renewing. */
   get size(): number {
     return this.#keeper.leases.size;
   }
@@ -79,10 +79,11 @@ export class LeaseSet implements AsyncDisposable {
   }
 
   /**
-   * Requests credentials and keeps them alive. Pass the path to read, such as `database/creds/app`, or a function that
-   * sends the request.
+   * Requests credentials and keeps them valid. Pass the path to read, such as `database/creds/app`, or a
+   * function that sends the request.
    *
-   * Throws the error of the first request, or `PROTOCOL` if its answer has no lease. Later failures are events.
+   * Throws the error of the first request, or `PROTOCOL` if its response has no lease. Later failures are
+   * reported as events.
    */
   async issue<Data = SecretData>(
     what: string | { readonly name: string; readonly issue: LeaseIssue<Data> },
@@ -115,8 +116,9 @@ export class LeaseSet implements AsyncDisposable {
   }
 
   /**
-   * Stops all renewals and revokes all leases, unless `revoke` is false. If no lease could be revoked for 10 s, the others
-   * expire by themselves, with an event `revoke-failed` for each. May be called more than once.
+   * Stops all renewals, and revokes all leases unless `revoke` is false. If no lease could be revoked for 10
+   * s, the remaining ones are left to expire, with a `revoke-failed` event for each. May be called more than
+   * once.
    */
   close(options: { readonly revoke?: boolean | undefined } = {}): Promise<void> {
     return this.#keeper.close(options);

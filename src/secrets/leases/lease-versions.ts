@@ -7,7 +7,7 @@ export interface LeaseVersion<Data> {
   readonly data: Data;
   readonly leaseId: string;
   readonly tie: TokenTie;
-  /** When the lease ends, or ended. */
+  /** When the lease expires or expired. */
   expiresMs: number;
   holds: number;
 }
@@ -23,10 +23,12 @@ interface LeaseVersionsOptions<Data> {
 export class LeaseVersions<Data> {
   newest: LeaseVersion<Data>;
   readonly #options: LeaseVersionsOptions<Data>;
-  /** With each, what cancels its `revokeAfterMs` once that has begun. */
+  /**
+   * Maps each replaced version to the function that cancels its `revokeAfterMs` timer, once that is running.
+   */
   readonly #replaced = new Map<LeaseVersion<Data>, (() => void) | undefined>();
   readonly #listeners = new Map<unknown, Handover<LeaseVersion<Data>>>();
-  /** Also has those that were unsubscribed during a call, until it ends. */
+  /** Includes listeners that were unsubscribed during a call, until that call finishes. */
   readonly #handovers = new Set<Handover<LeaseVersion<Data>>>();
 
   constructor(first: LeaseVersion<Data>, options: LeaseVersionsOptions<Data>) {
@@ -39,7 +41,10 @@ export class LeaseVersions<Data> {
     return [...this.#listeners.values()].filter(({ lags }) => lags);
   }
 
-  /** Whether an answer repeats one of the versions. The id does not tell: a mock may give one to all credentials. */
+  /**
+   * Whether a response duplicates a known version. The data is compared too, because a mock may use one lease
+   * id for all credentials.
+   */
   has(leaseId: string, data: Data): boolean {
     return [this.newest, ...this.#replaced.keys()].some(
       version => version.leaseId === leaseId && textOf(version.data) === textOf(data),

@@ -11,45 +11,48 @@ export interface LeaseClient extends Requester {
   readonly random: Random;
 }
 
-/** The session that a `LeaseSet` needs. `Session` satisfies it. Leases die with the token they were made with. */
+/**
+ * The session that a `LeaseSet` needs. `Session` satisfies it. A lease is revoked together with the token
+ * that created it.
+ */
 export interface LeaseHolder {
   readonly vault: LeaseClient;
   readonly signal: AbortSignal;
-  /** Keeps the token in use alive until the returned function is called. */
+  /** Keeps the current token from being revoked until the returned function is called. */
   hold(): () => void;
   /** Calls `listener` for every event of the session. Returns a function that unsubscribes it. */
   onEvent(listener: (event: { readonly type: string; readonly byMs?: number }) => void): () => void;
 }
 
 /**
- * Requests new credentials and returns the server's answer, which must have a `lease_id`. Pass `call` on as the options of
- * the request: it also gets the request past the cache of an agent.
+ * Requests new credentials and returns the server's response, which must have a `lease_id`. Pass `call` on as
+ * the options of the request, which also makes it bypass the cache of an agent.
  */
 export type LeaseIssue<Data> = (call: CallOptions) => Promise<Envelope<Data>>;
 
-/** Credentials with a lease that a {@link LeaseSet} keeps alive. */
+/** Dynamic credentials that a {@link LeaseSet} keeps valid. */
 export interface Lease<Data = SecretData> {
-  /** The newest credentials. Secret. */
+  /** The newest credentials. Keep them secret. */
   readonly data: Data;
   readonly leaseId: string;
-  /** When they expire unless they are renewed; `undefined` for never. */
+  /** When the credentials expire unless they are renewed, or `undefined` if they never do. */
   readonly expiresAt: Date | undefined;
   /**
-   * Whether they work now, as far as this process can know. False once they or their token have ended, and while a
-   * listener that fails or takes over a second is left with credentials that have ended.
+   * Whether the credentials are valid now, as far as this process can know. It is false once they or their
+   * token have expired or were revoked. It is also false while a listener that fails, or takes over a second,
+   * still has such credentials.
    */
   readonly usable: boolean;
   /**
-   * The last error, if the last renewal, request for new credentials or call of a listener failed.
-   * An `ApprovalPendingError` has the
-   * token to unwrap after the approval. The lease is then not requested again, since each request would need an approval
-   * of its own: call `LeaseSet.issue` instead.
+   * The last error, if the last renewal, request for new credentials or listener call failed. An
+   * `ApprovalPendingError` has the token to unwrap after the approval. The lease is then not requested again,
+   * because each request would need its own approval. Call `LeaseSet.issue` instead.
    */
   readonly problem: unknown;
   /**
-   * Calls `listener` with new credentials. Calls never overlap, and the old credentials are not revoked until one has
-   * succeeded. A call that fails is reported, and repeated with the newest credentials.
-   * Returns a function that unsubscribes the listener.
+   * Calls `listener` with new credentials. Calls never overlap, and the old credentials are not revoked until
+   * one has succeeded. A call that fails is reported, and retried with the newest credentials. Returns a
+   * function that unsubscribes the listener.
    */
   onChange(listener: (data: Data) => void | Promise<void>): () => void;
   /** Revokes the credentials and stops renewing them. */
@@ -59,28 +62,38 @@ export interface Lease<Data = SecretData> {
 /** The {@link Lease} that `LeaseSet.issue` returns. */
 export interface RenewingLease<Data = SecretData> extends Lease<Data> {
   /**
-   * Returns credentials that work: at once if there are some, or else when new ones have arrived. Await it for each new
-   * connection. It does not wait for listeners.
+   * Returns valid credentials, at once if there are some, or else when new ones have arrived. Await it for
+   * each new connection. It does not wait for listeners.
    *
-   * @throws {@link VaultError} `TIMEOUT`; `SESSION_CLOSED` after `revoke()`; the server's error if it refuses new ones.
+   * @throws {@link VaultError} `TIMEOUT`; `SESSION_CLOSED` after `revoke()`; or the server's error if it
+   * denies new credentials.
    */
   ready(options?: {
     readonly signal?: AbortSignal | undefined;
-    /** The longest wait. Default 30 000. */
+    /** The maximum time to wait. Default 30 000. */
     readonly timeoutMs?: number | undefined;
-    /** Asks the server first whether somebody has revoked them. Use it after they were rejected. */
+    /**
+     * Whether to check with the server first if the credentials were revoked. Use it after they were
+     * rejected.
+     */
     readonly verify?: boolean | undefined;
   }): Promise<Data>;
-  /** Keeps the credentials in `data` from being revoked when they are replaced, until you call the returned function. */
+  /**
+   * Keeps the credentials in `data` from being revoked when they are replaced, until you call the returned
+   * function.
+   */
   hold(): () => void;
-  /** See {@link Lease.onChange}. `onError` gets each failure of the listener. Default: a warning on the console. */
+  /**
+   * Calls `listener` with new credentials, as {@link Lease.onChange} does. `onError` receives each error of
+   * the listener. By default, a warning is written to the console.
+   */
   onChange(
     listener: (data: Data) => void | Promise<void>,
     options?: { readonly onError?: ((error: unknown) => void) | undefined },
   ): () => void;
 }
 
-/** What happens to a lease, for logs and metrics. Has the path of the credentials, never the credentials. */
+/** An event of a lease, for logs and metrics. It has the path of the credentials, never the credentials. */
 export interface LeaseEvent {
   readonly type:
     | 'issued'
@@ -99,8 +112,9 @@ export interface LeaseEvent {
   /** Set if a control group has to approve the request. `Lease.problem` is then the error itself. */
   readonly approval: PendingApproval | undefined;
   /**
-   * Set on `expired`, `lost` and `issue-failed` while the credentials have ended and there are no newer ones. Whoever
-   * still uses them, as `pgPool` does, runs on old credentials until the next `issued`.
+   * Set on `expired`, `lost` and `issue-failed` while the credentials are invalid and there are no newer
+   * ones. A consumer that still uses them, as `pgPool` does, runs on stale credentials until the next
+   * `issued`.
    */
   readonly stale?: true;
 }

@@ -13,7 +13,10 @@ import type { LeaseHost } from './lease-host.ts';
 import { hasEnded, isDeadLeaseError, leaseGrant, renewLease } from './lease-requests.ts';
 import { type LeaseVersion, LeaseVersions } from './lease-versions.ts';
 
-/** One lease. Runs the state machine of `renewal/` as a session does: a login means here to issue new credentials. */
+/**
+ * One lease. It runs the state machine of `renewal/` as a session does, with a "login" issuing new
+ * credentials.
+ */
 export class LiveLease<Data> implements RenewingLease<Data> {
   readonly #host: LeaseHost;
   readonly #name: string;
@@ -26,7 +29,7 @@ export class LiveLease<Data> implements RenewingLease<Data> {
   #verifying: Promise<void> | undefined;
   #problem: unknown;
   #ended = false;
-  /** What was not revoked yet when the lease was stopped. */
+  /** The versions that had not been revoked when the lease was stopped. */
   #left: readonly LeaseVersion<Data>[] = [];
 
   constructor(host: LeaseHost, name: string, issue: LeaseIssue<Data>) {
@@ -65,7 +68,7 @@ export class LiveLease<Data> implements RenewingLease<Data> {
   ): () => void {
     if (!listener) return () => {};
     if (typeof listener !== 'function') throw new InvalidInputError('listener', 'must be a function');
-    // Without the listener's error, which may quote the credentials.
+    // The warning leaves out the listener's error, which may quote the credentials.
     const warn = (): void =>
       console.warn(`${this.#name}: a listener failed and will be called again; see lease.problem`);
     return this.#versions.listen(listener, options?.onError ?? warn);
@@ -94,7 +97,7 @@ export class LiveLease<Data> implements RenewingLease<Data> {
       if (leftMs <= 0) throw notReadyError(this.#name, timeoutMs, this.#problem);
       if (this.#waiting.size === 0) this.#step({ type: 'wanted' });
       if (!works && this.#state.refused && this.#state.work === undefined) throw this.#problem;
-      // In short pieces, so that a freeze does not use up the time.
+      // The wait is split into short slices, so that a process freeze does not use up the timeout.
       const pieceMs = Math.min(leftMs, 1000);
       const fromMs = clock.monotonicMs();
       let wake = (): void => {};
@@ -121,7 +124,7 @@ export class LiveLease<Data> implements RenewingLease<Data> {
     this.#step({ type: 'loginDone', work: this.#state.lastWork, grant }, version);
   }
 
-  /** Ends all renewals. */
+  /** Stops all renewals. */
   stop(): void {
     if (this.#ended) return;
     this.#ended = true;
@@ -130,14 +133,14 @@ export class LiveLease<Data> implements RenewingLease<Data> {
     this.#wakeWaiting();
   }
 
-  /** After `stop`: returns whether the server revoked everything. */
+  /** Revokes the versions that remain after `stop`, and returns whether all revocations succeeded. */
   async revokeLeft(signal?: AbortSignal): Promise<boolean> {
     let all = true;
     for (const { leaseId } of this.#left) all = (await this.#revoke(leaseId, signal)) && all;
     return all;
   }
 
-  /** After `stop`: stops keeping the tokens alive that the credentials were made with. */
+  /** After `stop`, releases the holds on the tokens that created the credentials. */
   release(): void {
     for (const { tie } of this.#left) tie.release();
   }
@@ -147,17 +150,17 @@ export class LiveLease<Data> implements RenewingLease<Data> {
     this.#step({ type: 'tick' });
   }
 
-  /** Issues new credentials if the token that made these has died or was replaced. */
+  /** Issues new credentials if the token that created the current ones is invalid or was replaced. */
   followToken(): void {
     const { tie } = this.#versions.newest;
     if (tie.leftMs() === 0) this.#lose();
     if (!tie.outdated()) return;
-    // If it is stuck, asking would create another request that people have to approve.
+    // While issuing is suspended, forcing it would create another request that needs control group approval.
     this.#step(stuck(this.#state) ? { type: 'tick' } : { type: 'ask', reason: 'changed' });
   }
 
   get #versions(): LeaseVersions<Data> {
-    // Nobody gets the lease before `first` has ended.
+    // This is always set, because no caller receives the lease before `first` has finished.
     return this.#issued as LeaseVersions<Data>;
   }
 
@@ -198,7 +201,7 @@ export class LiveLease<Data> implements RenewingLease<Data> {
   #carryOut(effect: RenewalEffect, arrived: LeaseVersion<Data> | undefined): void {
     switch (effect.type) {
       case 'login':
-        // The first time, the caller of `first` does it.
+        // The first credentials are requested by `first` itself.
         if (effect.reason !== 'open') this.#host.run(() => this.#issueAgain(effect.work));
         break;
       case 'renew':
@@ -227,7 +230,10 @@ export class LiveLease<Data> implements RenewingLease<Data> {
     }
   }
 
-  /** The effect `retire` is ignored: old credentials are revoked when nobody uses them any more. */
+  /**
+   * Switches to new credentials. The `retire` effect is ignored, because old credentials are revoked only
+   * when nobody uses them any more.
+   */
   #adopt(arrived: LeaseVersion<Data>): void {
     const host = this.#host;
     this.#problem = undefined;
@@ -238,12 +244,13 @@ export class LiveLease<Data> implements RenewingLease<Data> {
       onUnused: version => host.run(() => this.#discard(version)),
     });
     host.emit('issued', this.#name, this.#expiresMs);
-    // They may have ended on their way here, if the process was frozen.
+    // If the process was frozen, the credentials may be invalid by the time they arrive.
     if (this.#state.token !== undefined && arrived.tie.leftMs() > 0) this.#issued.handOver();
   }
 
   #failed(type: 'issue-failed' | 'renewal-failed', error: unknown, code: VaultErrorCode): void {
-    // The error of an issue that people have to approve is needed to unwrap it later.
+    // A renewal error must not replace the error of a request that awaits control group approval, which is
+    // needed to unwrap the response later.
     if (type === 'issue-failed' || !stuck(this.#state)) this.#problem = error;
     const stale = type === 'issue-failed' && this.#isStale;
     this.#host.emit(type, this.#name, this.#expiresMs, { code, approval: approvalOf(error), stale });
@@ -265,7 +272,7 @@ export class LiveLease<Data> implements RenewingLease<Data> {
       const { version, grant } = await this.#request({ signal });
       if (this.#ended) return await this.#discard(version);
       this.#step({ type: 'loginDone', work, grant }, version);
-      this.followToken(); // it may have changed during the request
+      this.followToken(); // The token may have changed during the request.
     } catch (error) {
       if (this.#ended || signal.aborted) return;
       const failure = classifyLogin(error);
@@ -282,7 +289,7 @@ export class LiveLease<Data> implements RenewingLease<Data> {
     const sentMs = this.#host.nowMs();
     try {
       const answer = await renewLease(vault, this.leaseId, config.incrementMs, signal);
-      // The answer to an aborted renewal is ignored: the next renewal is planned already.
+      // The response to an aborted renewal is ignored, because the next renewal is already scheduled.
       if (this.#ended || this.#state.work?.id !== work) return;
       this.#step({ type: 'renewDone', work, grant: leaseGrant(this.#name, answer, sentMs) });
       if (this.#state.trouble === undefined) this.#problem = undefined;

@@ -14,7 +14,9 @@ type Check = () => Promise<void>;
 /** Runs the checks of a watch one at a time, until it is closed, its signal fires, or its session closes. */
 export class Poller {
   readonly client: WatchSecretClient;
-  /** Reads from the active node: an old answer from a standby would look like a change back. */
+  /**
+   * Reads from the active node, because a stale response from a standby would look like a reverted change.
+   */
   readonly vault: Requester;
   readonly call: CallOptions & { readonly signal: AbortSignal };
   readonly report: WatchReport;
@@ -90,7 +92,10 @@ export class Poller {
     };
   }
 
-  /** A running check may have missed the caller's write, so all who come during it share the next one. */
+  /**
+   * Queues a check. A running one may have missed the caller's write, so all calls during it share the next
+   * one.
+   */
   #enqueue(check: Check): Promise<void> {
     const start = (): Promise<void> => {
       this.#queued = undefined;
@@ -121,7 +126,10 @@ export class Poller {
     }
   }
 
-  /** Only while there is work, so that a session does not hold on to every configuration that was loaded once. */
+  /**
+   * Listens to the signals only while there is work, so that a session does not retain every configuration
+   * that was ever loaded.
+   */
   #followSignals(): () => void {
     const stops = this.#signals.map(signal => {
       if (signal.aborted) this.#close(signal.reason);

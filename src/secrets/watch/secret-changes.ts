@@ -13,7 +13,7 @@ interface Watched {
   readonly mount: string;
   readonly path: string;
   readonly call: CallOptions;
-  /** Never reads the metadata, which only pays off for repeated polls. */
+  /** Skips the metadata, which is only worth reading for repeated polls. */
   readonly dataOnly?: boolean;
 }
 
@@ -30,12 +30,12 @@ export class SecretChanges {
   readonly #kv2: Kv2;
   /** Identifies the last version that was reported; `undefined` while there is none, and in version 1. */
   #stamp: string | undefined;
-  /** Its data as JSON, whose fields servers sort. */
+  /** The data of that version as JSON. It can be compared as text, because servers sort the fields. */
   #json: string | undefined;
   #newest: AnyKvSecret | undefined;
   #created: string | undefined;
   #metadataDenied = false;
-  /** The highest version that needs no report. */
+  /** The highest version that does not have to be reported any more. */
   #floor = 0;
 
   constructor(watched: Watched) {
@@ -49,15 +49,20 @@ export class SecretChanges {
     return this.#newest;
   }
 
-  /** Yields each new state, oldest first; `undefined` for a deletion. After a failure, the next call continues. */
+  /**
+   * Yields each new state, oldest first; `undefined` for a deletion. After a failure, the next call
+   * continues.
+   */
   async *next(latestOnly: boolean): AsyncGenerator<AnyKvSecret | undefined> {
     const { vault, mount, path, call } = this.#watched;
     const versions = await this.#readVersions();
     const known = typeof versions === 'object' ? versions : undefined;
-    // A version with a deletion time is always read: only the server's clock knows whether that time has come.
+    // A version with a deletion time is always read: only the server's clock knows whether that time has
+    // come.
     if (known?.stamp !== undefined && known.stamp === this.#stamp) return;
     const newest = await unlessMissing(new AnyKv(vault, mount).get(path, call));
-    // Only now: a token that is denied everything for a while must not end the cheap polls.
+    // This is set only after the data was read, so that a token that is denied everything for a while does
+    // not turn off the cheap metadata polls.
     if (versions === 'denied') this.#metadataDenied = true;
     const top = newest?.metadata?.version ?? known?.current ?? this.#floor;
     const first = latestOnly || known === undefined ? top : Math.max(this.#floor + 1, known.oldest);
@@ -94,7 +99,7 @@ export class SecretChanges {
     }
   }
 
-  /** Remembers a state, and returns whether it is a change. An upgrade of the engine is none. */
+  /** Records a state, and returns whether it is a change. An upgrade of the engine to KV v2 is not one. */
   #accept(secret: AnyKvSecret | undefined): boolean {
     const json = secret && stringifyJson(secret.data);
     const stamp = secret?.metadata && stampOf(secret.metadata);
@@ -106,7 +111,10 @@ export class SecretChanges {
   }
 }
 
-/** The number alone repeats after a restore, and when a secret is removed and written again. */
+/**
+ * Identifies a version. Its number alone is reused after a restore, or if the secret is removed and written
+ * again.
+ */
 function stampOf({ version, created_time }: Kv2VersionInfo): string {
   return `${version} ${created_time}`;
 }

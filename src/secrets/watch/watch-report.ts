@@ -11,7 +11,7 @@ export class WatchReport {
   readonly #where: string;
   readonly #clock: Clock;
   readonly #options: PollOptions;
-  /** What fails at present, with the warning that was printed for it. */
+  /** What is currently failing, with the warning that was printed for it. */
   readonly #failing = new Map<'check' | 'listener', string | undefined>();
   #checkedMs = 0;
 
@@ -42,12 +42,12 @@ export class WatchReport {
     this.emit({ type: 'check-failed', code, message: messageOf(error) });
   }
 
-  /** Follows `checkFailed` if no caller gets the error. */
+  /** Reports a failed background poll, whose error no caller receives. It is called after `checkFailed`. */
   pollFailed(error: unknown): void {
     this.#inBackground('check', error, `keeps its last value: ${messageOf(error)}`);
   }
 
-  /** The server has not confirmed the first value. */
+  /** Reports that the first value is the fallback, which the server has not confirmed. */
   fellBack(outage: unknown): void {
     this.#checkedMs = 0;
     this.checkFailed(outage);

@@ -7,7 +7,7 @@ import { SecretChanges } from './secret-changes.ts';
 import type { PollOptions, WatchHandle, WatchSource } from './watch-types.ts';
 
 export interface WatchSecretOptions extends PollOptions {
-  /** If several versions were written between two polls, report only the newest. */
+  /** Whether to report only the newest version if several were written between two polls. */
   readonly latestOnly?: boolean | undefined;
 }
 
@@ -15,7 +15,9 @@ export interface WatchSecretOptions extends PollOptions {
 export interface SecretWatch<Data = SecretData> {
   /** The last state that was seen; `undefined` while the secret is missing or deleted. */
   readonly current: AnyKvSecret<Data> | undefined;
-  /** Polls now, and resolves after `onChange` has handled what it found. Do not await it inside `onChange`. */
+  /**
+   * Polls now, and resolves after `onChange` has handled what it found. Do not await it inside `onChange`.
+   */
   check(): Promise<void>;
   /** Stops the watch. `onChange` is not called again. */
   close(): void;
@@ -30,17 +32,18 @@ interface WatchedSecret<Data> {
 }
 
 /**
- * Reads a KV secret, then calls `onChange` once for each change, in order, with `undefined` for a deletion. It waits for
- * each call, and catches up after an outage. The first state is `current` of the result, not a change.
+ * Reads a KV secret, then calls `onChange` once for each change, in order, with `undefined` for a deletion.
+ * It waits for each call, and catches up after an outage. The initial state is in `current` and is not
+ * reported as a change.
  *
  * The watch keeps the process alive until you close it, its signal fires, or its session closes.
  *
- * Wire: `GET /{kv2}/metadata/{path}` for each poll, and the data only after a change. Token: read on both. In version 1,
- * or if the metadata is denied, each poll reads the data and sees only the newest state. Retried: yes, and at the next
- * poll.
+ * Wire: `GET /{kv2}/metadata/{path}` for each poll, and the data only after a change. Token: read on both. In
+ * version 1, or if the metadata is denied, each poll reads the data and sees only the newest state.
+ * Retried: yes, and at the next poll.
  *
  * @param source - A session or a client.
- * @throws {@link VaultError} if the first read fails. A secret that does not exist yet is no failure.
+ * @throws {@link VaultError} if the first read fails. A secret that does not exist yet is not an error.
  * @example
  * ```ts
  * const watch = await watchSecret(session, {

@@ -13,16 +13,19 @@ export type WatchSource =
   | { readonly vault: WatchSecretClient; readonly signal: AbortSignal };
 
 export interface PollOptions extends CallOptions {
-  /** The time between two polls, less up to a tenth at random. Default 10 000. */
+  /** The time between two polls. Jitter shortens it by up to 10 percent. Default 10 000. */
   readonly intervalMs?: number | undefined;
   /** Called for every event. Its errors are ignored. */
   readonly onEvent?: ((event: SecretWatchEvent) => void) | undefined;
-  /** Called with the error when a poll or `onChange` fails. Without it and `onEvent`, failures go to `console.warn`. */
+  /**
+   * Called with the error when a poll or `onChange` fails. Without it and `onEvent`, failures go to
+   * `console.warn`.
+   */
   readonly onError?: ((error: unknown) => void) | undefined;
 }
 
 export type UntimedWatchEvent =
-  /** `current` is new. */
+  /** `current` has changed. */
   | { readonly type: 'changed' }
   /** A secret could not be read, or does not match the schema. `current` stays as it is. */
   | { readonly type: 'check-failed'; readonly code: VaultErrorCode | undefined; readonly message: string }
@@ -34,11 +37,11 @@ export type UntimedWatchEvent =
 export type SecretWatchEvent = UntimedWatchEvent & { readonly at: Date };
 
 export interface WatchHealth {
-  /** True until it is closed: `current` stays in use through an outage. */
+  /** True until the watch is closed, because `current` stays in use through an outage. */
   readonly ready: boolean;
-  /** `degraded`: the last check failed, or the last call of `onChange`. */
+  /** The state of the watch. It is `degraded` if the last check or the last call of `onChange` failed. */
   readonly state: 'fresh' | 'degraded' | 'closed';
-  /** When the server last confirmed `current`. The start of 1970 for a fallback. */
+  /** When the server last confirmed `current`. For a fallback, it is the Unix epoch. */
   readonly checkedAt: Date;
 }
 
@@ -48,8 +51,8 @@ export interface WatchHandle extends AsyncDisposable {
   readonly events: AsyncIterable<SecretWatchEvent>;
   /** Calls `listener` for every event. Returns a function that unsubscribes it. */
   onEvent(listener: (event: SecretWatchEvent) => void): () => void;
-  /** Returns the state. Sends no request. */
+  /** Returns the state of the watch. Sends no request. */
   health(): WatchHealth;
-  /** Stops polling. `onChange` is not called again, and `current` stays. */
+  /** Stops polling. `onChange` is not called again, and `current` keeps its value. */
   close(): void;
 }

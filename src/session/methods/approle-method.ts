@@ -13,12 +13,13 @@ export interface AppRoleMethodOptions {
 }
 
 /**
- * Returns the login method for AppRole, for {@link openSession}. Each id is a string, a `Secret`, a function that is
- * called for every login, or a source such as `secretIdFile` of `./node`.
+ * Returns the AppRole login method for {@link openSession}. Each id is a string, a `Secret`, a function that
+ * is called for every login, or a source such as `secretIdFile` from `./node`.
  *
- * A pair that the server rejected is never sent again, because five rejected logins lock the role for 15 minutes, for
- * everyone. Until the source returns another secret_id, logins fail without a request. Only a new secret_id from a
- * function is sent twice, a second apart: OpenBao's standbys do not know one that was made just now.
+ * A role_id and secret_id that the server rejected are never sent again, because five rejected logins lock
+ * the role out for 15 minutes, for all of its clients. Until the source returns another secret_id, logins
+ * fail without a request. The exception is a new secret_id from a function, which is retried once after a
+ * second, because an OpenBao standby may not have replicated it yet.
  *
  * @example
  * ```ts
@@ -63,7 +64,7 @@ export function appRole(
           for (const part of parts) part.accepted();
           return auth;
         } catch (error) {
-          // The late answer to an aborted login says nothing about later ones.
+          // A late response to an aborted login must not affect later logins.
           if (!isVaultError(error, 'CREDENTIALS_REJECTED') || signal.aborted) throw error;
           if (!mayBeNew) {
             refused = pair;

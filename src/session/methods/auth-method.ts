@@ -6,14 +6,15 @@ import type { LoginReason } from '../../renewal/state.ts';
 import type { Requester } from '../../routes.ts';
 
 /**
- * A way to log in. `openSession` calls `login` whenever it needs a new token, and does the rest: renewal, retries,
- * replacement, revocation. Write your own for an auth method that this package does not have.
+ * A login method. `openSession` calls `login` whenever it needs a new token, and handles renewal, retries,
+ * replacement and revocation itself. Implement this interface for an auth method that this package does not
+ * support.
  *
- * After a rejected login, the session soon calls `login` again, in case there are other credentials by then. The method
- * must not send the same ones twice, because five rejected logins lock a user.
+ * After a rejected login, the session soon calls `login` again, in case the credentials have changed. The
+ * method must not send rejected credentials again, because five rejected logins lock a user out.
  *
- * `login` may throw the errors of `vault` as they are, or {@link CredentialsError} if it has no credentials, or only
- * rejected ones. The session treats every other error as one that may pass.
+ * `login` may rethrow the errors of `vault`, or throw {@link CredentialsError} if it has no credentials, or
+ * only rejected ones. The session treats every other error as transient.
  *
  * @example
  * ```ts
@@ -47,11 +48,14 @@ import type { Requester } from '../../routes.ts';
 export interface AuthMethod {
   /** The name in events and errors, for example `approle`. */
   readonly name: string;
-  /** How long a login may take, if it waits for a person. It replaces the default time limits of the session. */
+  /**
+   * The timeout of an interactive login, which waits for a person. It replaces the session's default
+   * timeouts.
+   */
   readonly loginMs?: number;
-  /** Logs in and returns the token. The session never calls it twice at a time. */
+  /** Logs in and returns the token. The session never calls it concurrently. */
   login(context: LoginContext): Promise<GrantedToken>;
-  /** Calls `changed` when there may be other credentials. Returns a function that stops this. */
+  /** Calls `changed` when the credentials may have changed. Returns a function that stops watching. */
   watch?(changed: () => void): () => void;
 }
 
@@ -62,26 +66,32 @@ export interface LoginContext {
   readonly clock: Clock;
   /** Fires when the session no longer needs the result. If a token still arrives, the session revokes it. */
   readonly signal: AbortSignal;
-  /** Why the session logs in. For `asked`, somebody called `login()`: send credentials again that were rejected. */
+  /**
+   * Why the session logs in. `asked` means that `login()` was called, so send even credentials that were
+   * rejected before.
+   */
   readonly reason: LoginReason;
   /** The `mfa` option of the session, for a method that completes its login itself. */
   readonly mfa?: MfaAnswer | undefined;
-  /** Reports that a part of this method was skipped, and why, as an event `method-skipped`. */
+  /** Emits a `method-skipped` event, which reports that a part of this method was skipped, and why. */
   skipped(name: string, error: unknown): void;
 }
 
-/** The token that a login returned, under Vault's names. */
+/** The token that a login returned, with Vault's field names. */
 export interface GrantedToken extends Partial<AuthInfo> {
-  /** Secret. */
+  /** The token itself. Keep it secret. */
   readonly client_token: string;
-  /** Seconds; 0 for a token that does not expire. */
+  /** The TTL in seconds, or 0 for a token that does not expire. */
   readonly lease_duration: number;
   readonly renewable: boolean;
-  /** True for a token that somebody else made. The session does not revoke it. */
+  /** True for an existing token that the login did not create. The session does not revoke it. */
   readonly given?: boolean;
 }
 
-/** Returns the error for credentials that the server rejected before. `constant`: there will be no others. */
+/**
+ * Returns the error for credentials that the server rejected before. `constant` means that they cannot
+ * change.
+ */
 export function refusedAlready(what: string, constant: boolean): CredentialsError {
   const message = `${what} was rejected by the server, ${
     constant

@@ -6,15 +6,19 @@ import { type MountOption, mountOf, optionalText, requiredText } from './login-o
 import { type LoginRequest, sendLogin } from './send-login.ts';
 
 export interface JwtMethodOptions extends MountOption {
-  /** Default: the `default_role` of the mount. */
+  /** The role to log in to. Default: the `default_role` of the mount. */
   readonly role?: string | undefined;
-  /** A string, a function that is called for every login, or `jwtFile(path)` or `envCredential(name)` of `./node`. */
+  /**
+   * The JWT: a string, a function that is called for every login, or `jwtFile(path)` or `envCredential(name)`
+   * from `./node`.
+   */
   readonly jwt: Credential;
 }
 
 /**
- * Returns the login method for a signed JWT, such as the ID token of a CI job, for {@link openSession}. The JWT is read
- * anew for every login. A refused login is tried again later, or as soon as the JWT's file changes.
+ * Returns the JWT login method for {@link openSession}. It logs in with a signed JWT, such as the ID token of
+ * a CI job, which it reads again for every login. A rejected login is retried later, or as soon as the JWT's
+ * file changes.
  *
  * Wire: `POST /auth/{jwt}/login`. Token: none. Retried: by the session.
  *
@@ -36,8 +40,9 @@ export interface KubernetesMethodOptions extends MountOption {
 }
 
 /**
- * Returns the login method for a Kubernetes service account, for {@link openSession}. The token is read anew for every
- * login. A denied login is tried again later, because the server also denies it when it cannot reach Kubernetes.
+ * Returns the Kubernetes login method for {@link openSession}. It reads the service account token again for
+ * every login. A denied login is retried later, because the server also denies logins when it cannot reach
+ * Kubernetes.
  *
  * Wire: `POST /auth/{kubernetes}/login`. Token: none. Retried: by the session.
  *
@@ -69,8 +74,8 @@ export interface GithubMethodOptions extends MountOption {
 }
 
 /**
- * Returns the login method for a member of a GitHub organization, for {@link openSession}. For a job of GitHub Actions,
- * use {@link jwt}.
+ * Returns the GitHub login method for {@link openSession}, which logs in a member of an organization. For a
+ * GitHub Actions job, use {@link jwt}.
  *
  * Wire: `POST /auth/{github}/login`. Token: none. Retried: by the session.
  *
@@ -90,8 +95,8 @@ export function github(options: GithubMethodOptions): AuthMethod {
 }
 
 /**
- * Returns a method that logs in with a token of another system. A refused token may be sent again: that locks nobody
- * out, and the cause may be on the server's side.
+ * Returns a method that logs in with a token from another system. A rejected token may be sent again, because
+ * these auth methods have no user lockout, and the cause may be on the server's side.
  */
 export function bearerMethod(
   request: Omit<LoginRequest, 'body'>,

@@ -8,8 +8,8 @@ export interface CertMethodOptions extends MountOption {
 }
 
 /**
- * Returns the login method for the TLS certificate of the client, for {@link openSession}. Give the certificate to the
- * client as `tls: { cert, key }`, or use `clientCertificateFiles` of `./node` for one that is replaced from time to time.
+ * Returns the TLS certificate login method for {@link openSession}. Pass the certificate to the client as
+ * `tls: { cert, key }`, or use `clientCertificateFiles` from `./node` for a certificate that is rotated.
  *
  * Wire: `POST /auth/{cert}/login`. Token: none. Retried: by the session.
  *

@@ -2,13 +2,19 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { credentialText, Secret } from '../../core/secret.ts';
 import type { Requester } from '../../routes.ts';
 
-/** Returns a secret_id, a password or a token whenever a login needs it. `secretIdFile` of `./node` is one. */
+/**
+ * Supplies a secret_id, a password or a token whenever a login needs it. `secretIdFile` from `./node` is an
+ * example.
+ */
 export interface CredentialSource {
   /** Returns the current value. Called for every login. */
   read(context: CredentialContext): string | Secret | Promise<string | Secret>;
-  /** Calls `changed` when `read` may return another value. Returns a function that stops this. */
+  /** Calls `changed` when `read` may return another value. Returns a function that stops watching. */
   watch?(changed: () => void): () => void;
-  /** Called after a login with this value has succeeded. The session does not wait for it, and ignores its errors. */
+  /**
+   * Called after a login with this value has succeeded. The session does not wait for it, and ignores its
+   * errors.
+   */
   accepted?(): void | Promise<void>;
 }
 
@@ -16,7 +22,7 @@ export interface CredentialContext {
   /** The client, without a token. */
   readonly vault: Requester;
   readonly signal: AbortSignal;
-  /** True if the server rejected the last value: only a different one can help. */
+  /** True if the server rejected the last value, so that only a different one can succeed. */
   readonly refused: boolean;
 }
 
@@ -27,7 +33,7 @@ export type Credential =
   | ((context: CredentialContext) => string | Secret | Promise<string | Secret>)
   | CredentialSource;
 
-/** Every kind of credential in one form. `constant` is true for a fixed value. */
+/** A credential of any kind, in normalized form. `constant` is true for a fixed value. */
 export interface ReadyCredential {
   readonly constant: boolean;
   read(context: CredentialContext): Promise<Secret>;
@@ -36,9 +42,9 @@ export interface ReadyCredential {
 }
 
 /**
- * Returns a credential in one form. Checks what can be checked before it is read.
+ * Normalizes a credential. A fixed value is validated at once, and any other each time it is read.
  *
- * @param textOf - Checks a value and returns its text. By default, white space is refused.
+ * @param textOf - Validates a value and returns its text. By default, white space is rejected.
  */
 export function readyCredential(
   where: string,
@@ -63,7 +69,7 @@ export function readyCredential(
     read: async context => new Secret(textOf(where, await source.read(context))),
     watch: changed => source.watch?.(changed) ?? (() => {}),
     accepted() {
-      // The login succeeded: an error in the source must not lose its token.
+      // The login has succeeded, so an error in the source must not cause its token to be lost.
       (async () => await source.accepted?.())().catch(() => {});
     },
   };

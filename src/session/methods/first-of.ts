@@ -6,12 +6,12 @@ import type { AuthMethod } from './auth-method.ts';
 import { ProviderUnavailable } from './provider-unavailable.ts';
 
 /**
- * Returns a login method that tries others in order and uses the first that works. It starts with the first one at
- * every login, so the preferred method is used again as soon as it works.
+ * Returns a login method that tries several methods in order and uses the first that succeeds. Every login
+ * starts with the first method, so the preferred one is used again as soon as it works.
  *
- * A method is skipped if it has no credentials, its cloud does not answer, or the server rejects it; the session then
- * emits `method-skipped`. No method is skipped because the server is unreachable, sealed or overloaded, or because people
- * have to approve the login.
+ * A method is skipped if it has no credentials, its cloud provider does not respond, or the server rejects
+ * it. The session then emits `method-skipped`. No method is skipped because the server is unreachable, sealed
+ * or overloaded, or because the login needs control group approval.
  *
  * @example
  * ```ts
@@ -29,7 +29,7 @@ export function firstOf(...methods: readonly AuthMethod[]): AuthMethod {
   if (methods.length === 0) throw new InvalidInputError('methods', 'must name at least one');
   const name = `firstOf(${methods.map(method => method.name).join(', ')})`;
   const loginMs = methods.reduce((sum, method) => sum + (method.loginMs ?? 0), 0);
-  // A person who did not log in is not asked again each time that another method is tried.
+  // An interactive method that has failed for good must not prompt the user again on every retry.
   const givenUp = new Map<AuthMethod, unknown>();
   return {
     name,
@@ -50,7 +50,7 @@ export function firstOf(...methods: readonly AuthMethod[]): AuthMethod {
           const { kind } = classifyLogin(error);
           if (error instanceof ProviderUnavailable) unavailable = error;
           else if (kind === 'transient' && isVaultError(error)) throw error;
-          // If it were skipped, every later login would need another approval.
+          // If such a method were skipped, every later login would start another approval.
           if (isVaultError(error, 'APPROVAL_PENDING') || error instanceof MfaRequiredError) throw error;
           if (kind !== 'hopeless') askAgain = true;
           else if (method.loginMs !== undefined) givenUp.set(method, error);

@@ -1,4 +1,4 @@
-/** The ways to log in beside AppRole and a given token. They run wherever the client does, and know no files. */
+/** The login methods other than AppRole and tokens. They run wherever the client does, and read no files. */
 export {
   type GithubMethodOptions,
   github,

@@ -1,6 +1,6 @@
 import { InvalidInputError } from '../../core/errors.ts';
 
-/** The option that all login methods have. */
+/** The option that all login methods share. */
 export interface MountOption {
   /** The path below `auth/` where the method is mounted. Default: the name of the method. */
   readonly mount?: string | undefined;
@@ -12,12 +12,12 @@ export function requiredText(where: string, value: unknown): string {
   throw new InvalidInputError(where, 'must be a non-empty string');
 }
 
-/** The same for an option that may be left out. */
+/** Like {@link requiredText}, but also accepts `undefined`. */
 export function optionalText(where: string, value: unknown): string | undefined {
   return value === undefined ? undefined : requiredText(where, value);
 }
 
-/** Returns the mount of a method. A last slash, as in the server's list of auth methods, is ignored. */
+/** Returns the mount of a method. A trailing slash, as in the server's list of auth methods, is ignored. */
 export function mountOf(method: string, options: MountOption): string {
   if (typeof options !== 'object' || options === null) {
     throw new InvalidInputError(method, 'takes an object of options');

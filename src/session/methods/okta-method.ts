@@ -8,21 +8,24 @@ import { type PasswordMethodOptions, passwordMethod } from './password-methods.t
 import { anonymous, sendLogin } from './send-login.ts';
 
 export interface OktaMethodOptions extends PasswordMethodOptions {
-  /** The code of Okta's own second factor, usually a function. Without it, Okta sends a push if it wants one. */
+  /**
+   * The TOTP code for Okta's own MFA, usually as a function. Without it, Okta sends a push notification if it
+   * requires a second factor.
+   */
   readonly totp?: Credential | undefined;
-  /** Whose factor to use, if the user has both. */
+  /** The MFA provider to use, if the user has both. */
   readonly provider?: 'OKTA' | 'GOOGLE' | undefined;
-  /** Called with the number that the person must choose in Okta Verify, if the push asks for one. */
+  /** Called with the number that the user must select in Okta Verify, if the push has a number challenge. */
   readonly onChallenge?: ((number: number) => void) | undefined;
 }
 
 /**
- * Returns the login method for a user of Okta, for {@link openSession}. A rejected password is never sent again, and a
- * push that was rejected or ignored is not repeated. If a person has to answer a push, set the session's `operationMs` and
- * `openWithinMs` to the time that this may take.
+ * Returns the Okta login method for {@link openSession}. A rejected password is never sent again, and a push
+ * notification that was rejected or ignored is not retried. If a user has to confirm a push, set the
+ * session's `operationMs` and `openWithinMs` to the time that this may take.
  *
- * Wire: `POST /auth/{okta}/login/{username}`; with `onChallenge` also `GET /auth/{okta}/verify/{nonce}`, once a second.
- * Token: none. Retried: by the session.
+ * Wire: `POST /auth/{okta}/login/{username}`; with `onChallenge` also `GET /auth/{okta}/verify/{nonce}`, once
+ * a second. Token: none. Retried: by the session.
  */
 export function okta(options: OktaMethodOptions): AuthMethod {
   const mount = mountOf('okta', options);
@@ -39,7 +42,7 @@ export function okta(options: OktaMethodOptions): AuthMethod {
     if (onChallenge !== undefined) {
       challengeOf({ ...context, signal: answered.signal }, mount, nonce).then(
         number => notify(onChallenge, number),
-        () => {}, // the login has ended without one
+        () => {}, // The login finished without a number challenge.
       );
     }
     try {
@@ -50,7 +53,7 @@ export function okta(options: OktaMethodOptions): AuthMethod {
   });
 }
 
-/** Asks for the number of a push until there is one, or the signal fires. */
+/** Polls for the number challenge of a push notification until there is one, or the signal fires. */
 async function challengeOf(
   { vault, clock, signal }: LoginContext,
   okta: string,

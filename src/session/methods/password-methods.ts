@@ -9,13 +9,16 @@ import { type LoginRequest, sendLogin } from './send-login.ts';
 
 export interface PasswordMethodOptions extends MountOption {
   readonly username: string;
-  /** A string, a function that is called for every login, or `passwordFile(path)` or `envCredential(name)` of `./node`. */
+  /**
+   * The password: a string, a function that is called for every login, or `passwordFile(path)` or
+   * `envCredential(name)` from `./node`.
+   */
   readonly password: Credential;
 }
 
 /**
- * Returns the login method for a user of the server itself, for {@link openSession}. A rejected password is never sent
- * again, because five rejected logins lock the user for 15 minutes.
+ * Returns the userpass login method for {@link openSession}. A rejected password is never sent again, because
+ * five rejected logins lock the user out for 15 minutes.
  *
  * Wire: `POST /auth/{userpass}/login/{username}`. Token: none. Retried: by the session.
  *
@@ -30,14 +33,15 @@ export function userpass(options: PasswordMethodOptions): AuthMethod {
     options,
     /invalid username or password|invalid credentials/,
     (context, request) =>
-      // Vault's answer to a name that no user can have, such as an e-mail address.
+      // Vault responds with this error to a name that no user can have, such as an email address.
       sendLogin(context, { ...request, refusals: /failed to determine alias name/ }),
   );
 }
 
 /**
- * Returns the login method for a user of an LDAP directory or of Active Directory, for {@link openSession}. A rejected
- * password is never sent again, so the account is not locked. If the directory is unreachable, the session tries again later.
+ * Returns the LDAP login method for {@link openSession}, which also works with Active Directory. A rejected
+ * password is never sent again, so that the account is not locked. If the directory is unreachable, the
+ * session retries later.
  *
  * Wire: `POST /auth/{ldap}/login/{username}`. Token: none. Retried: by the session.
  */
@@ -46,8 +50,8 @@ export function ldap(options: PasswordMethodOptions): AuthMethod {
 }
 
 /**
- * Returns the login method for a user of a RADIUS server, for {@link openSession}. A rejected password is never sent
- * again. If the RADIUS server is unreachable, the session tries again later.
+ * Returns the RADIUS login method for {@link openSession}. A rejected password is never sent again. If the
+ * RADIUS server is unreachable, the session retries later.
  *
  * Wire: `POST /auth/{radius}/login/{username}`. Token: none. Retried: by the session.
  */
@@ -58,7 +62,8 @@ export function radius(options: PasswordMethodOptions): AuthMethod {
 /**
  * Returns a method that logs in with a name and a password.
  *
- * @param rejection - The server's words for a wrong password. The status is the same when the directory is unreachable.
+ * @param rejection - Matches the server's message for a wrong password. The status cannot be used, because it
+ * is the same when the directory is unreachable.
  */
 export function passwordMethod(
   type: string,
@@ -86,7 +91,7 @@ export function passwordMethod(
         return auth;
       } catch (error) {
         if (!isRejection(error, rejection, password)) throw error;
-        // The late answer to an aborted login says nothing about later ones.
+        // A late response to an aborted login must not affect later logins.
         if (!signal.aborted) refused = password;
         throw new InvalidRequestError('CREDENTIALS_REJECTED', error, undefined);
       }
@@ -97,7 +102,8 @@ export function passwordMethod(
 
 function isRejection(error: unknown, rejection: RegExp, password: Secret): error is ResponseErrorFields {
   if (!isVaultError(error) || !('errors' in error)) return false;
-  // A password such as "user" was also removed from the server's own words.
+  // Redaction also removes a password such as "user" from the server's own text, so it is put back for the
+  // match.
   const words = (error.errors as readonly string[]).join('\n');
   return rejection.test(words.replaceAll('[not shown]', () => password.reveal()));
 }

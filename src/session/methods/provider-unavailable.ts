@@ -1,8 +1,8 @@
 import { VaultError, type VaultErrorCode } from '../../core/errors.ts';
 
 /**
- * A service of a cloud has no identity for us now. It may be starting, so a session tries again. This process may also
- * run outside that cloud, so `firstOf` goes on to its next method.
+ * A cloud provider cannot supply an identity at the moment. Its service may still be starting, so a session
+ * retries. The process may also be running outside that cloud, so `firstOf` falls back to its next method.
  */
 export class ProviderUnavailable extends VaultError {
   constructor(code: VaultErrorCode, message: string) {

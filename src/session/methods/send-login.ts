@@ -15,19 +15,22 @@ export interface LoginRequest {
   /** The type of the auth method, which names the mount in the route. */
   readonly type: string;
   readonly mount: string;
-  /** For the methods that have it in the path. */
+  /** The user name, for the methods that have it in the path. */
   readonly username?: string | undefined;
   readonly body: object;
-  /** What to check after a 403, for which servers often give no reason. */
+  /** A hint on what to check after a 403, for which servers often give no reason. */
   readonly ifDenied?: string | undefined;
-  /** The refusals that this method answers with status 500, as if the server had failed. */
+  /** Matches the rejections that this auth method reports with status 500, as if the server had failed. */
   readonly refusals?: RegExp;
 }
 
 /** Sends a request without a token. */
 export const anonymous: TokenAuthority = { current: () => undefined };
 
-/** Sends one login, with its second factor if the server wants one. It is repeated only if it never reached a server. */
+/**
+ * Sends one login, with its second factor if the server requires one. It is retried only if it never reached
+ * a server.
+ */
 export async function sendLogin(context: LoginContext, request: LoginRequest): Promise<AuthInfo> {
   const { vault, signal, mfa } = context;
   const { type, body } = request;
@@ -39,7 +42,8 @@ export async function sendLogin(context: LoginContext, request: LoginRequest): P
   } catch (error) {
     if (!isVaultError(error) || !('errors' in error)) throw error;
     const refusal = await explained(context, request, error as ResponseError);
-    // Servers lock users out of these two only. The session may try other credentials of the rest at once.
+    // Among these methods, only userpass and ldap have a user lockout. For the others, the session may try
+    // new credentials at once.
     throw type === 'userpass' || type === 'ldap' ? refusal : Object.assign(refusal, { noLockout: true });
   }
   return await completeLogin(vault, describeRequest(call), auth, { signal, mfa });
@@ -59,7 +63,7 @@ async function explained(
     return new InvalidRequestError('INVALID_REQUEST', error, undefined);
   }
   if (error.code !== 'PERMISSION_DENIED') return error;
-  // A read for a user who is not locked out is denied only if nothing is mounted.
+  // A GET of the login path, for a user who is not locked out, is denied only if nothing is mounted there.
   const probe = callOf('GET', { ...request, username: request.username && 'mount-check' }, signal);
   const answer = await vault.send({ ...probe, repeat: 'never' }).catch((why: unknown) => why);
   if (isVaultError(answer, 'PERMISSION_DENIED')) return new AuthMountMissingError(error);

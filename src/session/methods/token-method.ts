@@ -7,11 +7,11 @@ import { type AuthMethod, refusedAlready } from './auth-method.ts';
 import { type Credential, readyCredential } from './credential-source.ts';
 
 /**
- * Returns the login method for a token that somebody else made, for {@link openSession}. The token is a string, a
- * function, or a source such as `tokenFile` of `./node`, which reads the file that an agent writes.
+ * Returns a login method for {@link openSession} that uses an existing token. The token is a string, a
+ * function, or a source such as `tokenFile` from `./node`, which reads the file that an agent writes.
  *
- * The session looks the token up once, which spends one of its uses if they are limited, and renews it if possible. It
- * replaces the token only if the source returns another one, and does not revoke it when it closes.
+ * The session looks the token up once, which consumes one use of a token with limited uses, and renews it if
+ * possible. It replaces the token only if the source returns another one, and does not revoke it on close.
  *
  * @example
  * ```ts
@@ -31,7 +31,7 @@ export function tokenMethod(token: Credential): AuthMethod {
     name: 'token',
     async login({ vault, signal, reason }) {
       if (reason === 'asked') refused = undefined;
-      // A request may be using its last use. A lookup would spend that.
+      // A request in flight may need the last use of this token, which a lookup would consume.
       if (reason === 'uses') refused = last;
       const secret = await source.read({ vault, signal, refused: refused !== undefined });
       const client_token = secret.reveal();
@@ -59,7 +59,7 @@ export function tokenMethod(token: Credential): AuthMethod {
         };
       } catch (error) {
         if (!isVaultError(error, 'PERMISSION_DENIED')) throw error;
-        // If a policy denies the lookup, the token is alive. When it expires is not known.
+        // If a policy denies the lookup, the token is valid, but its expiry is unknown.
         if (!isDeadTokenError(error)) {
           return { client_token, given: true, lease_duration: 0, renewable: false };
         }

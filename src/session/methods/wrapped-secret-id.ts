@@ -12,19 +12,19 @@ import {
 export interface WrappedSecretIdOptions {
   /** The wrapping token, or a source for it, such as `secretIdFile` of `./node`. */
   readonly wrappingToken: Credential;
-  /** The name of the role that the secret_id was made for. */
+  /** The name of the role that the secret_id was created for. */
   readonly role: string;
   /** The path below `auth/` where AppRole is mounted. Default `approle`. */
   readonly mount?: string | undefined;
 }
 
 /**
- * Returns a source for a secret_id that was delivered in a wrapping token, for {@link appRole}. The token is unwrapped
- * once, and the secret_id stays in memory for later logins. Another token is unwrapped only after the server rejected
- * the secret_id.
+ * Returns a source for a secret_id that was delivered in a wrapping token, for {@link appRole}. The token is
+ * unwrapped once, and the secret_id stays in memory for later logins. Another token is unwrapped only after
+ * the server rejected the secret_id.
  *
- * Before it unwraps the token, it asks the server where the token was made. That must be this role's own `secret-id`
- * endpoint. If somebody unwrapped the secret_id and wrapped it again, it is another path.
+ * Before it unwraps the token, it looks up the token's creation path, which must be the `secret-id` endpoint
+ * of this role. The path differs if somebody unwrapped the secret_id and wrapped it again.
  *
  * @example
  * ```ts
@@ -37,9 +37,9 @@ export interface WrappedSecretIdOptions {
  * const session = await openSession(vault, appRole({ roleId: 'my-role-id', secretId }));
  * ```
  *
- * Its `read` throws {@link CredentialsError} with one of two codes. `WRAP_TAMPERED`: the token was made elsewhere. Treat
- * the secret_id as stolen, and destroy it by its accessor. `WRAPPING_TOKEN_INVALID`: the token has expired or was used
- * before, perhaps by somebody else.
+ * Its `read` throws {@link CredentialsError} with one of two codes. `WRAP_TAMPERED` means that the token was
+ * created elsewhere: treat the secret_id as stolen, and destroy it by its accessor. `WRAPPING_TOKEN_INVALID`
+ * means that the token has expired or was used before, perhaps by somebody else.
  */
 export function wrappedSecretId(options: WrappedSecretIdOptions): CredentialSource {
   const { role, mount = 'approle' } = options;
@@ -54,7 +54,8 @@ export function wrappedSecretId(options: WrappedSecretIdOptions): CredentialSour
   return {
     async read(context) {
       if (opened !== undefined && !context.refused) return opened;
-      // One at a time, and not aborted together with a login, because the server answers only once.
+      // A token can be unwrapped only once, so callers share one attempt, and an aborted login does not abort
+      // the unwrap request.
       opening ??= open(context).finally(() => {
         opening = undefined;
       });
@@ -87,7 +88,8 @@ export function wrappedSecretId(options: WrappedSecretIdOptions): CredentialSour
         usedUp = wrappingToken;
         throw tampered(`was made at ${String(path)}, not at auth/${mount}/role/${role}/secret-id`, remedy);
       }
-      usedUp = wrappingToken; // from here on it may be used, unless the request was never sent
+      // From here on the token may have been consumed, unless the request is never sent.
+      usedUp = wrappingToken;
       const authority = { current: () => token };
       const unwrapped = await vault.send({
         route: 'POST /sys/wrapping/unwrap',
@@ -99,7 +101,8 @@ export function wrappedSecretId(options: WrappedSecretIdOptions): CredentialSour
       opened = new Secret(id);
       return opened;
     } catch (error) {
-      // After an election the token is hardly ever used up, and the lookup of the next login finds out.
+      // A request that fails during an election has rarely consumed the token. If it has, the lookup of the
+      // next login detects that.
       if (isVaultError(error) && (Object(error).unsent === true || isOfBusyCluster(error)))
         usedUp = undefined;
       if (!isVaultError(error, 'WRAPPING_TOKEN_INVALID') || error instanceof CredentialsError) throw error;
@@ -116,7 +119,7 @@ function isOfBusyCluster({ code }: VaultError): boolean {
   return code === 'NO_ACTIVE_NODE' || code === 'RATE_LIMITED' || code === 'SEALED';
 }
 
-/** Mounts are case-sensitive, the names of roles are not. */
+/** Compares a creation path with that of the role. Mounts are case-sensitive, but role names are not. */
 function madeByRole(path: unknown, mount: string, role: string): boolean {
   if (typeof path !== 'string') return false;
   const before = `auth/${mount}/role/`;
