@@ -34,7 +34,7 @@ export function lifetimeOf(
   const { lease_duration, renewable } = answer;
   const seconds = typeof lease_duration === 'bigint' ? Number(lease_duration) : lease_duration;
   if (typeof seconds !== 'number' || !Number.isFinite(seconds) || seconds < 0) {
-    throw new VaultError('PROTOCOL', `${where}: the answer has no lease_duration of 0 or more seconds`);
+    throw new VaultError('PROTOCOL', `${where}: the response has no lease_duration of 0 or more seconds`);
   }
   return { sentMs, ttlMs: seconds * 1000, renewable: renewable === true };
 }

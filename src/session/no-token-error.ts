@@ -39,5 +39,7 @@ export function noTokenError(
  * Returns the message of an error of this package. Other errors may contain secrets, so theirs is not shown.
  */
 export function messageOf(error: unknown): string {
-  return isVaultError(error) ? error.message : 'the login method threw an error of its own';
+  return isVaultError(error)
+    ? error.message
+    : 'the login method threw an error; its message is withheld because it may contain a secret';
 }

@@ -244,7 +244,7 @@ describeOnServers('a session on one node', flavor => {
     const secretId = wrappedSecretId({ wrappingToken: wrap.token, role: name });
     await expect(openSession(server.client(), appRole({ roleId, secretId }))).rejects.toMatchObject({
       code: 'WRAP_TAMPERED',
-      message: expect.stringContaining('was made at sys/wrapping/wrap'),
+      message: expect.stringContaining('was created at sys/wrapping/wrap'),
     });
     // It was looked at, not opened.
     const other = await server.root.sys.wrapping.unwrap<{ secret_id: string }>(wrap.token);

@@ -54,7 +54,7 @@ export async function certificate(
     if (await waitAtMost(openWithinMs, first, { clock: vault.clock })) return live;
     throw (
       last ??
-      new VaultError('TIMEOUT', `certificate: no answer within ${openWithinMs} ms`, { retryable: true })
+      new VaultError('TIMEOUT', `certificate: no response within ${openWithinMs} ms`, { retryable: true })
     );
   } catch (error) {
     live.close();

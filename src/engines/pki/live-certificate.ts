@@ -131,7 +131,7 @@ export class LiveCertificate implements CertificateHandle {
     } finally {
       left.abort();
     }
-    const message = `certificate: no valid one within ${timeoutMs} ms${cause ? `; ${cause.message}` : ''}`;
+    const message = `certificate: no valid certificate within ${timeoutMs} ms${cause ? `; ${cause.message}` : ''}`;
     throw new VaultError('TIMEOUT', message, { retryable: true, cause });
   }
 
@@ -211,7 +211,7 @@ export class LiveCertificate implements CertificateHandle {
         this.#failed(
           new VaultError(
             'TIMEOUT',
-            `${describeRequest(this.#call)}: no answer within ${this.#config.operationMs} ms`,
+            `${describeRequest(this.#call)}: no response within ${this.#config.operationMs} ms`,
             {
               retryable: true,
             },
@@ -241,7 +241,7 @@ export class LiveCertificate implements CertificateHandle {
       if (signal.aborted) return;
       const error = isVaultError(cause)
         ? cause
-        : new VaultError('PROTOCOL', `${describeRequest(this.#call)}: the answer is not a certificate`, {
+        : new VaultError('PROTOCOL', `${describeRequest(this.#call)}: the response is not a certificate`, {
             cause,
           });
       this.#step({ type: 'loginFailed', work, failure: classify(error) });
@@ -314,5 +314,8 @@ function warn(): void {
 }
 
 function closedError(): VaultError {
-  return new VaultError('SESSION_CLOSED', 'certificate: it was closed, or its session was');
+  return new VaultError(
+    'SESSION_CLOSED',
+    'certificate: the handle or its session is closed; call certificate() again',
+  );
 }

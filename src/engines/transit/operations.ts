@@ -22,7 +22,7 @@ function text(result: unknown): string {
   if (typeof result === 'string') return result;
   throw new VaultError(
     'PROTOCOL',
-    'transit: the answer lacks a result; is there another service at this address?',
+    'transit: the response has no result; is there another service at this address?',
   );
 }
 

@@ -53,6 +53,6 @@ async function sendWhole(
   if (others.length < accepted.length) return await sendWhole(endpoints, call, items, others);
   throw new VaultError(
     'PROTOCOL',
-    `${endpoints.describe(call.route, call.params)}: the answer does not have one result for each of ${items.length} items`,
+    `${endpoints.describe(call.route, call.params)}: the response does not have one result for each of ${items.length} items`,
   );
 }

@@ -52,7 +52,10 @@ function secretReader(
   if (!/^[^/]+(?:\/[^/]+)+$/.test(secret)) throw notASecret(where);
   checkOptions(given, { rejects: ['version', 'wrapTtl'] });
   if (Object(given).fallback !== undefined)
-    throw new InvalidInputError(`${where}.fallback`, 'must be beside "from", as one for all secrets');
+    throw new InvalidInputError(
+      `${where}.fallback`,
+      'must be passed next to "from"; one fallback stands in for all secrets',
+    );
   buildPath(parseRoute(route), { from: secret }, undefined);
   let changes: SecretChanges | undefined;
   return async onMountFound => {

@@ -219,7 +219,7 @@ export class LiveLease<Data> implements RenewingLease<Data> {
       case 'timedOut':
         this.#failed(
           effect.kind === 'login' ? 'issue-failed' : 'renewal-failed',
-          new VaultError('TIMEOUT', `${this.#name}: no answer within ${this.#host.config.operationMs} ms`),
+          new VaultError('TIMEOUT', `${this.#name}: no response within ${this.#host.config.operationMs} ms`),
           'TIMEOUT',
         );
         break;
@@ -336,12 +336,15 @@ export class LiveLease<Data> implements RenewingLease<Data> {
 
   #newLeaseId(leaseId: unknown, data: Data): string {
     if (typeof leaseId !== 'string' || leaseId === '') {
-      throw new VaultError('PROTOCOL', `${this.#name}: the answer has no lease; this secret does not expire`);
+      throw new VaultError(
+        'PROTOCOL',
+        `${this.#name}: the response has no lease; this secret does not expire`,
+      );
     }
     if (!this.#issued?.has(leaseId, data)) return leaseId;
     throw new VaultError(
       'PROTOCOL',
-      `${this.#name}: the answer repeats an earlier lease, as a cache does; pass the argument of "issue" on to its request`,
+      `${this.#name}: the response contains an earlier lease, probably from a cache; pass the argument of "issue" on to its request`,
     );
   }
 

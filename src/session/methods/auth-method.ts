@@ -95,8 +95,8 @@ export interface GrantedToken extends Partial<AuthInfo> {
 export function refusedAlready(what: string, constant: boolean): CredentialsError {
   const message = `${what} was rejected by the server, ${
     constant
-      ? 'and it is a fixed value; pass a function or a file to allow for another'
-      : 'and its source still returns the same'
+      ? 'and it is a fixed value; pass a function or a file so that it can change'
+      : 'and its source still returns the same value'
   }`;
   return new CredentialsError(message, { remedy: constant ? 'none' : 'ask-again' });
 }

@@ -36,7 +36,7 @@ export function tokenMethod(token: Credential): AuthMethod {
       const secret = await source.read({ vault, signal, refused: refused !== undefined });
       const client_token = secret.reveal();
       if (refused?.reveal() === client_token) {
-        throw refusedAlready('token: this one has no uses left, or', source.constant);
+        throw refusedAlready('token: the token has no uses left or', source.constant);
       }
       const route = 'GET /auth/token/lookup-self';
       try {

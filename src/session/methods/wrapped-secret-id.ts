@@ -69,10 +69,13 @@ export function wrappedSecretId(options: WrappedSecretIdOptions): CredentialSour
     const wrappingToken = await source.read(context);
     if (usedUp?.reveal() === wrappingToken.reveal()) {
       if (opened !== undefined) return opened;
-      throw new CredentialsError('wrapped secret_id: this wrapping token was used already; make a new one', {
-        code: 'WRAPPING_TOKEN_INVALID',
-        remedy,
-      });
+      throw new CredentialsError(
+        'wrapped secret_id: this wrapping token was used already; create a new one',
+        {
+          code: 'WRAPPING_TOKEN_INVALID',
+          remedy,
+        },
+      );
     }
     const { vault, signal } = context;
     const token = wrappingToken.reveal();
@@ -86,7 +89,7 @@ export function wrappedSecretId(options: WrappedSecretIdOptions): CredentialSour
       const path = (made.body as { data?: { creation_path?: unknown } } | undefined)?.data?.creation_path;
       if (!madeByRole(path, mount, role)) {
         usedUp = wrappingToken;
-        throw tampered(`was made at ${String(path)}, not at auth/${mount}/role/${role}/secret-id`, remedy);
+        throw tampered(`was created at ${String(path)}, not at auth/${mount}/role/${role}/secret-id`, remedy);
       }
       // From here on the token may have been consumed, unless the request is never sent.
       usedUp = wrappingToken;
