@@ -3,7 +3,15 @@ import type { PendingApproval } from '../../http/errors/approval-pending.ts';
 import type { RenewalConfig } from '../../renewal/config.ts';
 import type { TokenTie } from '../../renewal/token-follower.ts';
 import type { LeaseClient, LeaseEvent, LeaseIssue } from './lease.ts';
-import type { LiveLease } from './live-lease.ts';
+
+/** What a `LeaseSet` needs from each of its leases. */
+export interface HostedLease {
+  wake(): void;
+  followToken(): void;
+  stop(): void;
+  revokeLeft(signal?: AbortSignal): Promise<boolean>;
+  release(): void;
+}
 
 /** What a lease needs from the `LeaseSet` that it belongs to. */
 export interface LeaseHost {
@@ -18,8 +26,8 @@ export interface LeaseHost {
   /** Returns a binding to the token that `issue` is about to use. */
   tie(issue: LeaseIssue<unknown>): TokenTie;
   /** Calls `wake` of the lease at this time. */
-  plan(lease: LiveLease<unknown>, wakeMs: number): void;
-  remove(lease: LiveLease<unknown>): void;
+  plan(lease: HostedLease, wakeMs: number): void;
+  remove(lease: HostedLease): void;
   revoke(leaseId: string, signal: AbortSignal | undefined): Promise<void>;
   /** Runs `work` as soon as the concurrency limit allows. */
   run(work: () => Promise<void>): void;

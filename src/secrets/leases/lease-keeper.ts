@@ -11,9 +11,8 @@ import { never } from '../../renewal/state.ts';
 import { noTie, TokenFollower, type TokenTie } from '../../renewal/token-follower.ts';
 import { DueQueue } from './due-queue.ts';
 import type { LeaseClient, LeaseEvent, LeaseHolder, LeaseIssue } from './lease.ts';
-import type { LeaseFailure, LeaseHost } from './lease-host.ts';
+import type { HostedLease, LeaseFailure, LeaseHost } from './lease-host.ts';
 import { revokeLease } from './lease-requests.ts';
-import type { LiveLease } from './live-lease.ts';
 
 export interface LeaseKeeperOptions {
   readonly concurrency: number;
@@ -27,14 +26,14 @@ export class LeaseKeeper implements LeaseHost {
   readonly vault: LeaseClient;
   readonly config: RenewalConfig;
   readonly revokeAfterMs: number;
-  readonly leases: Set<LiveLease<unknown>> = new Set();
+  readonly leases: Set<HostedLease> = new Set();
   readonly feed: EventFeed<LeaseEvent> = new EventFeed();
   readonly #clock: Clock;
   readonly #holder: LeaseHolder | undefined;
   readonly #followers = new Map<LeaseHolder, TokenFollower>();
   readonly #time: ElapsedTime;
   readonly #concurrency: number;
-  readonly #due = new DueQueue<LiveLease<unknown>>();
+  readonly #due = new DueQueue<HostedLease>();
   readonly #waiting: (() => Promise<void>)[] = [];
   readonly #stops: (() => void)[] = [];
   /** Aborts the revocations while the set is closing. */
@@ -112,7 +111,7 @@ export class LeaseKeeper implements LeaseHost {
    * Revokes the leases, and gives up if none could be revoked for a while. The server is then unreachable,
    * and the leases expire by themselves.
    */
-  async #revokeAll(queue: LiveLease<unknown>[]): Promise<void> {
+  async #revokeAll(queue: HostedLease[]): Promise<void> {
     const silence = this.#giveUp;
     const wait = (): (() => void) => this.#clock.schedule(longestSilenceMs, () => silence.abort());
     let cancel = wait();
@@ -155,13 +154,13 @@ export class LeaseKeeper implements LeaseHost {
     return session === undefined ? noTie : (this.#followers.get(session) ?? this.#follow(session)).tie();
   }
 
-  plan(lease: LiveLease<unknown>, wakeMs: number): void {
+  plan(lease: HostedLease, wakeMs: number): void {
     if (this.#closed) return;
     this.#due.set(lease, wakeMs);
     this.#arm();
   }
 
-  remove(lease: LiveLease<unknown>): void {
+  remove(lease: HostedLease): void {
     this.leases.delete(lease);
     this.#due.delete(lease);
     this.#arm();

@@ -103,7 +103,7 @@ export class LeaseSet implements AsyncDisposable {
       await lease.revoke();
       throw closedError();
     }
-    this.#keeper.leases.add(lease as LiveLease<unknown>);
+    this.#keeper.leases.add(lease);
     // The token may have changed during the request.
     lease.followToken();
     try {

@@ -9,7 +9,7 @@ import { type Grant, initialRenewal, never, type RenewalState, stuck } from '../
 import { step } from '../../renewal/step.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { LeaseIssue, RenewingLease } from './lease.ts';
-import type { LeaseHost } from './lease-host.ts';
+import type { HostedLease, LeaseHost } from './lease-host.ts';
 import { hasEnded, isDeadLeaseError, leaseGrant, renewLease } from './lease-requests.ts';
 import { type LeaseVersion, LeaseVersions } from './lease-versions.ts';
 
@@ -17,7 +17,7 @@ import { type LeaseVersion, LeaseVersions } from './lease-versions.ts';
  * One lease. It runs the state machine of `renewal/` as a session does, with a "login" issuing new
  * credentials.
  */
-export class LiveLease<Data> implements RenewingLease<Data> {
+export class LiveLease<Data> implements RenewingLease<Data>, HostedLease {
   readonly #host: LeaseHost;
   readonly #name: string;
   readonly #issue: LeaseIssue<Data>;
@@ -112,7 +112,7 @@ export class LiveLease<Data> implements RenewingLease<Data> {
 
   async revoke(): Promise<void> {
     this.stop();
-    this.#host.remove(this as LiveLease<unknown>);
+    this.#host.remove(this);
     await this.revokeLeft();
     this.release();
   }
@@ -194,7 +194,7 @@ export class LiveLease<Data> implements RenewingLease<Data> {
     this.#state = state;
     for (const effect of effects) this.#carryOut(effect, arrived);
     if (this.#issued === undefined || this.#ended) return;
-    host.plan(this as LiveLease<unknown>, Math.min(this.#state.wakeMs, this.#tokenEndsMs));
+    host.plan(this, Math.min(this.#state.wakeMs, this.#tokenEndsMs));
     this.#wakeWaiting();
   }
 
