@@ -315,7 +315,11 @@ describe('the renewal state machine', () => {
     run.at(hour * 0.7, { type: 'loginFailed', work: 2, failure });
     expect(run.state.condition).toBe('degraded');
     expect(kinds(run.at(hour, type === 'tick' ? { type } : { type, serial: 1 }))).not.toContain('login');
-    expect(run.state).toMatchObject({ token: undefined, work: undefined, trouble: failure });
+    expect(run.state).toMatchObject({
+      token: undefined,
+      work: undefined,
+      trouble: failure,
+    } satisfies Partial<RenewalState>);
     expect(run.state.wakeMs).toBe(Number.POSITIVE_INFINITY);
     expect(kinds(run.at(2 * hour, { type: 'wanted' }, { waiting: true }))).toEqual(['refuseCallers']);
     expect(kinds(run.at(3 * hour, { type: 'changed' }))).toEqual(['login']);
@@ -336,13 +340,21 @@ describe('the renewal state machine', () => {
     // Past the time at which a login would be tried instead.
     expect(kinds(run.at(hour * 0.95, { type: 'tick' }))).toEqual(['renew']);
     run.at(hour * 0.95, { type: 'renewDone', work: 4, grant: granted(hour * 0.95, { ttlMs: hour / 2 }) });
-    expect(run.state).toMatchObject({ condition: 'degraded', trouble: failure, refused: true });
+    expect(run.state).toMatchObject({
+      condition: 'degraded',
+      trouble: failure,
+      refused: true,
+    } satisfies Partial<RenewalState>);
     // The renewal gave less: a login would be next.
     expect(run.state.wakeMs).toBe(hour * 1.45);
     expect(kinds(run.at(hour * 1.45, { type: 'tick' }))).toEqual(['retire', 'expired']);
     expect(kinds(run.at(hour * 2, { type: 'ask' }))).toEqual(['login']);
     run.at(hour * 2, { type: 'loginDone', work: 5, grant: granted(hour * 2) });
-    expect(run.state).toMatchObject({ condition: 'fresh', refused: false, trouble: undefined });
+    expect(run.state).toMatchObject({
+      condition: 'fresh',
+      refused: false,
+      trouble: undefined,
+    } satisfies Partial<RenewalState>);
   });
 
   it.each(['transient', 'rejected', 'denied', 'hopeless'] as const)(
