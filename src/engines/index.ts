@@ -1,7 +1,4 @@
-/**
- * Secrets engines and less common `sys/` APIs. Each is a separate function, so that a bundle contains only
- * those that it calls.
- */
+/** Secrets engines and less common `sys/` APIs, one function each, so that bundlers drop unused ones. */
 
 export {
   type BackgroundWorkOptions,

@@ -1,6 +1,4 @@
-/**
- * X.509 certificates from a PKI engine, issued once or renewed automatically. Independent of TLS and files.
- */
+/** X.509 certificates from a PKI engine, issued once or kept renewed. Independent of TLS and files. */
 export { certificate } from './certificate.ts';
 export type {
   CertificateEvent,
