@@ -1,7 +1,7 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { type AuditSpec, enableAudit } from '../server/enable-audit.ts';
 import { Refusal } from '../wire/refusal.ts';
-import type { FakeNode } from './fake-node.ts';
+import type { FakeNode } from './world.ts';
 
 /** Applies the audit devices of the configuration when a node becomes active. */
 export function applyDeclaredAudit(node: FakeNode): void {

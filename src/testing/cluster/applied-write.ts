@@ -1,4 +1,4 @@
-import type { FakeNode } from './fake-node.ts';
+import type { FakeNode } from './world.ts';
 
 /**
  * The last write that a node has applied. A standby lacks the newest change until the next write or heartbeat. If it

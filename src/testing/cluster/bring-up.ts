@@ -1,8 +1,8 @@
 import type { SealConfig } from '../storage/barrier.ts';
-import type { FakeNode } from './fake-node.ts';
 import { type Initialized, initialize } from './initialize.ts';
 import { finishJoin, join } from './join.ts';
 import { unsealWith } from './unseal.ts';
+import type { FakeNode } from './world.ts';
 
 /** Initializes the first node, then joins and unseals the others and makes them voters, without waiting for anything. */
 export function bringUp(first: FakeNode, others: readonly FakeNode[], config: SealConfig): Initialized {

@@ -1,6 +1,6 @@
 import type { WireRequest, WireResponse } from '../wire/message.ts';
 import { emptyReply, errorsReply } from '../wire/reply.ts';
-import type { FakeNode } from './fake-node.ts';
+import type { FakeNode } from './world.ts';
 
 export type CorsConfig = {
   readonly allowed_origins: readonly string[];

@@ -1,10 +1,9 @@
-import type { FakeNode } from './fake-node.ts';
 import { reloadNamespaces } from './namespace-seals.ts';
 import { electable, voting } from './quorum.ts';
 import type { RaftGroup } from './raft-group.ts';
 import { keyringOf } from './reload-keys.ts';
 import { statusChanged } from './status-changed.ts';
-import type { World } from './world.ts';
+import type { FakeNode, World } from './world.ts';
 
 /** Holds an election. `forced` names the winner, if it can win. */
 export function elect(world: World, group: RaftGroup, atMs: number, forced?: string): void {

@@ -2,9 +2,9 @@ import { setUpBuiltIns } from '../server/built-ins.ts';
 import { PolicyStore } from '../server/policy-store.ts';
 import { TokenStore } from '../server/token-store.ts';
 import { initializeBarrier, type SealConfig } from '../storage/barrier.ts';
-import type { FakeNode } from './fake-node.ts';
 import { kmsKey } from './kms.ts';
 import { RaftGroup } from './raft-group.ts';
+import type { FakeNode } from './world.ts';
 
 export interface Initialized {
   readonly shares: readonly Uint8Array[];

@@ -1,11 +1,11 @@
 import { sealConfig, sealType } from '../storage/barrier.ts';
 import { Refusal, refuse } from '../wire/refusal.ts';
-import type { FakeNode } from './fake-node.ts';
 import { sameBytes } from './key-ceremony.ts';
 import { kmsKey } from './kms.ts';
 import type { PendingJoin } from './node-state.ts';
 import { hasQuorum } from './quorum.ts';
 import { statusChanged } from './status-changed.ts';
+import type { FakeNode } from './world.ts';
 
 export interface JoinAsked {
   readonly leader: string;

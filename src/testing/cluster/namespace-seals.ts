@@ -11,23 +11,9 @@ import {
 } from '../storage/barrier.ts';
 import type { JsonObject } from '../wire/json.ts';
 import { refuse } from '../wire/refusal.ts';
-import type { FakeNode } from './fake-node.ts';
 import { sameBytes } from './key-ceremony.ts';
-
-/**
- * The seal of a namespace on one node. The active node opens it with the namespace's own shares, and standbys get the
- * key from it. Each keeps it open until the server is sealed.
- */
-export interface NamespaceSeal {
-  readonly parts: readonly Uint8Array[];
-  readonly nonce: string;
-  readonly unsealKey: Uint8Array | undefined;
-  readonly wasOpen: boolean;
-  /** From when on standbys get its key. */
-  readonly sharedMs?: number;
-  /** A namespace without its own seal was sealed anyway: its mounts are gone until they are loaded again. */
-  readonly unloaded: boolean;
-}
+import type { NamespaceSeal } from './node-state.ts';
+import type { FakeNode } from './world.ts';
 
 const closed: NamespaceSeal = {
   parts: [],

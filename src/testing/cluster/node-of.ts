@@ -1,6 +1,6 @@
 import type { Call } from '../endpoint/engine.ts';
 import type { ServerCore } from '../server/server-core.ts';
-import type { FakeNode } from './fake-node.ts';
+import type { FakeNode } from './world.ts';
 
 /** The server that answers a call. Only `sys/` endpoints may use it. */
 export function nodeOf(call: Pick<Call, 'node'>): FakeNode {

@@ -3,7 +3,21 @@ import type { FakeFlavor } from '../wire/flavor.ts';
 import type { Json } from '../wire/json.ts';
 import type { GenerateRootAttempt, RekeyAttempt } from './key-ceremony.ts';
 import { type FakeSeal, shamir } from './kms.ts';
-import type { NamespaceSeal } from './namespace-seals.ts';
+
+/**
+ * The seal of a namespace on one node. The active node opens it with the namespace's own shares, and standbys get the
+ * key from it. Each keeps it open until the server is sealed.
+ */
+export interface NamespaceSeal {
+  readonly parts: readonly Uint8Array[];
+  readonly nonce: string;
+  readonly unsealKey: Uint8Array | undefined;
+  readonly wasOpen: boolean;
+  /** From when on standbys get its key. */
+  readonly sharedMs?: number;
+  /** A namespace without its own seal was sealed anyway: its mounts are gone until they are loaded again. */
+  readonly unloaded: boolean;
+}
 
 /** What belongs to one node: its process, its seal, its view of the cluster. Plain data. */
 export interface NodeState {

@@ -1,6 +1,6 @@
 import type { WireRequest, WireResponse } from '../wire/message.ts';
 import { errorsReply, redirectReply } from '../wire/reply.ts';
-import type { FakeNode } from './fake-node.ts';
+import type { FakeNode } from './world.ts';
 
 /** Serves a request on the active node: here, forwarded, or by a redirect. */
 export function onActive(

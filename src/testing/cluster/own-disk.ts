@@ -1,8 +1,7 @@
 import { type Readable, records } from '../storage/barrier.ts';
 import type { Json } from '../wire/json.ts';
-import type { FakeNode } from './fake-node.ts';
 import type { RaftGroup } from './raft-group.ts';
-import type { World } from './world.ts';
+import type { FakeNode, World } from './world.ts';
 
 /** Call it before a cluster's keys change: members that get no writes keep the present ones on their disks. */
 export function leaveBehind(world: World, group: RaftGroup): void {

@@ -1,7 +1,6 @@
-import type { FakeNode } from './fake-node.ts';
 import type { RaftGroup } from './raft-group.ts';
 import { canLead } from './versions.ts';
-import type { World } from './world.ts';
+import type { FakeNode, World } from './world.ts';
 
 /** Whether a node takes part in raft: running, unsealed, and in the configuration. */
 function takesPart(group: RaftGroup, node: FakeNode): boolean {

@@ -7,10 +7,10 @@ import {
   openRootKey,
   type UnsealKeyCopy,
 } from '../storage/barrier.ts';
-import type { FakeNode } from './fake-node.ts';
 import { ownDisk } from './own-disk.ts';
 import { endMigration } from './seal-migration.ts';
 import { copiesOfKeys } from './snapshot-entries.ts';
+import type { FakeNode } from './world.ts';
 
 /**
  * An unsealed node reads the keys of a storage that has changed under it. Returns false if it cannot.

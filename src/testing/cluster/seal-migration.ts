@@ -1,7 +1,7 @@
 import { putRecoveryKey, putRootKey, putSealConfig, sealConfig, sealType } from '../storage/barrier.ts';
-import type { FakeNode } from './fake-node.ts';
 import { kmsKey } from './kms.ts';
 import { leaveBehind, ownDisk } from './own-disk.ts';
+import type { FakeNode } from './world.ts';
 
 /** Whether a server starts: data of an auto-unseal needs that seal in the configuration, enabled or disabled. */
 export function canStart(node: FakeNode): boolean {

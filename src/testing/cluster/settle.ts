@@ -2,7 +2,6 @@ import { openRootKey, sealConfig } from '../storage/barrier.ts';
 import { appliedWrite } from './applied-write.ts';
 import { duePeerChange } from './autopilot.ts';
 import { elect, startActive } from './election.ts';
-import type { FakeNode } from './fake-node.ts';
 import { tryRetryJoin } from './join.ts';
 import { shareNamespaceKeys } from './namespace-seals.ts';
 import { absentMembers, leaveBehind } from './own-disk.ts';
@@ -15,7 +14,7 @@ import { keepingStandbyMemory } from './stale-memory.ts';
 import { statusChanged } from './status-changed.ts';
 import { unsealWith } from './unseal.ts';
 import { canLead, upgradeData } from './versions.ts';
-import type { World } from './world.ts';
+import type { FakeNode, World } from './world.ts';
 
 interface Due {
   readonly atMs: number;

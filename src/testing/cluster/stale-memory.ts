@@ -1,7 +1,7 @@
 import type { Store } from '../storage/store.ts';
 import type { Json } from '../wire/json.ts';
-import type { FakeNode } from './fake-node.ts';
 import { hasStandbyReads } from './standby-reads.ts';
+import type { FakeNode } from './world.ts';
 
 const mounts = /^(ns\/[^/]+\/)?core\/mounts\//;
 /** A server loads a policy on first use, so it does find one that it has never seen. */

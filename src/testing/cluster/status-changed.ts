@@ -1,9 +1,8 @@
 import { appliedWrite } from './applied-write.ts';
-import type { FakeNode } from './fake-node.ts';
 import { electable, hasQuorum } from './quorum.ts';
 import type { RaftGroup } from './raft-group.ts';
 import { catchUp, catchUpWithRotation } from './reload-keys.ts';
-import type { World } from './world.ts';
+import type { FakeNode, World } from './world.ts';
 
 /** Works out who is active after a node came, went, or was cut off. */
 export function statusChanged(world: World, atMs: number = world.clock.now()): void {

@@ -1,13 +1,13 @@
 import { combineParts, isRecoveryKey, openRootKey } from '../storage/barrier.ts';
 import { wrongRecoveryKey } from '../storage/open-by-shares.ts';
 import { refuse } from '../wire/refusal.ts';
-import type { FakeNode } from './fake-node.ts';
 import { finishJoin } from './join.ts';
 import { sameBytes } from './key-ceremony.ts';
 import { ownDisk } from './own-disk.ts';
 import { kmsKeyOfData } from './seal-migration.ts';
 import { openSealedEntries } from './snapshot-entries.ts';
 import { statusChanged } from './status-changed.ts';
+import type { FakeNode } from './world.ts';
 
 /** Takes one share of the unseal key. At the threshold, the node is unsealed, or the server's refusal is thrown. */
 export function addUnsealPart(node: FakeNode, part: Uint8Array): void {

@@ -1,8 +1,8 @@
 import type { Mount } from '../records/mount.ts';
 import { setUpBuiltIns } from '../server/built-ins.ts';
-import type { FakeNode } from './fake-node.ts';
 import { hasStandbyReads } from './standby-reads.ts';
 import { addVersion, hasBeenActive } from './version-history.ts';
+import type { FakeNode } from './world.ts';
 
 /** The first active node of a version notes it, and adds what that version comes with. */
 export function upgradeData({ core, facts }: FakeNode): void {

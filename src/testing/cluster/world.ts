@@ -7,8 +7,9 @@ import type { Random } from '../controls/seeded-random.ts';
 import type { Engine } from '../endpoint/engine.ts';
 import type { AuditLine } from '../server/audit-broker.ts';
 import type { EngineCatalog } from '../server/engine-catalog.ts';
-import type { Facts } from '../wire/flavor.ts';
-import type { FakeNode } from './fake-node.ts';
+import type { ServerCore } from '../server/server-core.ts';
+import type { Facts, FakeFlavor } from '../wire/flavor.ts';
+import type { NodeState } from './node-state.ts';
 import type { RaftGroup } from './raft-group.ts';
 
 /**
@@ -146,6 +147,54 @@ export interface World {
   onEvent(event: WorldEvent): void;
   /** Whether `buggify` makes this go wrong now. */
   buggifies(site: BuggifySite): boolean;
+}
+
+/** One server process with its data directory: what it holds in memory, and which nodes it reaches. */
+export interface FakeNode {
+  readonly id: string;
+  /** Its `api_addr`, which changes when it listens on a port. */
+  url: string;
+  /** The `host:port` of the cluster port. */
+  readonly clusterAddress: string;
+  readonly world: World;
+  state: NodeState;
+  /** The behaviour of the version that it runs. */
+  readonly facts: Facts;
+  readonly group: RaftGroup | undefined;
+  /** The server with its cluster's storage. */
+  readonly core: ServerCore;
+  /** The server with the data that this node has applied so far. A standby can only read it. */
+  readonly copy: ServerCore;
+  /** The paths of the audit devices that are enabled, or declared in its configuration. */
+  readonly auditDevices: readonly string[];
+  readonly initialized: boolean;
+  /** Whether it is initialized and unsealed. */
+  readonly isOpen: boolean;
+  readonly isActive: boolean;
+  /** Whether its configuration has an auto-unseal. */
+  readonly unsealsItself: boolean;
+  readonly running: boolean;
+  /** Whether requests have to be counted, because a quota or a fault limits their rate. */
+  readonly hasRateLimits: boolean;
+  reaches(other: FakeNode): boolean;
+  isConnectedTo(other: FakeNode): boolean;
+  isCloggedWith(other: FakeNode): boolean;
+  /** Returns the active node, if this node knows it and can reach it. */
+  reachableActive(): FakeNode | undefined;
+  /** Becomes active without waiting for an election. It is for servers that are created unsealed. */
+  becomeActiveNow(): void;
+  /** Applies its configuration. Called when it has become the active node. */
+  activated(): void;
+  sealNow(atMs?: number): void;
+  kill(): void;
+  pause(): void;
+  resume(): void;
+  /** Drops its caches. Called when its storage was replaced. */
+  forget(): void;
+  /** Starts the process again on the same data. It exits at once if its configuration lacks the seal of the data. */
+  restart(seals?: NodeState['configured'], flavor?: FakeFlavor): void;
+  /** Deletes the data directory and starts the process again, uninitialized. */
+  wipe(): void;
 }
 
 /** A cluster event, as returned by `trace()`. */

@@ -1,6 +1,6 @@
 import type { Agent, AgentOptions, ClientRequestArgs } from 'node:http';
 import type { Duplex } from 'node:stream';
-import type { FakeNode } from '../cluster/fake-node.ts';
+import type { FakeNode } from '../cluster/world.ts';
 import type { Harness } from '../front/harness.ts';
 import { networkError } from './fetch.ts';
 import { MemorySocket } from './memory-socket.ts';

@@ -3,7 +3,7 @@ import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import { type TlsOptions, Server as TlsServer } from 'node:tls';
 import { InvalidInputError } from '../../core/errors.ts';
-import type { FakeNode } from '../cluster/fake-node.ts';
+import type { FakeNode } from '../cluster/world.ts';
 import type { Harness } from '../front/harness.ts';
 import type { Connection } from '../http1/index.ts';
 import { serveHttp } from './serve-http.ts';

@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
 import { isVaultError } from '../../core/errors.ts';
-import type { FakeNode } from '../cluster/fake-node.ts';
+import type { FakeNode } from '../cluster/world.ts';
 import type { Exchanged, Harness } from '../front/harness.ts';
 import { type Connection, type ReadRequest, type RequestLimits, serveConnection } from '../http1/index.ts';
 import type { WireResponse } from '../wire/message.ts';

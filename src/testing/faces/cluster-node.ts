@@ -1,5 +1,5 @@
-import type { FakeNode } from '../cluster/fake-node.ts';
 import { settle } from '../cluster/settle.ts';
+import type { FakeNode } from '../cluster/world.ts';
 import { fakeFetch } from '../doors/fetch.ts';
 import type { Harness } from '../front/harness.ts';
 import type { FakeFlavor } from '../wire/flavor.ts';

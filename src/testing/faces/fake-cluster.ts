@@ -2,11 +2,11 @@ import { toBase64, toHex } from '../../core/bytes.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { bringUp } from '../cluster/bring-up.ts';
 import { elect, stepDown } from '../cluster/election.ts';
-import type { FakeNode } from '../cluster/fake-node.ts';
 import { type FakeSeal, shamir } from '../cluster/kms.ts';
 import { electable } from '../cluster/quorum.ts';
 import { settle } from '../cluster/settle.ts';
 import { statusChanged } from '../cluster/status-changed.ts';
+import type { FakeNode } from '../cluster/world.ts';
 import {
   arrayOf,
   aStep,

@@ -1,9 +1,9 @@
 import { toHex } from '../../core/bytes.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import type { FakeNode } from '../cluster/fake-node.ts';
 import { initialize } from '../cluster/initialize.ts';
 import { settle } from '../cluster/settle.ts';
 import { unsealWith } from '../cluster/unseal.ts';
+import type { FakeNode } from '../cluster/world.ts';
 import { checkMembers } from '../controls/check-argument.ts';
 import { fakeFetch } from '../doors/fetch.ts';
 import { rootNamespace } from '../server/root-namespace.ts';

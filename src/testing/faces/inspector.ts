@@ -1,6 +1,6 @@
 import { InvalidInputError } from '../../core/errors.ts';
-import type { FakeNode } from '../cluster/fake-node.ts';
 import { settle } from '../cluster/settle.ts';
+import type { FakeNode } from '../cluster/world.ts';
 import type { Harness } from '../front/harness.ts';
 import type { Operation } from '../policy/decision.ts';
 import type { Verdict } from '../policy/index.ts';

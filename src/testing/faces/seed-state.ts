@@ -1,6 +1,6 @@
 import { InvalidInputError } from '../../core/errors.ts';
-import type { FakeNode } from '../cluster/fake-node.ts';
 import { settle } from '../cluster/settle.ts';
+import type { FakeNode } from '../cluster/world.ts';
 import type { Harness } from '../front/harness.ts';
 import { serveMounted } from '../front/serve-request.ts';
 import type { Json } from '../wire/json.ts';

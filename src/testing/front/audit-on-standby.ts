@@ -1,6 +1,6 @@
 import type { AuditEvent } from '../audit/audit-event.ts';
-import type { FakeNode } from '../cluster/fake-node.ts';
 import { hasStandbyReads } from '../cluster/standby-reads.ts';
+import type { FakeNode } from '../cluster/world.ts';
 import { type Random, seededRandom } from '../controls/seeded-random.ts';
 import type { AuditRecord } from '../server/audit-broker.ts';
 import { clientToken } from '../server/read-request.ts';

@@ -1,4 +1,4 @@
-import type { FakeNode } from '../cluster/fake-node.ts';
+import type { FakeNode } from '../cluster/world.ts';
 import { asksForHelp } from '../server/read-request.ts';
 import type { WireRequest, WireResponse } from '../wire/message.ts';
 import { checkBody, mostBodyBytes } from '../wire/parse-body.ts';

@@ -1,5 +1,5 @@
 import { loseLog } from '../cluster/election.ts';
-import type { FakeNode } from '../cluster/fake-node.ts';
+import type { FakeNode } from '../cluster/world.ts';
 import { brokenFile, brokenLog, isInTable, StorageFailure } from '../server/storage-failure.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 

@@ -1,5 +1,6 @@
-import { FakeNode } from '../cluster/fake-node.ts';
+import { NodeProcess } from '../cluster/node-process.ts';
 import type { RaftGroup } from '../cluster/raft-group.ts';
+import type { FakeNode } from '../cluster/world.ts';
 import {
   type AuditedLine,
   type DeclaredAudit,
@@ -123,7 +124,7 @@ export class Harness implements World {
   }
 
   addNode(id: string, url: string): FakeNode {
-    const node = new FakeNode(this, id, url);
+    const node = new NodeProcess(this, id, url);
     this.nodes.push(node);
     this.moveTo(node, url);
     return node;

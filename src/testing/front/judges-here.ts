@@ -1,5 +1,5 @@
-import type { FakeNode } from '../cluster/fake-node.ts';
 import { hasStandbyReads } from '../cluster/standby-reads.ts';
+import type { FakeNode } from '../cluster/world.ts';
 import { namespaceTarget } from '../server/namespace-target.ts';
 import { clientToken } from '../server/read-request.ts';
 import type { WireRequest } from '../wire/message.ts';

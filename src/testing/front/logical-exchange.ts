@@ -1,4 +1,4 @@
-import type { FakeNode } from '../cluster/fake-node.ts';
+import type { FakeNode } from '../cluster/world.ts';
 import { type Random, seededRandom } from '../controls/seeded-random.ts';
 import { convertFields } from '../endpoint/convert-fields.ts';
 import type { Call } from '../endpoint/engine.ts';

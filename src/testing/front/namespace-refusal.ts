@@ -1,4 +1,4 @@
-import type { FakeNode } from '../cluster/fake-node.ts';
+import type { FakeNode } from '../cluster/world.ts';
 import { namespaceHeader, namespaceTarget } from '../server/namespace-target.ts';
 import { rootNamespace } from '../server/root-namespace.ts';
 import type { WireRequest, WireResponse } from '../wire/message.ts';

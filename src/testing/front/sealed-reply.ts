@@ -1,4 +1,4 @@
-import type { FakeNode } from '../cluster/fake-node.ts';
+import type { FakeNode } from '../cluster/world.ts';
 import { namespaceHeader } from '../server/namespace-target.ts';
 import { readRequest } from '../server/read-request.ts';
 import type { WireRequest, WireResponse } from '../wire/message.ts';

@@ -1,7 +1,6 @@
-import type { FakeNode } from '../cluster/fake-node.ts';
 import { PassOnToActive } from '../cluster/pass-on-to-active.ts';
 import { hasStandbyReads } from '../cluster/standby-reads.ts';
-import type { World } from '../cluster/world.ts';
+import type { FakeNode, World } from '../cluster/world.ts';
 import { asksForHelp, clientToken } from '../server/read-request.ts';
 import type { ServerCore } from '../server/server-core.ts';
 import type { WireRequest, WireResponse } from '../wire/message.ts';

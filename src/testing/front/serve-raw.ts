@@ -1,4 +1,4 @@
-import type { FakeNode } from '../cluster/fake-node.ts';
+import type { FakeNode } from '../cluster/world.ts';
 import { namespaceTarget } from '../server/namespace-target.ts';
 import { StorageFailure } from '../server/storage-failure.ts';
 import { rawHandler } from '../sys/raw-handlers.ts';

@@ -1,9 +1,9 @@
 import { corsVerdict } from '../cluster/cors.ts';
-import type { FakeNode } from '../cluster/fake-node.ts';
 import { onActive } from '../cluster/on-active.ts';
 import { PassOnToActive } from '../cluster/pass-on-to-active.ts';
 import { settle } from '../cluster/settle.ts';
 import { crashStandbysWithout } from '../cluster/versions.ts';
+import type { FakeNode } from '../cluster/world.ts';
 import type { Answer } from '../endpoint/answer.ts';
 import { type RouteHit, routeIndexOf } from '../endpoint/route-index.ts';
 import { checkLeaseId } from '../server/check-lease-id.ts';

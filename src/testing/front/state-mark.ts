@@ -1,9 +1,9 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import type { Batch } from '../cluster/change-log.ts';
-import type { FakeNode } from '../cluster/fake-node.ts';
 import type { NodeState } from '../cluster/node-state.ts';
 import type { GroupState, RaftGroup } from '../cluster/raft-group.ts';
 import { setBack } from '../cluster/set-back.ts';
+import type { FakeNode } from '../cluster/world.ts';
 import type { Engine } from '../endpoint/engine.ts';
 import type { StoreMark } from '../storage/store.ts';
 import type { Harness } from './harness.ts';

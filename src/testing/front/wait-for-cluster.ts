@@ -1,4 +1,4 @@
-import type { FakeNode } from '../cluster/fake-node.ts';
+import type { FakeNode } from '../cluster/world.ts';
 import type { WireRequest } from '../wire/message.ts';
 import { answersHere, asksFor307 } from './serve-on-standby.ts';
 

@@ -1,5 +1,5 @@
 import { raftIndex } from '../cluster/applied-write.ts';
-import type { FakeNode } from '../cluster/fake-node.ts';
+import type { FakeNode } from '../cluster/world.ts';
 import { asksForHelp } from '../server/read-request.ts';
 import type { WireRequest, WireResponse } from '../wire/message.ts';
 import { errorsReply } from '../wire/reply.ts';

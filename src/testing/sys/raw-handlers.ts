@@ -1,4 +1,4 @@
-import type { FakeNode } from '../cluster/fake-node.ts';
+import type { FakeNode } from '../cluster/world.ts';
 import type { Covering } from '../endpoint/covering.ts';
 import type { Facts } from '../wire/flavor.ts';
 import type { WireRequest, WireResponse } from '../wire/message.ts';

@@ -57,7 +57,7 @@ export const lawMutants: readonly LawMutant[] = [
     to: '!active.state.alive || peer',
   },
   {
-    file: 'cluster/fake-node.ts',
+    file: 'cluster/node-process.ts',
     what: 'a partition cuts nothing',
     from: 'return other.running && other.state.partition === this.state.partition;',
     to: 'return other.running;',

@@ -1,7 +1,7 @@
 import { toBase64 } from '../../../core/bytes.ts';
-import type { FakeNode } from '../../cluster/fake-node.ts';
 import { type GenerateRootAttempt, sameBytes } from '../../cluster/key-ceremony.ts';
 import { kmsKeyOfData } from '../../cluster/seal-migration.ts';
+import type { FakeNode } from '../../cluster/world.ts';
 import { pgp } from '../../pgp/pgp.ts';
 import { openByShares, wrongRecoveryKey } from '../../storage/open-by-shares.ts';
 import { DroppedConnection } from '../../wire/dropped-connection.ts';

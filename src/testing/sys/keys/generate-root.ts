@@ -1,5 +1,5 @@
-import type { FakeNode } from '../../cluster/fake-node.ts';
 import { onActive } from '../../cluster/on-active.ts';
+import type { FakeNode } from '../../cluster/world.ts';
 import type { CoveringPaths } from '../../endpoint/covering.ts';
 import { struct } from '../../wire/go-json-write.ts';
 import type { WireRequest, WireResponse } from '../../wire/message.ts';

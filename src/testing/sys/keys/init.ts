@@ -1,7 +1,7 @@
 import { toBase64, toHex } from '../../../core/bytes.ts';
-import type { FakeNode } from '../../cluster/fake-node.ts';
 import { initialize } from '../../cluster/initialize.ts';
 import { unsealItself } from '../../cluster/unseal.ts';
+import type { FakeNode } from '../../cluster/world.ts';
 import { pgp } from '../../pgp/pgp.ts';
 import { struct } from '../../wire/go-json-write.ts';
 import type { WireRequest, WireResponse } from '../../wire/message.ts';

@@ -1,6 +1,6 @@
 import { toHex } from '../../../core/bytes.ts';
-import type { FakeNode } from '../../cluster/fake-node.ts';
 import type { PgpKeys } from '../../cluster/key-ceremony.ts';
+import type { FakeNode } from '../../cluster/world.ts';
 import { pgp } from '../../pgp/pgp.ts';
 
 /** Keys that were checked. `undefined`: none. */

@@ -1,7 +1,7 @@
 import { changeSharedKey } from '../../cluster/change-keys.ts';
-import type { FakeNode } from '../../cluster/fake-node.ts';
 import { type RekeyAttempt, type RekeyVerification, sameBytes } from '../../cluster/key-ceremony.ts';
 import { kmsKeyOfData } from '../../cluster/seal-migration.ts';
+import type { FakeNode } from '../../cluster/world.ts';
 import { combineParts, type SealConfig, splitKey } from '../../storage/barrier.ts';
 import { openByShares, type ShareProblem } from '../../storage/open-by-shares.ts';
 import { giveOut, readPgpKeys } from './pgp-shares.ts';

@@ -1,7 +1,7 @@
 import { toBase64, toHex } from '../../../core/bytes.ts';
-import type { FakeNode } from '../../cluster/fake-node.ts';
 import type { RekeyAttempt } from '../../cluster/key-ceremony.ts';
 import { onActive } from '../../cluster/on-active.ts';
+import type { FakeNode } from '../../cluster/world.ts';
 import type { CoveringPaths } from '../../endpoint/covering.ts';
 import { type ShareProblem, wrongRecoveryKey } from '../../storage/open-by-shares.ts';
 import { struct } from '../../wire/go-json-write.ts';

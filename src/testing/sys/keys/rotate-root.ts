@@ -1,9 +1,9 @@
 import { toBase64, toHex } from '../../../core/bytes.ts';
 import { changeRootKey } from '../../cluster/change-keys.ts';
-import type { FakeNode } from '../../cluster/fake-node.ts';
 import type { RekeyAttempt } from '../../cluster/key-ceremony.ts';
 import { coreOf, nodeOf } from '../../cluster/node-of.ts';
 import { PassOnToActive } from '../../cluster/pass-on-to-active.ts';
+import type { FakeNode } from '../../cluster/world.ts';
 import type { Covering } from '../../endpoint/covering.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';

@@ -1,5 +1,5 @@
 import { stepDown as giveUp } from '../../cluster/election.ts';
-import type { FakeNode } from '../../cluster/fake-node.ts';
+import type { FakeNode } from '../../cluster/world.ts';
 import { checkPrivileged } from '../../server/check-privileged.ts';
 import type { WireRequest, WireResponse } from '../../wire/message.ts';
 import { refuse } from '../../wire/refusal.ts';

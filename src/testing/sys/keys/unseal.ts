@@ -1,6 +1,6 @@
-import type { FakeNode } from '../../cluster/fake-node.ts';
 import { hasOtherSeal, otherSealText } from '../../cluster/seal-migration.ts';
 import { addUnsealPart, dropUnsealParts } from '../../cluster/unseal.ts';
+import type { FakeNode } from '../../cluster/world.ts';
 import type { WireRequest, WireResponse } from '../../wire/message.ts';
 import { parseRawBody } from '../../wire/parse-body.ts';
 import { refuse } from '../../wire/refusal.ts';

@@ -1,5 +1,5 @@
-import type { FakeNode } from '../../cluster/fake-node.ts';
 import { forgetNamespace } from '../../cluster/namespace-seals.ts';
+import type { FakeNode } from '../../cluster/world.ts';
 import type { NamespaceEntry } from '../../server/namespace-store.ts';
 import type { ServerCore } from '../../server/server-core.ts';
 

@@ -1,5 +1,5 @@
-import type { FakeNode } from '../../cluster/fake-node.ts';
 import { join } from '../../cluster/join.ts';
+import type { FakeNode } from '../../cluster/world.ts';
 import type { WireRequest, WireResponse } from '../../wire/message.ts';
 import { parseRawBody } from '../../wire/parse-body.ts';
 import { refuse } from '../../wire/refusal.ts';

@@ -1,10 +1,10 @@
 import { readArchive, writeArchive } from '../../cluster/archive-file.ts';
 import { autopilotState } from '../../cluster/autopilot.ts';
-import type { FakeNode } from '../../cluster/fake-node.ts';
 import { removePeer } from '../../cluster/join.ts';
 import { nodeOf } from '../../cluster/node-of.ts';
 import type { AutopilotConfig, RaftGroup } from '../../cluster/raft-group.ts';
 import { advanceSeed, packEntries, snapshotEntries } from '../../cluster/snapshot-entries.ts';
+import type { FakeNode } from '../../cluster/world.ts';
 import type { Answer } from '../../endpoint/answer.ts';
 import type { Covering } from '../../endpoint/covering.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';

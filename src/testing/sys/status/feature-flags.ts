@@ -1,4 +1,4 @@
-import type { FakeNode } from '../../cluster/fake-node.ts';
+import type { FakeNode } from '../../cluster/world.ts';
 import type { WireRequest, WireResponse } from '../../wire/message.ts';
 import { textReply } from '../../wire/reply.ts';
 

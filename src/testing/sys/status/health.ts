@@ -1,4 +1,4 @@
-import type { FakeNode } from '../../cluster/fake-node.ts';
+import type { FakeNode } from '../../cluster/world.ts';
 import { struct } from '../../wire/go-json-write.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import type { WireRequest, WireResponse } from '../../wire/message.ts';

@@ -1,5 +1,5 @@
 import { raftIndex } from '../../cluster/applied-write.ts';
-import type { FakeNode } from '../../cluster/fake-node.ts';
+import type { FakeNode } from '../../cluster/world.ts';
 import { struct } from '../../wire/go-json-write.ts';
 import { goTime } from '../../wire/go-time.ts';
 import type { WireResponse } from '../../wire/message.ts';

@@ -1,5 +1,5 @@
-import type { FakeNode } from '../../cluster/fake-node.ts';
 import { nodeOf } from '../../cluster/node-of.ts';
+import type { FakeNode } from '../../cluster/world.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import { noList } from '../../endpoint/no-list.ts';

@@ -1,5 +1,5 @@
-import type { FakeNode } from '../../cluster/fake-node.ts';
 import { nodeOf } from '../../cluster/node-of.ts';
+import type { FakeNode } from '../../cluster/world.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { RouteTable } from '../../endpoint/engine.ts';
 import type { ServerCore } from '../../server/server-core.ts';

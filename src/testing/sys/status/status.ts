@@ -1,8 +1,8 @@
 import { hostname } from 'node:os';
 import { changeKeyringKey, type KeysInUse, keysInUse } from '../../cluster/change-keys.ts';
-import type { FakeNode } from '../../cluster/fake-node.ts';
 import { coreOf, nodeOf } from '../../cluster/node-of.ts';
 import { versionHistory } from '../../cluster/version-history.ts';
+import type { FakeNode } from '../../cluster/world.ts';
 import type { Covering } from '../../endpoint/covering.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';

@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
-import { FakeNode } from '../../../../src/testing/cluster/fake-node.ts';
 import { initialize } from '../../../../src/testing/cluster/initialize.ts';
+import { NodeProcess } from '../../../../src/testing/cluster/node-process.ts';
 import type { RaftGroup } from '../../../../src/testing/cluster/raft-group.ts';
+import type { FakeNode } from '../../../../src/testing/cluster/world.ts';
 import { defaultTiming, type World } from '../../../../src/testing/cluster/world.ts';
 import { FakeClock } from '../../../../src/testing/controls/fake-clock.ts';
 import { Faults } from '../../../../src/testing/controls/faults.ts';
@@ -76,7 +77,7 @@ export class TestServer {
       faults: new Faults(seededRandom(flavor), this.clock, { nodes, life: new Life(), disk: 'none' }),
       slow: () => {},
     };
-    this.node = new FakeNode(world, 'node1', 'http://127.0.0.1:8200');
+    this.node = new NodeProcess(world, 'node1', 'http://127.0.0.1:8200');
     nodes.push(this.node);
     const { rootToken } = initialize(this.node, { shares: 1, threshold: 1 });
     // The recordings come from servers in dev mode, whose root token was made by `create`.

@@ -15,14 +15,12 @@ import { canStart, hasOtherSeal, migrateKeys } from './seal-migration.ts';
 import { statusChanged } from './status-changed.ts';
 import { unsealItself } from './unseal.ts';
 import { lacksSeal, reportedVersion, upgradeData } from './versions.ts';
-import type { World } from './world.ts';
+import type { FakeNode, World } from './world.ts';
 
-/** One server process with its data directory: what it holds in memory, and which nodes it reaches. */
-export class FakeNode {
+/** Implements {@link FakeNode}. The two are separate because the functions that this class calls take a node. */
+export class NodeProcess implements FakeNode {
   readonly id: string;
-  /** Its `api_addr`. Changes when it listens on a port. */
   url: string;
-  /** `host:port` of the cluster port. */
   readonly clusterAddress: string;
   readonly world: World;
   state: NodeState;
@@ -41,7 +39,6 @@ export class FakeNode {
     this.clusterAddress = `${hostname}:${Number(port) + 1}`;
   }
 
-  /** Of the version that it runs. */
   get facts(): Facts {
     const { flavor } = this.state;
     if (this.#facts.flavor !== flavor)
@@ -53,7 +50,6 @@ export class FakeNode {
     return this.state.group === undefined ? undefined : this.world.groups[this.state.group];
   }
 
-  /** The server with its cluster's storage. */
   get core(): ServerCore {
     const { group, world } = this;
     if (group === undefined) throw new Error(`${this.id} is not initialized`);
@@ -80,7 +76,6 @@ export class FakeNode {
     });
   }
 
-  /** Paths of the audit devices that are enabled or declared in its configuration. */
   get auditDevices(): readonly string[] {
     const enabled = this.group === undefined ? [] : this.core.audit.devices();
     return [...this.world.declaredAudit, ...enabled].map(({ path }) =>
@@ -92,7 +87,6 @@ export class FakeNode {
     return this.state.group !== undefined || this.state.pendingJoin !== undefined;
   }
 
-  /** Initialized and unsealed. */
   get isOpen(): boolean {
     return this.initialized && !this.state.sealed;
   }
@@ -101,7 +95,6 @@ export class FakeNode {
     return !this.state.sealed && this.state.alive && this.group?.state.activeId === this.id;
   }
 
-  /** Whether its configuration has an auto-unseal. */
   get unsealsItself(): boolean {
     return this.state.configured.seal.type !== 'shamir';
   }
@@ -110,7 +103,6 @@ export class FakeNode {
     return this.state.alive && !this.state.paused;
   }
 
-  /** Whether requests have to be counted: a quota or a fault limits their rate. */
   get hasRateLimits(): boolean {
     const hasQuotas = this.group !== undefined && this.group.store.version('sys/quotas/') > 0;
     return hasQuotas || this.world.faults.rateLimits.length > 0;
@@ -128,13 +120,11 @@ export class FakeNode {
     return this.state.cloggedUntilMs !== undefined || other.state.cloggedUntilMs !== undefined;
   }
 
-  /** The active node, if this node knows it and can reach it. */
   reachableActive(): FakeNode | undefined {
     const known = this.world.nodes.find(node => node.id === this.state.knows);
     return known?.isActive && known.group === this.group && this.reaches(known) ? known : undefined;
   }
 
-  /** Becomes active without waiting for an election: for servers that are created unsealed. */
   becomeActiveNow(): void {
     const { group, world } = this;
     if (group === undefined) return;
@@ -142,7 +132,6 @@ export class FakeNode {
     this.activated();
   }
 
-  /** Called when it has become the active node. Applies its configuration. */
   activated(): void {
     this.#dropStaleMemory();
     reloadUnsealKey(this);
@@ -192,7 +181,6 @@ export class FakeNode {
     statusChanged(this.world);
   }
 
-  /** The server with the data that this node has applied so far. A standby can only read it. */
   get copy(): ServerCore {
     const { group, state, world } = this;
     if (group === undefined) return this.core;
@@ -212,13 +200,11 @@ export class FakeNode {
     this.#copy = undefined;
   }
 
-  /** Called when its storage was replaced. */
   forget(): void {
     this.core.forget();
     this.#copy = undefined;
   }
 
-  /** Starts the process again on the same data. It ends at once if its configuration lacks the seal of the data. */
   restart(seals?: NodeState['configured'], flavor: FakeFlavor = this.state.flavor): void {
     const { world } = this;
     const configured = seals ?? this.state.configured;
@@ -247,7 +233,6 @@ export class FakeNode {
     else this.kill();
   }
 
-  /** Deletes the data directory and starts the process again, uninitialized. */
   wipe(): void {
     const { world } = this;
     const { partition, cloggedUntilMs, configured, flavor } = this.state;
