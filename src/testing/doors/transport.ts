@@ -110,7 +110,7 @@ class Limit {
     if (signal?.aborted) this.#controller.abort(signal.reason);
     this.#unlisten = signal && onAbort(signal, () => this.#controller.abort(signal.reason));
     this.#timer = setTimeout(() => {
-      const error = Object.assign(new Error(`no answer within ${timeoutMs} ms`), {
+      const error = Object.assign(new Error(`no response within ${timeoutMs} ms`), {
         code: 'TRANSPORT_TIMEOUT',
       });
       this.#controller.abort(error);

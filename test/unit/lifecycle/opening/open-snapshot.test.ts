@@ -127,7 +127,7 @@ describe('nothing is handed out', () => {
     );
     const withOldSeal = archiveOf([...filesOf(forged).slice(0, 3), ...filesOf(file).slice(3)]);
     expect(await refusal(openSnapshot(withOldSeal, { shares }))).toMatch(
-      /^SNAPSHOT_INVALID .*holds other sums/,
+      /^SNAPSHOT_INVALID .*contains different checksums/,
     );
   });
 

@@ -193,7 +193,7 @@ describe('nothing is sent', () => {
 
   it('of a snapshot that the given key does not open, even by force', async () => {
     const error = await refused(archive, { unsealKey: new Uint8Array(32), force: true });
-    expect(error.message).toContain('the unseal key does not open SHA256SUMS.sealed');
+    expect(error.message).toContain('the unseal key does not decrypt SHA256SUMS.sealed');
   });
 
   it('of a stream, which could be read only once', async () => {

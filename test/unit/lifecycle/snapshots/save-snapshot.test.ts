@@ -157,7 +157,7 @@ describe('saving a snapshot', () => {
     const wrong = unsealKey.slice().fill(7);
     const error = await failure(saveSnapshot(cluster.client(), store.put('bad'), { unsealKey: wrong }));
     expect(error.code).toBe('SNAPSHOT_INVALID');
-    expect(error.message).toContain('the unseal key does not open SHA256SUMS.sealed');
+    expect(error.message).toContain('the unseal key does not decrypt SHA256SUMS.sealed');
     expect([...store.files.keys()]).toEqual(['good']);
     expect(cluster.requests('raft/snapshot')).toHaveLength(2);
   });
@@ -172,7 +172,7 @@ describe('before anything is done', () => {
     expect(error.message).toBe(
       'saveSnapshot: the nodes of this client belong to 2 clusters: ' +
         'http://10.0.0.1:8200, http://10.0.0.2:8200 to 11111111-1111-1111-1111-111111111111; ' +
-        'http://10.0.0.3:8200 to 22222222-2222-2222-2222-222222222222; nothing was done. Give it the nodes of one',
+        'http://10.0.0.3:8200 to 22222222-2222-2222-2222-222222222222; nothing was done. Give it the nodes of one cluster',
     );
     expect(cluster.seen.every(({ path }) => path === 'sys/seal-status')).toBe(true);
   });
