@@ -3,24 +3,27 @@ import type { AuditLogEntry } from './entry.ts';
 import type { EntryTest } from './path-filter.ts';
 import { isLogin, isRead, isWrite, pathInMount } from './request-facts.ts';
 
-/** What a write to these paths is. */
+/** The alert type that a write to each of these paths triggers. */
 const writes: readonly (readonly [AlertType, RegExp])[] = [
   ['audit-change', /^sys\/(?:audit|config\/auditing)\//],
   ['rekey', /^sys\/(?:rekey|rotate)\b/],
   ['restore', /^sys\/storage\/raft\/snapshot(?:-force)?$/],
   ['snapshot', /^sys\/storage\/raft\/snapshot-(?:auto|load)\b/],
-  // Entities and groups carry policies. Raw storage holds them.
+  // Entities and groups have policies attached, and raw storage contains the policies themselves.
   ['policy-change', /^sys\/(?:policy|policies|raw)\b|^identity\/(?:entity|group|alias|persona)\b/],
-  // What a remount moves is hashed, so any may be an auth method.
+  // The paths of a remount are hashed in the log, so any remount may have moved an auth method.
   ['auth-change', /^sys\/(?:auth\/|mounts\/auth\/|remount$)|^identity\/mfa\/|^auth\/token\/roles\//],
   ['auth-change', /^sys\/plugins\/(?:catalog|pins)\/auth\//],
 ];
 
-/** Writes besides logins that use an auth method. Any other changes it, so that the settings of unknown plugins count too. */
+/**
+ * The writes, other than logins, that use an auth method without reconfiguring it. Every other write counts
+ * as a configuration change, so that the settings of unknown plugins are covered too.
+ */
 const usesOfAuth =
   /^(?:tidy|oidc\/(?:auth_url|callback|poll))(?:\/|$)|^role\/[^/]+\/(?:custom-)?secret-id(?:-accessor)?(?:\/|$)/;
 
-/** What is notable about a request that the server let in, the gravest first. */
+/** Returns the alert types that apply to a request that the server allowed, the most severe first. */
 export function actsOf(entry: AuditLogEntry, isSensitive: EntryTest): AlertType[] {
   const { path } = entry.request;
   const acts: AlertType[] = [];
@@ -38,7 +41,10 @@ export function actsOf(entry: AuditLogEntry, isSensitive: EntryTest): AlertType[
   return acts;
 }
 
-/** Whether a response may tell what no request line did. A new device logs only the response to its creation. */
+/**
+ * Returns whether a response entry can trigger an alert that its request entry could not. Only the response
+ * shows that a root token was issued, and a new audit device logs only the response to its own creation.
+ */
 export function mayBeNews(entry: AuditLogEntry): boolean {
   const { path, operation } = entry.request;
   return (
@@ -62,7 +68,10 @@ function generatesRoot(entry: AuditLogEntry): boolean {
   return isWrite(entry) && entry.request.path.startsWith('sys/generate-root');
 }
 
-/** The line with which a server tries a new device. A request for a device named `test` has a token. */
+/**
+ * Returns whether this is the test entry that a server writes when an audit device is enabled. A real request
+ * for a device named `test` has the same path, but it has a token.
+ */
 function isDeviceProbe({ request }: AuditLogEntry): boolean {
   return request.path === 'sys/audit/test' && !request.client_token && !request.remote_address;
 }
@@ -73,12 +82,15 @@ function configuresAuth(entry: AuditLogEntry): boolean {
   );
 }
 
-/** Its policies and auth methods go with it. */
+/** Deleting a namespace also deletes its policies and auth methods. */
 function deletesNamespace({ request: { operation, path } }: AuditLogEntry): boolean {
   return operation === 'delete' && path.startsWith('sys/namespaces/');
 }
 
-/** An empty string clears a list. Only a device with `log_raw` shows it as empty. */
+/**
+ * Returns whether a request tunes which keys of a mount are logged unhashed. An empty string counts too,
+ * because it clears the list. It only appears as empty on a device with `log_raw`.
+ */
 function tunesHashing({ request: { path, data } }: AuditLogEntry): boolean {
   const keys = data?.['audit_non_hmac_request_keys'] ?? data?.['audit_non_hmac_response_keys'] ?? null;
   return keys !== null && /^sys\/(?:mounts|auth)\/.+\/tune$/.test(path);

@@ -13,35 +13,41 @@ export type AlertType =
   | 'sensitive-read'
   | 'denial-burst';
 
-/** One request that somebody should know of, in the form of a `WatchEvent`. Plain JSON, safe to print. */
+/**
+ * An alert about a security-relevant request, in the same form as a `WatchEvent`. It is plain JSON and safe
+ * to print.
+ */
 export interface AuditAlert {
   readonly format: 1;
   /** When the server logged the request, in ISO 8601. */
   readonly at: string;
-  /** From the options: a log does not name its cluster. */
+  /** The `clusterId` option. An audit log does not identify its cluster. */
   readonly clusterId: string | null;
   readonly severity: 'warning' | 'critical';
   readonly phase: 'notice';
-  /** The gravest of `types`. */
+  /** The most severe of `types`. */
   readonly type: AlertType;
-  /** All that apply. A root token that writes a policy has two. */
+  /** All alert types that apply. For example, a policy write with a root token has two. */
   readonly types: readonly AlertType[];
-  /** The id of the request, or its time if it has none. Use it to find the entries, and to drop a repeated alert. */
+  /**
+   * The id of the request, or its time if it has no id. Use it to find the log entries and to deduplicate
+   * alerts.
+   */
   readonly key: string;
   readonly operation: string;
-  /** With the namespace in front. */
+  /** The request path, prefixed with its namespace. */
   readonly path: string;
   readonly caller: Caller;
-  /** One sentence for people. Its wording may change. */
+  /** A human-readable summary. Its wording may change between releases. */
   readonly message: string;
 }
 
-/** What `auditAlerts` has seen so far. `formatPrometheus` takes it. */
+/** The counters of `auditAlerts` so far. Pass them to `formatPrometheus` to export them as metrics. */
 export interface AuditAlertStatus {
   readonly entries: number;
   /** The time of the last entry, in ISO 8601. */
   readonly lastEntryAt: string | undefined;
-  /** An alert counts for each of its `types`. */
+  /** The number of alerts of each type. An alert is counted once for each of its `types`. */
   readonly alerts: readonly (Pick<AuditAlert, 'type' | 'severity'> & { readonly count: number })[];
 }
 
@@ -59,7 +65,10 @@ export const kinds: Readonly<
   'denial-burst': { severity: 'warning', words: 'burst of denials' },
 };
 
-/** Takes nothing from `data`, `headers` or `error`, and no token. `undefined` if no type applies. */
+/**
+ * Builds the alert for an entry, or returns `undefined` if `types` is empty. It copies no token and nothing
+ * from `data`, `headers` or `error`, because those can contain secrets.
+ */
 export function alertOf(
   entry: AuditLogEntry,
   types: readonly AlertType[],

@@ -9,26 +9,32 @@ import { oncePerRequest } from './recent.ts';
 import { isAllowed, isDenied, isFailedLogin, timeMsOf } from './request-facts.ts';
 
 export interface AuditAlertOptions {
-  /** Reading, listing, writing, deleting or destroying these is an alert. Patterns as in a policy, with the namespace in front. */
+  /**
+   * Reading, listing, writing, deleting or destroying one of these paths triggers an alert. They are patterns
+   * as in a policy, prefixed with the namespace.
+   */
   readonly sensitivePaths?: readonly string[] | undefined;
-  /** How many denied requests and failed logins from one address are a burst. */
+  /** How many denied requests and failed logins from one address count as a burst. */
   readonly denials?: DenialLimit | undefined;
-  /** Copied into every alert. */
+  /** An identifier for the cluster, which is copied into every alert. */
   readonly clusterId?: string | undefined;
 }
 
 interface Alerts extends AsyncGenerator<AuditAlert, void, undefined> {
-  /** Returns what was seen so far, for `formatPrometheus`. */
+  /** Returns the counters so far, which `formatPrometheus` accepts. */
   status(): AuditAlertStatus;
 }
 
 /**
- * Yields one alert for each request that uses or makes a root token, changes policies, auth methods, audit devices or
- * keys, takes or restores a snapshot, or accesses a sensitive path; and one for each burst of denials. It ends when
- * `entries` ends, so pass your `signal` to their reader. Sends nothing.
+ * Yields security alerts for the entries of an audit log. There is one alert for each request that uses or
+ * creates a root token; changes policies, auth methods, audit devices or keys; takes or restores a snapshot;
+ * or accesses a sensitive path. There is also one for each burst of denied requests.
  *
- * An alert says that the server let the request in, not that it succeeded. It holds no token and no value, also from a
- * device with `log_raw`.
+ * The generator ends when `entries` ends, so pass your `signal` to the function that reads the log. It sends
+ * no requests.
+ *
+ * An alert means that the server allowed the request, not that the request succeeded. Alerts contain no
+ * tokens and no secret values, even if the device has `log_raw`.
  *
  * @example
  * ```ts
@@ -63,7 +69,7 @@ export function auditAlerts(entries: Entries, options: AuditAlertOptions = {}): 
           yield* counted(entry, ['denial-burst']);
       }
     } catch (error) {
-      // What was read before the failure is still evidence.
+      // The entries that were read before the failure are still valid, so their alerts are not dropped.
       yield* alertsOf(forwarded.end());
       throw error;
     }
@@ -71,15 +77,20 @@ export function auditAlerts(entries: Entries, options: AuditAlertOptions = {}): 
   }
 
   function isNotable(entry: AuditLogEntry): boolean {
-    // The request line may have been reported before the restart.
+    // After resuming from a saved position, the request entry of this response may have been reported already
+    // by the previous process.
     if (entry.type === 'response' && 'resumed' in entries && entries.resumed === true && !mayBeNews(entry))
       return false;
-    // A backend can deny a request that a policy has allowed. Its response then releases a request line that waits.
+    // A backend can deny a request that a policy has allowed. Such a response must pass too, because it
+    // releases the request entry that `ForwardedRequests` is holding back.
     const wasLetIn = entry.auth?.policy_results?.allowed === true || isAllowed(entry);
     return wasLetIn && actsOf(entry, isSensitive).length > 0;
   }
 
-  /** Judges a request by its first line. A seal has no second one, nor has the removal of the device itself. */
+  /**
+   * Alerts on the first entry of each request, because some requests log no response: sealing the server, and
+   * disabling the audit device itself.
+   */
   function* alertsOf(lines: readonly AuditLogEntry[]): Generator<AuditAlert> {
     for (const line of lines)
       if (isAllowed(line) && !isFailedLogin(line) && isNew(line))

@@ -1,13 +1,13 @@
 import type { AuditLogEntry } from './entry.ts';
 import { fullPath, roleOf } from './request-facts.ts';
 
-/** Who sent a request, as far as the log says. It holds no secret and no control character. */
+/** The sender of a request, as recorded in the log. It contains no secrets and no control characters. */
 export interface Caller {
   readonly display_name?: string;
-  /** The role of the login, from the token's metadata. */
+  /** The role that the caller logged in with, from the token's metadata. */
   readonly role?: string;
   readonly entity_id?: string;
-  /** As in the log, so usually a hash. Left out if the device has `log_raw`. */
+  /** The token accessor as logged, which is usually a hash. It is omitted if the device has `log_raw`. */
   readonly accessor?: string;
   readonly remote_address?: string;
 }
@@ -26,7 +26,7 @@ export function callerOf(entry: AuditLogEntry): Caller {
   );
 }
 
-/** Old clients put tokens and accessors into these paths, and no device hashes a path. */
+/** Old clients put tokens and accessors into these paths, and audit devices never hash paths. */
 const tokenInPath = /(?<=auth\/token\/(?:lookup|renew|revoke)[a-z-]*\/).+/s;
 
 export function hasTokenInPath({ request: { path } }: AuditLogEntry): boolean {
@@ -39,7 +39,10 @@ export function shownPathOf(entry: AuditLogEntry): string {
 
 const longestText = 1024;
 
-/** Any client can write text into the log. This spells out what would steer a terminal or begin a new line. */
+/**
+ * Truncates text and escapes the characters that would control a terminal or start a new line. Any client can
+ * write arbitrary text into an audit log.
+ */
 export function printable(text: string): string {
   const short = text.length > longestText ? `${text.slice(0, longestText)}…` : String(text);
   return short.replace(

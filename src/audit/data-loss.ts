@@ -1,6 +1,9 @@
 import type { SkippedLine } from './log-parser.ts';
 
-/** A log has this property, set to `true`, once it may have lost an entry. Each subpath is bundled, so it is registered. */
+/**
+ * A log has this property, set to `true`, once it may have lost an entry. The symbol is in the global
+ * registry because each subpath is bundled separately and has its own copy of this module.
+ */
 const incomplete = Symbol.for('vault-lifecycle.audit.incomplete');
 
 export function mayLoseEntry({ reason }: SkippedLine): boolean {

@@ -5,15 +5,16 @@ import { RecentMap } from './recent.ts';
 import { timeMsOf } from './request-facts.ts';
 
 export interface DenialLimit {
-  /** Default 20, at most 10,000. */
+  /** The number of denials that counts as a burst. Default 20, at most 10,000. */
   readonly count?: number | undefined;
-  /** By the times in the log. Default 60,000. */
+  /** The time window, measured by the timestamps in the log. Default 60,000. */
   readonly withinMs?: number | undefined;
 }
 
 /**
- * Returns a test for denials that passes the one with which an address reaches the limit. The burst lasts until the
- * address is down to half of the limit, so a rate near the limit is not reported again and again.
+ * Returns a predicate to call with each denied request. It returns true for the denial with which an address
+ * reaches the limit. The burst lasts until the address falls below half of the limit, so that a rate near the
+ * limit is not reported repeatedly.
  */
 export function burstFinder(limit: DenialLimit = {}): EntryTest {
   if (typeof limit !== 'object' || limit === null)

@@ -1,19 +1,22 @@
 import { InvalidInputError } from '../core/errors.ts';
 
 /**
- * One line of an audit log, with the server's field names. Servers leave out empty fields. Tokens, accessors and the
- * strings in `data` are hashes, unless the device has `log_raw`: then an entry holds secrets.
+ * One entry of an audit log, with the server's field names. Servers omit empty fields. Tokens, accessors and
+ * the strings in `data` are hashed, unless the device has `log_raw`, in which case an entry contains secrets.
  */
 export interface AuditLogEntry {
-  /** RFC 3339, with up to nine digits after the second. */
+  /** The time in RFC 3339, with up to nine fractional digits. */
   readonly time: string;
-  /** A request is logged before the server acts, and again with its response. Both have the same `request.id`. */
+  /**
+   * A request is logged before the server processes it, and again with its response. Both entries have the
+   * same `request.id`.
+   */
   readonly type: 'request' | 'response';
-  /** The caller. In the response to a login: who has logged in. */
+  /** The caller. In the response to a login, it describes the identity that has logged in. */
   readonly auth?: LoggedAuth;
   readonly request: LoggedCall;
   readonly response?: LoggedResponse;
-  /** Never hashed. Some failures have only `response.data.error`. */
+  /** The error message, which is never hashed. Some failures only set `response.data.error`. */
   readonly error?: string;
   readonly forwarded_from?: string;
 }
@@ -30,7 +33,10 @@ interface LoggedAuth {
   readonly no_default_policy?: boolean;
   readonly policy_results?: {
     readonly allowed: boolean;
-    /** Missing where a path needs no policy. Vault adds items without a name. */
+    /**
+     * The policies that allowed the request. It is missing if the path requires no policy. Vault also adds
+     * items without a name.
+     */
     readonly granting_policies?: readonly {
       readonly name?: string;
       readonly namespace_id?: string;
@@ -38,12 +44,12 @@ interface LoggedAuth {
       readonly type: string;
     }[];
   };
-  /** Never hashed. */
+  /** The metadata of the token, which is never hashed. */
   readonly metadata?: Readonly<Record<string, string>>;
   readonly num_uses?: number;
   readonly remaining_uses?: number;
   readonly token_type?: string;
-  /** Seconds. */
+  /** The TTL of the token, in seconds. */
   readonly token_ttl?: number;
   readonly token_issue_time?: string;
 }
@@ -60,14 +66,16 @@ interface LoggedMessage {
 }
 
 interface LoggedCall extends LoggedMessage {
-  /** The `request_id` that the client got. Vault gives requests for help none. */
+  /** The `request_id` that the client received. Vault assigns no id to help requests. */
   readonly id?: string;
   readonly operation: 'create' | 'read' | 'update' | 'patch' | 'delete' | 'list' | 'scan' | (string & {});
-  /** Without `/v1/` and without the namespace. */
+  /** The request path, without `/v1/` and without the namespace. */
   readonly path: string;
   readonly namespace?: { readonly id: string; readonly path?: string };
   readonly client_id?: string;
-  /** On Vault, this is not the hash of the token as its holder knows it. `auth.client_token` is. */
+  /**
+   * On Vault, this differs from the hash of the token that the client sent. Use `auth.client_token` for that.
+   */
   readonly client_token?: string;
   readonly client_token_accessor?: string;
   readonly client_certificate_serial_number?: string;
@@ -75,12 +83,12 @@ interface LoggedCall extends LoggedMessage {
   readonly remote_address?: string;
   readonly remote_port?: number;
   readonly request_uri?: string;
-  /** Seconds. */
+  /** The requested response-wrapping TTL, in seconds. */
   readonly wrap_ttl?: number;
 }
 
 interface LoggedResponse extends LoggedMessage {
-  /** The token that was handed out or renewed. */
+  /** The token that was issued or renewed. */
   readonly auth?: LoggedAuth;
   readonly secret?: { readonly lease_id?: string };
   readonly warnings?: readonly string[];
@@ -98,7 +106,7 @@ interface LoggedResponse extends LoggedMessage {
 
 export type Entries = AsyncIterable<AuditLogEntry> | Iterable<AuditLogEntry>;
 
-/** Goes by the fields that every entry has. */
+/** Recognizes an audit entry by the fields that every entry has. */
 export function isEntry(value: unknown): value is AuditLogEntry {
   const { type, time, request } = (value ?? {}) as Partial<AuditLogEntry>;
   return (
@@ -109,13 +117,13 @@ export function isEntry(value: unknown): value is AuditLogEntry {
   );
 }
 
-/** Throws for what cannot be looped over, such as the name of a file. */
+/** Throws if `entries` is not an iterable object, for example if it is a file name. */
 export function checkEntries(entries: unknown): void {
   const isObject = typeof entries === 'object' && entries !== null;
   if (!isObject || !(Symbol.asyncIterator in entries || Symbol.iterator in entries)) throw notEntries();
 }
 
-/** Throws for bytes or lines, which would look like a log in which nothing happened. */
+/** Throws for raw bytes or text lines, which would otherwise look like a log in which nothing happened. */
 export function checkEntry(entry: unknown): asserts entry is AuditLogEntry {
   if (!isEntry(entry)) throw notEntries();
 }

@@ -3,50 +3,57 @@ import { parseObject, tryParseJson } from './unwrap-line.ts';
 
 export interface Found {
   readonly entries: readonly AuditLogEntry[];
-  /** Whether there is also a part of an entry. */
+  /** Whether the line also contains a fragment of an entry. */
   readonly isDamaged: boolean;
 }
 
-/** OpenBao begins with `time`. Vault sorts the fields. */
+/** Matches the start of an entry. OpenBao writes `time` first, whereas Vault sorts the fields. */
 const entryStart = /\{\s*"(?:time|type|auth|error|forwarded|forwarded_from|request)"\s*:/g;
-/** These two keep the work for a line in proportion to its length. */
+/** These two limits keep the work for a line proportional to its length. */
 const maxTries = 16;
 const maxDepth = 16;
 
 const entrySyntax = /"(?:auth|request)": ?\{|"type": ?"re(?:quest|sponse)"/;
-/** The same, also inside a JSON string. */
+/** Like `entrySyntax`, but it also matches an entry that is escaped inside a JSON string. */
 const quotedEntrySyntax = /"(?:auth|request)\\*": ?\{|"type\\*": ?\\*"re(?:quest|sponse)\b/;
-/** The first bytes of an entry, too few for the above, at the end of a text. */
+/** Matches an entry at the end of a text that was truncated too early for the patterns above to match. */
 const shortBeginning = /\{"(?:\w*"?\s*|(?:time|auth|error|forwarded\w*)":[^{}]*)$/;
 
-/** Tells entries apart. */
+/** Returns a key that identifies an entry. */
 export function keyOf({ time, type, request }: AuditLogEntry): string {
   return `${time} ${type} ${request.id}`;
 }
 
 /**
- * Finds the entries in a line by one rule: an entry is the line behind any prefix, or a value at any depth of a JSON
- * record, as an object or as a string to which the same rule applies.
+ * Finds the audit entries in a line. An entry is either the rest of the line after any prefix, or a value at
+ * any depth of a JSON record. Such a value is an object, or a string that is searched in the same way.
  *
- * @param record - The line as an object, if it is one.
+ * @param record - The parsed line, if it is a JSON object.
  */
 export function findEntries(text: string, record?: object): Found {
   const search = new Search();
   search.inValue(record ?? text, 0);
   const entries = [...search.entries.values()];
-  // Beside a complete entry, a hash is only a field that a shipper has extracted.
+  // A hash without an entry indicates a damaged one. Next to a complete entry, it is just a field that a log
+  // shipper has extracted.
   const hasRemains = entries.length === 0 && (quotedEntrySyntax.test(text) || text.includes('hmac-sha256:'));
   return { entries, isDamaged: search.isDamaged || hasRemains };
 }
 
-/** Whether this is a line of the server's own log, or an entry that lacks a field. Both have any client's text. */
+/**
+ * Returns whether this is a line of the server's operational log, or an entry that lacks a field. Both
+ * contain text that clients control, so they must not be searched for entries.
+ */
 function quotesClients(record: object): boolean {
   const { type, request } = record as Partial<AuditLogEntry>;
   return '@level' in record || (request !== undefined && (type === 'request' || type === 'response'));
 }
 
 class Search {
-  /** A record may have the same entry twice, as Logstash has in `message` and `event.original`. */
+  /**
+   * A record may contain the same entry twice. Logstash, for example, has it in `message` and
+   * `event.original`.
+   */
   readonly entries = new Map<string, AuditLogEntry>();
   isDamaged = false;
 
@@ -61,7 +68,8 @@ class Search {
   }
 
   #inText(text: string, depth: number): void {
-    // After a power failure, a file has NUL bytes in place of what was not yet on disk. A single one may end a message.
+    // After a power failure, a file has NUL bytes in place of unflushed data. A single NUL may just be a
+    // message terminator.
     this.isDamaged ||= text.includes('\0\0');
     if (!quotedEntrySyntax.test(text)) {
       this.isDamaged ||= shortBeginning.test(text);
@@ -70,13 +78,17 @@ class Search {
     const record =
       parseObject(text) ?? this.#behindPrefix(text) ?? tryParseJson(text.trim().replace(/,$/, ''));
     if (record !== undefined) this.inValue(record, depth);
-    // The strings of a damaged entry are any client's text, so they must not be searched for entries.
+    // Clients control the strings inside a damaged entry, so these must not be searched for entries.
     else if (entrySyntax.test(text)) this.isDamaged = true;
-    // Neither must those of other text, such as the server's own log.
+    // The same applies to other text, such as the server's operational log, so only fragments of JSON are
+    // searched.
     else if (/^\s*(?:"|\[?\{")/.test(text)) this.#inStrings(text, depth);
   }
 
-  /** The text around the entry may be the remains of another, whose writer crashed. */
+  /**
+   * Parses an entry that follows a prefix. The text around it may be the remains of another entry whose
+   * writer crashed.
+   */
   #behindPrefix(text: string): AuditLogEntry | undefined {
     const end = text.lastIndexOf('}') + 1;
     let tries = 0;
@@ -93,7 +105,10 @@ class Search {
     return undefined;
   }
 
-  /** Reads the values in a piece of JSON, such as a line of an indented export. A device does not hash a client's keys. */
+  /**
+   * Searches the string values in a fragment of JSON, such as one line of an indented export. Object keys are
+   * skipped, because clients control them and audit devices do not hash them.
+   */
   #inStrings(text: string, depth: number): void {
     for (let start = text.indexOf('"'); start >= 0; ) {
       let end = start + 1;

@@ -2,46 +2,75 @@ import type { AuditLogEntry, Entries } from './entry.ts';
 import { RecentMap } from './recent.ts';
 import { fullPath, mayBeForwarded, timeMsOf } from './request-facts.ts';
 
-/** The lines that one node logged for a request. */
+/** The entries that one node logged for one request. A forwarded request has two copies, one per node. */
 interface Copy {
   readonly fingerprint: string;
   readonly timeMs: number;
+  /** The entries that have been neither released nor dropped yet. */
   readonly held: AuditLogEntry[];
+  /**
+   * - `open`: waiting for its response, which shows whether it is a standby's attempt.
+   * - `parked`: an attempt that is waiting for the served copy.
+   * - `kept`: its entries are passed on.
+   * - `dropped`: it is the duplicate, and its entries are discarded.
+   */
   state: 'open' | 'parked' | 'kept' | 'dropped';
   hasResponse: boolean;
 }
 
-/** The copies of equal requests in one window of time, as long as their other copy is missing. */
+/**
+ * The copies with one fingerprint in one time window whose counterpart from the other node has not been seen.
+ */
 interface Unpaired {
+  /** Served copies need no further action, so they are only counted. */
   served: number;
   readonly attempts: Copy[];
 }
 
-/** Covers the time to forward a request, and the difference between the clocks of two nodes. */
+/**
+ * How far apart two copies can be. It covers the time to forward a request and the clock skew between nodes.
+ */
 const windowMs = 10_000;
+/** Bounds memory if the active node's log is missing. Above it, the oldest attempt is kept unpaired. */
 const maxParked = 10_000;
 
 /**
- * Keeps one copy of each request in the merged logs of a cluster. An OpenBao standby attempts a request, logs a failure,
- * and forwards it. The active node logs it again under another id, so the two are paired by connection, token, content
- * and time. They may come in either order. A copy without its pair is always kept.
+ * Removes the duplicates of forwarded requests from the merged audit logs of a cluster.
+ *
+ * An OpenBao standby first attempts a request itself. If it cannot complete it, it logs a failure and
+ * forwards the request to the active node, which logs it again under a different request id. One client
+ * request then appears as two copies: the standby's *attempt*, and the copy that was *served*.
+ *
+ * The copies share no id, so they are paired by a fingerprint (client address and port, token, operation,
+ * path and data) and by time. They can appear in either order. One copy of each pair is kept, and a copy
+ * without a counterpart is always kept.
+ *
+ * Only the response shows whether a copy is an attempt, so entries are held back until that is known. Call
+ * `releaseOverdue` for every entry of the log, `push` for the entries of interest, and `flush` at the end.
+ * Each of them returns the entries that can be passed on.
  */
 export class ForwardedRequests {
   readonly #keeps: 'first' | 'served' | 'all';
   readonly #byId = new RecentMap<Copy>();
+  /** Keyed by time window and fingerprint. */
   readonly #unpaired = new RecentMap<Unpaired>();
-  /** Request lines that wait for their response, which says whether they are a standby's attempt. */
+  /** The copies in the state `open`, the oldest first. */
   readonly #open = new Set<Copy>();
-  /** Attempts that wait for the active node's copy. */
+  /** The copies in the state `parked`, the oldest first. */
   readonly #parked = new Set<Copy>();
 
-  /** `first` delays only a request that repeats another. `served` delays each until its response. */
+  /**
+   * @param mode - Which copy of a pair to keep. `first` keeps the one that appears first, and only delays a
+   *   request that looks like a duplicate of an earlier one. `served` keeps the active node's copy, and so
+   *   has to delay requests until their response.
+   */
   constructor(entries: Entries, keeps: 'first' | 'served') {
-    // `followAuditLog` reads one node, so there are no pairs. It also saves its position behind a line that waits here.
+    // Only a log from `followAuditLog` has `resumed`. It covers a single node, so it contains no pairs. It
+    // would also save its position past an entry that is held back here, and a crash would lose that entry.
     this.#keeps = 'resumed' in entries ? 'all' : keeps;
   }
 
-  /** Returns the lines that are known to be kept after this one. */
+  /** Adds an entry, and returns the entries that are known to be kept as a result. */
   push(entry: AuditLogEntry): AuditLogEntry[] {
     const { id, remote_port: port } = entry.request;
     if (this.#keeps === 'all' || !id || !port) return [entry];
@@ -56,7 +85,10 @@ export class ForwardedRequests {
     return [...(oldest && this.#parked.size > maxParked ? this.#unpark(oldest) : []), ...release(copy)];
   }
 
-  /** Returns the request lines whose response is overdue at the time of this entry. Some requests never have one. */
+  /**
+   * Releases the requests whose response is overdue at the time of this entry. Some requests never log a
+   * response.
+   */
   overdueAt(entry: AuditLogEntry): AuditLogEntry[] {
     const lines: AuditLogEntry[] = [];
     for (const copy of this.#open) {
@@ -67,7 +99,7 @@ export class ForwardedRequests {
     return lines;
   }
 
-  /** Returns all lines that still wait. */
+  /** Releases all entries that are still held back. Call it at the end of the log. */
   end(): AuditLogEntry[] {
     const open = [...this.#open];
     for (const copy of open) this.#served(copy);
@@ -82,12 +114,17 @@ export class ForwardedRequests {
     return copy;
   }
 
+  /** Returns whether a request entry must be held back until its response. */
   #needsResponse(copy: Copy, { auth }: AuditLogEntry): boolean {
-    // A standby attempts only what a policy has allowed.
+    // A standby only attempts requests that a policy has allowed, so any other request has no duplicate.
     if (auth?.policy_results?.allowed !== true) return false;
     return this.#keeps === 'served' || this.#near(copy).some(one => one.served + one.attempts.length > 0);
   }
 
+  /**
+   * Settles an open copy as served, and pairs it with a standby's attempt if there is one. The attempt is
+   * dropped, unless it has been passed on already; then this copy is dropped instead.
+   */
   #served(copy: Copy): void {
     if (!this.#open.delete(copy)) return;
     const attempts = this.#near(copy).find(one => one.attempts.length > 0)?.attempts;
@@ -97,10 +134,15 @@ export class ForwardedRequests {
     copy.state = attempt?.state === 'kept' ? 'dropped' : 'kept';
   }
 
+  /**
+   * Settles a copy as a standby's attempt. It is dropped if the served copy has been seen. Otherwise it is
+   * recorded for that copy to find, and is either kept or parked, depending on the mode.
+   */
   #attempted(copy: Copy): void {
     if (copy.state === 'dropped') return;
     const isOpen = this.#open.delete(copy);
-    // Without its response, this copy was counted as served.
+    // This copy was counted as served before its response showed that it is an attempt, so that count is
+    // undone.
     if (!isOpen) this.#own(copy).served = Math.max(0, this.#own(copy).served - 1);
     const twin = this.#near(copy).find(one => one.served > 0);
     if (twin === undefined) this.#own(copy).attempts.push(copy);
@@ -110,6 +152,7 @@ export class ForwardedRequests {
     if (copy.state === 'parked') this.#parked.add(copy);
   }
 
+  /** Stops waiting for the served copy of an attempt, and releases the attempt instead. */
   #unpark(copy: Copy): AuditLogEntry[] {
     this.#parked.delete(copy);
     copy.state = 'kept';
@@ -122,11 +165,13 @@ export class ForwardedRequests {
     return unpaired;
   }
 
+  /** A pair can straddle the boundary of a time window, so the adjacent windows are searched too. */
   #near(copy: Copy): Unpaired[] {
     return [0, -1, 1].flatMap(shift => this.#unpaired.get(windowKey(copy, shift)) ?? []);
   }
 }
 
+/** Returns the held entries of a kept copy, and discards those of a dropped one. */
 function release(copy: Copy): AuditLogEntry[] {
   if (copy.state === 'dropped') drop(copy);
   return copy.state === 'kept' ? copy.held.splice(0) : [];
@@ -143,13 +188,13 @@ function windowKey({ fingerprint, timeMs }: Copy, shift: number): string {
 
 function fingerprintOf(entry: AuditLogEntry): string {
   const { remote_address, remote_port, client_token, operation, data } = entry.request;
-  // A standby that is behind can take an update for a create.
+  // A standby that lags behind can log an update as a create.
   const verb = operation === 'create' ? 'update' : operation;
   const content = fnv1a(JSON.stringify([client_token, fullPath(entry), data]));
   return `${remote_address} ${remote_port} ${verb} ${content}`;
 }
 
-/** Keeps a large request small in memory. */
+/** Hashes the content, so that the fingerprint of a large request uses little memory. */
 function fnv1a(text: string): number {
   let hash = 0x811c9dc5;
   for (let at = 0; at < text.length; at++) hash = Math.imul(hash ^ text.charCodeAt(at), 0x01000193);

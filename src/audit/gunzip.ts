@@ -3,14 +3,17 @@ import { InvalidInputError } from '../core/errors.ts';
 import { type GzipReader, gzipReader } from '../raft/archive/gzip-reader.ts';
 import { Damaged } from '../raft/archive/problem.ts';
 
-/** Deflate expands by about 1,000 at most, so a step yields no more than 9 MB. */
+/** Deflate expands data by a factor of about 1,000 at most, so one step yields no more than 9 MB. */
 const stepBytes = 8192;
 
 export function isGzip([first, second]: Uint8Array): boolean {
   return first === 0x1f && second === 0x8b;
 }
 
-/** Unpacks one gzip file, or several in a row. What comes before any damage is yielded before the error is thrown. */
+/**
+ * Decompresses a gzip file, or several concatenated ones. If the data is damaged, everything before the
+ * damage is yielded before the error is thrown.
+ */
 export async function* gunzip(pieces: AsyncIterable<Uint8Array>, where: string): AsyncGenerator<Uint8Array> {
   const members = new GzipMembers();
   try {
@@ -39,7 +42,8 @@ class GzipMembers {
       this.#pushedBytes += bytes.length;
     } catch (error) {
       if (!(error instanceof Damaged) || error.problem.code !== 'gzip-concatenated') throw error;
-      // The next member was recognized by two bytes, of which one may have come in the piece before.
+      // The reader has consumed the two magic bytes of the next member, and the first of them may have been
+      // in the previous chunk. They are therefore passed to the new reader separately.
       const rest = bytes.subarray(error.problem.archiveOffset + 2 - this.#pushedBytes);
       this.#reader = this.#newReader();
       this.#pushedBytes = 0;

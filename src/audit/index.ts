@@ -1,4 +1,6 @@
-/** Reads audit logs, and turns their entries into alerts and answers. It must not know files. */
+/**
+ * Parses audit logs, raises alerts from their entries, and searches them. It does not access the file system.
+ */
 export type { AuditAlert, AuditAlertStatus } from './alert.ts';
 export { type AuditAlertOptions, auditAlerts } from './audit-alerts.ts';
 export type { AuditLogEntry } from './entry.ts';

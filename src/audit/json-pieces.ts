@@ -1,9 +1,11 @@
-/** Whether a line begins a JSON document that goes on in the next line, as an indented export does. */
+/**
+ * Returns whether a line starts a JSON document that continues on the next line, as an indented export does.
+ */
 export function opensDocument(line: string): boolean {
   return /^[\s[]*(?:\{|$)/.test(line) && /[[{]\s*$/.test(line);
 }
 
-/** The brackets that a line of a JSON document opens, less those that it closes. */
+/** Returns the number of brackets that a line of JSON opens, minus the number that it closes. */
 export function bracketBalance(line: string): number {
   let [balance, isInString] = [0, false];
   for (let at = 0; at < line.length; at++) {
@@ -17,11 +19,14 @@ export function bracketBalance(line: string): number {
   return balance;
 }
 
-/** Whether a line is only the beginning or the end of a JSON object, other than one of the server's own log. */
+/**
+ * Returns whether a line is only the start or the end of a JSON object. Lines of the server's operational log
+ * do not count.
+ */
 export function isPartOfObject(line: string): boolean {
   if (line.includes('"@level"')) return false;
   if (/^\{"[^}]*$/.test(line)) return true;
-  // An end may begin inside a string, so its quotes do not tell which braces count.
+  // A fragment may start inside a string, so its quotes do not show which braces are part of the syntax.
   const endsLikeObject = /(?:"|^\s*(?!\s))[\w:.[\]{}-]*\}\s*$/.test(line);
   return endsLikeObject && line.split('}').length > line.split('{').length;
 }

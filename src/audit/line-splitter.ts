@@ -2,7 +2,7 @@ import { concatBytes } from '../core/bytes.ts';
 
 const newline = 0x0a;
 
-/** Cuts UTF-8 into lines. A line above the limit is never kept in memory, and comes as `undefined`. */
+/** Splits UTF-8 into lines. A line above the size limit is never buffered, and is yielded as `undefined`. */
 export class LineSplitter {
   readonly #decoder = new TextDecoder();
   readonly #maxBytes: number;
@@ -19,7 +19,7 @@ export class LineSplitter {
 
   /** Yields the lines that these bytes complete. */
   *push(bytes: Uint8Array): Generator<string | undefined> {
-    // A line inside one block is below the limit, so all of those are decoded in one call.
+    // A line that fits in one block cannot exceed the limit, so all such lines are decoded in one call.
     const blockBytes = Math.min(this.#maxBytes, 1 << 16);
     for (let at = 0; at < bytes.length; at += blockBytes) {
       const block = bytes.subarray(at, at + blockBytes);
@@ -35,7 +35,7 @@ export class LineSplitter {
     }
   }
 
-  /** Returns the line that has begun. */
+  /** Returns the incomplete last line, and clears it. */
   takeRest(): string | undefined {
     const line = this.#heldBytes > this.#maxBytes ? undefined : this.#decoder.decode(concatBytes(this.#held));
     this.#held = [];
@@ -43,7 +43,7 @@ export class LineSplitter {
     return line;
   }
 
-  /** Copies, because a source may fill its buffer again. */
+  /** Copies the bytes, because the source may reuse its buffer. */
   #hold(bytes: Uint8Array): void {
     this.#heldBytes += bytes.length;
     if (this.#heldBytes > this.#maxBytes) this.#held = [];

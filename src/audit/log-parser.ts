@@ -6,12 +6,15 @@ import { bracketBalance, isPartOfObject, opensDocument } from './json-pieces.ts'
 import { LineSplitter } from './line-splitter.ts';
 import { type LinePart, parseObject, partOfCriLine, partOfDockerRecord } from './unwrap-line.ts';
 
-/** A line that was not read. Its text may hold secrets, and is not reported. */
+/** A line that was skipped. Its text is not reported, because it may contain secrets. */
 export interface SkippedLine {
   readonly type: 'skipped';
-  /** Counted from 1. */
+  /** The line number, starting at 1. */
   readonly line: number;
-  /** All but `not-an-entry` mean that an entry may be missing. `cut` is a last line or an export without its end. */
+  /**
+   * Why the line was skipped. Every reason except `not-an-entry` means that an entry may be missing. `cut`
+   * means that the last line or a multi-line export is truncated.
+   */
   readonly reason: 'not-an-entry' | 'damaged' | 'too-long' | 'cut';
 }
 
@@ -26,16 +29,16 @@ export function noEntryError(where: string, lines: number): InvalidInputError {
   return new InvalidInputError(where, `${found}; ${wanted}${lines === 0 ? '' : convert}`);
 }
 
-/** Turns the UTF-8 of a log into entries, piece by piece. */
+/** Parses the UTF-8 bytes of a log into entries, one chunk at a time. */
 export class LogParser {
   /** The number of the last line that was read. */
   line = 0;
   readonly #lines: LineSplitter;
   readonly #maxLineBytes: number;
   readonly #onSkip: (skipped: SkippedLine) => void;
-  /** For each stream of a container, the parts of a line so far. */
+  /** The parts of a split line that have been read so far, for each output stream of a container. */
   readonly #begun = new Map<string, { readonly text: string; readonly bytes: number }>();
-  /** The brackets that are open in an export of several lines. */
+  /** The number of open brackets in a multi-line export. */
   #depth = 0;
   #lastKeyInExport = '';
   #hasEnded = false;
@@ -46,7 +49,7 @@ export class LogParser {
     this.#onSkip = onSkip;
   }
 
-  /** Whether a new parser could go on from here. */
+  /** Whether no line is partly read, so that a new parser could resume from this position. */
   get isBetweenEntries(): boolean {
     return !this.#lines.isInsideLine && this.#begun.size === 0;
   }
@@ -65,20 +68,21 @@ export class LogParser {
   #read(line: string | undefined): readonly AuditLogEntry[] {
     this.line += 1;
     if (line === undefined) return this.#skip('too-long');
-    // After `copytruncate`, a writer that does not append goes on at its old offset. The hole before it is no loss.
+    // After `copytruncate`, a writer that is not in append mode continues at its old offset. The NUL bytes
+    // before that offset are not lost data.
     const text = this.line === 1 ? line.replace(/^\0+(?=[^\0])/, '') : line;
     const record = parseObject(text);
     if (isEntry(record)) return [record];
     if (record === undefined) {
       const part = partOfCriLine(text);
       if (part !== undefined) return this.#join(part);
-      // An entry that is cut behind a brace opens no export.
+      // An entry that is truncated right after a brace must not be mistaken for the start of an export.
       const isInExport = this.#depth > 0 || (opensDocument(text) && !findEntries(text).isDamaged);
       return isInExport ? this.#findInExport(text) : this.#find(text);
     }
-    // Without --all, journalctl leaves out a line above 4096 bytes.
+    // Without --all, journalctl omits a message of more than 4096 bytes.
     if (record['MESSAGE'] === null) return this.#skip('too-long');
-    // It writes a line with a control character as an array of bytes.
+    // journalctl writes a message that contains a control character as an array of bytes.
     if (Array.isArray(record['MESSAGE']) && record['MESSAGE'].every(Number.isInteger))
       return this.#find(new TextDecoder().decode(Uint8Array.from(record['MESSAGE'])));
     const found = findEntries(text, record);
@@ -113,7 +117,7 @@ export class LogParser {
   #findInExport(text: string): readonly AuditLogEntry[] {
     if (text.trim() === '') return [];
     this.#depth = Math.max(0, this.#depth + bracketBalance(text));
-    // The line that closes an export is complete, also without a newline.
+    // The line that closes an export is complete, even without a newline.
     const isCut = this.#hasEnded && this.#depth > 0;
     const entries = this.#take(findEntries(text), isCut);
     // A record may have the same entry in several fields, each on a line of its own.
@@ -131,7 +135,7 @@ export class LogParser {
   }
 
   #skip(reason: SkippedLine['reason']): [] {
-    // One cut is reported once, not again for the export that it leaves open.
+    // A truncation is reported once, and not a second time for the export that it leaves unclosed.
     if (reason === 'cut') this.#depth = 0;
     this.#onSkip({ type: 'skipped', line: this.line, reason });
     return [];

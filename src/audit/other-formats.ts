@@ -1,7 +1,7 @@
 import { toHex } from '../core/bytes.ts';
 import { InvalidInputError } from '../core/errors.ts';
 
-/** How many bytes tell these formats apart. */
+/** The number of leading bytes that are needed to recognize these formats. */
 export const magicBytes = 10;
 
 /** The first bytes in hex, the name of the format, and the command that converts it. */
@@ -15,7 +15,10 @@ const formats: readonly (readonly [RegExp, string, string])[] = [
   [/^4c504b5348485248/, 'a journal of systemd', 'journalctl --all -o cat --file FILE'],
 ];
 
-/** Throws for a binary format. Some leave a few lines readable, which would look like a short log. */
+/**
+ * Throws for an unsupported binary format. Some of them leave a few lines readable, which would otherwise
+ * look like a short log.
+ */
 export function rejectOtherFormat(head: Uint8Array, where: string): void {
   const hex = toHex(head.subarray(0, magicBytes));
   const [, name, command] = formats.find(([magic]) => magic.test(hex)) ?? [];

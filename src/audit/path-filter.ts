@@ -5,13 +5,14 @@ import { fullPath, isWrite, pathInMount } from './request-facts.ts';
 
 export type EntryTest = (entry: AuditLogEntry) => boolean;
 
-/** What KV version 2 puts between the mount and the name of a secret. */
+/** The prefixes that KV v2 puts between the mount and the name of a secret. */
 const readPrefix = /^(?:data|subkeys|(?:detailed-)?metadata)\//;
 const writePrefix = /^(?:data|metadata|(?:un)?delete|destroy)\//;
 
 /**
- * Matches as a policy does. KV version 2 also matches without `data/` or `metadata/`, as the CLI names it. Any write to
- * a secret also matches its `data/` path, because `destroy/` and `metadata/` remove the same values.
+ * Returns a predicate that matches the path of an entry as a policy does. A KV v2 path also matches without
+ * `data/` or `metadata/`, which is how the CLI spells it. Any write to a secret also matches its `data/`
+ * path, because `destroy/` and `metadata/` remove the same values.
  */
 export function pathFilter(where: string, pattern: string): EntryTest {
   if (typeof pattern !== 'string' || /^\/?$|^\/?v1\/|:\/\/|^\s|\s$|\*.|\+\*/.test(pattern)) {
@@ -27,7 +28,8 @@ export function pathFilter(where: string, pattern: string): EntryTest {
   return entry => {
     const path = fullPath(entry);
     if (covers(path)) return true;
-    // An old mount keeps the type `generic` when it gets versions. Older versions of Vault log no type.
+    // An old mount keeps the type `generic` when it is upgraded to KV v2. Older versions of Vault log no
+    // mount type.
     const { mount_type: type = 'kv' } = entry.request;
     const inKv = type === 'kv' || type === 'generic' ? pathInMount(entry) : '';
     const kvPrefix = isWrite(entry) ? writePrefix : readPrefix;

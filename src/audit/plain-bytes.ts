@@ -5,7 +5,7 @@ import { magicBytes, rejectOtherFormat } from './other-formats.ts';
 
 type Pieces = AsyncIterable<Uint8Array>;
 
-/** The bytes of a log as UTF-8, also if they come as gzip, as UTF-16, or as both. */
+/** Returns the bytes of a log as UTF-8. It decompresses gzip and converts UTF-16 as needed. */
 export function plainBytes(pieces: Pieces, where: string): Pieces {
   const unpacked = byHead(pieces, (head, all) => (isGzip(head) ? gunzip(all, where) : all));
   return byHead(unpacked, (head, all) => {
@@ -14,7 +14,9 @@ export function plainBytes(pieces: Pieces, where: string): Pieces {
   });
 }
 
-/** Lets the first bytes decide how all are read. */
+/**
+ * Reads the first bytes of a stream, and lets `choose` pick a decoder for the entire stream based on them.
+ */
 async function* byHead(pieces: Pieces, choose: (head: Uint8Array, all: Pieces) => Pieces): Pieces {
   const rest = pieces[Symbol.asyncIterator]();
   let head: Uint8Array = new Uint8Array(0);

@@ -9,29 +9,34 @@ import { LogParser, lineLimit, noEntryError, type SkippedLine } from './log-pars
 import { plainBytes } from './plain-bytes.ts';
 
 export interface AuditLogOptions {
-  /** A longer line is skipped. Default 32 MiB, at most 256 MiB. */
+  /** The maximum length of a line. Longer lines are skipped. Default 32 MiB, at most 256 MiB. */
   readonly maxLineBytes?: number | undefined;
-  /** Called for each line that is skipped. Without it, the first line that may have been an entry is a process warning. */
+  /**
+   * Called for each skipped line. Without it, a process warning is emitted for the first skipped line that
+   * may have been an entry.
+   */
   readonly onEvent?: ((event: SkippedLine & { readonly at: string }) => void) | undefined;
-  /** `done` is the number of bytes taken from the source. */
+  /** Called as the log is read. `done` is the number of bytes read from the source. */
   readonly onProgress?: ((progress: { readonly done: number }) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly clock?: Clock | undefined;
 }
 
 export interface AuditLog extends AsyncGenerator<AuditLogEntry, void, undefined> {
-  /** The entries that were read so far, and the lines that were skipped. Empty lines are neither. */
+  /** The number of entries read and lines skipped so far. Empty lines are not counted. */
   readonly counts: { readonly entries: number; readonly skipped: number };
 }
 
 const where = 'readAuditLog';
 
 /**
- * Yields an entry for each line of an audit log of Vault or OpenBao, in constant memory. It reads gzip, UTF-16, CRLF, a
- * device's `prefix`, the wrappers of syslog and containers, and the JSON records of log shippers and exports. Other
- * lines are counted, and reported to `onEvent` by their number. Sends nothing.
+ * Parses an audit log of Vault or OpenBao and yields its entries, in constant memory. It handles gzip,
+ * UTF-16, CRLF, a device's `prefix`, the line formats of syslog and container runtimes, and the JSON records
+ * of log shippers and exports. Other lines are counted and reported to `onEvent` by line number. It sends no
+ * requests.
  *
- * @throws {@link InvalidInputError} at the end of a log without any entry, for damaged gzip data, and for formats such as zstd.
+ * @throws {@link InvalidInputError} at the end of a log that has no entries, for damaged gzip data, and for
+ *   unsupported formats such as zstd.
  *
  * @example
  * ```ts

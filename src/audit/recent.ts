@@ -2,7 +2,10 @@ import type { AuditLogEntry } from './entry.ts';
 
 const generationSize = 20_000;
 
-/** A map for a log without an end. It keeps the last 20,000 keys that were set, and never more than twice as many. */
+/**
+ * A map with bounded memory, for logs of any length. It keeps at least the last 20,000 keys that were set,
+ * and never more than twice as many.
+ */
 export class RecentMap<Value> {
   #young = new Map<string, Value>();
   #old = new Map<string, Value>();
@@ -18,7 +21,10 @@ export class RecentMap<Value> {
   }
 }
 
-/** Returns a test that passes the first line it gets of each request. Either of the two may be missing from a log. */
+/**
+ * Returns a predicate that is true for the first entry that it sees of each request. That can be the request
+ * or the response entry, because either may be missing from a log.
+ */
 export function oncePerRequest(): (entry: AuditLogEntry) => boolean {
   const seen = new RecentMap<true>();
   return ({ type, request: { id } }) => {

@@ -1,18 +1,19 @@
 import type { AuditLogEntry } from './entry.ts';
 
-/** The path as a policy of the root namespace names it. */
+/** Returns the path with its namespace, as a policy of the root namespace spells it. */
 export function fullPath({ request }: AuditLogEntry): string {
   return (request.namespace?.path ?? '') + request.path;
 }
 
-/** How the paths inside an auth method and inside a secrets engine begin, as far as this package tells them apart. */
+/** The well-known endpoints of auth methods and secrets engines that this package needs to recognize. */
 const authEndpoint =
   /(?<=\/)(?:login|roles?|users|groups|certs|map|config|tidy|cel|oidc\/(?:auth_url|callback|poll))(?:\/.*)?$/s;
 const engineEndpoint = /(?<=\/)(?:data|subkeys|(?:detailed-)?metadata|(?:un)?delete|destroy|root)(?:\/.*)?$/s;
 
 /**
- * The path below its mount. A mount point includes the namespace. It is missing in the logs of older versions, and for
- * a rate-limited request: then the mount is taken to end before the first well-known endpoint.
+ * Returns the path relative to its mount. The logged mount point includes the namespace. Older versions and
+ * rate-limited requests log no mount point; the mount is then assumed to end before the first well-known
+ * endpoint.
  */
 export function pathInMount(entry: AuditLogEntry): string {
   const { path, mount_point: mount } = entry.request;
@@ -34,37 +35,51 @@ export function hasFailed({ error, response }: AuditLogEntry): boolean {
   return Boolean(error) || response?.data?.['error'] !== undefined;
 }
 
-/** Whether the server refused the token, or its policies did not allow the request. */
+/** Returns whether the server rejected the token, or its policies did not allow the request. */
 export function isDenied({ auth, error }: AuditLogEntry): boolean {
   return auth?.policy_results?.allowed === false || (error !== undefined && /permission denied/.test(error));
 }
 
-/** Whether the line shows that the server let the request in. One that is not denied may still be rejected otherwise. */
+/**
+ * Returns whether the entry shows that the server allowed the request. This is not the opposite of
+ * `isDenied`, because a request can also be rejected for other reasons.
+ */
 export function isAllowed(entry: AuditLogEntry): boolean {
   const { type, auth, request, error } = entry;
   if (isDenied(entry) || (type === 'request' && error)) return false;
   if (auth?.policy_results) return auth.policy_results.allowed === true;
-  // Older versions log no verdict. There, a request line names its caller and has no error if a policy allowed it.
+  // Older versions log no `policy_results`. There, an allowed request has an entry that names its caller and
+  // has no error.
   if (hasFailed(entry)) return false;
   return type === 'response' || Boolean(auth?.policies?.length) || needsNoToken.test(request.path);
 }
 
-/** Where these need a token, the line has a verdict or an error. */
+/**
+ * These endpoints can be called without a token. On servers that do require one, the entry has
+ * `policy_results` or an error.
+ */
 const needsNoToken = /^sys\/(?:generate-root|rekey)\b/;
 
 const forwardingError =
   /(?:please forward to the active node|cannot write to readonly storage|node is not the leader)\s*$/;
 
-/** Whether this is the response of an OpenBao standby that leaves the request to the active node, which logs it again. */
+/**
+ * Returns whether this is the response of an OpenBao standby that forwards the request to the active node,
+ * which logs it again.
+ */
 export function isForwarded(entry: AuditLogEntry): boolean {
   const { type, auth, request, error } = entry;
   if (type !== 'response' || !error) return false;
   if (forwardingError.test(error)) return true;
-  // The standby has accepted the credentials, and cannot store the token. Vault has no `auth` in a failed login.
+  // In a forwarded login, the standby has accepted the credentials but cannot store the token. Vault logs no
+  // `auth` for a failed login, so that does not match.
   return error === 'invalid request' && auth !== undefined && Boolean(request.mount_point) && isLogin(entry);
 }
 
-/** A standby that cannot store a new token logs the same error as for a malformed request. */
+/**
+ * Like `isForwarded`, but includes an ambiguous case: a standby that cannot store a new token logs the same
+ * error as for a malformed request.
+ */
 export function mayBeForwarded(entry: AuditLogEntry): boolean {
   const { request, error } = entry;
   return (
@@ -73,7 +88,7 @@ export function mayBeForwarded(entry: AuditLogEntry): boolean {
   );
 }
 
-/** `cel/login` belongs to the JWT method of OpenBao. */
+/** Returns whether the request is a login. `cel/login` belongs to the JWT method of OpenBao. */
 export function isLogin(entry: AuditLogEntry): boolean {
   return entry.request.path.startsWith('auth/') && /^(?:cel\/)?login(?:\/|$)/.test(pathInMount(entry));
 }
@@ -82,12 +97,12 @@ export function isFailedLogin(entry: AuditLogEntry): boolean {
   return hasFailed(entry) && isLogin(entry) && !isForwarded(entry);
 }
 
-/** The role that the caller logged in with. Each auth method has its own word for it. */
+/** Returns the role that the caller logged in with. The metadata key differs between auth methods. */
 export function roleOf({ auth }: AuditLogEntry): string | undefined {
   return auth?.metadata?.['role_name'] ?? auth?.metadata?.['role'] ?? auth?.metadata?.['cert_name'];
 }
 
-/** 0 if the time cannot be read. */
+/** Returns the time of an entry, or 0 if it cannot be parsed. */
 export function timeMsOf({ time }: AuditLogEntry): number {
   return Date.parse(time) || 0;
 }

@@ -8,19 +8,24 @@ import { type AuditLogEntry, checkEntries, checkEntry, type Entries } from './en
 import { ForwardedRequests } from './forwarded-requests.ts';
 
 interface TokenSearch {
-  /** A token or its accessor, also a revoked one. Or the hash of either, as an alert has it: then nothing is sent. */
+  /**
+   * A token or its accessor, which may have been revoked. If you pass the hash of either, as found in an
+   * alert, no request is sent.
+   */
   readonly token: string | Secret;
-  /** The path of the audit device that wrote the log. Default: every device is tried. */
+  /** The path of the audit device that wrote the log. By default, all devices are tried. */
   readonly device?: string | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
 /**
- * Yields the entries of the requests that a token sent. It asks the server how the token is hashed, so the device that
- * wrote the log must still exist: one that was disabled and enabled again has other hashes, and nothing is found.
+ * Yields the audit entries of the requests that were made with a token. The server is queried for the token's
+ * hash, so the device that wrote the log must still exist. A device that was disabled and enabled again
+ * produces different hashes, and nothing is found.
  *
- * A request that an OpenBao standby has forwarded comes once, as the active node logged it. If the entries lack that
- * copy, the standby's comes at the end. The entries of `followAuditLog` are of one node, and come at once.
+ * A request that an OpenBao standby forwarded is yielded once, as the active node logged it. If the log lacks
+ * that copy, the standby's copy is yielded at the end. Entries from `followAuditLog` cover a single node, and
+ * are yielded immediately.
  *
  * Wire: `POST /sys/audit-hash/{path}`, and without `device` also `GET /sys/audit`. Token: update for the first, read and
  * sudo for the second. Retried: yes.
@@ -50,17 +55,19 @@ export async function* tokenEntries(
     for await (const entry of entries) {
       checkEntry(entry);
       if (options.signal?.aborted) throw abortedError(options.signal, 'tokenEntries');
-      // Not before the loop: a stream that fails while nobody reads it ends the process.
+      // The hashes are not requested before the loop, because a stream that fails before it has a reader
+      // crashes the process.
       known ??= new Set([...formsOf(token), ...(await hashesOf(client, token, options))]);
       for (const line of forwarded.overdueAt(entry)) yield line;
       const names = namesOfToken(entry);
       if (!names.some(name => known?.has(name))) continue;
-      // Once a token is revoked, its requests have only one of its names.
+      // Requests with a revoked token are logged with only one of its identifiers, so all of them are
+      // remembered.
       if (entry.type === 'request') for (const name of names) known.add(name);
       yield* forwarded.push(entry);
     }
   } catch (error) {
-    // What was read before the failure is still evidence.
+    // The entries that were read before the failure are still valid, so they are not dropped.
     if (!options.signal?.aborted) yield* forwarded.end();
     throw error;
   }
@@ -82,7 +89,10 @@ async function hashesOf(
   return await Promise.all(hashes);
 }
 
-/** A service token of Vault is a protobuf message around a shorter token. After it is revoked, only that is logged. */
+/**
+ * Returns the forms in which a token can be logged. A service token of Vault is a protobuf message that wraps
+ * a shorter token, and only the shorter one is logged after revocation.
+ */
 function formsOf(token: string): string[] {
   const [, encoded = ''] = /^hvs\.([\w-]{60,})$/.exec(token) ?? [];
   const message = encoded.length % 4 === 1 ? '' : atob(encoded.replaceAll('-', '+').replaceAll('_', '/'));

@@ -4,26 +4,29 @@ import { pathFilter } from './path-filter.ts';
 import { RecentMap } from './recent.ts';
 import { fullPath, hasFailed, isAllowed, isDenied, isForwarded, isRead, timeMsOf } from './request-facts.ts';
 
-/** The reads of one path by one token from one address. Plain JSON, safe to print. */
+/** A summary of the reads of one path by one token from one address. It is plain JSON and safe to print. */
 export interface PathReader {
-  /** With the namespace in front. */
+  /** The request path, prefixed with its namespace. */
   readonly path: string;
   readonly caller: Caller;
-  /** Requests that the server allowed, also if they found nothing. */
+  /** The number of requests that the server allowed, including those that found nothing. */
   readonly reads: number;
-  /** Requests that it rejected: by a policy, for an invalid token, or by a rate limit if the server logs those. */
+  /**
+   * The number of requests that were rejected by a policy, for an invalid token, or by a rate limit if the
+   * server logs those.
+   */
   readonly denied: number;
-  /** In ISO 8601. */
+  /** The time of the first request, in ISO 8601. */
   readonly firstAt: string;
   readonly lastAt: string;
 }
 
 /**
- * Returns who read or listed a path, or tried to: a row for each path, token and address, the earliest first. The rows
- * hold no token and no value. Sends nothing.
+ * Returns who read or listed a path, or attempted to. There is one row for each combination of path, token
+ * and address, the earliest first. The rows contain no tokens and no secret values. It sends no requests.
  *
- * @param path - A pattern as in a policy, with the namespace in front. Without the `data/` of KV version 2, it also
- * covers lists and metadata.
+ * @param path - A pattern as in a policy, prefixed with the namespace. If you omit the `data/` of KV v2, it
+ *   also matches lists and metadata.
  *
  * @example
  * ```ts
@@ -43,7 +46,8 @@ export async function whoRead(entries: Entries, path: string): Promise<readonly 
     const { id } = entry.request;
     const [outcome, before] = [outcomeOf(entry), id ? seen.get(id) : undefined];
     if (outcome === undefined || (!id && entry.type === 'response')) continue;
-    // The first line of a request decides, unless the other says that the active node has logged it too.
+    // The first entry of a request decides its outcome, unless the response shows that it was forwarded. The
+    // active node has then logged it too, and only that copy must count.
     if (before !== undefined && (before === 'forwarded' || outcome !== 'forwarded')) continue;
     if (id) seen.set(id, outcome);
     const key = JSON.stringify([fullPath(entry), entry.request.client_token, entry.request.remote_address]);
@@ -58,7 +62,7 @@ export async function whoRead(entries: Entries, path: string): Promise<readonly 
 
 type Outcome = 'reads' | 'denied' | 'forwarded';
 
-/** `undefined` if only the other line of the request can tell. */
+/** Returns `undefined` if only the other entry of the request shows the outcome. */
 function outcomeOf(entry: AuditLogEntry): Outcome | undefined {
   if (isForwarded(entry)) return 'forwarded';
   if (isAllowed(entry)) return 'reads';
@@ -81,7 +85,8 @@ function withRequest(
   };
   return {
     ...row,
-    // The log does not say whose a dead token was, and files may be read in any order.
+    // The caller is taken from the first allowed read, because the log does not say who owned an expired or
+    // revoked token, and files may be read in any order.
     ...(row.reads === 0 && outcome === 'reads' && { caller: callerOf(entry) }),
     [outcome]: row[outcome] + 1,
     ...(at < row.firstAt && { firstAt: at }),

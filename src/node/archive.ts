@@ -1,12 +1,13 @@
 /**
- * What `./raft/archive` is on Node: the same exports, with Node's checksums as the default. The portable entry cannot get
- * them from `#platform`, because a browser that loads it without a bundler cannot resolve that import.
+ * The Node entry point of `./raft/archive`. It has the same exports, but uses Node's native checksums by
+ * default. The portable entry point cannot import them from `#platform`, because a browser that loads it
+ * without a bundler cannot resolve that import.
  */
 import * as portable from '../raft/archive/index.ts';
 import { writeArchive } from '../raft/archive/write-snapshot.ts';
 import { nativeSums } from './platform.ts';
 
-// The functions below take the place of those with the same name.
+// The functions below override the exports of the same name.
 export * from '../raft/archive/index.ts';
 
 export const verifySnapshot: typeof portable.verifySnapshot = async (source, options = {}) =>

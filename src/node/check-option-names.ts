@@ -1,6 +1,9 @@
 import { InvalidInputError } from '../core/errors.ts';
 
-/** Refuses an unknown option. A misspelt one would send backups or keys to another place, or leave them unprotected. */
+/**
+ * Rejects unknown options. A misspelled one could send backups or keys to the wrong place, or leave them
+ * unprotected.
+ */
 export function checkOptionNames(where: string, value: unknown, names: readonly string[]): void {
   if (typeof value !== 'object' || value === null)
     throw new InvalidInputError(where, `takes an object with "${names[0]}"`);

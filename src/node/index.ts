@@ -1,4 +1,7 @@
-/** What needs Node: connections, the environment, files. The only room that imports `node:*`. */
+/**
+ * The features that require Node: connections, environment variables and files. This is the only module that
+ * imports `node:*`.
+ */
 
 export { type FollowAuditLogOptions, followAuditLog } from './audit/follow-audit-log.ts';
 export { backupBucket } from './bucket/backup-bucket.ts';

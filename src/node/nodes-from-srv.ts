@@ -11,15 +11,16 @@ export interface SrvRecord {
 }
 
 /**
- * The addresses of a cluster's nodes from DNS, for `new VaultClient({ address, nodes })`: the records of a name
- * such as `_vault._tcp.example.org`, lowest priority first, heaviest first within one.
+ * Resolves the addresses of a cluster's nodes from DNS SRV records, for
+ * `new VaultClient({ address, nodes })`. Pass a name such as `_vault._tcp.example.org`. The addresses are
+ * sorted by ascending priority, and then by descending weight.
  *
- * @throws {@link VaultError} `NETWORK` when the name does not resolve or has no records.
+ * @throws {@link VaultError} `NETWORK` if the name does not resolve or has no records.
  */
 export async function nodesFromSrv(
   name: string,
   options: {
-    /** Default `https`. */
+    /** The scheme of the returned addresses. Default `https`. */
     readonly scheme?: 'https' | 'http' | undefined;
     readonly resolve?: ((name: string) => Promise<readonly SrvRecord[]>) | undefined;
   } = {},

@@ -4,7 +4,9 @@ import { socketTransport } from './transport/socket-transport.ts';
 
 let plain: Transport | undefined;
 
-/** The transport on Node. Clients without settings of their own share its connections. */
+/**
+ * Returns the default transport on Node. Clients without their own TLS settings share one connection pool.
+ */
 export function defaultTransport(tls?: TlsOptions): Transport | undefined {
   if (tls !== undefined) return socketTransport({ tls });
   plain ??= socketTransport({});
@@ -22,12 +24,12 @@ function named(name: string): Channel {
   return found;
 }
 
-/** Whether anyone listens to a diagnostics channel. */
+/** Returns whether a diagnostics channel has subscribers. */
 export function observed(name: string): boolean {
   return named(name).hasSubscribers;
 }
 
-/** Tells a diagnostics channel, if anyone listens; the message is made only then. */
+/** Publishes to a diagnostics channel. The message is only built if the channel has subscribers. */
 export function publish(name: string, message: () => object): void {
   const listeners = named(name);
   if (listeners.hasSubscribers) listeners.publish(message());
@@ -39,8 +41,8 @@ export function warn(message: string): void {
 }
 
 /**
- * Node's own checksums, several times faster than those in plain TypeScript. Older versions of Deno and Bun load this
- * file too, have no `getBuiltinModule`, and can still read snapshots.
+ * Node's native checksums, which are several times faster than the TypeScript ones. Older versions of Deno
+ * and Bun also load this file. They have no `getBuiltinModule`, and must still be able to read snapshots.
  */
 export const nativeSums: {
   readonly hasher: (() => { update(bytes: Uint8Array): unknown; digest(): Uint8Array }) | undefined;

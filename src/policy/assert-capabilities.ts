@@ -9,10 +9,13 @@ const route = 'POST /sys/capabilities-self';
 const pathsPerRequest = 250;
 const pathsInMessage = 20;
 
-/** A token lacks capabilities. Its code is `PERMISSION_DENIED`, and its status the 403 that the requests would get. */
+/**
+ * Thrown when a token lacks required capabilities. Its code is `PERMISSION_DENIED` and its status is 403, as
+ * for the requests that would be denied.
+ */
 export class MissingCapabilitiesError extends PermissionDeniedError {
   override readonly name: string = 'MissingCapabilitiesError';
-  /** Everything that is missing, by path. */
+  /** All missing capabilities, grouped by path. */
   readonly missing: readonly Need[];
 
   constructor(missing: readonly Need[], node: string) {
@@ -38,13 +41,14 @@ export class MissingCapabilitiesError extends PermissionDeniedError {
 }
 
 /**
- * Throws unless the client's token has all of these capabilities. Call it at start-up, to find a wrong policy before
- * the first request that needs it. Limits on parameters and control groups are not checked.
+ * Throws unless the client's token has all of the given capabilities. Call it at startup to detect a wrong
+ * policy before the first request that depends on it. Parameter constraints and control groups are not
+ * checked.
  *
  * Wire: `POST /sys/capabilities-self`, once for every 250 paths. Token: update there, as in the default policy.
  * Retried: yes.
  *
- * @throws {@link MissingCapabilitiesError} with everything that is missing.
+ * @throws {@link MissingCapabilitiesError} with all missing capabilities.
  *
  * @example
  * ```ts

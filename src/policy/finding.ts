@@ -1,9 +1,9 @@
 import type { Grants } from './grants.ts';
 import type { PolicyBlock } from './read-policy.ts';
 
-/** A block of a policy that does not do what it seems to. */
+/** A problem that `lintPolicy` found in a policy, such as a block that does not do what it appears to. */
 export interface PolicyFinding {
-  /** Later versions may have more rules. */
+  /** The lint rule that reported the finding. Later versions may add rules. */
   readonly rule:
     | 'refused'
     | 'hidden-list'
@@ -14,13 +14,13 @@ export interface PolicyFinding {
     | 'kv-prefix'
     | 'missing-sudo'
     | (string & {});
-  /** `error`: the block does not work as written. `warning`: it may be intended. */
+  /** `error` means that the block does not work as written. `warning` means that it may be intended. */
   readonly severity: 'error' | 'warning';
-  /** Empty if the finding is about the whole text. */
+  /** The path of the block. It is empty if the finding concerns the entire policy. */
   readonly path: string;
-  /** From 1. It is 0 in a JSON policy. */
+  /** The line number, starting at 1. It is 0 in a JSON policy. */
   readonly line: number;
-  /** What happens, and what to write instead. */
+  /** A description of the problem, and what to write instead. */
   readonly message: string;
 }
 
@@ -35,7 +35,7 @@ export type Product = 'openbao' | 'vault';
 export interface LintContext {
   readonly product: Product | undefined;
   readonly grants: Grants;
-  /** Paths end with `/`. Types of KV are `kv-v1` and `kv-v2`. */
+  /** Each path ends with `/`. KV mounts have the type `kv-v1` or `kv-v2`. */
   readonly mounts: readonly { readonly path: string; readonly type: string }[] | undefined;
 }
 

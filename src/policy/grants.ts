@@ -6,14 +6,14 @@ export interface Grant {
   readonly path: string;
   readonly pattern: Wildcards;
   readonly blocks: readonly PolicyBlock[];
-  /** Only `deny`, if any block has it. */
+  /** If any block has `deny`, this contains only `deny`. */
   readonly capabilities: ReadonlySet<string>;
 }
 
-/** Finds the one block that decides about a path. */
+/** Resolves a request path to the one grant that applies to it, by the servers' priority rules. */
 export class Grants {
   readonly #byPath = new Map<string, Grant>();
-  /** Those with wildcards, the one with the highest priority first. */
+  /** The grants whose path has wildcards, the highest priority first. */
   readonly patterns: readonly Grant[];
 
   constructor(blocks: readonly PolicyBlock[]) {

@@ -1,4 +1,7 @@
-/** Checks and writes ACL policies: a lint, a start-up check of a token, and the least policy for a list of calls. */
+/**
+ * Tools for ACL policies: a linter, a startup check of a token's capabilities, and a generator of
+ * least-privilege policies.
+ */
 export { assertCapabilities, MissingCapabilitiesError } from './assert-capabilities.ts';
 export type { PolicyFinding, PolicyMount } from './finding.ts';
 export { leastPolicy } from './least-policy.ts';

@@ -7,11 +7,12 @@ import { type Need, type Needs, readNeeds } from './needs.ts';
 import { UsedAccess, type WhoseRequests } from './used-access.ts';
 
 /**
- * Returns the HCL of a policy that allows what a role did in an audit log, and nothing else. Denied requests are left
- * out, and so are those that need no policy. If the log may have lost entries, a comment in the first line says so.
- * Sends nothing.
+ * Generates a least-privilege policy in HCL that allows exactly what a role did in an audit log. Denied
+ * requests and requests that need no policy are ignored. If the log may have lost entries, a comment in the
+ * first line says so. It sends no requests.
  *
- * @throws {@link InvalidInputError} if no request counts, and for a path that a server would read as a pattern.
+ * @throws {@link InvalidInputError} if the log has no matching allowed request, or has a path that a server
+ *   would interpret as a pattern.
  *
  * @example
  * ```ts
@@ -21,13 +22,17 @@ import { UsedAccess, type WhoseRequests } from './used-access.ts';
  * ```
  */
 export function leastPolicy(entries: AsyncIterable<AuditLogEntry>, options?: WhoseRequests): Promise<string>;
-/** Returns the HCL of a policy that allows what a role did in these entries of an audit log. Sends nothing. */
+/**
+ * Generates a least-privilege policy in HCL that allows exactly what a role did in an array of audit log
+ * entries. It sends no requests.
+ */
 export function leastPolicy(entries: readonly AuditLogEntry[], options?: WhoseRequests): string;
 /**
- * Returns the HCL of a policy that allows these calls and no others: one block for each path, sorted, without
- * wildcards. `create` brings `update` with it, because the same write is an update the second time. Sends nothing.
+ * Generates a least-privilege policy in HCL that allows exactly the given operations. It has one block for
+ * each path, sorted and without wildcards. `create` implies `update`, because the same write is an update the
+ * second time. It sends no requests.
  *
- * @throws {@link InvalidInputError} for a path that a server would read as a wildcard or a template.
+ * @throws {@link InvalidInputError} for a path that a server would interpret as a wildcard or a template.
  *
  * @example
  * ```ts
@@ -63,7 +68,7 @@ function writePolicy(needs: Needs): string {
   const again = once
     .filter(need => need.capabilities.includes('create'))
     .map(({ path }): Need => ({ path, capabilities: ['update'] }));
-  // servers refuse an empty policy
+  // Servers reject an empty policy, but accept one that has only a comment.
   return (
     readNeeds([...once, ...again])
       .map(writeBlock)
@@ -78,7 +83,8 @@ function writeBlock({ path, capabilities }: Need): string {
       `a policy would read ${printable(JSON.stringify(path))} as a pattern; leave it out, and write its block yourself`,
     );
   }
-  // A path from a log is any client's text, and people read the policy on a terminal.
+  // Control characters are escaped, because clients control the paths in a log and people read the policy in
+  // a terminal.
   const quoted = hclString(path).replace(
     /[\p{Cc}\p{Cf}]/gu,
     sign => `\\U${sign.codePointAt(0)?.toString(16).padStart(8, '0')}`,

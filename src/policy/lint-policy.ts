@@ -13,11 +13,14 @@ import { unreachable } from './rules/unreachable.ts';
 
 export interface LintOptions {
   /**
-   * All secrets engines by path: the result of `vault.sys.mounts.list()`, or types such as `{ secret: 'kv-v2' }`.
-   * Without it, KV prefixes and misspelt mounts are not checked.
+   * All secrets engines by path: the result of `vault.sys.mounts.list()`, or types such as
+   * `{ secret: 'kv-v2' }`. Without it, KV prefixes and misspelled mounts are not checked.
    */
   readonly mounts?: Readonly<Record<string, PolicyMount | string>> | undefined;
-  /** Where the policy will be written. Without it, what fails on only one product is a warning. */
+  /**
+   * The product that the policy is written for. Without it, a problem that affects only one product is a
+   * warning.
+   */
   readonly product?: 'openbao' | 'vault' | undefined;
 }
 
@@ -32,8 +35,9 @@ const rules: readonly LintRule[] = [
 ];
 
 /**
- * Returns what a server would refuse in a policy, and the blocks that allow too much or do not allow or deny what they
- * seem to, in the order of the text. Sends nothing.
+ * Checks an ACL policy for mistakes, and returns the findings in the order of the text. It reports what a
+ * server would reject, blocks that allow too much, and blocks that do not allow or deny what they appear to.
+ * It sends no requests.
  *
  * @throws {@link InvalidInputError} if the policy cannot be parsed.
  *

@@ -1,6 +1,9 @@
 import { InvalidInputError } from '../core/errors.ts';
 
-/** What a policy can allow. Only OpenBao has `scan`, only Vault `subscribe` and `recover`. */
+/**
+ * A capability that a policy can grant. Only OpenBao has `scan`, and only Vault has `subscribe` and
+ * `recover`.
+ */
 export type Capability =
   | 'create'
   | 'read'
@@ -13,14 +16,17 @@ export type Capability =
   | 'recover'
   | 'sudo';
 
-/** What a program does at one path. */
+/** The capabilities that a program needs on one path. */
 export interface Need {
-  /** The path of a request, without `/v1/`: `secret/data/app`. It is never a pattern. */
+  /** The request path without `/v1/`, such as `secret/data/app`. It is never a pattern. */
   readonly path: string;
   readonly capabilities: readonly Capability[];
 }
 
-/** Capabilities by path, or a list such as `fake.requests.needs()`. */
+/**
+ * The capabilities that a program needs, as an object keyed by path or as a list such as
+ * `fake.requests.needs()`.
+ */
 export type Needs = Readonly<Record<string, readonly Capability[]>> | readonly Need[];
 
 const order: readonly Capability[] = [
@@ -36,7 +42,10 @@ const order: readonly Capability[] = [
   'sudo',
 ];
 
-/** Checks, merges and sorts needs. Lists move to the path with a trailing slash, which is what servers check. */
+/**
+ * Validates, merges and sorts the needs. `list` and `scan` move to the path with a trailing slash, because
+ * that is the path that servers check.
+ */
 export function readNeeds(needs: Needs): readonly Need[] {
   const byPath = new Map<string, Set<Capability>>();
   for (const [index, need] of listOf(needs).entries()) {
@@ -56,7 +65,7 @@ export function readNeeds(needs: Needs): readonly Need[] {
 
 function listOf(needs: Needs): readonly Need[] {
   if (Array.isArray(needs)) return needs;
-  // a Map or a promise has no entries, and would pass every check
+  // A Map or a promise has no enumerable properties, so it would pass as an empty list of needs.
   if (Object.prototype.toString.call(needs) !== '[object Object]') {
     throw new InvalidInputError(
       'needs',

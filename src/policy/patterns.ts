@@ -1,9 +1,9 @@
 import { matches, type Wildcards, wildcardsOf } from '../hcl/index.ts';
 
-/** Stands for a name that no policy spells out. */
+/** A placeholder for a path segment that no policy names literally. */
 export const anyName = '…';
 
-/** A path that a pattern matches, and no narrower pattern does. */
+/** Returns a path that matches the pattern, but no narrower pattern. */
 export function exampleOf(pattern: string): string {
   const { segments, isPrefix } = wildcardsOf(pattern);
   return segments.map(segment => (segment === '+' ? anyName : segment)).join('/') + (isPrefix ? anyName : '');
@@ -13,7 +13,7 @@ export function covers(pattern: string, path: string): boolean {
   return matches(wildcardsOf(pattern), path.split('/'));
 }
 
-/** A path that both patterns match, if there is one. */
+/** Returns a path that matches both patterns, if there is one. */
 export function overlap(one: Wildcards, other: Wildcards): string | undefined {
   const parts = Array.from({ length: Math.max(one.segments.length, other.segments.length) }, (_, index) => {
     const [a = '', b = ''] = [one, other].map(({ segments }) =>
@@ -24,7 +24,10 @@ export function overlap(one: Wildcards, other: Wildcards): string | undefined {
   return matches(one, parts) && matches(other, parts) ? parts.join('/') : undefined;
 }
 
-/** Whether the path of a block can match anything that `pattern` does. A template can become anything. */
+/**
+ * Returns whether the path of a block can match any path that `pattern` matches. A template is assumed to
+ * expand to anything.
+ */
 export function mayReach(path: string, pattern: string): boolean {
   return overlap(wildcardsOf(path.replace(/\{\{.*|(?<=\/)$/s, '*')), wildcardsOf(pattern)) !== undefined;
 }

@@ -4,19 +4,26 @@ import { anyName, overlap } from './patterns.ts';
 import type { PolicyBlock } from './read-policy.ts';
 
 interface Power {
-  /** With `+`, one name is enough. With `anyName`, a block has to allow them all. */
+  /** With `+`, access to a single name is enough. With `anyName`, the block must allow every name. */
   readonly paths: readonly string[];
   /** One of these capabilities is enough. */
   readonly by: readonly string[];
   readonly needsSudo?: true;
   readonly what: string;
-  /** The parameters that carry the rights. A policy that limits all of them does not grant the power. */
+  /**
+   * The request parameters that assign permissions. A policy that constrains all of them does not grant the
+   * privilege.
+   */
   readonly parameters?: readonly string[];
 }
 
-/** Stands for the path of any auth method but `token`, which may have several segments. */
+/**
+ * A placeholder for the mount path of any auth method except `token`. Such a path may have several segments.
+ */
 const authMount = 'auth/{mount}';
-/** After its first segment, the path of an auth method ends at one of these. */
+/**
+ * After its first segment, the mount path of an auth method is assumed to end before one of these endpoints.
+ */
 const endpoint = /^(?:roles?|users|groups|certs|crls|map|config|login|tidy)$/;
 
 const write = ['create', 'update'];
@@ -33,7 +40,10 @@ const identities = (kind: string, name: string): string[] =>
 
 const ofAuthMethods = (...paths: readonly string[]): string[] => paths.map(path => `${authMount}/${path}`);
 
-/** The rights that lead to all others. `lintPolicy` and `auditCluster` both go by this list. */
+/**
+ * The privileges that let a token escalate its own permissions. `lintPolicy` and `auditCluster` both use this
+ * list.
+ */
 const powers: readonly Power[] = [
   rewrite('default', anyName),
   { ...rewrite(anyName), by: ['create'], what: 'create any policy' },
@@ -48,7 +58,7 @@ const powers: readonly Power[] = [
     paths: ['auth/token/roles/+'],
     by: write,
     what: 'add any policy to a token role',
-    // A role that only disallows policies hands out all others.
+    // A role that lists only disallowed policies can issue tokens with all others.
     parameters: ['allowed', 'disallowed'].flatMap(list => [`${list}_policies`, `${list}_policies_glob`]),
   },
   {
@@ -95,9 +105,10 @@ const powers: readonly Power[] = [
 ];
 
 /**
- * Returns what a block lets a token do that only administrators should, such as `rewrite its own policies`.
+ * Describes the administrative privilege that a block grants, such as `rewrite its own policies`, if there is
+ * one.
  *
- * @param grants - Of the block's policy, or of all policies of a token.
+ * @param grants - The grants of the block's policy, or of all policies of a token.
  * @param policy - The name of the block's policy, if it is known.
  */
 export function powerOf(block: PolicyBlock, grants: Grants, policy?: string): string | undefined {
@@ -112,7 +123,7 @@ export function powerOf(block: PolicyBlock, grants: Grants, policy?: string): st
   )?.what;
 }
 
-/** Paths of requests that match the path of a power and that of a block. */
+/** Returns request paths that match both the path of a privilege and the path of a block. */
 function requestsTo(power: string, block: string): string[] {
   const patterns = power.startsWith(authMount)
     ? mountsOf(block).map(mount => mount + power.slice(authMount.length))
@@ -120,7 +131,7 @@ function requestsTo(power: string, block: string): string[] {
   return patterns.flatMap(pattern => overlap(wildcardsOf(block), wildcardsOf(pattern)) ?? []);
 }
 
-/** The patterns of the auth methods that a block can mean: `auth/+`, `auth/+/+`, and so on. */
+/** Returns patterns for the auth mounts that a block can refer to: `auth/+`, `auth/+/+`, and so on. */
 function mountsOf(block: string): string[] {
   if (block.startsWith('auth/token/')) return [];
   const further = wildcardsOf(block).segments.slice(2);
@@ -129,7 +140,7 @@ function mountsOf(block: string): string[] {
   return Array.from({ length }, (_, more) => `auth/+${'/+'.repeat(more)}`);
 }
 
-/** Whether the blocks of one path, which servers merge, keep a parameter from having any value. */
+/** Returns whether the blocks of one path, which servers merge, constrain the values of a parameter. */
 function limits(blocks: readonly PolicyBlock[], parameter: string): boolean {
   const denied = blocks.map(block => block.deniedParameters).filter(rules => rules !== undefined);
   if (denied.some(rules => '*' in rules)) return true;
@@ -143,7 +154,10 @@ function limits(blocks: readonly PolicyBlock[], parameter: string): boolean {
   return allowed.length > 0 && !allowed.some(opens);
 }
 
-/** A glob is no limit: `team-*` also matches the string `team-a,admin`, which servers read as two policies. */
+/**
+ * A glob is not a constraint: `team-*` also matches the string `team-a,admin`, which servers parse as two
+ * policies.
+ */
 function isGlob(value: unknown): boolean {
   return typeof value === 'string' && /^\*|\*$/.test(value);
 }

@@ -19,9 +19,9 @@ import { lastValue, parameters } from './refusals/values.ts';
 export interface PolicyBlock {
   /** Without a leading `/`, which servers ignore. */
   readonly path: string;
-  /** Includes those of the old `policy = "read"`. */
+  /** Includes the capabilities that the legacy syntax `policy = "read"` implies. */
   readonly capabilities: readonly string[];
-  /** From 1. It is 0 in a JSON policy. */
+  /** The line number, starting at 1. It is 0 in a JSON policy. */
   readonly line: number;
   /** Everything between its braces. */
   readonly items: readonly HclItem[];
@@ -29,7 +29,7 @@ export interface PolicyBlock {
   readonly deniedParameters?: ParameterRules | undefined;
 }
 
-/** Values by the name of a parameter, in lower case. An empty list stands for any value. */
+/** The listed values for each parameter, keyed by its lower-case name. An empty list stands for any value. */
 type ParameterRules = Readonly<Record<string, readonly unknown[]>>;
 
 /**

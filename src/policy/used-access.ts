@@ -16,22 +16,25 @@ import type { Capability, Need } from './needs.ts';
 import { covers } from './patterns.ts';
 import { ofPki } from './rules/missing-sudo.ts';
 
-/** Whose requests count. With neither, all do. */
+/** Selects the callers whose requests are included. If neither option is set, all requests are included. */
 export interface WhoseRequests {
-  /** Tokens from a login with this role, in any auth method. */
+  /** Includes only tokens from a login with this role, in any auth method. */
   readonly role?: string | undefined;
-  /** Tokens that have this policy. */
+  /** Includes only tokens that have this policy. */
   readonly policy?: string | undefined;
 }
 
-/** Gathers what policies granted to the requests of an audit log. It grows with the paths, not with the entries. */
+/**
+ * Collects the capabilities that the requests of an audit log used. Its memory grows with the number of
+ * paths, not of entries.
+ */
 export class UsedAccess {
   readonly #whose: WhoseRequests;
   readonly #needs = new Map<string, Need>();
   #namespace: string | undefined;
 
   constructor(whose: WhoseRequests = {}) {
-    // A choice that is dropped would put everybody's rights into the policy.
+    // Silently ignoring a misspelled filter would put the permissions of all callers into the policy.
     const isChoice = ([name, value]: [string, unknown]): boolean =>
       value === undefined || ((name === 'role' || name === 'policy') && typeof value === 'string');
     if (typeof whose !== 'object' || whose === null || !Object.entries(whose).every(isChoice))
@@ -57,7 +60,10 @@ export class UsedAccess {
       this.#needs.set(key, { path, capabilities: needsSudo(entry) ? [operation, 'sudo'] : [operation] });
   }
 
-  /** Throws if there are none: a misspelt role must not become a policy that locks its service out. */
+  /**
+   * Returns the collected needs. It throws if there are none, because a misspelled role must not produce a
+   * policy that locks its service out.
+   */
   needs(): readonly Need[] {
     if (this.#needs.size > 0) return [...this.#needs.values()];
     throw new InvalidInputError(
@@ -70,7 +76,7 @@ export class UsedAccess {
     const { role, policy } = this.#whose;
     if (role !== undefined && roleOf(entry)?.toLowerCase() !== role.toLowerCase()) return false;
     if (policy !== undefined && !entry.auth?.policies?.includes(policy.toLowerCase())) return false;
-    // No server has these paths any more, and the policy would show the token.
+    // Current servers do not have these paths, and the policy would reveal the token.
     if (hasTokenInPath(entry)) return false;
     // This endpoint checks for sudo itself, after the request was logged as allowed.
     if (entry.request.path === 'auth/token/revoke-orphan')
@@ -79,10 +85,10 @@ export class UsedAccess {
   }
 }
 
-/** Servers log a seal and a step-down before a policy decides. The other paths need no policy. */
+/** Servers log a seal and a step-down before they check policies. The other paths need no policy. */
 const neverGranted = /^sys\/(?:seal$|step-down$|wrapping\/(?:unwrap|lookup)$|internal\/ui\/)/;
 
-/** The policy that allowed a request. Older versions of Vault name only the policies of the token. */
+/** Returns the policy that allowed a request. Older versions of Vault log only the policies of the token. */
 function grantOf(entry: AuditLogEntry): Grant | undefined {
   const { auth, request } = entry;
   if (auth?.policy_results) return auth.policy_results.granting_policies?.find(({ name }) => name);

@@ -15,29 +15,38 @@ import { type FileEvent, LogFollower } from './log-follower.ts';
 import { readPosition } from './position-file.ts';
 
 export interface FollowAuditLogOptions extends Omit<AuditLogOptions, 'onEvent' | 'onProgress'> {
-  /** Keeps the position for the next start. Without a position, reading begins at the top of the present file. */
+  /**
+   * A file in which the read position is saved, so that the next run resumes there. Without a saved position,
+   * reading starts at the beginning of the current log file.
+   */
   readonly positionFile?: string | undefined;
-  /** Where rotated files are, if not beside the log: `olddir` of logrotate. */
+  /** The folder with the rotated files, if they are not next to the log. This is `olddir` in logrotate. */
   readonly rotatedFolder?: string | undefined;
-  /** Time between two polls for new lines. Default 250. */
+  /** The interval between polls for new lines. Default 250. */
   readonly intervalMs?: number | undefined;
-  /** Called for skipped lines and rotations. Without it, whatever may have lost an entry is a process warning. */
+  /**
+   * Called for skipped lines and rotations. Without it, a process warning is emitted whenever an entry may
+   * have been lost.
+   */
   readonly onEvent?: ((event: FileEvent & { readonly at: string }) => void) | undefined;
 }
 
 interface FollowedLog extends ClosableLoop<AuditLogEntry>, Pick<AuditLog, 'counts'> {
-  /** Whether reading began at a saved position. Known from the first entry on. */
+  /** Whether reading resumed from a saved position. It is valid once the first entry has been yielded. */
   readonly resumed: boolean;
 }
 
 /**
- * Yields the entries of an audit file as the server writes them, through rotations and restarts of the reader. It keeps
- * the process alive until the signal fires, you call `close()`, or your loop ends. Sends nothing.
+ * Follows an audit log file and yields its entries as the server writes them, across log rotations and
+ * restarts of the reader. It keeps the process alive until the signal is aborted, you call `close()`, or your
+ * loop ends. It sends no requests.
  *
- * An entry counts as handled when your loop asks for the next. So a crash can repeat entries, but loses none. Neither
- * does rotation by renaming, as long as the rotated files are kept, plain or as gzip.
+ * Delivery is at least once: an entry counts as processed when your loop requests the next one, so a crash
+ * can repeat entries but does not lose any. Rotation by renaming loses none either, as long as the rotated
+ * files are kept, uncompressed or as gzip.
  *
- * @throws {@link InvalidInputError} if the file cannot be read or is no audit log, or the position cannot be kept.
+ * @throws {@link InvalidInputError} if the file cannot be read or is not an audit log, or if the position
+ *   cannot be saved.
  *
  * @example
  * ```ts
@@ -65,7 +74,7 @@ export function followAuditLog(path: string, options: FollowAuditLogOptions = {}
   async function* entries(signal: AbortSignal): AsyncGenerator<AuditLogEntry, void, undefined> {
     const saved = positionFile === undefined ? undefined : await readPosition(positionFile);
     log.resumed = saved !== undefined;
-    // Rotated files lie beside the target of a link.
+    // If the path is a symbolic link, the rotated files are next to its target.
     const target = await realpath(path).catch(() => path);
     const rotatedFolder = options.rotatedFolder ?? dirname(target);
     const follower = new LogFollower({ ...settings, path: target, rotatedFolder, signal });

@@ -6,7 +6,10 @@ import { timeMsOf } from '../../audit/request-facts.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { unlessMissing } from '../files/disk-file.ts';
 
-/** A file is known by its first entry. Its name and its inode change when it is rotated, copied or compressed. */
+/**
+ * Identifies a log file by its first entry, because its name and inode can change when it is rotated, copied
+ * or compressed.
+ */
 export interface FileMark {
   readonly firstEntry: string;
   readonly firstEntryMs: number;
@@ -28,13 +31,13 @@ export class LogFile implements AsyncDisposable {
     this.#path = path;
   }
 
-  /** `undefined` if the file is gone. */
+  /** Returns `undefined` if the file does not exist. */
   static async open(path: string): Promise<LogFile | undefined> {
     const handle = await open(path, 'r').catch(unlessMissing);
     return handle && new LogFile(handle, path);
   }
 
-  /** Reads up to the first entry. Call it before `bytesFrom`. */
+  /** Reads up to the first entry, which identifies the file. Call it before `bytesFrom`. */
   async identify(maxLineBytes: number): Promise<{ readonly mark?: FileMark; readonly lines: number }> {
     this.#head = await this.#read(0, pieceBytes);
     const parser = new LogParser(maxLineBytes, () => {});
@@ -46,7 +49,7 @@ export class LogFile implements AsyncDisposable {
         return { mark: { firstEntry, firstEntryMs: timeMsOf(entry) }, lines: parser.line };
       }
     } catch (error) {
-      // gzip may still be writing it
+      // A compressed file looks truncated while gzip is still writing it.
       if (!isVaultError(error, 'INVALID_INPUT')) throw error;
     }
     return { lines: parser.line };
@@ -57,7 +60,7 @@ export class LogFile implements AsyncDisposable {
     rejectOtherFormat(this.#head, this.#path);
   }
 
-  /** Yields what the file has now, from an offset in its unpacked bytes. */
+  /** Yields the current content of the file, starting at an offset in the decompressed bytes. */
   async *bytesFrom(offset: number): AsyncGenerator<Uint8Array> {
     if (!isGzip(this.#head)) return yield* this.#storedFrom(offset);
     if (this.#isUnpacked) return;
@@ -69,7 +72,9 @@ export class LogFile implements AsyncDisposable {
     this.#isUnpacked = true;
   }
 
-  /** Whether the file has lost or changed bytes, so that this offset is no longer the start of a line. */
+  /**
+   * Returns whether the file has lost or changed bytes, so that this offset is no longer the start of a line.
+   */
   async hasLost(offset: number): Promise<boolean> {
     if (offset === 0 || isGzip(this.#head)) return false;
     const [before] = await this.#read(offset - 1, 1);
@@ -83,7 +88,8 @@ export class LogFile implements AsyncDisposable {
   async *#storedFrom(offset: number): AsyncGenerator<Uint8Array> {
     for (let at = offset; ; ) {
       const bytes = await this.#read(at, pieceBytes);
-      // The size would not tell: an emptied file may have grown past the offset again.
+      // Truncation is detected by the first bytes and not by the size, because an emptied file may have grown
+      // past the offset again.
       this.wasTruncated ||= !this.#head.equals(await this.#read(0, this.#head.length));
       if (this.wasTruncated || bytes.length === 0) return;
       at += bytes.length;

@@ -10,8 +10,11 @@ import { type Position, startOf, writePosition } from './position-file.ts';
 import { fileAfter, type KnownFile, RotatedFiles } from './rotated-files.ts';
 
 /**
- * `rotated`: reading goes on in `file`. `truncated`: `file` was emptied or shortened, which can lose lines. `gap`: the
- * file that was read last is gone, so lines before `file` may be missing.
+ * An event of `followAuditLog`: a skipped line, or one of these.
+ *
+ * - `rotated`: reading continues in `file`.
+ * - `truncated`: `file` was emptied or shortened, which can lose lines.
+ * - `gap`: the file that was read last no longer exists, so lines before `file` may be missing.
  */
 export type FileEvent = (SkippedLine | { readonly type: 'rotated' | 'truncated' | 'gap' }) & {
   readonly file: string;
@@ -32,7 +35,10 @@ type Entries = AsyncGenerator<AuditLogEntry, void, undefined>;
 
 const saveEveryMs = 1000;
 
-/** Moves a position through the files of a log. It passes an entry only when the next one is asked for. */
+/**
+ * Advances a read position through the files of a log. The position moves past an entry only when the
+ * consumer requests the next one.
+ */
 export class LogFollower {
   readonly #settings: Settings;
   readonly #files: RotatedFiles;
@@ -44,7 +50,7 @@ export class LogFollower {
     this.#files = new RotatedFiles(settings.path, settings.rotatedFolder, settings.maxLineBytes);
   }
 
-  /** Ends with `ABORTED` when the signal fires. */
+  /** Yields entries until the signal is aborted, and then throws `ABORTED`. */
   async *entriesFrom(saved: Position | undefined): Entries {
     this.#position = saved ?? (await this.#firstPosition());
     await this.#save();
@@ -67,7 +73,10 @@ export class LogFollower {
     return startOf(newest?.isLive ? newest : { firstEntry: '', firstEntryMs: newest?.firstEntryMs ?? 0 });
   }
 
-  /** A wrong path must not look like a quiet log. */
+  /**
+   * Throws unless the path can be an audit log, because a wrong path must not look like a log without
+   * activity.
+   */
   async #checkLiveFile(): Promise<void> {
     const { path, maxLineBytes } = this.#settings;
     if (!(await stat(path)).isFile())
@@ -78,13 +87,14 @@ export class LogFollower {
     if (mark === undefined && lines > 0) throw noEntryError(path, lines);
   }
 
-  /** Reads until the server has begun another file, or this one is emptied. */
+  /** Reads until the server has started another file, or this one is truncated. */
   async *#readFile(known: KnownFile): Entries {
     const { maxLineBytes, report } = this.#settings;
     await using file = await LogFile.open(known.path);
     if (!file || (await file.identify(maxLineBytes)).mark?.firstEntry !== known.firstEntry)
       return await this.#pause();
-    // A power failure can take the end of a log and leave the position. What was written since then lies before it.
+    // A power failure can lose the end of a log but keep the saved position. Entries written since then are
+    // before that position, so the file is read again from the start.
     if (known.isLive && (await file.hasLost(this.#position.offset))) {
       report({ type: 'truncated', file: known.path });
       this.#position = startOf(known);
@@ -92,7 +102,8 @@ export class LogFollower {
     const parser = new LogParser(maxLineBytes, skipped => report({ ...skipped, file: known.path }));
     parser.line = this.#position.line;
     for (let { offset } = this.#position; ; await this.#pause()) {
-      // A server writes to a renamed file until it gets SIGHUP. So look for a later file first, and then read the rest.
+      // A server keeps writing to a renamed file until it receives SIGHUP. To miss nothing, this checks for a
+      // newer file first, and reads the rest of this one afterwards.
       const files = (await this.#files.isLive(known)) ? [] : await this.#files.list();
       for await (const bytes of file.bytesFrom(offset)) {
         for (const entry of this.#entriesOf(bytes, offset, parser)) yield entry;
@@ -102,12 +113,13 @@ export class LogFollower {
       if (file.wasTruncated) return report({ type: 'truncated', file: known.path });
       if (fileAfter(files, known) !== undefined) yield* parser.end();
       if (this.#moveOn(files)) return;
-      // An editor or a copying tool has put the same log into a new file.
+      // An editor or a copy tool has replaced the file with a new one that contains the same log, so it must
+      // be reopened.
       if (files.some(one => one.isLive && one.firstEntry === known.firstEntry)) return;
     }
   }
 
-  /** Feeds the parser line by line, to know the offset behind each entry. */
+  /** Feeds the parser one line at a time, so that the offset after each entry is known. */
   *#entriesOf(bytes: Uint8Array, offset: number, parser: LogParser): Generator<AuditLogEntry> {
     const { signal } = this.#settings;
     for (let start = 0, end = 0; start < bytes.length; start = end) {
@@ -119,7 +131,7 @@ export class LogFollower {
     }
   }
 
-  /** Returns whether there was a next file to move to. */
+  /** Moves the position to the next file, and returns whether there was one. */
   #moveOn(files: readonly KnownFile[]): boolean {
     const next = fileAfter(files, this.#position);
     if (next === undefined) return false;

@@ -7,9 +7,12 @@ import { replaceFile } from '../files/replace-file.ts';
 import { withoutPath } from '../files/shown-path.ts';
 import type { FileMark } from './log-file.ts';
 
-/** Everything before it was handled. With an empty `firstEntry`, it waits for a file that begins after `firstEntryMs`. */
+/**
+ * A checkpoint in a log: everything before it has been processed. An empty `firstEntry` means that the reader
+ * is waiting for a file that starts after `firstEntryMs`.
+ */
 export interface Position extends FileMark {
-  /** In unpacked bytes. */
+  /** The offset in the decompressed bytes. */
   readonly offset: number;
   readonly line: number;
 }
@@ -20,7 +23,10 @@ export function startOf({ firstEntry, firstEntryMs }: FileMark): Position {
   return { firstEntry, firstEntryMs, offset: 0, line: 0 };
 }
 
-/** `undefined` if the file is missing or empty. Throws for any other content, which must not be overwritten. */
+/**
+ * Returns the saved position, or `undefined` if the file is missing or empty. It throws for any other
+ * content, which must not be overwritten.
+ */
 export async function readPosition(path: string): Promise<Position | undefined> {
   if (!(await stat(path).catch(() => undefined))?.size) return undefined;
   const text = decodeText(await readSmallFile(path, where, 1 << 16), where);

@@ -7,7 +7,7 @@ import { type FileMark, LogFile } from './log-file.ts';
 interface Found {
   readonly path: string;
   readonly stats: Stats;
-  /** Whether it has the log's own name. */
+  /** Whether this is the file at the log's own path, as opposed to a rotated one. */
   readonly isLive: boolean;
 }
 
@@ -18,7 +18,7 @@ export class RotatedFiles {
   readonly #path: string;
   readonly #folder: string;
   readonly #maxLineBytes: number;
-  /** So that a file is opened again only after it has changed. */
+  /** Caches the identity of each file, so that it is reopened only after it has changed. */
   #marks = new Map<string, FileMark | undefined>();
 
   constructor(path: string, folder: string, maxLineBytes: number) {
@@ -27,18 +27,22 @@ export class RotatedFiles {
     this.#maxLineBytes = maxLineBytes;
   }
 
-  /** Whether the log's own name still leads to this file. */
+  /** Returns whether the log's path still refers to this file. */
   async isLive({ stats }: KnownFile): Promise<boolean> {
     const now = await stat(this.#path).catch(unlessMissing);
     return now?.ino === stats.ino && now.dev === stats.dev;
   }
 
-  /** The files that have an entry, the oldest first. Of copies, only the best. */
+  /**
+   * Returns the files that contain an entry, the oldest first. Of several copies of a file, it returns the
+   * most complete one.
+   */
   async list(): Promise<readonly KnownFile[]> {
     for (;;) {
       const found = await this.#find();
       const known = await this.#identify(found);
-      // A rotation in between could have hidden a file.
+      // A rotation during the listing could have hidden a file, so the listing is repeated until it is
+      // stable.
       if (stateOf(found) === stateOf(await this.#find())) return inOrder(known);
       this.#marks.clear();
     }
@@ -67,14 +71,15 @@ export class RotatedFiles {
   }
 
   async #markOf({ path, stats }: Found): Promise<FileMark | undefined> {
-    // logrotate creates a file first, and sets its owner and mode later.
+    // An empty file may not be readable yet, because logrotate creates it first and sets its owner and mode
+    // later.
     if (stats.size === 0) return undefined;
     await using file = await LogFile.open(path);
     return (await file?.identify(this.#maxLineBytes))?.mark;
   }
 }
 
-/** The file that the server wrote after this one, if it has begun one. */
+/** Returns the file that the server wrote after this one, if it has started one. */
 export function fileAfter(files: readonly KnownFile[], mark: FileMark): KnownFile | undefined {
   const index = files.findIndex(file => file.firstEntry === mark.firstEntry);
   return index >= 0
@@ -82,7 +87,10 @@ export function fileAfter(files: readonly KnownFile[], mark: FileMark): KnownFil
     : files.find(file => file.isLive || file.firstEntryMs > mark.firstEntryMs);
 }
 
-/** `audit.log.1`, `audit.log-20260131.gz`, `audit.1.log`, `audit-20260131.log`; not another device's `audit-2.log`. */
+/**
+ * Matches `audit.log.1`, `audit.log-20260131.gz`, `audit.1.log` and `audit-20260131.log`, but not
+ * `audit-2.log`, which may belong to another device.
+ */
 function isRotatedName(candidate: string, path: string): boolean {
   const { base, name, ext } = parse(path);
   const plain = candidate.replace(/\.gz$/, '');
@@ -97,7 +105,8 @@ function stateOf(found: readonly Found[]): string {
 }
 
 function inOrder(files: readonly KnownFile[]): KnownFile[] {
-  // A copy or a compressed file is unfinished as long as its original is there.
+  // A copy or a compressed file may be incomplete as long as its original exists, so the original is
+  // preferred.
   const rank = (file: KnownFile): number => (file.isLive ? 2 : file.path.endsWith('.gz') ? 0 : 1);
   const bestLast = files.toSorted((a, b) => rank(a) - rank(b) || a.stats.size - b.stats.size);
   return [...new Map(bestLast.map(file => [file.firstEntry, file])).values()].sort(

@@ -12,11 +12,13 @@ import { readObject } from './read-object.ts';
 import { sweepUploads } from './sweep-uploads.ts';
 
 /**
- * Keeps backups in a bucket of S3, or of a server with its protocol. An object appears only when its snapshot is verified,
- * and never replaces another. In a bucket with Object Lock, the store also finds backups that someone deleted or wrote over.
+ * Returns a backup store for a bucket on S3 or an S3-compatible server. An object becomes visible only after
+ * its snapshot has been verified, and it never overwrites another object. In a bucket with Object Lock, the
+ * store also finds backups that someone has deleted or overwritten.
  *
- * This call sends nothing. Before its first write, the store tests whether the server obeys conditions, `lock` and
- * `encryption`. If not, that write throws `UNSUPPORTED_BY_SERVER`. Retried: each request and each part, 4 times.
+ * This call sends no requests. Before its first write, the store tests whether the server honors conditional
+ * writes, `lock` and `encryption`. If it does not, that write throws `UNSUPPORTED_BY_SERVER`. Retried: each
+ * request and each part, up to 4 times.
  *
  * @throws {@link InvalidInputError} for an option that is invalid or unknown.
  *
@@ -33,9 +35,9 @@ export function backupBucket(options: BackupBucketOptions): BackupStore {
   let probing: Promise<void> | undefined;
 
   const open = async (name: string): Promise<ObjectWriting> => {
-    // Before any write: that would make SeaweedFS create a misspelt bucket.
+    // This read comes before any write, because a write makes SeaweedFS create a misspelled bucket.
     if (await objects.has(name)) throw nameTaken(client.placeOf(name));
-    // Leftovers must not prevent a backup. `sweep` reports the failure.
+    // A failure to remove abandoned uploads must not prevent a backup. `sweep` reports that failure.
     await sweepUploads(client, silentMs).catch(expectRequestError);
     probing ??= probeBucket(objects, options).catch((error: unknown) => {
       probing = undefined;

@@ -7,13 +7,13 @@ export interface BucketAddress {
   readonly bucket: string;
   readonly region: string;
   readonly origin: string;
-  /** `/bucket`, or empty if the host names the bucket. */
+  /** `/bucket` for path-style requests, or empty if the bucket is part of the host name. */
   readonly root: string;
-  /** The folder with its last slash, or empty. */
+  /** The folder with a trailing slash, or empty. */
   readonly prefix: string;
 }
 
-/** Works out where requests go, from the options and the environment. */
+/** Resolves the address of the bucket from the options and the environment. */
 export function bucketAddress(options: BackupBucketOptions): BucketAddress {
   const {
     bucket,
@@ -31,7 +31,7 @@ export function bucketAddress(options: BackupBucketOptions): BucketAddress {
   const url = new URL(providerAddress('endpoint', endpoint ?? `https://s3.${region}.${awsDomainOf(region)}`));
   if (url.href !== `${url.origin}/`)
     throw new InvalidInputError('endpoint', 'must have no path; pass "bucket" and "folder" instead');
-  // A wildcard certificate covers no name with a dot.
+  // A wildcard certificate does not cover a bucket name that contains a dot.
   const { pathStyle = endpoint !== undefined || /[^a-z0-9-]/.test(bucket) } = options;
   const origin = pathStyle ? url.origin : `${url.protocol}//${bucket}.${url.host}`;
   if (!URL.canParse(origin)) throw new InvalidInputError('pathStyle', 'must be true for an IP address');

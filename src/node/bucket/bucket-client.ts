@@ -23,19 +23,19 @@ import { elementsOf } from './xml.ts';
 
 export interface BucketRequest {
   readonly method: 'GET' | 'HEAD' | 'PUT' | 'POST' | 'DELETE';
-  /** An object in the folder. Without it, the request is for the bucket. */
+  /** The name of an object in the folder. Without it, the request addresses the bucket. */
   readonly name?: string;
   readonly query?: Readonly<Record<string, string | undefined>>;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: Uint8Array | string;
-  /** The IAM action that it needs, for the message of a 403. */
+  /** The IAM action that the request needs, for the message of a 403. */
   readonly right: string;
-  /** The XML element that a good answer has. */
+  /** The XML element that a successful response must contain. */
   readonly expects?: string;
-  /** Leaves the body of a good answer unread. */
+  /** Leaves the body of a successful response unread, so that the caller can stream it. */
   readonly streams?: boolean;
   readonly signal?: AbortSignal;
-  /** Is sent also after the signal of the store has fired. */
+  /** Marks a cleanup request, which is sent even after the store's signal has been aborted. */
   readonly cleansUp?: boolean;
 }
 
@@ -45,11 +45,14 @@ export interface BucketAnswer {
 }
 
 const retry = { attempts: 5, baseDelayMs: 500, maxDelayMs: 5000 };
-/** Providers replace temporary keys several minutes before they expire. */
+/**
+ * How long credentials are cached. Providers replace temporary credentials several minutes before they
+ * expire.
+ */
 const keysLastMs = 60_000;
 const pieceBytes = 1 << 18;
 
-/** Signs and sends requests to one bucket, and repeats those that may succeed later. */
+/** Signs and sends requests to one bucket, and retries transient failures. */
 export class BucketClient {
   readonly address: BucketAddress;
   readonly #options: BackupBucketOptions;
@@ -68,7 +71,7 @@ export class BucketClient {
     this.#transport = options.transport ?? transportTo(origin, options);
   }
 
-  /** The time by the server's last answer. Locks end by its clock, not ours. */
+  /** Returns the server's time, estimated from its last response. Locks expire by its clock, not ours. */
   serverNowMs(): number {
     return this.#clock.nowMs() + this.#skewMs;
   }
@@ -87,7 +90,8 @@ export class BucketClient {
       for (let attempt = 1; ; attempt++) {
         const keys = await this.#credentials(request, signal);
         try {
-          // The body of a stream is read after `forget`.
+          // A streamed body is read after the combined signal has been released, so it uses the store's
+          // signal.
           return await this.#sendOnce(
             request,
             keys,
@@ -104,7 +108,7 @@ export class BucketClient {
     }
   }
 
-  /** After a failed attempt: waits for the next one, or throws if there is none. */
+  /** Waits for the backoff delay after a failed attempt, or throws if the request must not be retried. */
   async waitOrThrow(
     thrown: unknown,
     request: BucketRequest,
@@ -137,7 +141,7 @@ export class BucketClient {
     const xml = status < 300 && request.streams ? '' : await response.text();
     const { right, expects } = request;
     const route = this.#routeOf(request);
-    // S3 answers 200 before it completes an upload, and puts a failure into the body.
+    // S3 sends status 200 before it completes a multipart upload, and reports a failure in the body.
     if (status >= 300 || elementsOf(xml, 'Error').length > 0) {
       const header = (name: string): string | undefined => response.header(name);
       throw bucketError({ route, attempts, right, status, header, xml, skewMs: this.#skewMs }, this.address);
@@ -174,7 +178,8 @@ export class BucketClient {
         this.#keys = { value: await waitFor(asked, { signal }), atMs };
         return this.#keys.value;
       } catch (error) {
-        if (!(error instanceof VaultError)) throw error; // of the caller's own function
+        // Other errors come from the caller's own `credentials` function, and are not retried.
+        if (!(error instanceof VaultError)) throw error;
         await this.waitOrThrow(error, request, attempt, signal);
       }
     }
@@ -186,13 +191,16 @@ export class BucketClient {
 }
 
 function transportTo(origin: string, { tls, environment = process.env }: BackupBucketOptions): Transport {
-  // Vault's own proxy settings are for the way to Vault.
+  // The `VAULT_` and `BAO_` proxy settings apply only to connections to Vault.
   const general = Object.entries(environment).filter(([name]) => !/^(?:VAULT|BAO)_/.test(name));
   const proxy = proxyFromEnv(Object.fromEntries(general))(origin)?.value;
   return nodeTransport({ tls, proxy, useNodeHttp: true });
 }
 
-/** `Content-MD5` is the one checksum that all servers check. It is signed, so a large body is not hashed twice. */
+/**
+ * `Content-MD5` is the only checksum that all servers verify. That header is signed, so a large body does not
+ * need a SHA-256 as well.
+ */
 function bodyHeaders(body: BucketRequest['body']): Record<string, string> {
   return {
     'x-amz-content-sha256': isLarge(body)
@@ -211,7 +219,7 @@ function isLarge(body: BucketRequest['body']): body is Uint8Array {
   return typeof body === 'object' && body.length > pieceBytes;
 }
 
-/** Each piece restarts the timeout, so a slow line is not taken for a dead one. */
+/** Each chunk restarts the timeout, so that a slow connection is not mistaken for a dead one. */
 async function* inPieces(body: Uint8Array): AsyncGenerator<Uint8Array> {
   for (let at = 0; at < body.length; at += pieceBytes) yield body.subarray(at, at + pieceBytes);
 }

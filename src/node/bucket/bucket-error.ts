@@ -26,7 +26,10 @@ const allowedSkewMs = 900_000;
 const transient =
   /^(?:BadDigest|XAmzContentSHA256Mismatch|IncompleteBody|RequestTimeout|ConditionalRequestConflict|OperationAborted|KMS\.ThrottlingException)$/;
 
-/** Returns the error for an answer of S3. Its message is never quoted, because it can repeat a session token. */
+/**
+ * Converts an S3 error response to an error. The server's message is never quoted, because it can contain a
+ * session token.
+ */
 export function bucketError(refusal: Refusal, address: BucketAddress): ResponseError {
   const { route, attempts, status, header, xml } = refusal;
   const code = wordIn(textOf(xml, 'Code')) ?? '';
@@ -57,14 +60,14 @@ export function bucketError(refusal: Refusal, address: BucketAddress): ResponseE
   return new InvalidRequestError('INVALID_REQUEST', fields, cause ?? `see the log of ${address.origin}`);
 }
 
-/** Returns whether the server answered with one of these statuses or codes of S3. */
+/** Returns whether the error is a response with one of these HTTP statuses or S3 error codes. */
 export function answered(error: unknown, ...answers: readonly (number | string)[]): boolean {
   return (
     error instanceof ResponseError && answers.some(one => one === error.status || one === error.errors[0])
   );
 }
 
-/** For `catch`: turns these statuses or codes of S3 into `undefined`. */
+/** Returns a `catch` handler that turns these HTTP statuses or S3 error codes into `undefined`. */
 export function unlessAnswered(...answers: readonly (number | string)[]): (error: unknown) => undefined {
   return error => {
     if (!answered(error, ...answers)) throw error;

@@ -8,9 +8,10 @@ import { textOf } from './xml.ts';
 /**
  * Finds and deletes the objects of a folder.
  *
- * Object Lock protects versions, not names: anyone who may write can hide a locked object behind a delete marker or a
- * newer version. This store writes each name once. So in a bucket with Object Lock, a name that it wrote means its oldest
- * version. Any other name means its current version, as it does for other tools.
+ * Object Lock protects versions, not names: anyone with write permission can hide a locked object behind a
+ * delete marker or a newer version. This store writes each name only once. In a bucket with Object Lock, a
+ * name that the store wrote therefore resolves to its oldest version. Any other name resolves to its current
+ * version, as it does for other tools.
  */
 export class BucketObjects {
   readonly client: BucketClient;
@@ -22,14 +23,18 @@ export class BucketObjects {
     this.#needsLock = needsLock;
   }
 
-  /** Asks whether the bucket has Object Lock. That can be turned on later, but never off. */
+  /**
+   * Queries whether the bucket has Object Lock. Only a positive result is final, because Object Lock can be
+   * enabled later but never disabled.
+   */
   async askForLock(): Promise<boolean> {
     if (this.#hasLock) return true;
     const right = 's3:GetBucketObjectLockConfiguration';
     const answer = await this.client
       .send({ method: 'GET', query: { 'object-lock': '' }, right })
       .catch(error => {
-        // Servers say "no" in many ways. What is wrong with the keys or the bucket shows again in the next request.
+        // Servers report the absence of Object Lock with many different statuses. If the real cause is wrong
+        // credentials or a missing bucket, the next request reports it.
         if (answered(error, 400, 404, 405, 501) || (answered(error, 403) && !this.#needsLock))
           return undefined;
         throw error;
@@ -38,12 +43,13 @@ export class BucketObjects {
     return this.#hasLock;
   }
 
-  /** Returns the wanted names that can be read. */
+  /** Returns the names that match the filter and can be read. */
   async names(isWanted: (name: string) => boolean): Promise<string[]> {
     const { names, deleted } = await this.#listNames('');
     const readable: string[] = [];
     for (const name of names.filter(isWanted)) {
-      // If the server will not say whose a deleted name is, it stays listed, so that reading it reports the reason.
+      // If the server denies the check of who wrote a deleted object, its name stays listed, so that reading
+      // it reports the reason.
       const isGone =
         deleted.has(name) &&
         (await this.versionOf(name).then(id => id === undefined, unlessAnswered(400, 403)));
@@ -52,12 +58,15 @@ export class BucketObjects {
     return readable;
   }
 
-  /** Returns whether a name has any version. Asks by a list, because a refused HEAD does not say why. */
+  /**
+   * Returns whether a name has any version. It uses a list request, because a failed HEAD has no body that
+   * gives the reason.
+   */
   async has(name: string): Promise<boolean> {
     return (await this.#listNames(name)).names.includes(name);
   }
 
-  /** Returns the version that a name means, or `undefined` for the current one. */
+  /** Returns the version that a name resolves to, or `undefined` for the current version. */
   async versionOf(name: string): Promise<string | undefined> {
     const { versions: [oldest, ...later] = [], markers = [] } = (await this.#history(name)) ?? {};
     if (oldest === undefined || later.length + markers.length === 0) return oldest;
@@ -80,7 +89,10 @@ export class BucketObjects {
     return false;
   }
 
-  /** With Object Lock it deletes the versions themselves. The oldest goes last, so that no other takes its place. */
+  /**
+   * Deletes an object, and with Object Lock all of its versions. The oldest version is deleted last, so that
+   * the name never resolves to a different one.
+   */
   async delete(name: string): Promise<void> {
     const history = await this.#history(name);
     for (const versionId of history ? [...history.markers, ...history.versions.toReversed()] : [undefined]) {
@@ -108,7 +120,10 @@ export class BucketObjects {
     };
   }
 
-  /** The ids of a name's versions and delete markers, the oldest first. Nothing without Object Lock. */
+  /**
+   * Returns the ids of a name's versions and delete markers, the oldest first, or `undefined` without Object
+   * Lock.
+   */
   async #history(name: string): Promise<{ versions: string[]; markers: string[] } | undefined> {
     if (!(this.#hasLock ?? (await this.askForLock()))) return undefined;
     const pages = await this.#list('versions', name);

@@ -8,34 +8,52 @@ import type { AwsMethodOptions } from '../logins/aws-method.ts';
 
 export interface BackupBucketOptions
   extends Pick<AwsMethodOptions, 'stsAddress' | 'metadataAddress' | 'containerAddress' | 'environment'> {
-  /** The name of a bucket that exists. */
+  /** The name of an existing bucket. */
   readonly bucket: string;
-  /** The place in the bucket, such as `vault/prod`. Default: its top. */
+  /** The key prefix within the bucket, such as `vault/prod`. Default: the root of the bucket. */
   readonly folder?: string | undefined;
-  /** Default: `AWS_REGION`, `AWS_DEFAULT_REGION`, or `us-east-1`. */
+  /** The region of the bucket. Default: `AWS_REGION`, `AWS_DEFAULT_REGION`, or `us-east-1`. */
   readonly region?: string | undefined;
-  /** The server, without the bucket. Default: `AWS_ENDPOINT_URL_S3`, `AWS_ENDPOINT_URL`, or AWS in `region`. */
+  /**
+   * The URL of the server, without the bucket. Default: `AWS_ENDPOINT_URL_S3`, `AWS_ENDPOINT_URL`, or the AWS
+   * endpoint of `region`.
+   */
   readonly endpoint?: string | undefined;
-  /** True names the bucket in the path, false in the host. Default: true with an endpoint, or a dot in the name. */
+  /**
+   * Whether the bucket is part of the URL path instead of the host name. Default: true if there is an
+   * endpoint or the bucket name contains a dot.
+   */
   readonly pathStyle?: boolean | undefined;
-  /** Keys, or a function that is called again every minute of use. Default: those that the login `aws` finds. */
+  /**
+   * AWS credentials, or a function that returns them. Its result is cached for one minute. Default: the
+   * credentials that the `aws` login method finds.
+   */
   readonly credentials?: AwsMethodOptions['credentials'];
-  /** Server-side encryption. Default: that of the bucket. */
+  /** The server-side encryption of new objects. Default: the bucket's own setting. */
   readonly encryption?:
     | { readonly type: 'AES256' | 'aws:kms'; readonly keyId?: string | undefined }
     | undefined;
-  /** Object Lock for each new backup, from 1 second to 30 years. Nobody can shorten `COMPLIANCE`. */
+  /**
+   * The Object Lock retention of each new backup, from 1 second to 30 years. In `COMPLIANCE` mode, nobody can
+   * shorten it.
+   */
   readonly lock?: { readonly mode: 'COMPLIANCE' | 'GOVERNANCE'; readonly forMs: number } | undefined;
-  /** Accepts a server without `If-None-Match`. Two runs that write one name at once can then overwrite each other. */
+  /**
+   * Accepts a server that does not support `If-None-Match`. Concurrent runs that write the same name can then
+   * overwrite each other.
+   */
   readonly allowUnconditionalWrites?: boolean | undefined;
-  /** Default 8 MiB, at least 5 MiB. An upload holds 4 parts in memory, and has 10 000 at most. */
+  /**
+   * The part size of multipart uploads. Default 8 MiB, at least 5 MiB. An upload holds 4 parts in memory and
+   * can have at most 10,000.
+   */
   readonly partBytes?: number | undefined;
-  /** Longest silence of the server in one request. Default 30 000. */
+  /** How long a request may be inactive before it times out. Default 30,000. */
   readonly timeoutMs?: number | undefined;
   readonly tls?: TlsOptions | undefined;
-  /** Sends the requests, instead of `nodeTransport`. */
+  /** A transport that sends the requests instead of `nodeTransport`. */
   readonly transport?: Transport | undefined;
-  /** Aborts the requests of this store, except those that remove an unfinished upload. */
+  /** Aborts the requests of this store, except those that clean up an incomplete upload. */
   readonly signal?: AbortSignal | undefined;
   readonly clock?: Clock | undefined;
   readonly random?: Random | undefined;
@@ -64,10 +82,13 @@ const known: readonly string[] = [
   'environment',
 ] satisfies (keyof BackupBucketOptions)[];
 
-/** 30 years. A date that is passed as `forMs` by mistake is more, and could not be taken back. */
+/**
+ * 30 years. This rejects a timestamp that is passed as `forMs` by mistake, which would set a lock that cannot
+ * be undone.
+ */
 const longestLockMs = 946_728_000_000;
 
-/** Checks all options but those of the address. */
+/** Validates all options except those that `bucketAddress` validates. */
 export function checkBucketOptions(options: BackupBucketOptions): void {
   checkOptionNames('backupBucket', options, known);
   const { encryption, lock, partBytes, timeoutMs } = options;

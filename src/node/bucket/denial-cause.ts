@@ -1,8 +1,8 @@
 /**
- * Returns the advice for a request that S3 denied although the keys may have its permission. S3 gives most of these
- * causes only in the text of its message.
+ * Returns the advice for a request that S3 denied for a reason other than a missing permission of the
+ * credentials. S3 states most of these reasons only in the text of its message.
  *
- * @param right - the IAM action that the request needs.
+ * @param permission - The IAM action that the request needs.
  */
 export function denialCause(code: string, message: string, right: string): string | undefined {
   if (code === 'InvalidObjectState')
@@ -33,7 +33,7 @@ const policyTypes = [
   'permissions boundary',
 ] as const;
 
-/** Returns the advice for a 403 that names no cause. The response to a HEAD has no code. */
+/** Returns the advice for a 403 that states no cause. The response to a HEAD request has no error code. */
 export function missingPermission(code: string, right: string): string {
   if (!['', 'AccessDenied', 'Forbidden'].includes(code))
     return `the server denied the request with ${code}; look that code up in the manual of your provider`;

@@ -2,7 +2,10 @@ import { VaultError } from '../../core/errors.ts';
 import type { BucketClient, BucketRequest } from './bucket-client.ts';
 import { elementsOf, textOf } from './xml.ts';
 
-/** The lists of S3. `next` has the parameters for the next page, and the elements that they come from. */
+/**
+ * The list operations of S3. `next` maps each query parameter for the next page to the XML element that
+ * supplies its value.
+ */
 const lists = {
   objects: {
     query: { 'list-type': '2', delimiter: '/' },
@@ -30,7 +33,7 @@ const lists = {
   },
 } as const;
 
-/** Returns the XML of all pages of a list. It throws rather than return a part of them. */
+/** Returns the concatenated XML of all pages of a list. It throws instead of returning an incomplete list. */
 export async function listPages(
   client: BucketClient,
   kind: keyof typeof lists,

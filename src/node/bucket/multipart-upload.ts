@@ -15,17 +15,18 @@ const right = 's3:PutObject';
 const mostParts = 10_000;
 
 /**
- * One object that is sent in parts, and that nobody sees before `complete`.
+ * A multipart upload. The object is not visible before `complete`.
  *
- * S3 does not say which process an upload belongs to. So a second, empty upload stands beside it, with the process in its
- * name. Unlike an object, that marker is never listed, versioned or locked.
+ * S3 does not record which process an upload belongs to. A second, empty upload is therefore created as a
+ * marker, with the process encoded in its name. Unlike an object, this marker is never versioned, locked or
+ * listed among the objects.
  */
 export class MultipartUpload {
   readonly #client: BucketClient;
   readonly #name: string;
   readonly #signal: AbortSignal;
   readonly #id: Promise<string>;
-  /** The marker, then the upload. */
+  /** The uploads that `close` must abort: first the marker, then the upload itself. */
   readonly #unfinished: UnfinishedUpload[] = [];
   readonly #etags: string[] = [];
   #parts = 0;
@@ -37,7 +38,7 @@ export class MultipartUpload {
     this.#id = this.#create(partialPath(name), headers).then(() => this.#create(name, headers));
   }
 
-  /** Sends the next part. Several can be on their way at once. */
+  /** Uploads the next part. Several parts can be in flight at once. */
   async add(body: Uint8Array): Promise<void> {
     const number = ++this.#parts;
     const name = this.#name;
@@ -74,13 +75,19 @@ export class MultipartUpload {
     this.#unfinished.pop();
   }
 
-  /** Removes what is unfinished. The marker goes last: after a failure here, the next run needs it. */
+  /**
+   * Aborts whatever is incomplete. The marker is removed last, because the next run needs it if this cleanup
+   * fails.
+   */
   async close(): Promise<void> {
     await this.#id.catch(() => {});
     for (const upload of this.#unfinished.splice(0).reverse()) await abortUpload(this.#client, upload);
   }
 
-  /** Takes no signal: an upload whose id never arrives could not be removed. */
+  /**
+   * Starts an upload. The request ignores the upload's signal, because an upload whose id never arrives could
+   * not be aborted.
+   */
   async #create(name: string, headers: Headers): Promise<string> {
     const query = { uploads: '' };
     const { xml } = await this.#client.send({
@@ -97,7 +104,7 @@ export class MultipartUpload {
   }
 }
 
-/** Removes an upload with its parts. One that is gone is no error. */
+/** Aborts an upload and removes its parts. It is not an error if the upload no longer exists. */
 export async function abortUpload(client: BucketClient, { name, uploadId }: UnfinishedUpload): Promise<void> {
   await client
     .send({ method: 'DELETE', name, query: { uploadId }, right: 's3:AbortMultipartUpload', cleansUp: true })

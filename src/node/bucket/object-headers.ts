@@ -1,6 +1,9 @@
 import type { BackupBucketOptions } from './bucket-options.ts';
 
-/** Marks an object as written by this store. Its value identifies the write, for when the last response was lost. */
+/**
+ * Marks an object as written by this store. Its value identifies the write, so that success can be verified
+ * after a lost response.
+ */
 export const idHeader = 'x-amz-meta-write-id';
 
 /** Returns the headers that encrypt and lock a new object. */
@@ -13,7 +16,7 @@ export function protectionHeaders(
     ...(encryption?.keyId && { 'x-amz-server-side-encryption-aws-kms-key-id': encryption.keyId }),
     ...(lock && {
       'x-amz-object-lock-mode': lock.mode,
-      // `nowMs` is from a Date header, which is rounded down.
+      // One second is added because `nowMs` comes from a Date header, which is rounded down.
       'x-amz-object-lock-retain-until-date': new Date(
         Math.ceil((nowMs + lock.forMs) / 1000 + 1) * 1000,
       ).toISOString(),
@@ -21,7 +24,7 @@ export function protectionHeaders(
   };
 }
 
-/** Returns the header that makes the server refuse a name that is taken. */
+/** Returns the header that makes the server reject a write to an existing name. */
 export function conditionHeaders({ allowUnconditionalWrites }: BackupBucketOptions): Record<string, string> {
   return allowUnconditionalWrites ? {} : { 'if-none-match': '*' };
 }

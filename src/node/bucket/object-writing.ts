@@ -9,17 +9,20 @@ import type { BackupBucketOptions } from './bucket-options.ts';
 import { MultipartUpload, rightsToCreate } from './multipart-upload.ts';
 import { conditionHeaders, idHeader, protectionHeaders } from './object-headers.ts';
 
-/** One is filled while the others are sent. */
+/** One buffer is filled while the others are uploaded. */
 const mostBuffers = 4;
 
-/** Gathers pieces into parts, and makes the object at `commit`. What fits into one part is sent with one request. */
+/**
+ * Buffers chunks into parts, and creates the object on `commit`. Data that fits into one part is uploaded
+ * with a single request.
+ */
 export class ObjectWriting implements SnapshotWriting {
   readonly #objects: BucketObjects;
   readonly #name: string;
   readonly #options: BackupBucketOptions;
   readonly #id = randomUUID();
   readonly #discarded = new AbortController();
-  /** The parts on their way. Each resolves with its buffer, which is then free. */
+  /** The parts in flight. Each resolves with its buffer, which can then be reused. */
   readonly #sending: Promise<Uint8Array>[] = [];
   #buffer: Uint8Array;
   #filled = 0;
@@ -54,7 +57,7 @@ export class ObjectWriting implements SnapshotWriting {
     this.#refuseIfDiscarded();
     this.#publishing = this.#publish();
     await this.#publishing;
-    // The object is there. A marker that stays is removed by a later run.
+    // The object exists, so a failure to remove the marker is ignored. A later run removes it.
     await this.#upload?.close().catch(expectRequestError);
     return this.#place;
   }
@@ -64,7 +67,8 @@ export class ObjectWriting implements SnapshotWriting {
     const [published] = await Promise.allSettled([this.#publishing, ...this.#sending]);
     await this.#upload?.close();
     if (this.#publishing === undefined) return;
-    // After a commit that was only slow, the caller is told to look for the object.
+    // If the commit succeeded and was only too slow, the object is kept, because the error tells the caller
+    // to check for it.
     const unwanted = published.status === 'rejected' || isVaultError(reason, 'ABORTED');
     if (unwanted && (await this.#isOurs())) await this.#objects.delete(this.#name);
   }
@@ -83,7 +87,8 @@ export class ObjectWriting implements SnapshotWriting {
       this.#discarded.signal,
     );
     const sent = this.#upload.add(buffer.subarray(0, this.#filled)).then(() => buffer);
-    sent.catch(() => {}); // a later `write` or `commit` throws it
+    // A failure is thrown by a later `write` or `commit`.
+    sent.catch(() => {});
     this.#sending.push(sent);
   }
 

@@ -7,16 +7,17 @@ import { MultipartUpload, rightsToCreate } from './multipart-upload.ts';
 import { conditionHeaders, protectionHeaders } from './object-headers.ts';
 
 const content = 'Backups use this object to test the server. It is made again if you delete it.\n';
-/** Longer than a probe takes. */
+/** The probe object must stay locked for longer than the probe takes. */
 const shortestLockMs = 600_000;
 
 /**
- * Tries whether the server does what backups rely on. Some servers accept every header and obey none.
+ * Tests whether the server honors the headers that backups rely on. Some servers accept every header and
+ * ignore it.
  *
- * The object that it tries this on stays. So runs at the same time do not disturb each other, and a bucket that locks
- * everything does not gain one with each run.
+ * The probe object is left in the bucket and reused. That way, concurrent runs do not interfere with each
+ * other, and a bucket that locks every object does not gain a new one with each run.
  *
- * @throws {@link VaultError} `UNSUPPORTED_BY_SERVER` with what the server ignores.
+ * @throws {@link VaultError} `UNSUPPORTED_BY_SERVER`, naming the feature that the server ignores.
  */
 export async function probeBucket(objects: BucketObjects, options: BackupBucketOptions): Promise<void> {
   const { lock, encryption, allowUnconditionalWrites } = options;
@@ -31,14 +32,16 @@ export async function probeBucket(objects: BucketObjects, options: BackupBucketO
     throw unsupported(
       'the bucket has no Object Lock, so "lock" would protect nothing; create a bucket with it',
     );
-  // The first time, the lock of an earlier probe may have ended.
+  // The first deletion may succeed because the lock of an earlier probe has expired, so only a second one is
+  // proof.
   if (lock && (await probe.canDelete()) && (await probe.canDelete()))
     throw unsupported(
       'the server ignores Object Lock: it deleted a locked object; use another server, or no "lock"',
     );
   await probe.create();
   if (encryption && (await probe.encryption()) !== encryption.type) {
-    await objects.delete(probe.name).catch(expectRequestError); // or a server that was fixed would fail again
+    // The unencrypted probe object is deleted, or the test would still fail after the server is fixed.
+    await objects.delete(probe.name).catch(expectRequestError);
     throw unsupported('the server ignores "encryption"; set encryption up there, or leave the option out');
   }
   if (!allowUnconditionalWrites && (await probe.canOverwrite()))
@@ -48,7 +51,7 @@ export async function probeBucket(objects: BucketObjects, options: BackupBucketO
 }
 
 class Probe {
-  /** No backup has an underscore in its name. */
+  /** It cannot collide with a backup, because backup names contain no underscore. */
   readonly name: string;
   readonly #objects: BucketObjects;
   readonly #options: BackupBucketOptions;
@@ -59,7 +62,10 @@ class Probe {
     this.#options = options;
   }
 
-  /** A missing object is a 403 for keys that may list only their folder. */
+  /**
+   * Creates the probe object if it is missing. Credentials that may list only their own folder get a 403 for
+   * a missing object.
+   */
   async create(): Promise<void> {
     if ((await this.#objects.head(this.name).catch(unlessAnswered(403))) === undefined)
       await this.#put().catch(unlessAnswered(412));
@@ -74,7 +80,9 @@ class Probe {
     return await succeeds(this.#objects.delete(this.name), 400, 403);
   }
 
-  /** Servers check the condition in two places. */
+  /**
+   * Tests both a simple and a multipart upload, because servers implement the condition separately for each.
+   */
   async canOverwrite(): Promise<boolean> {
     if (await succeeds(this.#put(), 412)) return true;
     const upload = new MultipartUpload(

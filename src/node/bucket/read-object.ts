@@ -1,7 +1,7 @@
 import { VaultError } from '../../core/errors.ts';
 import { type BucketObjects, rightTo } from './bucket-objects.ts';
 
-/** Streams an object. After a broken connection it goes on at the next byte. */
+/** Streams an object. If the connection breaks, it resumes at the next byte with a range request. */
 export async function* readObject(
   objects: BucketObjects,
   name: string,

@@ -13,8 +13,9 @@ interface Listed extends UnfinishedUpload {
 }
 
 /**
- * Removes the uploads of processes of this machine that have ended, and those that got no part for `silentMs`. Only a
- * marker proves that an upload is ours, so those of other programs stay, whatever their name. Returns the names.
+ * Aborts abandoned uploads and returns their names. An upload is abandoned if its process on this machine has
+ * exited, or if it has received no part for `maxIdleMs`. Only a marker proves that an upload is ours, so the
+ * uploads of other programs are kept, whatever their name.
  */
 export async function sweepUploads(client: BucketClient, silentMs: number): Promise<string[]> {
   const all = await listUploads(client);
@@ -30,9 +31,10 @@ export async function sweepUploads(client: BucketClient, silentMs: number): Prom
   return removed;
 }
 
-/** Asks without a prefix: with a folder as prefix, MinIO lists nothing. */
+/** Lists without a prefix, because MinIO returns nothing if the prefix is a folder. */
 async function listUploads(client: BucketClient): Promise<Listed[]> {
-  const pages = await listPages(client, 'uploads').catch(unlessAnswered('NoSuchUpload')); // rclone's empty list
+  // rclone reports an empty list as `NoSuchUpload`.
+  const pages = await listPages(client, 'uploads').catch(unlessAnswered('NoSuchUpload'));
   return entriesOf(client, pages ?? '', 'Upload').flatMap(({ name, xml }) => {
     const uploadId = textOf(xml, 'UploadId');
     return uploadId
@@ -41,7 +43,7 @@ async function listUploads(client: BucketClient): Promise<Listed[]> {
   });
 }
 
-/** The time since the last sign of life, by the server's clock. */
+/** Returns the time since the last activity of these uploads, by the server's clock. */
 async function silenceMs(client: BucketClient, of: string, uploads: readonly Listed[]): Promise<number> {
   const signs = uploads.flatMap(({ initiated }) => initiated ?? []);
   for (const { name, uploadId } of uploads) {
@@ -49,7 +51,7 @@ async function silenceMs(client: BucketClient, of: string, uploads: readonly Lis
     signs.push(...elementsOf(parts ?? '', 'LastModified'));
   }
   const times = signs.map(Date.parse).filter(Number.isFinite);
-  // SeaweedFS does not say when an upload began.
+  // SeaweedFS does not report when an upload started, so the time in the backup's name is the fallback.
   const lastMs = times.length > 0 ? Math.max(...times) : timeInName(of);
   return lastMs === undefined ? 0 : Math.max(client.serverNowMs() - lastMs, 0);
 }

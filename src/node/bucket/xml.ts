@@ -1,4 +1,4 @@
-// Enough XML for the answers of S3, where no element contains another of its own name.
+// Minimal XML support for S3 responses, in which no element contains another element of the same name.
 
 const entities: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'" };
 

@@ -15,45 +15,51 @@ import { checkCertificate } from './follow-certificate.ts';
 import { writeVersion } from './write-version.ts';
 
 export interface CertificateFilesOptions {
-  /** Created if it is missing. Each writer needs its own. */
+  /** The folder for the files. It is created if it is missing. Each writer needs its own folder. */
   readonly folder: string;
-  /** Called after each write, the first included, to reload the reader. The files do not change until it has ended. */
+  /**
+   * Called after each write, including the first, to reload the program that reads the files. The files do
+   * not change until it has finished.
+   */
   readonly reload?: ((version: CertificateVersion) => unknown) | undefined;
-  /** Called when a later write or `reload` fails. Default: a warning of the process. */
+  /** Called when a write or `reload` after the first one fails. By default, a process warning is emitted. */
   readonly onError?: ((error: unknown) => void) | undefined;
-  /** The delay before a failed write or `reload` is tried again. Default 5000. */
+  /** The delay before a failed write or `reload` is retried. Default 5000. */
   readonly retryMs?: number | undefined;
-  /** Called for every event. Its errors are ignored. */
+  /** Called for every event. Errors that it throws are ignored. */
   readonly onEvent?: ((event: FilesEvent & { readonly at: Date }) => void) | undefined;
-  /** Stops the writing when it fires. */
+  /** Stops updating the files when it is aborted. */
   readonly signal?: AbortSignal | undefined;
 }
 
 type FilesEvent =
-  /** The files are new, and `reload` has ended. */
+  /** The files were updated, and `reload` has finished. */
   | { readonly type: 'written'; readonly serialNumber: string }
-  /** A write or `reload` failed. It is tried again. */
+  /** A write or `reload` failed, and will be retried. */
   | { readonly type: 'write-failed'; readonly message: string }
   | { readonly type: 'closed' };
 
 /** The files of {@link certificateFiles}. Their paths never change. */
 export interface CertificateFiles extends AsyncDisposable {
-  /** The certificate, then its chain without roots. */
+  /** The path of the certificate, followed by its chain without root certificates. */
   readonly certPath: string;
   readonly keyPath: string;
   readonly caPath: string;
-  /** Certificate, chain and key in one file. */
+  /** The path of a file with the certificate, the chain and the private key. */
   readonly bundlePath: string;
-  /** Waits for a running write, and stops. The files stay. */
+  /** Waits for a write in progress, and stops updating the files. It does not delete them. */
   close(): Promise<void>;
 }
 
 /**
- * Keeps a certificate in files for another program, such as nginx: `cert.pem`, `key.pem`, `ca.pem` and `bundle.pem` in
- * `<folder>/current/`. All change in one step, and only their owner can ever read those with the key. Needs a POSIX
- * file system. It does not keep the process alive. `health()` is that of the certificate that was last reloaded.
+ * Writes a certificate to files for another program, such as nginx, and updates them after each renewal. The
+ * files are `cert.pem`, `key.pem`, `ca.pem` and `bundle.pem` in `<folder>/current/`. They are all replaced
+ * atomically, and those with the private key are only ever readable by their owner.
  *
- * @throws {@link InvalidInputError} if the first write fails, and whatever the first `reload` throws.
+ * It requires a POSIX file system, and does not keep the process alive. `health()` reports on the certificate
+ * that was last reloaded.
+ *
+ * @throws {@link InvalidInputError} if the first write fails. An error of the first `reload` is rethrown.
  */
 export async function certificateFiles(
   certificate: RenewingCertificate,
@@ -101,7 +107,8 @@ export async function certificateFiles(
     if (type === 'issued') writer.offer(certificate.current);
     if (type === 'closed') void close();
   });
-  writer.offer(certificate.current); // it may have been renewed during the first write
+  // The certificate may have been renewed during the first write.
+  writer.offer(certificate.current);
   const path = (name: string): string => join(folder, 'current', `${name}.pem`);
   return {
     certPath: path('cert'),

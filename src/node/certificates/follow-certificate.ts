@@ -7,11 +7,11 @@ import type {
   RenewingCertificate,
 } from '../../engines/pki/certificate-types.ts';
 
-/** Node's options without those that the certificate supplies. */
+/** Node's TLS options, without those that the certificate supplies. */
 export type WithCertificate<Options> = Omit<Options, 'cert' | 'key' | 'pfx' | 'secureContext'> & {
   /**
-   * Trusts the authorities of the certificate itself, and `ca`, instead of the public ones. For mutual TLS between
-   * services under one root. Default false.
+   * Trusts the certificate's own CAs and `ca` instead of the public CAs. Use it for mutual TLS between
+   * services that share a root CA. Default false.
    */
   readonly trustIssuer?: boolean | undefined;
 };
@@ -21,7 +21,7 @@ export function checkCertificate(certificate: RenewingCertificate): void {
   throw new InvalidInputError('certificate', 'must be the result of "await certificate(session, …)"');
 }
 
-/** Calls `use` now and with every new certificate. Returns a function that stops it. */
+/** Calls `use` immediately and after every renewal. Returns a function that unsubscribes. */
 export function followCertificate(
   certificate: RenewingCertificate | CertificateHandle,
   use: (version: CertificateVersion) => void,

@@ -4,10 +4,10 @@ import type { CertificateVersion, RenewingCertificate } from '../../engines/pki/
 import { contextOptions, followCertificate, type WithCertificate } from './follow-certificate.ts';
 
 /**
- * Returns a `node:https` agent that presents the newest certificate as a client. After a renewal, running requests end
- * on their connections, and later ones use new connections.
+ * Returns a `node:https` agent that presents the current certificate as its client certificate. After a
+ * renewal, requests in flight finish on their existing connections, and later requests use new connections.
  *
- * @param options - Those of `https.Agent`. `keepAlive` is true by default.
+ * @param options - The options of `https.Agent`. `keepAlive` is true by default.
  */
 export function httpsAgent(
   certificate: RenewingCertificate,
@@ -21,7 +21,8 @@ export function httpsAgent(
   const keepAlive = agent.keepSocketAlive.bind(agent);
   agent.createConnection = (request, callback) => {
     const { current } = certificate;
-    // As an option of the agent, the key would be printed with every request that somebody logs.
+    // The private key is not an option of the agent, because it would then be printed whenever someone logs a
+    // request.
     const secureContext = createSecureContext(contextOptions(current, request));
     const socket = connect({ ...request, secureContext } as RequestOptions, callback);
     if (socket) versions.set(socket, current);
@@ -29,7 +30,8 @@ export function httpsAgent(
   };
   agent.keepSocketAlive = socket => versions.get(socket) === certificate.current && keepAlive(socket);
   followCertificate(certificate, ({ cert }) => {
-    // Node pools connections and TLS sessions by this. A resumed session would show the old certificate.
+    // Node pools connections and TLS sessions by this option. A resumed session would present the old
+    // certificate.
     agent.options.cert = cert;
     for (const socket of Object.values(agent.freeSockets).flat()) socket?.destroy();
   });

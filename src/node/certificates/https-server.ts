@@ -6,9 +6,11 @@ import type { RenewingCertificate } from '../../engines/pki/certificate-types.ts
 import { contextOptions, followCertificate, type WithCertificate } from './follow-certificate.ts';
 
 /**
- * Returns a `node:https` server that presents the newest certificate to each new connection. Open connections go on.
+ * Returns a `node:https` server that presents the current certificate to each new connection. A renewal does
+ * not affect open connections.
  *
- * @param options - Those of `https.createServer`. For mutual TLS, pass `{ requestCert: true, trustIssuer: true }`.
+ * @param options - The options of `https.createServer`. For mutual TLS, pass
+ *   `{ requestCert: true, trustIssuer: true }`.
  */
 export function httpsServer(
   certificate: RenewingCertificate,
@@ -21,14 +23,15 @@ export function httpsServer(
   return server;
 }
 
-/** Settings that restrict peers, and that `setSecureContext` resets unless it gets them again. */
+/** Settings that restrict peers, and that `setSecureContext` resets unless they are passed again. */
 const restrictions = ['ca', 'crl', 'ciphers', 'minVersion'] as const;
 
 /**
- * Gives an existing TLS server the certificate now and after every renewal: HTTP/2, `node:tls`, or the server of a
- * framework. Returns a function that stops it.
+ * Installs the certificate on an existing TLS server, immediately and after every renewal. It works with
+ * HTTP/2, `node:tls` and the servers of web frameworks. Returns a function that stops the updates.
  *
- * @param options - The TLS options that the server was created with. Node forgets them with each new certificate.
+ * @param options - The TLS options that the server was created with. Node resets them whenever the
+ *   certificate is replaced.
  * @throws {@link InvalidInputError} if the server would lose its `ca`, `crl`, `ciphers` or `minVersion`.
  */
 export function serveCertificate(

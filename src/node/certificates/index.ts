@@ -1,4 +1,6 @@
-/** Puts a certificate that renews itself to use: in servers, in clients, in files. Sends no request to Vault. */
+/**
+ * Uses an auto-renewing certificate in servers, clients and files. This module sends no requests to Vault.
+ */
 export {
   type CertificateFiles,
   type CertificateFilesOptions,

@@ -9,14 +9,14 @@ import { shownPath } from '../files/shown-path.ts';
 const prefix = '.certificate-';
 const versionName = /^\.certificate-[A-Za-z0-9]{6}$/;
 
-/** Writes the files into a new folder, then points the link `current` at it with one rename. */
+/** Writes the files into a new folder, and then atomically points the symbolic link `current` at it. */
 export async function writeVersion(folder: string, version: CertificateVersion): Promise<void> {
   checkPair(version);
   try {
     await mkdir(folder, { recursive: true, mode: 0o755 });
     const link = join(folder, 'current');
     const previous = await linkedVersion(link);
-    // The previous one stays: a reader may have followed the link a moment ago.
+    // The previous version is kept, because a reader may have followed the link a moment ago.
     for (const name of await readdir(folder)) {
       if (versionName.test(name) && name !== previous)
         await rm(join(folder, name), { recursive: true, force: true });

@@ -1,17 +1,17 @@
 import { InvalidInputError } from '../../core/errors.ts';
 
-/** Environment variables by name; `process.env` is one. */
+/** Environment variables by name, such as `process.env`. */
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** A variable that is set, with its full name for errors. */
+/** A variable that is set, with its full name for error messages. */
 export interface Setting {
   readonly variable: string;
   readonly value: string;
 }
 
 /**
- * Reads `BAO_NAME`, or else `VAULT_NAME`, as OpenBao's tools do: a `BAO_` variable that is set to nothing switches its
- * `VAULT_` one off.
+ * Reads `BAO_NAME`, or else `VAULT_NAME`, as the OpenBao CLI does. A `BAO_` variable that is set to an empty
+ * string disables its `VAULT_` counterpart.
  */
 export function readSetting(environment: Environment, name: string): Setting | undefined {
   const variable = environment[`BAO_${name}`] === undefined ? `VAULT_${name}` : `BAO_${name}`;
@@ -19,7 +19,7 @@ export function readSetting(environment: Environment, name: string): Setting | u
   return value === undefined || value === '' ? undefined : { variable, value };
 }
 
-/** Reads a switch as strictly as the tools do. */
+/** Reads a boolean variable as strictly as the Vault and OpenBao CLIs do. */
 export function readBoolean(environment: Environment, name: string): boolean {
   const setting = readSetting(environment, name);
   if (setting === undefined || /^(?:0|f|false)$/i.test(setting.value)) return false;

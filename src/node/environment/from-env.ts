@@ -16,17 +16,18 @@ import { proxyFromEnv } from './proxy-from-env.ts';
 import { tlsFromEnv } from './tls-from-env.ts';
 
 /**
- * Reads the settings that the command line tools of Vault and OpenBao read from the environment, for
- * `new VaultClient(fromEnv())`. `BAO_*` wins over `VAULT_*`, also when it is set to nothing.
+ * Returns client options from the environment variables that the Vault and OpenBao CLIs use, for
+ * `new VaultClient(fromEnv())`. `BAO_*` takes precedence over `VAULT_*`, even if it is empty.
  *
- * Read: `ADDR`, `AGENT_ADDR`, `TOKEN`, `TOKEN_PATH`, `NAMESPACE`, `CACERT`, `CACERT_BYTES`, `CAPATH`, `CLIENT_CERT`,
- * `CLIENT_KEY` and their `*_BYTES`, `TLS_SERVER_NAME`, `SKIP_VERIFY`, `CLIENT_TIMEOUT`, `MAX_RETRIES`, `HEADERS`,
- * `PROXY_ADDR`, `HTTP_PROXY`; and `HTTPS_PROXY`, `HTTP_PROXY`, `NO_PROXY` without a prefix. `docs/connections.md` has
- * the details.
+ * With either prefix, it reads `ADDR`, `AGENT_ADDR`, `TOKEN`, `TOKEN_PATH`, `NAMESPACE`, `CACERT`,
+ * `CACERT_BYTES`, `CAPATH`, `CLIENT_CERT`, `CLIENT_KEY` and their `*_BYTES`, `TLS_SERVER_NAME`,
+ * `SKIP_VERIFY`, `CLIENT_TIMEOUT`, `MAX_RETRIES`, `HEADERS`, `PROXY_ADDR` and `HTTP_PROXY`. Without a prefix,
+ * it reads `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`. See `docs/connections.md` for details.
  *
- * @param options - Settings of the transport that no variable has: `fromEnv(process.env, { useNodeHttp: true })`.
- * @throws {@link InvalidInputError} that names the variable, also when one is set that only the tools can obey. Without
- *   an address there is no client.
+ * @param options - Transport settings that have no environment variable, as in
+ *   `fromEnv(process.env, { useNodeHttp: true })`.
+ * @throws {@link InvalidInputError} if no address is set, or if a variable is invalid or is only supported by
+ *   the CLIs. The error names the variable.
  */
 export function fromEnv(
   environment: Environment = process.env,
@@ -52,7 +53,9 @@ export function fromEnv(
   };
 }
 
-/** TLS settings alone stay an option of the client; everything else needs a transport of its own. */
+/**
+ * TLS settings alone are passed as a client option. Any other connection setting requires a custom transport.
+ */
 function connectionFrom(
   environment: Environment,
   origin: string,
@@ -83,7 +86,7 @@ function headersOf(setting: Setting | undefined): Readonly<Record<string, string
   try {
     headers = parseJson(setting.value);
   } catch {
-    // reported below: a SyntaxError would quote the value
+    // The error is reported below, because a SyntaxError would quote the value.
   }
   if (typeof headers !== 'object' || headers === null || Array.isArray(headers)) {
     throw new InvalidInputError(setting.variable, 'must be a JSON object with a string for each header');
@@ -96,7 +99,10 @@ function headersOf(setting: Setting | undefined): Readonly<Record<string, string
   return headers as Record<string, string>;
 }
 
-/** The tools go on without a token when nobody has logged in yet; so does a program that logs in itself. */
+/**
+ * Reads the token file. As in the CLIs, a missing file is not an error: nobody has logged in yet, and the
+ * program may log in itself.
+ */
 function tokenInFile(setting: Setting | undefined): Setting | undefined {
   if (setting === undefined) return undefined;
   const { variable, value: path } = setting;
@@ -113,7 +119,8 @@ function timeoutOf(setting: Setting | undefined): number | undefined {
   if (setting === undefined) return undefined;
   const ms = durationMs(setting.value, setting.variable);
   if (ms < 0) throw new InvalidInputError(setting.variable, 'must not be negative');
-  return ms === 0 ? undefined : ms; // to the tools, 0 is their default
+  // In the CLIs, 0 selects the default timeout.
+  return ms === 0 ? undefined : ms;
 }
 
 function count(setting: Setting): number {
@@ -121,14 +128,14 @@ function count(setting: Setting): number {
   return checkInteger(setting.variable, value, { min: 0, max: 999 });
 }
 
-/** What the tools obey and a client cannot, with what to do in its place. */
+/** Variables that the CLIs support and this client does not, each with the alternative. */
 const others: Readonly<Record<string, string>> = {
   WRAP_TTL: 'would wrap every answer; pass "wrapTtl" with the call that needs it',
   MFA: 'is not for every request; pass the header "X-Vault-MFA" with the call that needs it',
   RATE_LIMIT: 'is not supported; limit the requests in your program',
 };
 
-/** The same, for switches. */
+/** The unsupported boolean variables, which are only rejected if they are true. */
 const otherSwitches: Readonly<Record<string, string>> = {
   SRV_LOOKUP: 'cannot be obeyed here; pass the addresses that "nodesFromSrv" returns as "nodes"',
   DISABLE_REDIRECTS: 'cannot be obeyed; redirects only lead to the addresses that you pass to the client',

@@ -4,9 +4,9 @@ import { type Environment, readSetting, type Setting } from './environment.ts';
 export type ProxyOf = (address: string) => Setting | undefined;
 
 /**
- * Reads the proxy settings as the Go tools do. `PROXY_ADDR`, or else `HTTP_PROXY` of Vault's own, is for every address.
- * Without them it is `HTTPS_PROXY` or `HTTP_PROXY`, by the scheme of the address, but never for this machine or for what
- * `NO_PROXY` lists.
+ * Reads the proxy settings as the Vault and OpenBao CLIs do. The prefixed variables `PROXY_ADDR`, or else
+ * `HTTP_PROXY`, apply to every address. Without them, `HTTPS_PROXY` or `HTTP_PROXY` applies according to the
+ * scheme, except for loopback addresses and the hosts in `NO_PROXY`.
  */
 export function proxyFromEnv(environment: Environment): ProxyOf {
   const own = readSetting(environment, 'PROXY_ADDR') ?? readSetting(environment, 'HTTP_PROXY');
@@ -33,7 +33,10 @@ export function proxyFromEnv(environment: Environment): ProxyOf {
   };
 }
 
-/** Whether an entry of `NO_PROXY` covers a host: `*`, a network, an address, or a domain, the last two with a port or not. */
+/**
+ * Returns whether an entry of `NO_PROXY` matches a host. An entry is `*`, a CIDR range, an IP address or a
+ * domain. The last two may have a port.
+ */
 function excepts(entry: string, { host, port }: { readonly host: string; readonly port: string }): boolean {
   if (entry === '' || entry === '*') return entry === '*';
   const { BlockList, isIP } = process.getBuiltinModule('node:net');

@@ -12,15 +12,15 @@ import { type Environment, readBoolean, readSetting } from './environment.ts';
 /** Larger than any bundle of certificates. */
 const largestBytes = 1 << 24;
 
-/** What a variable brings: a PEM text, or several. */
+/** One or more PEM texts, and the variable that they came from. */
 interface Source<Text = string> {
   readonly variable: string;
   readonly text: Text;
 }
 
 /**
- * Reads the TLS settings, and refuses those that no connection could be made with, by the names of their variables. A
- * file goes before `*_BYTES`, and those before a folder.
+ * Reads and validates the TLS settings. Errors name the variable. A file takes precedence over `*_BYTES`,
+ * which takes precedence over a folder.
  */
 export function tlsFromEnv(environment: Environment): TlsOptions | undefined {
   const file = (name: string): Source | undefined => {
@@ -59,7 +59,9 @@ export function tlsFromEnv(environment: Environment): TlsOptions | undefined {
   return tls;
 }
 
-/** The PEM text of a file; a certificate may also be in DER, as Windows exports it. */
+/**
+ * Returns the content of a file as PEM. A certificate may also be in DER, which is how Windows exports it.
+ */
 function readPem(path: string, variable: string): string {
   const bytes = readSmallFileSync(path, variable, largestBytes);
   if (bytes[0] !== 0x30 || (bytes[1] as number) < 0x80) {
@@ -77,13 +79,13 @@ function readPem(path: string, variable: string): string {
   }
 }
 
-/** All certificates in the files below a folder; what else is there does not matter. */
+/** Returns all certificates in a folder and its subfolders. Other content is ignored. */
 function certificatesBelow(folder: string, variable: string): readonly string[] {
   const found = new Set<string>();
   try {
     for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
       const path = join(folder, name);
-      // Kubernetes mounts files as links, beside links to folders.
+      // Links are followed, because Kubernetes mounts files as symbolic links, next to links to folders.
       const stats = statSync(path);
       if (!stats.isFile() || stats.size > largestBytes) continue;
       const text = readSmallFileSync(path, variable, largestBytes).toString('latin1');

@@ -9,8 +9,9 @@ import { shownPath, withoutPath } from './shown-path.ts';
 import { fileSink } from './snapshot-file.ts';
 
 /**
- * Keeps backups in a folder, which is made if it is not there. A file has its name only when every byte of it is on
- * the disk; only its owner can read it. Files with other names are left alone.
+ * Returns a backup store for a local folder, which is created if it does not exist. A file gets its final
+ * name only after it has been flushed to disk, and only its owner can read it. Unrelated files in the folder
+ * are left alone.
  */
 export function backupFolder(folder: string): BackupStore {
   const pathOf = (name: string): string => join(folder, checkStoredName(name));

@@ -7,17 +7,18 @@ import { type CredentialFileOptions, watchedCredential } from './watched-credent
 export type { CredentialFileOptions };
 
 /**
- * Reads a secret_id from a file, anew for every login. When the file changes, a session that waits for another
- * secret_id logs in at once. White space around it is cut off. A file that is missing or empty fails that login only.
+ * Returns a credential source that reads a secret_id from a file for every login. Surrounding whitespace is
+ * removed. When the file changes, a session that is waiting for a new secret_id logs in immediately. A
+ * missing or empty file fails only the current login.
  */
 export function secretIdFile(path: string, options: CredentialFileOptions = {}): CredentialSource {
   return watchedCredential('secret_id', path, options);
 }
 
 /**
- * Reads a token from a file that an agent rewrites. Without a path it is the file where `bao login` and `vault login`
- * store their token: the one that `BAO_TOKEN_PATH` or `VAULT_TOKEN_PATH` names, or `~/.vault-token`. When the file
- * changes, the session uses the new token at once.
+ * Returns a credential source that reads a token from a file, such as one that an agent rewrites. When the
+ * file changes, the session uses the new token immediately. The default path is where `bao login` and
+ * `vault login` store their token: `BAO_TOKEN_PATH`, `VAULT_TOKEN_PATH` or `~/.vault-token`.
  */
 export function tokenFile(
   path: string = readSetting(process.env, 'TOKEN_PATH')?.value ?? join(homedir(), '.vault-token'),
@@ -27,16 +28,17 @@ export function tokenFile(
 }
 
 /**
- * Reads a JWT from a file, anew for every login. When the file changes, a session whose last login failed tries again
- * at once. A file that is missing or empty fails that login only.
+ * Returns a credential source that reads a JWT from a file for every login. When the file changes, a session
+ * whose last login failed retries immediately. A missing or empty file fails only the current login.
  */
 export function jwtFile(path: string, options: CredentialFileOptions = {}): CredentialSource {
   return watchedCredential('jwt', path, options);
 }
 
 /**
- * Reads the token of the pod's service account, for `kubernetes` of `./auth/methods`. Kubernetes replaces the token
- * before it expires, so the file is read anew for every login. Pass `path` for a projected token with its own audience.
+ * Returns a credential source that reads the pod's service account token, for the `kubernetes` method of
+ * `./auth/methods`. Kubernetes replaces the token before it expires, so the file is read for every login.
+ * Pass `path` to use a projected token with its own audience.
  */
 export function serviceAccountToken(
   path = '/var/run/secrets/kubernetes.io/serviceaccount/token',
@@ -46,14 +48,17 @@ export function serviceAccountToken(
 }
 
 /**
- * Reads a password from a file, anew for every login. Line breaks at its end are removed; spaces are part of the
- * password. When the file changes, a session that waits for another password logs in at once.
+ * Returns a credential source that reads a password from a file for every login. Trailing line breaks are
+ * removed, but spaces are part of the password. When the file changes, a session that is waiting for a new
+ * password logs in immediately.
  */
 export function passwordFile(path: string, options: CredentialFileOptions = {}): CredentialSource {
   return watchedCredential('password', path, options);
 }
 
-/** Reads a role_id from a file, anew for every login, as {@link secretIdFile} reads a secret_id. */
+/**
+ * Returns a credential source that reads a role_id from a file for every login, like {@link secretIdFile}.
+ */
 export function roleIdFile(path: string, options: CredentialFileOptions = {}): CredentialSource {
   return watchedCredential('role_id', path, options);
 }

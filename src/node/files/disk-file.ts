@@ -4,10 +4,12 @@ import { promisify } from 'node:util';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { shownPath, withoutPath } from './shown-path.ts';
 
-/** So many bytes are gathered for one call to the disk; more would cost memory and save next to no time. */
+/** The number of bytes to buffer for one write. Larger batches use more memory and save almost no time. */
 const batchBytes = 1 << 19;
 
-/** Writes pieces to an open file in large batches, one of them on its way while the next one gathers. */
+/**
+ * Writes chunks to an open file in large batches. One batch is written while the next one is being filled.
+ */
 export class BatchedFile {
   readonly file: FileHandle;
   #waiting: Uint8Array[] = [];
@@ -18,21 +20,21 @@ export class BatchedFile {
     this.file = file;
   }
 
-  /** Resolves when the next piece may come. A later call reports a failure of the disk. */
+  /** Resolves when the writer is ready for the next chunk. A disk error is thrown by a later call. */
   async write(piece: Uint8Array): Promise<void> {
     this.#waiting.push(piece);
     this.#waitingBytes += piece.length;
     if (this.#waitingBytes >= batchBytes) await this.#send();
   }
 
-  /** Writes what is waiting and makes sure that all of it is on the disk. */
+  /** Writes the buffered chunks and flushes the file to disk. */
   async sync(): Promise<void> {
     await this.#send();
     await this.#onItsWay;
     await syncFile(this.file);
   }
 
-  /** Lets the file go, whatever state it is in. */
+  /** Closes the file, ignoring any errors. */
   async close(): Promise<void> {
     await this.#onItsWay.catch(() => {});
     await this.file.close().catch(() => {});
@@ -48,7 +50,10 @@ export class BatchedFile {
   }
 }
 
-/** A full disk may take a part of a batch and refuse the rest only when asked once more. */
+/**
+ * Repeats partial writes. A full disk may accept part of a batch, and report the error only on the next
+ * write.
+ */
 async function writeAll(file: FileHandle, batch: Uint8Array[]): Promise<void> {
   while (batch.length > 0) {
     let { bytesWritten } = await file.writev(batch);
@@ -69,7 +74,7 @@ const advice: Readonly<Record<string, string>> = {
   EISDIR: 'it is a directory',
 };
 
-/** The error for a failure of the disk: where, what, and what to do. */
+/** Converts a file system error to one that says what failed and what to do. */
 export function diskError(doing: string, cause: unknown): VaultError {
   const { code = 'unknown failure' } = cause as { code?: string };
   const words = advice[code];
@@ -78,7 +83,10 @@ export function diskError(doing: string, cause: unknown): VaultError {
   });
 }
 
-/** What has the name of a file to be made; also a link that leads nowhere, to a disk that is not there. */
+/**
+ * Returns the stats of whatever already exists at the path of a new file. That includes a dangling link,
+ * which may point to a disk that is not mounted.
+ */
 export async function findTaken(where: string, path: string): Promise<Stats | undefined> {
   if (/(^|[\\/])$/.test(path)) throw new InvalidInputError(where, 'must name a file');
   return await lstat(path).catch((cause: { code?: string }) => {
@@ -92,8 +100,9 @@ export async function findTaken(where: string, path: string): Promise<Stats | un
 const unknownThere = new Set(['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EINVAL', 'EISDIR']);
 
 /**
- * Gives a finished file its own name. Unlike a rename, a link never takes the place of a file that came in between;
- * where there are no links, `refuseTaken` has the last look before the rename.
+ * Gives a complete file its final name without overwriting another. It uses a hard link because, unlike a
+ * rename, that fails if the name was taken in the meantime. On file systems without hard links,
+ * `rejectExisting` checks the name immediately before a rename.
  */
 export async function giveName(
   partial: string,
@@ -110,12 +119,15 @@ export async function giveName(
   }
 }
 
-/** Puts what was written on the disk. Yarn's Plug'n'Play replaces `FileHandle` by a class whose `sync` throws. */
+/** Flushes a file to disk. Yarn's Plug'n'Play replaces `FileHandle` with a class whose `sync` throws. */
 export async function syncFile(file: FileHandle): Promise<void> {
   await (process.versions['pnp'] === undefined ? file.sync() : promisify(fsync)(file.fd));
 }
 
-/** Makes a new name in a folder, or its absence, outlive a power cut, where the file system lets one ask for it. */
+/**
+ * Flushes a folder, so that the creation or deletion of a file survives a power failure. It does nothing on
+ * file systems that do not support this.
+ */
 export async function syncFolder(path: string): Promise<void> {
   const folder = await open(path, 'r');
   try {
@@ -127,7 +139,7 @@ export async function syncFolder(path: string): Promise<void> {
   }
 }
 
-/** For what may be gone already. */
+/** A `catch` handler that ignores a missing file and rethrows any other error. */
 export function unlessMissing(error: { code?: string }): undefined {
   if (error.code !== 'ENOENT') throw error;
 }

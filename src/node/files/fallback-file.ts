@@ -6,17 +6,20 @@ import { shownPath } from './shown-path.ts';
 const largestBytes = 1_048_576;
 
 /**
- * Reads a secret from a file while the server is down, for the `fallback` of a cached read. The file holds one JSON
- * object, the data of the secret. It is read each time it is needed, so you can replace it while the service runs.
+ * Returns a `fallback` for a cached read, which reads the secret from a file while the server is unavailable.
+ * The file contains one JSON object with the data of the secret. It is read each time it is needed, so you
+ * can replace it while the service is running.
  *
  * ```ts
  * const { data, from } = await secrets.read('app/db', { fallback: fallbackFile('/etc/app/db.json') });
  * ```
  *
- * The secret then lies on a disk: fit for what the service cannot start without, in a file that only it may read.
+ * This stores a secret on disk. Use it only for secrets that the service cannot start without, and make the
+ * file readable only by that service.
  *
- * @throws {@link InvalidInputError} from the returned function when the file cannot be read or holds no JSON object. The
- * error never quotes the file. The cache then reports `fallback-failed` and fails as without a fallback.
+ * @throws {@link InvalidInputError} from the returned function, if the file cannot be read or does not
+ *   contain a JSON object. The error never quotes the file. The cache then reports `fallback-failed` and
+ *   fails as it would without a fallback.
  */
 export function fallbackFile<Data extends object = Readonly<Record<string, unknown>>>(
   path: string,
@@ -33,7 +36,7 @@ export function fallbackFile<Data extends object = Readonly<Record<string, unkno
   };
 }
 
-/** `undefined` for what is no JSON: a SyntaxError would quote it. */
+/** Returns `undefined` for invalid JSON, because a SyntaxError would quote the text. */
 function parsed(text: string): unknown {
   try {
     return parseJson(text);

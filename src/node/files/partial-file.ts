@@ -5,18 +5,28 @@ import { hostname } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 
-/** How often a file that is being written gets a sign of life, also while nothing comes. */
+/**
+ * How often the modification time of a partial file is updated as a heartbeat, even while no data arrives.
+ */
 const signEveryMs = 60_000;
-/** A run on another machine, or in another container, that gave none for so long is dead. */
+/**
+ * A writer on another machine or in another container is considered dead after this long without a heartbeat.
+ */
 export const silentMs: number = 15 * signEveryMs;
 
-/** The name that a file has until it is complete: hidden, beside its own, with the run that writes it. */
+/**
+ * Returns the temporary path that a file has until it is complete. It is a hidden file in the same folder,
+ * whose name identifies the writing process.
+ */
 export function partialPath(path: string): string {
   const run = [machine(), process.pid, startOf(process.pid) ?? 0, randomBytes(4).toString('hex')].join('-');
   return join(dirname(path), `.${basename(path)}.${run}.partial`);
 }
 
-/** Shows runs on other machines that this file is still being written. Returns the way to stop. */
+/**
+ * Starts the heartbeat that shows other machines that this file is still being written. Returns a function
+ * that stops it.
+ */
 export function giveSigns(file: FileHandle): () => void {
   const timer = setInterval(() => {
     const now = new Date();
@@ -27,8 +37,9 @@ export function giveSigns(file: FileHandle): () => void {
 }
 
 /**
- * Removes what runs that were killed have left of a file, or of any file in a folder. What a living run writes stays.
- * Nothing here is worth an error: the file can be written all the same.
+ * Removes the partial files that killed processes left behind, for one file name or for the entire folder.
+ * The files of running processes are kept. Errors are ignored, because they do not prevent writing the new
+ * file.
  */
 export async function removeLeftovers(folder: string, name?: string): Promise<void> {
   for (const entry of await readdir(folder).catch(() => [])) {
@@ -40,9 +51,9 @@ export async function removeLeftovers(folder: string, name?: string): Promise<vo
 }
 
 export interface PartialName {
-  /** The name that it gets when it is complete. */
+  /** The name that the file gets when it is complete. */
   readonly of: string;
-  /** Whether its run has ended. Unknown for a run on another machine. */
+  /** Whether the writing process has exited. It is `undefined` for a process on another machine. */
   readonly ended: boolean | undefined;
 }
 
@@ -50,7 +61,7 @@ export interface PartialName {
 const partialName =
   /^\.(.+)\.([0-9a-f]{8}-\d+-\d+-[0-9a-f]{8}|[0-9a-z]{1,6}-[a-z][0-9a-z]{7}-[0-9a-z]{1,4})\.partial$/;
 
-/** Reads a name that {@link partialPath} made. */
+/** Parses a name that {@link partialPath} created. */
 export function readPartialName(entry: string): PartialName | undefined {
   const [, of, run = ''] = partialName.exec(entry) ?? [];
   if (of === undefined) return undefined;
@@ -66,15 +77,17 @@ async function isSilent(path: string): Promise<boolean> {
 
 function isRunning(pid: number, started: string | undefined): boolean {
   try {
-    process.kill(pid, 0); // asks whether it is there
+    // Signal 0 only tests whether the process exists.
+    process.kill(pid, 0);
   } catch (error) {
     return (error as { code?: string }).code !== 'ESRCH';
   }
-  const now = startOf(pid); // after a restart of a container, its first process has the same number
+  // The start time is compared because process ids are reused, for example after a container restarts.
+  const now = startOf(pid);
   return now === undefined || now === started;
 }
 
-/** When a process began, in ticks since the machine did; only Linux tells. */
+/** Returns the start time of a process in clock ticks since boot. It is only available on Linux. */
 function startOf(pid: number): string | undefined {
   const fields = read(() => readFileSync(`/proc/${pid}/stat`, 'latin1').replace(/^.*\)\s/s, ''));
   return fields?.split(' ')[19];
@@ -82,7 +95,10 @@ function startOf(pid: number): string | undefined {
 
 let known: string | undefined;
 
-/** Where process numbers mean the same: a machine since it was started, and a container in it. */
+/**
+ * Returns an id for the scope in which process ids are comparable: one boot of one machine, and one PID
+ * namespace.
+ */
 function machine(): string {
   known ??= createHash('sha256')
     .update(hostname())

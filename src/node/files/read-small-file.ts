@@ -3,15 +3,16 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { withoutPath } from './shown-path.ts';
 
 /**
- * Reads a file whole, or nothing of it when it is larger than `largestBytes`: also a device or a pipe that does not end.
+ * Reads an entire file, or throws if it is larger than `maxBytes`. The limit also protects against a device
+ * or a pipe that never ends.
  *
- * @param where - what an error names: the path as {@link shownPath} gives it, or a setting.
- * @throws {@link InvalidInputError}; its `cause` has Node's `code` (`ENOENT`, ...).
+ * @param where - What to name in an error: the path as {@link shownPath} returns it, or a setting.
+ * @throws {@link InvalidInputError} whose `cause` has Node's `code`, such as `ENOENT`.
  */
 export async function readSmallFile(path: string, where: string, largestBytes: number): Promise<Buffer> {
   const pieces: Buffer[] = [];
   try {
-    // One byte more than allowed tells that there are more.
+    // `end` is inclusive, so this reads one byte more than the limit, which reveals a file that is too large.
     for await (const piece of createReadStream(path, { end: largestBytes })) pieces.push(piece as Buffer);
   } catch (error) {
     throw unreadable(where, error);
@@ -19,14 +20,15 @@ export async function readSmallFile(path: string, where: string, largestBytes: n
   return checkSize(Buffer.concat(pieces), where, largestBytes);
 }
 
-/** The same for what cannot wait. */
+/** The synchronous version of {@link readSmallFile}. */
 export function readSmallFileSync(path: string, where: string, largestBytes: number): Buffer {
   const bytes = Buffer.allocUnsafe(largestBytes + 1);
   let length = 0;
   try {
     const file = openSync(path, 'r');
     try {
-      if (fstatSync(file).size > largestBytes) length = bytes.length; // not worth a look
+      // A file that is known to be too large is not read at all.
+      if (fstatSync(file).size > largestBytes) length = bytes.length;
       for (let read = -1; read !== 0 && length < bytes.length; length += read) {
         read = readSync(file, bytes, length, bytes.length - length, null);
       }

@@ -3,7 +3,10 @@ import { open, readFile, realpath, rename, stat, unlink } from 'node:fs/promises
 import { dirname } from 'node:path';
 import { syncFile, syncFolder } from './disk-file.ts';
 
-/** Replaces the text of a file, and keeps its owner and mode. The old text stays until the new one was read back. */
+/**
+ * Atomically replaces the content of a file, and keeps its owner and mode. The old content stays in place
+ * until the new one has been read back.
+ */
 export async function replaceFile(path: string, text: string): Promise<void> {
   const target = await realpath(path);
   const { mode, uid, gid } = await stat(target);

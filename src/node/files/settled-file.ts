@@ -3,17 +3,17 @@ import { decodeText } from './decode-text.ts';
 import { readSmallFile, unreadable } from './read-small-file.ts';
 import { shownPath } from './shown-path.ts';
 
-/** A file younger than this may still be written to. */
+/** A file that was modified more recently than this may still be being written. */
 const settledMs = 100;
-/** One that is written to all the time is read as it is after so many looks. */
+/** A file that changes constantly is used as it is after this many retries. */
 const mostLooks = 20;
 
 /**
- * The text of a small file that someone else writes, once nobody writes to it any more. It may be saved as UTF-8 or
- * UTF-16, with or without a byte order mark.
+ * Reads a small text file that another process writes, and waits until it has stopped changing. The file may
+ * be UTF-8 or UTF-16, with or without a byte order mark.
  *
- * @throws {@link InvalidInputError} that names the path, when it cannot be read, is larger than `largestBytes` or is in
- *   another encoding. When the file system refused, `cause.code` is Node's (`ENOENT`, ...).
+ * @throws {@link InvalidInputError} naming the path, if the file cannot be read, is larger than `maxBytes` or
+ *   has another encoding. For a file system error, `cause.code` is Node's code, such as `ENOENT`.
  */
 export async function readSettledFile(path: string, largestBytes: number): Promise<string> {
   const where = shownPath(path);
@@ -27,7 +27,7 @@ export async function readSettledFile(path: string, largestBytes: number): Promi
     const after = await look();
     const ageMs = Date.now() - after.mtimeMs;
     const settled = after.mtimeMs === before.mtimeMs && (ageMs >= settledMs || ageMs < 0);
-    // What came out of a pipe comes only once.
+    // A pipe can be read only once, so it is never retried.
     if (settled || looks >= mostLooks || !after.isFile()) return decodeText(bytes, where);
     await new Promise(resolve => setTimeout(resolve, settledMs / 2));
   }

@@ -1,11 +1,12 @@
 import { existsSync } from 'node:fs';
 
-/** How paths begin or look, and credentials do not. */
+/** Matches strings that look like a path and not like a credential. */
 const pathLike = /^(?:~|\.\.?|[A-Za-z]:)[\\/]|^\\\\|^(?:\/[a-z0-9._-]+)+\/?$|^[\w -]+\.[a-z]{2,5}$/;
 
 /**
- * A path as an error may repeat it. People pass a credential where its file belongs, so only what is a path for
- * certain is shown: it looks like one, or it exists, or its first folder does.
+ * Returns a path in a form that is safe to show in an error. People sometimes pass a credential instead of
+ * the path of its file, so the string is shown only if it is certainly a path: it looks like one, it exists,
+ * or its first folder exists.
  */
 export function shownPath(path: string): string {
   const [firstFolder] = /^[\\/]?[^\\/]+(?=[\\/])/.exec(path) ?? [path];
@@ -13,7 +14,7 @@ export function shownPath(path: string): string {
   return certain ? path : '(name not shown, it may be a credential)';
 }
 
-/** An error of the file system with its code and without the path that Node puts into it. */
+/** Returns a copy of a file system error that has its code, but not the path that Node includes. */
 export function withoutPath(error: unknown): Error {
   const { code = 'unknown failure', syscall } = error as { code?: string; syscall?: string };
   return Object.assign(new Error(code), { code }, syscall !== undefined && { syscall });

@@ -8,13 +8,15 @@ import { giveSigns, partialPath, removeLeftovers } from './partial-file.ts';
 import { shownPath, withoutPath } from './shown-path.ts';
 
 /**
- * Stores a snapshot as a file. While it comes in it has another name in the same folder; it gets its own only
- * when it was verified and every byte is on the disk. A file that is there already is never overwritten. Only
- * its owner can read it. What a killed process has left of the same file is removed first.
+ * Returns a sink that stores a snapshot in a file that only its owner can read. The snapshot is written under
+ * a temporary name in the same folder, and gets its final name only after it has been verified and flushed to
+ * disk. An existing file is never overwritten. Temporary files that a killed process left for the same path
+ * are removed first.
  *
- * @throws {@link InvalidInputError} when the path is taken or the folder cannot be written; {@link VaultError}
- *   `SNAPSHOT_NOT_TAKEN` when the disk fails (`cause.code` is Node's: `ENOSPC`, `EROFS`, ...). Nothing is
- *   left behind; only when the folder fails after the file was named, the file stays and the message says so.
+ * @throws {@link InvalidInputError} if the path already exists or the folder is not writable.
+ * @throws {@link VaultError} `SNAPSHOT_NOT_TAKEN` if the disk fails. `cause.code` is Node's code, such as
+ *   `ENOSPC` or `EROFS`. No file is left behind, unless the failure occurs after the file got its final name,
+ *   in which case the message says so.
  */
 export function fileSink(path: string): SnapshotSink {
   return {
@@ -63,7 +65,8 @@ export function fileSink(path: string): SnapshotSink {
           stopSigns();
           await file.close();
           await unlink(partial).catch(() => {});
-          // Called off while it got its name: nobody was told that it is there. After any other end somebody may look for it.
+          // If the caller aborted during the commit, nobody was told that the file exists, so it is removed.
+          // After any other failure it is kept, because someone may look for it.
           if (isVaultError(reason, 'ABORTED') && (await committed)) await unlink(path).catch(() => {});
         },
       };
@@ -71,10 +74,13 @@ export function fileSink(path: string): SnapshotSink {
   };
 }
 
-/** From here on the snapshot is there, whole and verified: a failure must not say otherwise. */
+/**
+ * Finishes a commit. The snapshot is already complete and verified under its final name, and an error must
+ * say so.
+ */
 async function settle(partial: string, path: string): Promise<void> {
   try {
-    // Gone already where it was renamed.
+    // The temporary name no longer exists if the file was renamed instead of linked.
     await unlink(partial).catch(unlessMissing);
     await syncFolder(dirname(path));
   } catch (error) {
@@ -86,9 +92,10 @@ async function settle(partial: string, path: string): Promise<void> {
 }
 
 /**
- * A snapshot in a file, for `restoreSnapshot` and `verifySnapshot`: opened anew each time it is read.
+ * Returns a source that reads a snapshot from a file, for `restoreSnapshot` and `verifySnapshot`. The file is
+ * reopened each time it is read.
  *
- * @throws {@link InvalidInputError} while it is read, when there is no such file or it is a directory.
+ * @throws {@link InvalidInputError} during reading, if the file does not exist or is a directory.
  */
 export function fileSource(path: string): () => AsyncIterable<Uint8Array> {
   return async function* pieces(): AsyncGenerator<Uint8Array, void, undefined> {

@@ -8,35 +8,39 @@ import { BatchedFile, diskError } from './disk-file.ts';
 import { shownPath, withoutPath } from './shown-path.ts';
 
 export interface SpoolOptions {
-  /** Where the temporary file goes; it needs room for the whole stream. Default: the system's own folder. */
+  /**
+   * The folder for the temporary file. It needs enough space for the entire stream. Default: the system's
+   * temporary folder.
+   */
   readonly folder?: string | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** A stream that was put aside, to be read as often as needed. */
+/** A stream that was saved to a temporary file, and can be read any number of times. */
 export interface Spooled extends AsyncDisposable {
   readonly bytes: number;
-  /** Opens it anew; give this to `restoreSnapshot`. */
+  /** Starts reading from the beginning. Pass this function to `restoreSnapshot`. */
   readonly open: () => AsyncIterable<Uint8Array>;
-  /** Gives the room on the disk back. */
+  /** Closes the temporary file and frees its disk space. */
   close(): Promise<void>;
 }
 
 const readBytes = 1 << 16;
 
 /**
- * Puts a stream that comes only once into a temporary file, for what has to read it twice, such as
+ * Saves a one-shot stream to a temporary file, for functions that must read it twice, such as
  * `restoreSnapshot`.
  *
- * The file loses its name as soon as it is open, so that nobody else finds it and nothing is left however this
- * process ends.
+ * The file is unlinked as soon as it is opened, so other programs cannot find it and nothing is left behind,
+ * no matter how the process ends.
  *
  * ```ts
  * await using snapshot = await spool(response.body);
  * await restoreSnapshot(vault, snapshot.open);
  * ```
  *
- * @throws {@link VaultError} `SNAPSHOT_NOT_TAKEN` when the disk is full, `ABORTED`. Errors of the stream pass through.
+ * @throws {@link VaultError} `SNAPSHOT_NOT_TAKEN` if the disk is full, or `ABORTED`. Errors of the stream are
+ *   rethrown.
  */
 export async function spool(
   source: AsyncIterable<Uint8Array> | ReadableStream<Uint8Array>,
@@ -57,12 +61,13 @@ export async function spool(
       if (!(piece instanceof Uint8Array))
         throw new InvalidInputError('source', 'contains a piece that is not bytes');
       bytes += piece.length;
-      // A copy: it is written later, and the source may read the next piece into the same buffer.
+      // The chunk is copied because it is written later, and the source may reuse its buffer for the next
+      // one.
       await onDisk(folder, file.write(new Uint8Array(piece)));
     }
     await onDisk(folder, file.sync());
   } catch (error) {
-    // Not waited for: a source that stands still does not end either.
+    // This is not awaited, because a stalled source would never finish closing.
     pieces.return?.().catch(() => {});
     await file.close();
     throw error;

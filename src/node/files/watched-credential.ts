@@ -11,7 +11,7 @@ import { shownPath } from './shown-path.ts';
 export interface CredentialFileOptions {
   /** How often to check whether the file has changed. Default 1000. */
   readonly pollMs?: number | undefined;
-  /** Deletes the file once a login with it has worked; its content is kept in memory. Default false. */
+  /** Deletes the file after a successful login, and keeps its content in memory. Default false. */
   readonly removeAfterLogin?: boolean | undefined;
 }
 
@@ -45,13 +45,14 @@ export function watchedCredential(
       return () => unwatchFile(path, onLook);
     },
     async accepted() {
-      // Gone already is as good; not allowed must not end a session that works.
+      // Errors are ignored: the file may have been deleted already, and a missing permission must not end a
+      // working session.
       if (removeAfterLogin) await unlink(path).catch(() => {});
     },
   };
 }
 
-/** The file's text; `undefined` when it is gone and may be. */
+/** Returns the text of the file, or `undefined` if it is missing and `mayBeMissing` is set. */
 async function readSettled(what: string, path: string, mayBeGone: boolean): Promise<string | undefined> {
   let text: string;
   try {

@@ -7,13 +7,13 @@ import { syncFile, syncFolder, unlessMissing } from '../files/disk-file.ts';
 import { replaceFile } from '../files/replace-file.ts';
 import { isPartialOf } from './partial-name.ts';
 
-/** The texts to write, by the names of their files. */
+/** The contents of the files to write, keyed by file name. */
 export type Envelopes = ReadonlyMap<string, string>;
 
-/** How a file ends that is whole: an envelope, or the list of the holders. */
+/** Matches the end of a complete file: an armored message, or the JSON list of holders. */
 const lastLine = /(?:-----END [A-Z ]+-----|\})\s*$/;
 
-/** More than a letter needs. */
+/** The size of each file in the test write. It is larger than any letter. */
 const trialBytes = 8192;
 
 const advice: Readonly<Record<string, string>> = {
@@ -22,11 +22,12 @@ const advice: Readonly<Record<string, string>> = {
 };
 
 /**
- * A folder that gets all its files at once: they are written into a folder beside it, which then gets its name.
+ * A folder whose files appear atomically. They are written into a temporary sibling folder, which is then
+ * renamed.
  */
 export class EnvelopeFolder {
   readonly path: string;
-  /** The attempt whose files are all on the disk, and only lack their name. */
+  /** The attempt whose files are all on disk, so that only the rename remains. */
   #whole: string | undefined;
 
   constructor(path: string) {
@@ -34,22 +35,23 @@ export class EnvelopeFolder {
   }
 
   /**
-   * Proves that the files can be written. Finishes a run that was killed when all of them were there already.
+   * Verifies that the files can be written. If an earlier run was killed after it had written all of its
+   * files, this completes that run's rename.
    *
-   * @param names - of the files that there will be.
-   * @param optional - of those that there may be.
+   * @param names - The names of the files that are always written.
+   * @param optional - The names of the files that may be written.
    */
   async prepare(names: readonly string[], optional: readonly string[]): Promise<void> {
     await this.#refuseTaken();
     for (const partial of await this.#leftOvers()) await this.#finish(partial, names);
-    // As long as the name of a real attempt, but never mistaken for one.
+    // The test folder's name has the same length as that of a real attempt, but is never mistaken for one.
     const trial = `${this.path}.${randomUUID()}.testing`;
     const files = new Map([...names, ...optional].map(name => [name, name.padEnd(trialBytes)]));
     try {
       await mkdir(dirname(this.path), { recursive: true });
       await writeFiles(trial, files);
       for (const name of files.keys()) await rm(join(trial, name));
-      // An empty folder makes room for the new one; a disk that is mounted there cannot.
+      // An existing empty folder must be removed for the rename. This fails if it is a mount point.
       await rmdir(this.path).catch(unlessMissing);
       await rename(trial, this.path);
       await rename(this.path, trial);
@@ -65,7 +67,7 @@ export class EnvelopeFolder {
     }
   }
 
-  /** Gives files their name that a killed run left, when all of them are there. */
+  /** Renames the temporary folder of a killed run into place, if all of its files are complete. */
   async nameLeftOver(names: readonly string[]): Promise<void> {
     for (const partial of await this.#leftOvers())
       if ((await this.#findWhole(partial, names)).missing === 0)
@@ -73,20 +75,21 @@ export class EnvelopeFolder {
   }
 
   /**
-   * Returns when every file is on the disk, was read back, and has its name.
+   * Writes the files, reads them back, and renames the folder into place.
    *
-   * @param attempt - names the folder beside it. The same one for the same keys, so that a second attempt replaces the first.
+   * @param attempt - Names the temporary folder. Pass the same value for the same keys, so that a retry
+   *   replaces the earlier attempt.
    */
   async publish(envelopes: Envelopes, attempt: string): Promise<void> {
     const partial = this.#partial(attempt);
-    // Whole files are never written anew: by now the disk may be full.
+    // Complete files are never rewritten, because the disk may have filled up in the meantime.
     const isWhole = this.#whole === attempt && (await readdir(partial).catch(unlessMissing)) !== undefined;
     if (!isWhole) await writeFiles(partial, envelopes);
     this.#whole = attempt;
     await this.#giveName(partial);
   }
 
-  /** Returns whether each of these files is there, is whole, and ends with the given text. */
+  /** Returns whether each of these files exists, is complete, and ends with the given text. */
   async has(endings: Envelopes): Promise<boolean> {
     for (const [name, ending] of endings) {
       const text = await readFile(join(this.path, name), 'utf8').catch(() => '');
@@ -95,7 +98,7 @@ export class EnvelopeFolder {
     return true;
   }
 
-  /** Changes the text of a file, unless it was handed out already. */
+  /** Changes the text of a file. It does nothing if the file has already been moved away to its holder. */
   async edit(name: string, change: (text: string) => string): Promise<void> {
     const path = join(this.path, name);
     const text = await readFile(path, 'utf8').catch(unlessMissing);
@@ -108,7 +111,8 @@ export class EnvelopeFolder {
 
   async #giveName(partial: string): Promise<void> {
     try {
-      await rmdir(this.path).catch(unlessMissing); // only an empty one
+      // `rmdir` only removes an empty folder, so no files can be lost here.
+      await rmdir(this.path).catch(unlessMissing);
       await rename(partial, this.path);
     } catch (cause) {
       const { code } = cause as { code?: string };
@@ -145,7 +149,7 @@ export class EnvelopeFolder {
     throw new KeysExistError('holderFiles', problem);
   }
 
-  /** How many files there are, and how many of those that must be there are missing or cut off. */
+  /** Counts the files in a temporary folder, and the required files that are missing or truncated. */
   async #findWhole(partial: string, names: readonly string[]): Promise<{ found: number; missing: number }> {
     const found = ((await readdir(partial).catch(unlessMissing)) ?? []).filter(name => name !== 'room');
     const whole: string[] = [];

@@ -17,15 +17,15 @@ type Streams = Pick<PromptSharesOptions, 'input' | 'output'>;
 
 const where = 'holderFiles';
 
-/** The letter, and with age the encrypted secret alone. */
+/** Returns the file names of an envelope: the letter and, with age, a file with only the encrypted secret. */
 export function fileNames({ holder, content }: Envelope): [letter: string] | [letter: string, bare: string] {
   const name = `${content}-${holder.fileName}`;
   return holder.pgp === undefined ? [`${name}.txt`, `${name}.age`] : [`${name}.asc`];
 }
 
 /**
- * Encrypts secrets for their holders. Whatever can fail with a passphrase, the prompt and scrypt's memory, happens in
- * `prepare`. The passphrases themselves are not kept.
+ * Encrypts secrets for their holders. The steps that can fail for a passphrase, the prompt and scrypt's
+ * memory allocation, happen in `prepare`. The passphrases themselves are not stored.
  */
 export class EnvelopeSealer {
   readonly #envelopes: readonly Envelope[];
@@ -45,7 +45,8 @@ export class EnvelopeSealer {
 
   async prepare(signal?: AbortSignal): Promise<void> {
     const { output = process.stderr } = this.#streams;
-    // It stays open between two holders, so that nothing shows if the next one types too early.
+    // The hidden prompt stays open between holders, so that nothing is echoed if the next one starts typing
+    // too early.
     let lines: HiddenLines | undefined;
     try {
       for (const holder of this.waiting) {
@@ -65,7 +66,10 @@ export class EnvelopeSealer {
     }
   }
 
-  /** Returns the secret as text that only its holder can open. With PGP the server has encrypted it already. */
+  /**
+   * Returns the secret as armored text that only its holder can decrypt. With PGP, the server has already
+   * encrypted it.
+   */
   seal(envelope: Envelope, secret: string): string {
     const { age, pgp } = envelope.holder;
     if (pgp !== undefined) return writePgpMessage(Buffer.from(secret, 'hex'));
@@ -75,7 +79,7 @@ export class EnvelopeSealer {
     return sealed;
   }
 
-  /** Overwrites the keys that would open the envelopes. */
+  /** Zeroes the file keys, which could decrypt the envelopes. */
   forget(): void {
     for (const { key } of this.#fileKeys.values()) key.fill(0);
     this.#fileKeys.clear();

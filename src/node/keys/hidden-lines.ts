@@ -4,23 +4,22 @@ import { VaultError } from '../../core/errors.ts';
 const [ctrlC, ctrlD, backspace, tab, newline, carriageReturn, ctrlU, escapeKey, del] = [
   3, 4, 8, 9, 10, 13, 21, 27, 127,
 ];
-/** A share as text is much shorter; what is longer is a mistake. */
+/** A key share is much shorter than this, so a longer line is a mistake. */
 const longestLine = 4096;
 
-/** Where lines come from: `process.stdin`, or any stream. */
+/** The stream that input is read from: `process.stdin`, or any other readable stream. */
 export type LineInput = NodeJS.ReadableStream & Partial<Pick<ReadStream, 'isTTY' | 'isRaw' | 'setRawMode'>>;
 
 interface HiddenLinesOptions {
-  /** Who asks, for errors. */
+  /** The name of the calling function, for error messages. */
   readonly where: string;
-  /** Makes a tab part of the line, as at the prompt of age. By default a terminal ignores it. */
+  /**
+   * Keeps tabs as part of the line, as the prompt of age does. By default, tabs from a terminal are ignored.
+   */
   readonly keepsTabs?: boolean;
 }
 
-/**
- * Reads lines that nobody must see. A terminal shows nothing of them, also of what is typed between two questions, until
- * `close`.
- */
+/** Reads secret lines of input. On a terminal, echo stays off until `close`, even between two prompts. */
 export class HiddenLines {
   readonly #input: LineInput;
   readonly #options: HiddenLinesOptions;
@@ -37,7 +36,7 @@ export class HiddenLines {
     this.#options = options;
     this.#input = input;
     this.#wasRaw = input.isRaw ?? false;
-    // A stream that has ended or was destroyed does not say so again.
+    // A stream that has already ended or was destroyed does not emit those events again.
     this.#ended = input.readable === false;
     if (input.isTTY) input.setRawMode?.(true);
     input.on('data', this.#onData);
@@ -47,7 +46,7 @@ export class HiddenLines {
     input.resume();
   }
 
-  /** The next line; `undefined` when there are no more. */
+  /** Returns the next line, or `undefined` at the end of the input. */
   next(): Promise<string | undefined> {
     if (this.#lines.length > 0 || this.#ended) return Promise.resolve(this.#lines.shift());
     return new Promise((resolve, reject) => {
@@ -55,14 +54,14 @@ export class HiddenLines {
     });
   }
 
-  /** Drops what was typed and not yet asked for. */
+  /** Discards input that was typed ahead and has not been read. */
   discard(): void {
     this.#line.fill(0);
     this.#length = 0;
     this.#lines = [];
   }
 
-  /** Gives the terminal back as it was. A question that is open gets no answer. */
+  /** Restores the mode of the terminal. A pending `next()` resolves with `undefined`. */
   close(): void {
     this.#input.off('data', this.#onData);
     this.#input.off('end', this.#onEnd);
@@ -75,7 +74,8 @@ export class HiddenLines {
   }
 
   readonly #onEnd = (): void => {
-    if (this.#length > 0) this.#endLine(); // the last line of a file may have no end
+    // The last line of a file may lack a newline.
+    if (this.#length > 0) this.#endLine();
     this.#ended = true;
     this.#answer?.resolve(undefined);
     this.#answer = undefined;
@@ -89,15 +89,17 @@ export class HiddenLines {
   };
 
   #take(byte: number): void {
-    // A share is ASCII, so UTF-16 adds only zeros and its byte order mark. UTF-8 has none of these bytes.
+    // A share is ASCII, so dropping zeros and the byte order mark decodes UTF-16. UTF-8 text has none of
+    // these bytes.
     if (byte === 0 || byte >= 0xfe) return;
     const afterReturn = this.#afterReturn;
     this.#afterReturn = byte === carriageReturn;
     if (this.#inEscape) {
-      // Arrows, and the marks around a paste: ESC [ ... and a letter or "~".
+      // Arrow keys and bracketed paste send escape sequences, which start with ESC [ and end with a letter or
+      // "~".
       if (byte >= 64 && byte !== 91) this.#inEscape = false;
     } else if (byte === newline && afterReturn) {
-      // the second half of one line end
+      // This is the LF of a CRLF, and the CR has already ended the line.
     } else if (byte === newline || byte === carriageReturn) this.#endLine();
     else if (byte === tab && this.#options.keepsTabs) this.#append(byte);
     else if (this.#input.isTTY && byte < 32) this.#control(byte);
@@ -109,7 +111,9 @@ export class HiddenLines {
     if (this.#length < longestLine) this.#line[this.#length++] = byte;
   }
 
-  /** Removes one character. In UTF-8, all its bytes but the first begin with the bits 10. */
+  /**
+   * Removes the last character. In UTF-8, every byte of a character except the first begins with the bits 10.
+   */
   #erase(): void {
     this.#length = Math.max(
       this.#line.subarray(0, this.#length).findLastIndex(byte => byte >> 6 !== 0b10),
@@ -127,7 +131,8 @@ export class HiddenLines {
     const answer = this.#answer;
     this.#answer = undefined;
     this.close();
-    // Between two questions the program is at work, and ends as it would without this.
+    // Raw mode suppresses SIGINT. If no prompt is pending, the signal is raised here, so that Ctrl-C works as
+    // usual.
     if (answer === undefined) process.kill(process.pid, 'SIGINT');
     else answer.reject(new VaultError('ABORTED', `${this.#options.where}: aborted with Ctrl-C`));
   }

@@ -29,47 +29,50 @@ import {
 import { primaryPgpKey, writePgpMessage } from './pgp-text.ts';
 
 export interface HolderFilesOptions {
-  /** So many holders must come together to open the cluster. */
+  /** The number of holders whose shares are required to unseal the cluster. */
   readonly threshold: number;
   /**
-   * Who gets the root token: the name of a holder, somebody else with an age key, or `'nobody'`. Without it the holders
-   * can make a new one; on OpenBao and Vault 2 they also need a login for that.
+   * Who receives the root token: the name of a holder, another person with an age key, or `'nobody'`. With
+   * `'nobody'`, the holders can generate a new root token later. On OpenBao and Vault 2, that also requires a
+   * login.
    */
   readonly rootTokenTo: AgeHolder | string;
-  /** The name of the cluster, for the files. */
+  /** The name of the cluster, which is written into the files. */
   readonly cluster?: string | undefined;
   /** The terminal on which holders type their passphrases. Default `process.stdin`. */
   readonly input?: LineInput | undefined;
-  /** Where the questions for passphrases go. Default `process.stderr`. */
+  /** The stream that passphrase prompts are written to. Default `process.stderr`. */
   readonly output?: { write(text: string): unknown } | undefined;
   readonly clock?: Clock | undefined;
 }
 
 type Filled = readonly [envelope: Envelope, secret: string];
 
-/** A {@link KeyStore} that only the holders can open. */
+/** A {@link KeyStore} whose contents only the holders can decrypt. */
 export interface HolderFiles extends KeyStore {
-  /** What `init` of the plan needs so that there is a share for every holder. */
+  /** The `init` settings for the plan, which produce one share for each holder. */
   readonly init: KeyStoreScheme;
 }
 
 /**
- * Writes every key share into a file for its holder, encrypted so that only that holder can open it. Give each their
- * files, and keep only `holders.json`.
+ * Returns a key store that writes each key share to a separate file, encrypted so that only its holder can
+ * decrypt it. Give each holder their files, and keep only `holders.json`.
  *
- * With age there are two files for a holder: `key-share-alice.txt` explains what it is and how to open it, and has the
- * encrypted share at its end; `key-share-alice.age` has the encrypted share alone, because age opens no file with other
- * text in it. With PGP the server encrypts, and there is one file, `key-share-alice.asc`.
+ * With age, each holder gets two files. `key-share-alice.txt` explains what the share is and how to decrypt
+ * it, and ends with the encrypted share. `key-share-alice.age` contains only the encrypted share, because age
+ * rejects files with other text. With PGP, the server encrypts the shares, and each holder gets one file,
+ * `key-share-alice.asc`.
  *
- * A holder with `passphrase: true` needs no key pair. `prepare` asks them twice on a hidden prompt, before any key exists.
+ * A holder with `passphrase: true` needs no key pair. `prepare` prompts them twice with hidden input, before
+ * any key exists.
  *
- * `holders.json` lists the holders, the threshold and a check code for each share, and nothing secret. Keep it:
- * `promptShares` finds a wrong share with it.
+ * `holders.json` lists the holders, the threshold and a check code for each share, and contains no secrets.
+ * Keep it, because `promptShares` uses it to detect a wrong share.
  *
- * The files appear all at once, when every one of them was read back. `prepare` refuses a folder that is not empty.
- * `load` returns `undefined`, since only the holders can open their files.
+ * The files appear atomically, after all of them have been read back. `prepare` rejects a folder that is not
+ * empty. `load` returns `undefined`, because only the holders can decrypt their files.
  *
- * @throws {@link InvalidInputError} when a public key is wrong, or two holders have the same one.
+ * @throws {@link InvalidInputError} if a public key is invalid, or two holders have the same key.
  *
  * @example
  * ```ts
@@ -105,7 +108,7 @@ export function holderFiles(
   const forToken: Envelope[] = tokenHolder ? [{ holder: tokenHolder, content: 'root-token' }] : [];
   const sealer = new EnvelopeSealer([...forShares, ...forToken], options);
 
-  /** What a holder gets, by the names of the files. */
+  /** Returns the name and content of each file of an envelope. */
   const filesOf = (envelope: Envelope, secret: string, set: string): [string, string][] => {
     const { holder, content } = envelope;
     const [letter, file = letter] = fileNames(envelope);
@@ -172,8 +175,10 @@ export function holderFiles(
       const withToken = token === undefined ? [] : forToken.map((envelope): Filled => [envelope, token]);
       const withShares = forShares.map((envelope, at): Filled => [envelope, shares[at] as string]);
       if (!(await isSaved(list, [...withToken, ...withShares]))) {
-        await sealer.prepare(); // keys that are copied from another store come without `prepare`
-        // In this order: when the last share is there, after a run that was killed, the root token is there too.
+        // When keys are copied from another store, `save` is called without `prepare`.
+        await sealer.prepare();
+        // The root token is written first. If a killed run has written the last share, the token is then on
+        // disk too.
         const files = new Map([
           ...withToken.flatMap(filled => filesOf(...filled, set)),
           [listName, writeHolderList(list)],
@@ -214,8 +219,8 @@ function shortHash(data: string | Uint8Array): string {
 }
 
 /**
- * The end of each file that is the same whenever the same keys are saved. age encrypts differently each time; there the check
- * codes in the list identify the shares.
+ * Returns the ending that each file has whenever the same keys are saved. It is empty with age, whose output
+ * differs each time; there, the check codes in the list identify the shares.
  */
 function fixedEnds([envelope, secret]: Filled): [string, string][] {
   const end = envelope.holder.pgp === undefined ? '' : writePgpMessage(Buffer.from(secret, 'hex'));
@@ -244,7 +249,10 @@ function findTokenHolder(
   throw new InvalidInputError('rootTokenTo', problem);
 }
 
-/** The shares in the order of the holders, each in the form that its holder can open. */
+/**
+ * Returns the shares in the order of the holders, after checking that they are PGP-encrypted exactly if the
+ * holders use PGP.
+ */
 function sharesOf(keys: ClusterKeys, holders: readonly CheckedHolder[]): readonly string[] {
   const shares = keys.keys?.length ? keys.keys : (keys.recovery_keys ?? []);
   if (shares.length !== holders.length) {
@@ -252,7 +260,7 @@ function sharesOf(keys: ClusterKeys, holders: readonly CheckedHolder[]): readonl
     throw new InvalidInputError('holderFiles', problem);
   }
   const encrypts = holders[0]?.pgp !== undefined;
-  // A clear share has 33 bytes; a PGP message has more.
+  // A plaintext share has 33 bytes, or 66 hex digits. A PGP message is longer.
   if (shares.some(share => share.length > 66 !== encrypts)) {
     const problem = encrypts
       ? 'the server returned clear shares, though the holders use PGP'

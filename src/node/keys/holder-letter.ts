@@ -1,18 +1,18 @@
 import type { KeyMark } from '../../seal/marks/key-mark.ts';
 
-/** What a letter says. Nothing of it is secret. */
+/** The details that appear in a holder's letter. None of them is secret. */
 export interface LetterFacts {
   readonly holder: string;
   readonly cluster: string | undefined;
-  /** 1 for the first. */
+  /** The number of the share, starting at 1. */
   readonly number: number;
   readonly shares: number;
   readonly threshold: number;
   readonly date: string;
-  /** As in `holders.json`. */
+  /** The id of the set of shares, as in `holders.json`. */
   readonly set: string;
   readonly tool: 'age' | 'passphrase' | 'pgp';
-  /** The file that the tool opens. */
+  /** The name of the file to decrypt. */
   readonly file: string;
 }
 
@@ -47,7 +47,10 @@ export function writeShareLetter(facts: LetterFacts): string {
   ].join('\n');
 }
 
-/** Returns the letter with this mark below its line "Set", in place of an earlier one. */
+/**
+ * Returns the letter with the cluster, seal and key generation below its "Set" line, replacing any earlier
+ * values.
+ */
 export function markLetter(letter: string, { clusterId, seal, generation }: KeyMark): string {
   const lines = [
     `Cluster: ${clusterId ?? 'unknown'}`,
@@ -60,7 +63,7 @@ export function markLetter(letter: string, { clusterId, seal, generation }: KeyM
   );
 }
 
-/** The text that explains a root token to whoever got it. */
+/** Returns the text that explains a root token to its recipient. */
 export function writeTokenLetter(facts: LetterFacts): string {
   const { holder, cluster, date } = facts;
   return [

@@ -9,22 +9,34 @@ export const listName = 'holders.json';
 
 const largestBytes = 1 << 18;
 
-/** Who holds the key shares of a cluster. Nothing of it is secret. */
+/**
+ * The content of `holders.json`, which lists who holds the key shares of a cluster. It contains no secrets.
+ */
 export interface HolderList {
   readonly cluster?: string | undefined;
   readonly threshold: number;
   readonly holders: readonly string[];
-  /** The check code of each share, by the name of its holder. None when the server encrypted them with PGP. */
+  /**
+   * The check code of each share, keyed by the name of its holder. There are none if the server encrypted the
+   * shares with PGP.
+   */
   readonly checks?: Readonly<Record<string, string>> | undefined;
   /** A short hash of each holder's public key, or the word `passphrase`, in the order of `holders`. */
   readonly publicKeys?: readonly string[] | undefined;
-  /** Identifies this set of shares. Every letter has it, also one that was handed out before `mark` was complete. */
+  /**
+   * Identifies this set of shares. Every letter contains it, even one that was handed out before `mark` was
+   * complete.
+   */
   readonly set?: string | undefined;
   /** The cluster, seal and generation of the shares. */
   readonly mark?: KeyMark | undefined;
 }
 
-/** @param shares - in the order of the holders; clear ones get a check code. */
+/**
+ * Returns the list with a check code for each plaintext share.
+ *
+ * @param shares - The shares, in the order of the holders.
+ */
 export async function withChecks(list: HolderList, shares: readonly string[]): Promise<HolderList> {
   const checks: Record<string, string> = {};
   for (const [at, holder] of list.holders.entries()) {
@@ -40,13 +52,13 @@ export function writeHolderList(list: HolderList): string {
 }
 
 /**
- * Reads `holders.json`, which `holderFiles` wrote, for `promptShares`:
+ * Reads the `holders.json` that `holderFiles` wrote. Pass the result to `promptShares`:
  *
  * ```ts
  * await unsealNode(vault, promptShares(await readHolderList('holders.json')));
  * ```
  *
- * @throws {@link InvalidInputError} when it is not such a file.
+ * @throws {@link InvalidInputError} if the file is not a valid list of holders.
  */
 export async function readHolderList(path: string): Promise<HolderList> {
   const text = decodeText(await readSmallFile(path, path, largestBytes), path);
@@ -54,7 +66,7 @@ export async function readHolderList(path: string): Promise<HolderList> {
   try {
     list = JSON.parse(text);
   } catch {
-    // reported below
+    // Invalid JSON is reported below.
   }
   const { threshold, holders, checks = {} } = list ?? {};
   const isWhole =

@@ -5,7 +5,7 @@ import { primaryPgpKey, readPgpKey } from './pgp-text.ts';
 
 /** A person who keeps one key share, encrypted with age. */
 export interface AgeHolder {
-  /** As it stands in the file and in its name. */
+  /** The name of the holder, which appears in their files and file names. */
   readonly name: string;
   /** The public key that `age-keygen` prints: `age1…`. */
   readonly age: string;
@@ -22,8 +22,9 @@ export interface PgpHolder {
 export interface PassphraseHolder {
   readonly name: string;
   /**
-   * `true` asks them twice on the terminal. A function asks in your own way. Both happen only when new keys are about to
-   * be made. A passphrase has at least 12 characters.
+   * `true` prompts the holder twice on the terminal. Pass a function to obtain the passphrase in another way.
+   * Either happens only when new keys are about to be generated. A passphrase must have at least 12
+   * characters.
    */
   readonly passphrase: boolean | (() => string | Secret | Promise<string | Secret>);
 }
@@ -31,10 +32,10 @@ export interface PassphraseHolder {
 /** A person with a key pair. */
 export type Holder = AgeHolder | PgpHolder;
 
-/** A holder whose key was read and is nobody else's. */
+/** A holder whose public key has been parsed, and differs from those of the other holders. */
 export interface CheckedHolder {
   readonly name: string;
-  /** For the name of a file: no character that a file system or a shell takes for something else. */
+  /** The name without characters that are special to a file system or a shell. */
   readonly fileName: string;
   readonly age?: Uint8Array;
   /** Base64 of the binary key, as `pgp_keys` takes it. */
@@ -42,7 +43,11 @@ export interface CheckedHolder {
   readonly passphrase?: PassphraseHolder['passphrase'];
 }
 
-/** @throws {@link InvalidInputError} that names the holder whose key is wrong or is given twice. */
+/**
+ * Validates the holders, and parses their public keys.
+ *
+ * @throws {@link InvalidInputError} naming the holder whose key is invalid or duplicated.
+ */
 export function checkHolders(holders: readonly (Holder | PassphraseHolder)[]): CheckedHolder[] {
   if (!Array.isArray(holders) || holders.length < 2 || holders.length > 255)
     throw new InvalidInputError('holders', 'must be 2 to 255 people; a single one could lose everything');
@@ -73,7 +78,7 @@ export function checkHolders(holders: readonly (Holder | PassphraseHolder)[]): C
 
 export function checkHolder(holder: Holder | PassphraseHolder, where: string): CheckedHolder {
   const name = checkLine(holder?.name, `${where}.name`);
-  // Many scripts write vowels or tones as combining marks.
+  // Combining marks are kept, because many writing systems use them for vowels or tones.
   const fileName = name
     .normalize()
     .replaceAll(/[^\p{L}\p{M}\p{N}]+/gu, '-')
@@ -98,13 +103,13 @@ export function checkHolder(holder: Holder | PassphraseHolder, where: string): C
   );
 }
 
-/** Text that stands on one line of a letter. */
+/** Validates text that must fit on one line of a letter. */
 export function checkLine(text: unknown, where: string): string {
   if (
     typeof text === 'string' &&
     text.trim() !== '' &&
     text.length <= 100 &&
-    // Persian and Indic names need the two joiners.
+    // The zero-width joiner and non-joiner are allowed, because Persian and Indic names need them.
     !/(?!\p{Join_Control})[\p{C}\u2028\u2029]/u.test(text)
   )
     return text.trim();

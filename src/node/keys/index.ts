@@ -1,4 +1,4 @@
-/** Where keys and key shares rest on a disk or in Kubernetes, or come from a person. */
+/** Key stores for files and Kubernetes, and sources that read key shares from files or a terminal. */
 
 export { type HolderFiles, type HolderFilesOptions, holderFiles } from './holder-files.ts';
 export { type HolderList, readHolderList } from './holder-list.ts';

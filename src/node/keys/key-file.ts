@@ -16,28 +16,31 @@ import { readSmallFile } from '../files/read-small-file.ts';
 import { replaceFile } from '../files/replace-file.ts';
 import { nameLeftOver, publishKeys, reservePartial } from './partial-key-file.ts';
 
-/** 255 shares as PGP messages, each of them twice. */
+/** Enough for 255 PGP-encrypted shares, each in both hex and base64. */
 const largestBytes = 4 << 20;
 
-/** A file with the keys of a cluster: a {@link KeyStore}, and the function that `onKeys` takes. */
+/**
+ * A file with the keys of a cluster. It is a {@link KeyStore}, and can also be passed as the `onKeys`
+ * callback.
+ */
 export interface KeyFile extends KeyStore {
   (keys: ClusterKeys): Promise<void>;
 }
 
 /**
- * Keeps the keys of a cluster in a file that only its owner can read. The same call works before the first run, when
- * the file does not exist, and for every later run, when `load()` returns its keys.
+ * Returns a key store that keeps the keys of a cluster in a file that only its owner can read. The same call
+ * works on the first run, when the file does not exist, and on later runs, when `load()` returns its keys.
  *
- * When the file does not exist, this proves at once that it can be written, and leaves nothing on the disk. `prepare()`
- * reserves the space. Keys are never written over other keys: `prepare()` and `save()` refuse a file that exists.
- * The file holds the whole answer of `init` as JSON, and gets its
- * name only when every byte is on the disk. `load()` also reads what `operator init` prints, as text, JSON or YAML.
+ * If the file does not exist, this call verifies that it can be written, and leaves nothing on disk.
+ * `prepare()` reserves the space. Existing keys are never overwritten: `prepare()` and `save()` reject a file
+ * that exists. The file contains the complete response of `init` as JSON, and gets its final name only after
+ * it has been flushed to disk. `load()` also reads the output of `operator init` as text, JSON or YAML.
  *
- * Everything that opens the cluster is in this one file. Use it for laboratories, or on an encrypted disk that goes
- * into a safe. Elsewhere use `holderFiles`, so that only its holder can read each share.
+ * This one file gives full access to the cluster. Use it for test environments, or on an encrypted disk that
+ * is kept in a safe. Otherwise use `holderFiles`, so that each share can only be read by its holder.
  *
- * @throws {@link InvalidInputError} when the file cannot be written, or an earlier run left something beside it that may
- *   be keys.
+ * @throws {@link InvalidInputError} if the file cannot be written, or an earlier run left a temporary file
+ *   next to it that may contain keys.
  *
  * @example
  * ```ts
@@ -63,7 +66,8 @@ export async function keyFile(path: string): Promise<KeyFile> {
   const save = async (keys: ClusterKeys): Promise<void> => {
     const text = `${JSON.stringify(keys, undefined, 2)}\n`;
     const isSaved = async (): Promise<boolean> => {
-      const saved = await load().catch(() => undefined); // what cannot be read is something else
+      // A file that cannot be read does not count as containing these keys.
+      const saved = await load().catch(() => undefined);
       return saved !== undefined && JSON.stringify(saved) === JSON.stringify(checkClusterKeys(keys, path));
     };
     if (!(await isSaved())) await publishKeys(text, { partial, path, isSaved });
@@ -78,7 +82,8 @@ export async function keyFile(path: string): Promise<KeyFile> {
   await nameLeftOver(path, readKeys);
   if (!(await isThere(path))) {
     await prepare();
-    // A dry run opens the store too, and must leave nothing. A run that makes keys calls `prepare` itself.
+    // A dry run also opens the store, and must leave nothing behind. A run that generates keys calls
+    // `prepare` itself.
     await rm(partial, { force: true });
   }
   const file = Object.assign((keys: ClusterKeys): Promise<void> => save(keys), {

@@ -5,13 +5,14 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { findTaken, giveName, syncFile, syncFolder, unlessMissing } from '../files/disk-file.ts';
 import { isPartialOf } from './partial-name.ts';
 
-/** Room for the keys, held until they come. */
+/** Filler that reserves disk space until the keys are written. */
 const reservation = ' '.repeat(1 << 16);
 
 /**
- * Proves that keys can be written beside their file, read back and named, and keeps the room for them.
+ * Verifies that a temporary key file can be written, read back and renamed, and reserves disk space for the
+ * keys.
  *
- * @throws {@link InvalidInputError} when that fails.
+ * @throws {@link InvalidInputError} if any of these steps fails.
  */
 export async function reservePartial(partial: string): Promise<void> {
   try {
@@ -25,19 +26,22 @@ export async function reservePartial(partial: string): Promise<void> {
   }
 }
 
-/** Names an empty file in the way that {@link publishKeys} will. */
+/** Tests the rename that {@link publishKeys} will perform, using a blank file. */
 async function tryNaming(partial: string): Promise<void> {
   const [from, to] = ['x', 'y'].map(letter => partial.replace(/.(?=\.partial$)/, letter)) as [string, string];
   try {
     await writeWhole(from, ' ');
-    // A run that starts at the same time may have deleted it.
+    // A concurrent run may have deleted the blank file as a leftover.
     await giveName(from, to, refuseTaken).catch(unlessMissing);
   } finally {
     for (const name of [from, to]) await unlink(name).catch(() => {});
   }
 }
 
-/** Writes the keys, and gives them their name when all of them are on the disk. They are never deleted again. */
+/**
+ * Writes the keys, and gives the file its final name once it is on disk. Written keys are never deleted, even
+ * after an error.
+ */
 export async function publishKeys(
   text: string,
   { partial, path, isSaved }: { partial: string; path: string; isSaved: () => Promise<boolean> },
@@ -46,21 +50,22 @@ export async function publishKeys(
   try {
     await giveName(partial, path, refuseTaken);
   } catch (cause) {
-    // A run that started meanwhile may have given them their name.
+    // A run that started in the meantime may have already moved these keys into place.
     if (!(await isSaved())) {
       const message = `${path} is there already or cannot be made; the keys are in ${partial}`;
       throw new Error(message, { cause });
     }
   }
   await unlink(partial).catch(() => {});
-  // The keys are in place by now: what goes wrong with the folder must not say otherwise.
+  // The keys are already in place, so a failure to flush the folder must not be reported as a failed save.
   await syncFolder(dirname(path)).catch(() => {});
 }
 
 /**
- * Finishes what an earlier run was killed in: whole keys that have no name yet get it. Deletes reservations.
+ * Recovers from a run that was killed. A temporary file with complete keys gets its final name, and space
+ * reservations are deleted.
  *
- * @throws {@link InvalidInputError} when there is something else that may be keys.
+ * @throws {@link InvalidInputError} if a temporary file has other content that may be keys.
  */
 export async function nameLeftOver(path: string, read: (path: string) => Promise<object>): Promise<void> {
   const names = await readdir(dirname(path)).catch(() => []);
@@ -69,7 +74,8 @@ export async function nameLeftOver(path: string, read: (path: string) => Promise
     const text = await readFile(partial, 'latin1').catch(unlessMissing);
     if (text === undefined) continue;
     if (text.trim() !== '') await nameKeys(partial, path, read);
-    // Of a run that never had keys; one that is still under way makes it anew.
+    // The keys are in place, or the file was only a reservation. A run that is still in progress recreates
+    // its reservation.
     await unlink(partial).catch(() => {});
   }
 }
@@ -96,10 +102,13 @@ async function nameKeys(
   }
 }
 
-/** A run that starts at the same time may take the file for an empty one and delete it: then this writes it again. */
+/**
+ * Writes a file and reads it back. It retries if the file has disappeared, because a concurrent run may
+ * mistake it for an abandoned reservation and delete it.
+ */
 async function writeWhole(partial: string, text: string): Promise<void> {
   for (let attempt = 1; ; attempt++) {
-    // Without O_TRUNC: a disk that is full by now still has the room that was reserved.
+    // The file is opened without O_TRUNC, so that the reserved space is kept even if the disk has filled up.
     const file = await open(partial, constants.O_RDWR | constants.O_CREAT, 0o600);
     try {
       await fill(file, text);

@@ -3,7 +3,7 @@ import { waitFor } from '../../core/wait.ts';
 import type { HiddenLines } from './hidden-lines.ts';
 
 const fewestCharacters = 12;
-/** age reads it as one line, and some terminals end a line at 1024 bytes. */
+/** age reads the passphrase as one line, and some terminals limit a line to 1024 bytes. */
 const mostBytes = 1000;
 
 export interface Terminal {
@@ -12,7 +12,7 @@ export interface Terminal {
   readonly signal: AbortSignal | undefined;
 }
 
-/** Asks a holder for a new passphrase until they have typed a usable one twice. */
+/** Prompts a holder for a new passphrase until they have entered a valid one twice. */
 export async function askPassphrase(holder: string, { lines, output, signal }: Terminal): Promise<string> {
   const ask = async (question: string): Promise<string> => {
     output.write(`${holder}, ${question}: `);
@@ -22,7 +22,7 @@ export async function askPassphrase(holder: string, { lines, output, signal }: T
     if (line !== undefined) return line;
     throw new VaultError('ABORTED', `holderFiles: the input ended before ${holder} chose a passphrase`);
   };
-  // It may be the passphrase of the holder before, typed again while scrypt ran.
+  // Pending input may be the previous holder's passphrase, typed again while scrypt was running.
   lines.discard();
   for (;;) {
     const passphrase = await ask('choose a passphrase (hidden; nobody can reset it)');
@@ -45,7 +45,7 @@ export function checkPassphrase(holder: string, value: unknown): string {
   return text;
 }
 
-/** Finds what is guessed at once, and what its holder could not type at the prompt of age. */
+/** Returns why a passphrase is too easy to guess, or could not be typed at the prompt of age. */
 function findProblem(passphrase: string): string | undefined {
   if (/[\p{Cs}\ufffd]/u.test(passphrase))
     return 'is not UTF-8; use only ASCII, or switch the terminal to UTF-8';

@@ -3,7 +3,7 @@ import { InvalidInputError } from '../../core/errors.ts';
 const keyBlock = /-----BEGIN PGP PUBLIC KEY BLOCK-----([\s\S]*?)-----END PGP PUBLIC KEY BLOCK-----/;
 
 /**
- * The binary form of a public PGP key, which servers take, from its armored text or from base64. `init` checks whether
+ * Converts an armored or base64 public PGP key to the binary form that servers accept. `init` checks whether
  * the key can encrypt.
  */
 export function readPgpKey(text: string, where: string): Buffer {
@@ -25,7 +25,7 @@ export function readPgpKey(text: string, where: string): Buffer {
     .join('')
     .trim();
   const key = /^[A-Za-z0-9+/]+={0,2}$/.test(base64) ? Buffer.from(base64, 'base64') : undefined;
-  // The first packet is a public key, written in the old or the new way.
+  // The first packet must be a public key (tag 6), in the old or the new packet format.
   const tag =
     key === undefined
       ? 0
@@ -36,18 +36,22 @@ export function readPgpKey(text: string, where: string): Buffer {
   throw new InvalidInputError(where, 'is not a public PGP key; give what "gpg --armor --export ID" prints');
 }
 
-/** The key itself without what follows it, which differs from one export to the next. Takes base64. */
+/**
+ * Returns the primary key packet of a base64 key. The packets after it are dropped, because they can differ
+ * between exports.
+ */
 export function primaryPgpKey(text: string): Buffer {
   const key = Buffer.from(text, 'base64');
   const [head, first, second] = key as unknown as [number, number, number];
-  // An old packet says how long its length is. A new one of this size has one byte, or two from 192 on.
+  // The header of an old-format packet states the size of its length field. In the new format, a packet of
+  // this size has a one-byte length, or a two-byte length from 192 on.
   const old = (head & 0x40) === 0;
   const size = old ? 1 << (head & 3) : first < 192 ? 1 : 2;
   const length = old ? key.readUIntBE(1, size) : size === 1 ? first : ((first - 192) << 8) + second + 192;
   return key.subarray(1 + size, 1 + size + length);
 }
 
-/** A PGP message as text. `gpg -d` opens it, also with other text before it. */
+/** Encodes a PGP message as ASCII armor. `gpg -d` decrypts it even if other text precedes it. */
 export function writePgpMessage(message: Uint8Array): string {
   const lines =
     Buffer.from(message)

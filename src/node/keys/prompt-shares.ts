@@ -3,25 +3,28 @@ import { askShares, type HeldShare, type ShareQuestion } from '../../lifecycle/i
 import { HiddenLines, type LineInput } from './hidden-lines.ts';
 
 export interface PromptSharesOptions {
-  /** How many shares the cluster needs. */
+  /** The number of shares that the cluster requires. */
   readonly threshold: number;
-  /** Who is asked, in this order. Default: `holder 1`, `holder 2`, and so on. */
+  /**
+   * The names of the holders, in the order in which they are prompted. Default: `holder 1`, `holder 2`, and
+   * so on.
+   */
   readonly holders?: readonly string[] | undefined;
-  /** The check code of each holder's share, by name. `readHolderList` returns them with the rest. */
+  /** The check code of each holder's share, keyed by name. The result of `readHolderList` includes them. */
   readonly checks?: Readonly<Record<string, string>> | undefined;
-  /** Default `process.stdin`. */
+  /** The stream that shares are read from. Default `process.stdin`. */
   readonly input?: LineInput | undefined;
-  /** Where the questions go. Default `process.stderr`. */
+  /** The stream that prompts are written to. Default `process.stderr`. */
   readonly output?: { write(text: string): unknown } | undefined;
 }
 
 /**
- * Asks the holders of key shares on a terminal, one after the other, for procedures that take shares from a source. The
- * terminal shows nothing of what is typed or pasted. It says who has answered and how many shares are missing. A share
- * that cannot be one is refused at once, and its holder is asked again.
+ * Returns a source of key shares that prompts each holder in turn on a terminal. Typed or pasted input is not
+ * echoed. The prompt shows who has entered a share and how many are still needed. An invalid share is
+ * rejected immediately, and its holder is prompted again.
  *
- * Enter alone asks the next holder first. Ctrl-C ends with the error `ABORTED`. When the input is not a terminal, each
- * line of it is a share.
+ * An empty line skips to the next holder for now. Ctrl-C throws `ABORTED`. If the input is not a terminal,
+ * each line is read as one share.
  *
  * @example
  * ```ts
@@ -45,16 +48,17 @@ export function promptShares(options: PromptSharesOptions): AsyncIterable<HeldSh
         return line;
       };
       const read = async ({ problem }: ShareQuestion): Promise<string | undefined> => {
-        // Nobody is there to type it once more.
+        // Without a terminal, nobody can enter the share again.
         if (problem !== undefined) throw new InvalidInputError('promptShares', problem);
         let line = await lines.next();
         while (line?.trim() === '') line = await lines.next();
         return line;
       };
+      // Piped input does not say whose share a line is, so names and check codes only apply to a terminal.
       const shares = input.isTTY
         ? askShares({ threshold, holders, checks, ask: asked })
-        : askShares({ threshold, ask: read }); // a pipe does not say whose line it is
-      // Not a generator: a generator that waits for someone to type cannot be closed.
+        : askShares({ threshold, ask: read });
+      // This iterator is written by hand, because a generator cannot be closed while it is waiting for input.
       const close = (): void => {
         lines.close();
         void shares.return().catch(() => {});

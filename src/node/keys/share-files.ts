@@ -7,19 +7,22 @@ import { readSmallFile } from '../files/read-small-file.ts';
 import { begin } from './age/armor.ts';
 import { versionLine } from './age/header.ts';
 
-/** A share as text has 67 bytes; this leaves room for a letter that is passed by mistake. */
+/**
+ * A share has 67 bytes as text. The limit is higher so that a letter that is passed by mistake gets a helpful
+ * error.
+ */
 const largestBytes = 1 << 14;
 
 /**
- * Supplies key shares that their holders have opened, one from each file, to procedures that take shares from a source.
- * A mounted Docker or Kubernetes secret is such a file. Messages name the file.
+ * Returns a source of key shares that reads one decrypted share from each file, such as a mounted Docker or
+ * Kubernetes secret. Messages identify each share by its file name.
  *
- * @throws {@link InvalidInputError} when a file cannot be read or is still encrypted.
+ * @throws {@link InvalidInputError} if a file cannot be read or is still encrypted.
  */
 export async function* shareFiles(paths: Iterable<string>): AsyncGenerator<HeldShare, void, undefined> {
   for (const path of paths) {
     const bytes = await readSmallFile(path, path, largestBytes);
-    // Without --armor, age writes bytes that are not text.
+    // Without --armor, age writes binary output.
     const isBinary = bytes.indexOf(versionLine) === 0;
     const text = isBinary ? bytes.toString('latin1') : decodeText(bytes, path).trim();
     bytes.fill(0);
@@ -34,7 +37,7 @@ export async function* shareFiles(paths: Iterable<string>): AsyncGenerator<HeldS
 
 function commandFor(text: string, path: string): string {
   if (text.includes('-----BEGIN PGP')) return `gpg -d ${basename(path)}`;
-  // age refuses a letter, which names the file to open instead.
+  // age cannot decrypt a letter, so the command is taken from the letter, which names the right file.
   const ofLetter = /age -d (?:-i key\.txt )?\S+\.age/.exec(text)?.[0];
   const header = text.startsWith(begin) ? Buffer.from(text.slice(begin.length), 'base64') : text;
   return ofLetter ?? `age -d ${header.includes('\n-> scrypt ') ? '' : '-i key.txt '}${basename(path)}`;

@@ -8,9 +8,10 @@ import { roleIdFile, secretIdFile } from '../files/credential-file.ts';
 import { envCredential } from './env-credential.ts';
 
 /**
- * Returns the AppRole login that the environment describes: `VAULT_ROLE_ID` and `VAULT_SECRET_ID`, or the files that
- * `VAULT_ROLE_ID_FILE` and `VAULT_SECRET_ID_FILE` name, at the mount `VAULT_APPROLE_MOUNT`. `BAO_*` wins over `VAULT_*`.
- * Without a role_id it is the login that fails, so `firstOf` goes on to its next method.
+ * Returns an AppRole login method that is configured from the environment. It uses `VAULT_ROLE_ID` and
+ * `VAULT_SECRET_ID`, or the files in `VAULT_ROLE_ID_FILE` and `VAULT_SECRET_ID_FILE`, and the mount in
+ * `VAULT_APPROLE_MOUNT`. `BAO_*` takes precedence over `VAULT_*`. A missing role_id fails the login and not
+ * this call, so `firstOf` continues with its next method.
  *
  * @example
  * ```ts

@@ -11,20 +11,22 @@ export interface ProviderRequest {
   readonly url: string;
   readonly method?: 'PUT';
   readonly headers?: Readonly<Record<string, string>>;
-  /** Makes it a POST. */
+  /** A form body, which makes the request a POST. */
   readonly form?: Readonly<Record<string, string>>;
-  /** Makes it a POST. */
+  /** A JSON body, which makes the request a POST. */
   readonly json?: object;
-  /** The statuses and error codes after which this provider tells clients to try again, besides 408, 429 and 5xx. */
+  /**
+   * The statuses and error codes that this provider documents as retryable, in addition to 408, 429 and 5xx.
+   */
   readonly transient?: readonly (number | string)[];
-  /** What to do after a refusal. */
+  /** The advice to include in the error if the provider rejects the request. */
   readonly advice?: string;
-  /** The proxy settings for a public service. A metadata service is never asked through a proxy. */
+  /** The proxy settings, for a public service. Requests to a metadata service never use a proxy. */
   readonly proxies?: Environment;
   readonly signal: AbortSignal;
 }
 
-/** Returns an address without its last slash, after checking it. */
+/** Validates an address, and returns it without a trailing slash. */
 export function providerAddress(where: string, address: string): string {
   if (/^https?:\/\/[^@/]+(?:\/|$)/.test(address) && URL.canParse(address)) return address.replace(/\/$/, '');
   throw new InvalidInputError(
@@ -34,10 +36,10 @@ export function providerAddress(where: string, address: string): string {
 }
 
 /**
- * Asks a metadata service or an identity provider once, and follows no redirect. Of a refusal, only the status and the
- * error code are shown: the rest may repeat a token.
+ * Sends one request to a metadata service or an identity provider, without retries or redirects. An error
+ * shows only the status and the error code of the response, because the rest may contain a token.
  *
- * @param who - The start of a message, such as `aws: the metadata service`.
+ * @param label - The prefix for error messages, such as `aws: the metadata service`.
  */
 export async function askProvider(who: string, request: ProviderRequest): Promise<string> {
   const content = contentOf(request);
@@ -48,7 +50,8 @@ export async function askProvider(who: string, request: ProviderRequest): Promis
     useNodeHttp: true,
     proxy: proxies && proxyFromEnv(proxies)(origin)?.value,
   });
-  // Outside of a cloud nothing answers, and `firstOf` must still have time for its next method.
+  // Outside a cloud, a metadata service never responds. Its timeout is short so that `firstOf` still has time
+  // for its next method.
   const timeoutMs = proxies ? 8000 : 4000;
   let status: number;
   let text: string;
@@ -82,7 +85,7 @@ function contentOf({ form, json }: ProviderRequest): { type: string; text: strin
 function unanswered(who: string, error: unknown): VaultError {
   const why = transportErrorCode(error) ?? 'no connection';
   const message = `${who} does not answer (${why}); does this process run in that cloud?`;
-  // Waiting helps neither with a name that does not exist nor with a certificate.
+  // Retrying does not help with an unknown host name or an untrusted certificate.
   if (why === 'ENOTFOUND' || isTrustFailure(error)) return new CredentialsError(message);
   return new ProviderUnavailable('NETWORK', message);
 }
@@ -99,7 +102,7 @@ function refused(who: string, status: number, text: string, request: ProviderReq
   return new CredentialsError(`${message}; ${advice}`);
 }
 
-/** Returns the members of a JSON object, after checking that the named ones are strings. Never quotes the text. */
+/** Parses a JSON object, and checks that the named properties are strings. Errors never quote the text. */
 export function textsOf<Name extends string>(
   who: string,
   text: string,
@@ -109,7 +112,7 @@ export function textsOf<Name extends string>(
   try {
     found = JSON.parse(text) as Record<string, unknown> | null;
   } catch {
-    // reported below
+    // Invalid JSON is reported below, without quoting it.
   }
   const missing = names.find(name => typeof found?.[name] !== 'string');
   if (missing !== undefined) throw new CredentialsError(`${who}: expected JSON with "${missing}"`);

@@ -6,7 +6,7 @@ import { askProvider, providerAddress, textsOf } from './ask-provider.ts';
 import type { AwsMethodOptions } from './aws-method.ts';
 import { stsAddressOf, stsAddressOfPod } from './sts-address.ts';
 
-/** Keys under the names that the AWS SDK has for them. */
+/** AWS credentials, with the property names of the AWS SDK. */
 export interface AwsCredentials {
   readonly accessKeyId: string;
   readonly secretAccessKey: string | Secret;
@@ -16,13 +16,13 @@ export interface AwsCredentials {
 export interface AwsPlaces {
   readonly environment: Environment;
   readonly stsAddress: string;
-  /** Where a web identity is exchanged for keys. */
+  /** The STS endpoint at which a web identity token is exchanged for credentials. */
   readonly webIdentityAddress: string;
   readonly containerAddress: string;
   readonly metadataAddress: string;
 }
 
-/** Returns where to look for keys, after checking the addresses. */
+/** Resolves and validates the sources from which credentials can be obtained. */
 export function awsPlacesOf(options: AwsMethodOptions): AwsPlaces {
   const {
     environment = process.env,
@@ -40,7 +40,7 @@ export function awsPlacesOf(options: AwsMethodOptions): AwsPlaces {
   };
 }
 
-/** Returns the keys that the caller gave, or else those of this process, after checking them. */
+/** Returns the credentials that the caller supplied, or else those of this process, after validating them. */
 export async function awsCredentialsOf(
   given: AwsMethodOptions['credentials'],
   places: AwsPlaces,
@@ -53,7 +53,10 @@ export async function awsCredentialsOf(
   return keys;
 }
 
-/** Finds the keys of this process, in the order of the AWS SDKs. A source that is set up and fails is not skipped. */
+/**
+ * Finds the credentials of this process, in the same order as the AWS SDKs. A source that is configured but
+ * fails is not skipped.
+ */
 async function findAwsCredentials(places: AwsPlaces, signal: AbortSignal): Promise<AwsCredentials> {
   const { environment, containerAddress } = places;
   const { AWS_ACCESS_KEY_ID: accessKeyId, AWS_CONTAINER_CREDENTIALS_RELATIVE_URI: relative } = environment;
@@ -61,7 +64,7 @@ async function findAwsCredentials(places: AwsPlaces, signal: AbortSignal): Promi
     const secretAccessKey = needed(environment, 'AWS_SECRET_ACCESS_KEY');
     return { accessKeyId, secretAccessKey, sessionToken: environment['AWS_SESSION_TOKEN'] };
   }
-  // Going on would log in as somebody else than the profile.
+  // Falling through to the next source would log in with a different identity than the profile's.
   if (environment['AWS_PROFILE']) throw notFound('AWS_PROFILE is set, but profiles are not read');
   if (environment['AWS_WEB_IDENTITY_TOKEN_FILE']) return await fromWebIdentity(places, signal);
   const url = relative ? containerAddress + relative : environment['AWS_CONTAINER_CREDENTIALS_FULL_URI'];
@@ -74,7 +77,10 @@ async function findAwsCredentials(places: AwsPlaces, signal: AbortSignal): Promi
   return await fromInstance(places.metadataAddress, signal);
 }
 
-/** Whether the container's token may go to this address. The rule is that of the AWS SDKs. */
+/**
+ * Returns whether the container's authorization token may be sent to this URL. The AWS SDKs apply the same
+ * rule.
+ */
 export function isSafeForAgent(url: string): boolean {
   if (!URL.canParse(url)) return false;
   const { protocol, hostname } = new URL(url);
@@ -99,7 +105,7 @@ async function fromWebIdentity(
   };
   const xml = await askProvider('aws: STS', {
     url: webIdentityAddress,
-    // A new token is invalid until STS has the key that signed it.
+    // STS rejects a new token as invalid until it has fetched the key that signed it.
     transient: [
       'IDPCommunicationError',
       'InvalidIdentityToken',
@@ -136,7 +142,7 @@ async function fromContainer(
   return keysIn(who, await askProvider(who, { url, headers, signal }));
 }
 
-/** IMDSv2. */
+/** Fetches the credentials of an EC2 instance with IMDSv2. */
 async function fromInstance(address: string, signal: AbortSignal): Promise<AwsCredentials> {
   const who = 'aws: the metadata service';
   const lifetime = { 'x-aws-ec2-metadata-token-ttl-seconds': '60' };
@@ -148,7 +154,8 @@ async function fromInstance(address: string, signal: AbortSignal): Promise<AwsCr
   });
   const headers = { 'x-aws-ec2-metadata-token': token.trim() };
   const url = `${address}/latest/meta-data/iam/security-credentials/`;
-  const request = { headers, signal, transient: [401] }; // the next attempt gets a new token
+  // A 401 is retryable, because the next attempt gets a new token.
+  const request = { headers, signal, transient: [401] };
   const role = await askProvider(who, { ...request, url });
   return keysIn(who, await askProvider(who, { ...request, url: url + role.trim() }));
 }

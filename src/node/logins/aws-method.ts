@@ -9,30 +9,40 @@ import { signAwsRequest } from './sign-aws-request.ts';
 import { isAwsRegion } from './sts-address.ts';
 
 export interface AwsMethodOptions extends MountOption {
-  /** Default: the name of the IAM user or role. */
+  /** The role to log in with. Default: the name of the IAM user or role. */
   readonly role?: string | undefined;
-  /** The `iam_server_id_header_value` of the mount. It keeps the signed request from being used at another server. */
+  /**
+   * The `iam_server_id_header_value` of the mount. It prevents the signed request from being replayed against
+   * another server.
+   */
   readonly serverId?: string | undefined;
   /** The `sts_region` of the mount, not the region of this process. Default: the global endpoint, as on the server. */
   readonly region?: string | undefined;
-  /** Keys, or a function that is called for every login, such as `fromIni()` of the AWS SDK. */
+  /** AWS credentials, or a function that returns them for every login, such as `fromIni()` of the AWS SDK. */
   readonly credentials?: AwsCredentials | (() => AwsCredentials | Promise<AwsCredentials>) | undefined;
-  /** Default: the STS endpoint of `region`; for the exchange of a web identity, that of `AWS_REGION`. */
+  /**
+   * The URL of STS. Default: the endpoint of `region`. To exchange a web identity token, the default is the
+   * endpoint of `AWS_REGION`.
+   */
   readonly stsAddress?: string | undefined;
-  /** Default: `AWS_EC2_METADATA_SERVICE_ENDPOINT`, or `http://169.254.169.254`. */
+  /**
+   * The URL of the EC2 metadata service. Default: `AWS_EC2_METADATA_SERVICE_ENDPOINT`, or
+   * `http://169.254.169.254`.
+   */
   readonly metadataAddress?: string | undefined;
-  /** The agent of ECS. Default `http://169.254.170.2`. */
+  /** The URL of the ECS container agent. Default `http://169.254.170.2`. */
   readonly containerAddress?: string | undefined;
-  /** Default `process.env`. */
+  /** The environment variables to read. Default `process.env`. */
   readonly environment?: Environment | undefined;
 }
 
 const question = 'Action=GetCallerIdentity&Version=2011-06-15';
 
 /**
- * Returns the login method for an AWS IAM identity, for {@link openSession}. It signs a `GetCallerIdentity` request that
- * the server passes on to STS; the secret key stays here. Without `credentials`, every login looks for keys in the
- * environment (Lambda), a web identity (EKS), the container agent (ECS, EKS Pod Identity) and the metadata service (EC2).
+ * Returns the login method for an AWS IAM identity, for {@link openSession}. It signs a `GetCallerIdentity`
+ * request that the server forwards to STS, so the secret key never leaves this process. Without
+ * `credentials`, every login looks for credentials in the environment (Lambda), a web identity (EKS), the
+ * container agent (ECS, EKS Pod Identity) and the metadata service (EC2).
  *
  * Wire: `POST /auth/{aws}/login`. Token: none. Retried: by the session.
  *
@@ -70,7 +80,8 @@ export function aws(options: AwsMethodOptions = {}): AuthMethod {
         iam_http_request_method: 'POST',
         iam_request_url: btoa(`${origin}/`),
         iam_request_body: btoa(question),
-        // As a Secret, a header is removed from errors: STS quotes the session token when it refuses a signature.
+        // Wrapping a header in a Secret redacts it from errors. STS quotes the session token when it rejects
+        // a signature.
         iam_request_headers: Object.fromEntries(
           sent.map(([name, value]) => [
             name,

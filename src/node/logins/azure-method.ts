@@ -10,7 +10,7 @@ import { pemBlocks } from '../transport/pem.ts';
 import { askProvider, providerAddress, textsOf } from './ask-provider.ts';
 import { rsaKey, signJwt } from './sign-jwt.ts';
 
-/** Where the workload runs, under the server's names. Roles can be bound to it. */
+/** Where the workload runs, with the server's field names. Roles can be bound to these values. */
 export type AzureWorkload = {
   readonly [Name in
     | 'subscription_id'
@@ -24,36 +24,39 @@ export interface AzureMethodOptions extends MountOption {
   readonly role: string;
   /** The `resource` of the mount. Default `https://management.azure.com/`. */
   readonly resource?: string | undefined;
-  /** The application, or a user-assigned identity. Default: `AZURE_CLIENT_ID`. */
+  /** The client id of the application or of a user-assigned identity. Default: `AZURE_CLIENT_ID`. */
   readonly clientId?: string | undefined;
-  /** Default: `AZURE_TENANT_ID`. */
+  /** The tenant of the application. Default: `AZURE_TENANT_ID`. */
   readonly tenantId?: string | undefined;
   /** A PEM file with the application's certificate and key. Default: `AZURE_CLIENT_CERTIFICATE_PATH`. */
   readonly certificateFile?: string | undefined;
-  /** An access token that you get yourself, for example with `@azure/identity`. */
+  /** An access token that you obtain yourself, for example with `@azure/identity`. */
   readonly jwt?: Credential | undefined;
-  /** Default on a virtual machine: what the metadata service says. */
+  /** Where the workload runs. On a virtual machine, the default comes from the metadata service. */
   readonly workload?: AzureWorkload | undefined;
-  /** Default: `AZURE_AUTHORITY_HOST`, or `https://login.microsoftonline.com`. */
+  /** The URL of Entra ID. Default: `AZURE_AUTHORITY_HOST`, or `https://login.microsoftonline.com`. */
   readonly authorityAddress?: string | undefined;
-  /** Default `http://169.254.169.254`. */
+  /** The URL of the metadata service. Default `http://169.254.169.254`. */
   readonly metadataAddress?: string | undefined;
-  /** Default `process.env`. */
+  /** The environment variables to read. Default `process.env`. */
   readonly environment?: Environment | undefined;
 }
 
 type Prover = (context: LoginContext) => Promise<AzureWorkload & { readonly jwt: string }>;
 
-/** The plugin answers 500 to a token or a workload that it does not accept. */
+/**
+ * The plugin responds with 500 when it rejects a token or a workload, so rejections are recognized by their
+ * message.
+ */
 const refusals =
   /not authorized|oidc: (?:malformed|token is expired|expected audience|id token issued)|name are required|not match|expected specific/;
 
 const defaultResource = 'https://management.azure.com/';
 
 /**
- * Returns the login method for an identity of Azure, for {@link openSession}. Every login gets an access token from the
- * first of these that is set up: `jwt`, a certificate, a workload identity (AKS), a managed identity (App Service,
- * Container Apps, virtual machines).
+ * Returns the login method for an Azure identity, for {@link openSession}. Every login obtains an access
+ * token from the first of these sources that is configured: `jwt`, a certificate, a workload identity (AKS),
+ * or a managed identity (App Service, Container Apps, virtual machines).
  *
  * Wire: `POST /auth/{azure}/login`. Token: none. Retried: by the session.
  *
@@ -85,7 +88,7 @@ function asApplication(options: AzureMethodOptions): Prover | undefined {
   const { environment = process.env, resource = defaultResource } = options;
   const { certificateFile = environment['AZURE_CLIENT_CERTIFICATE_PATH'] } = options;
   const path = certificateFile || environment['AZURE_FEDERATED_TOKEN_FILE'];
-  // Going on would log in as the machine, not as the application.
+  // Falling through to the managed identity would log in as the machine and not as the application.
   if (!path && environment['AZURE_CLIENT_SECRET'])
     throw new InvalidInputError(
       'AZURE_CLIENT_SECRET',
@@ -111,7 +114,7 @@ function asApplication(options: AzureMethodOptions): Prover | undefined {
     const form = {
       grant_type: 'client_credentials',
       client_id,
-      // A last slash is part of the audience, and stays.
+      // A trailing slash in the resource is kept, because it is part of the audience.
       scope: `${resource}/.default`,
       client_assertion_type: 'urn:ietf:params:oauth:client-assertion-type:jwt-bearer',
       client_assertion: certificateFile
@@ -158,7 +161,8 @@ function asManagedIdentity(options: AzureMethodOptions): Prover {
   const query = new URLSearchParams({ resource, ...(clientId && { client_id: clientId }) });
   const who = 'azure: the metadata service';
   const headers = { metadata: 'true' };
-  const transient = [404, 410]; // while the service is being updated
+  // The metadata service returns these statuses while it is being updated.
+  const transient = [404, 410];
   const ofApp = endpoint &&
     secret && {
       url: `${endpoint}?api-version=2019-08-01&${query}`,

@@ -12,9 +12,10 @@ export interface ClientCertificateFilesOptions extends NodeTransportOptions {
 }
 
 /**
- * Returns a transport that shows the client certificate in two files, for `cert` of `./auth/methods`. It looks for
- * changed files before every login, and otherwise at most once a second. While the files are missing or do not belong
- * together, as in the middle of a replacement, it keeps the last pair that did.
+ * Returns a transport that presents a client certificate from a certificate file and a key file, for the
+ * `cert` method of `./auth/methods`. It checks the files for changes before every login, and otherwise at
+ * most once a second. While the files are missing or do not match, for example during a rotation, it keeps
+ * using the last valid pair.
  *
  * @example
  * ```ts
@@ -22,7 +23,7 @@ export interface ClientCertificateFilesOptions extends NodeTransportOptions {
  * await openSession(new VaultClient({ address: 'https://vault.example:8200', transport }), cert());
  * ```
  *
- * @throws {@link InvalidInputError} if the files cannot be used at the start.
+ * @throws {@link InvalidInputError} if the files are not usable when this function is called.
  */
 export function clientCertificateFiles(options: ClientCertificateFilesOptions): Transport {
   const paths = {
@@ -43,13 +44,13 @@ export function clientCertificateFiles(options: ClientCertificateFilesOptions): 
   return request => {
     if (request.path.endsWith('/login') || performance.now() - lookedMs >= 1000) {
       lookedMs = performance.now();
-      // A new key always comes with a new certificate.
+      // Only the certificate file is checked, because a new key always comes with a new certificate.
       const found = versionOf(paths.certFile);
       try {
         if (found !== version) current = open();
         version = found;
       } catch {
-        // tried again at the next look
+        // The previous pair stays in use, and the next check tries again.
       }
     }
     return current(request);

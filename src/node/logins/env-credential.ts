@@ -4,14 +4,16 @@ import type { CredentialSource } from '../../session/methods/credential-source.t
 import type { Environment } from '../environment/environment.ts';
 
 /**
- * Reads a JWT, a token or a password from an environment variable, anew for every login. Line breaks at its end are
- * removed. A variable that is not set fails that login only, so `firstOf` goes on to its next method.
+ * Returns a credential source that reads a JWT, a token or a password from an environment variable for every
+ * login. Trailing line breaks are removed. An unset variable fails only the current login, so `firstOf`
+ * continues with its next method.
  */
 export function envCredential(name: string, environment: Environment = process.env): CredentialSource {
   if (typeof name !== 'string' || !/^[A-Za-z_]\w*$/.test(name)) {
     throw new InvalidInputError('name', 'must be the name of an environment variable, not its value');
   }
-  // A password that was passed by mistake can look like a name.
+  // A name with lower-case letters is not shown in errors, because it may be a password that was passed by
+  // mistake.
   const shown = /[a-z]/.test(name) ? 'the variable of envCredential' : name;
   return {
     read() {

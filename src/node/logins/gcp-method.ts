@@ -18,27 +18,31 @@ export interface GcpMethodOptions extends MountOption {
   /** The path of a service account's JSON key. Default: `GOOGLE_APPLICATION_CREDENTIALS`. */
   readonly keyFile?: string | undefined;
   /**
-   * Lets Google sign the JWT (`signJwt`) as this service account: its e-mail address, or `default` for that of the
-   * workload. The workload needs `roles/iam.serviceAccountTokenCreator` on it. No key file is read.
+   * Has Google sign the JWT (`signJwt`) as this service account. Pass its email address, or `default` for the
+   * workload's own account. The workload needs `roles/iam.serviceAccountTokenCreator` on it. No key file is
+   * read.
    */
   readonly serviceAccount?: string | undefined;
   /** The address for `signJwt`. Default `https://iamcredentials.googleapis.com`. */
   readonly iamAddress?: string | undefined;
-  /** Asked if there is no key. Default: `GCE_METADATA_HOST`, or `http://metadata.google.internal`. */
+  /**
+   * The URL of the metadata service, which is used if there is no key file. Default: `GCE_METADATA_HOST`, or
+   * `http://metadata.google.internal`.
+   */
   readonly metadataAddress?: string | undefined;
-  /** Default `process.env`. */
+  /** The environment variables to read. Default `process.env`. */
   readonly environment?: Environment | undefined;
 }
 
-/** Roles allow 15 minutes by default. The rest is room for clocks that differ. */
+/** Roles accept a JWT lifetime of up to 15 minutes by default. The difference allows for clock skew. */
 const lifetimeSeconds = 600;
 
 const metadataService = 'gcp: the metadata service';
 
 /**
- * Returns the login method for a Google Cloud service account, for {@link openSession}. With a key file, which is read
- * anew for every login, it signs a JWT itself. With `serviceAccount`, Google signs it. Otherwise it asks the metadata
- * service for an identity token.
+ * Returns the login method for a Google Cloud service account, for {@link openSession}. With a key file,
+ * which is read for every login, it signs a JWT locally. With `serviceAccount`, Google signs the JWT.
+ * Otherwise it requests an identity token from the metadata service.
  *
  * Wire: `POST /auth/{gcp}/login`. Token: none. Retried: by the session.
  *

@@ -1,4 +1,7 @@
-/** The ways to log in that need Node: the environment, certificate files, a browser, and the identities of clouds. */
+/**
+ * The login methods that require Node: environment variables, certificate files, a browser, and cloud
+ * identities.
+ */
 export { appRoleFromEnv } from './approle-from-env.ts';
 export type { AwsCredentials } from './aws-credentials.ts';
 export { type AwsMethodOptions, aws } from './aws-method.ts';

@@ -6,13 +6,13 @@ export const callbackPath = '/oidc/callback';
 
 export interface OidcListener {
   readonly port: number;
-  /** Waits for the browser that returns with this state. Every other request is refused, and changes nothing. */
+  /** Waits for the browser callback that has this state. Any other request is rejected and has no effect. */
   callback(state: string): Promise<URLSearchParams>;
-  /** Shows the browser how the login ended, and frees the port. */
+  /** Shows the result of the login in the browser, and frees the port. */
   close(text: string, status: number): void;
 }
 
-/** Listens on 127.0.0.1 for the browser that the identity provider sends back. */
+/** Listens on 127.0.0.1 for the redirect from the identity provider. */
 export async function listenForOidc(port: number): Promise<OidcListener> {
   let expected: { readonly state: string; resolve(fields: URLSearchParams): void } | undefined;
   let browser: ServerResponse | undefined;
@@ -52,12 +52,18 @@ export async function listenForOidc(port: number): Promise<OidcListener> {
   };
 }
 
-/** A failure after which the session does not ask the person again by itself. */
+/**
+ * Returns a login error that the session does not retry, so that the user is not prompted again
+ * automatically.
+ */
 export function oidcFailure(why: string, cause?: unknown): CredentialsError {
   return new CredentialsError(`oidc: ${why}`, { code: 'LOGIN_FAILED', remedy: 'none', cause });
 }
 
-/** The query of a callback, or its form if the mount has the response mode `form_post`. */
+/**
+ * Returns the query parameters of a callback, or its form fields if the mount uses the response mode
+ * `form_post`.
+ */
 async function fieldsOf(request: IncomingMessage): Promise<URLSearchParams | undefined> {
   const { pathname, searchParams } = new URL(request.url ?? '', 'http://localhost');
   if (pathname !== callbackPath) return undefined;

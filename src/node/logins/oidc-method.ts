@@ -11,21 +11,28 @@ import { anonymous } from '../../session/methods/send-login.ts';
 import { callbackPath, listenForOidc, oidcFailure } from './oidc-listener.ts';
 
 export interface OidcMethodOptions extends MountOption {
-  /** Default: the `default_role` of the mount. */
+  /** The role to log in with. Default: the `default_role` of the mount. */
   readonly role?: string | undefined;
-  /** Shows the link, or opens it in a browser. If it throws, the login fails. Default: prints it to standard error. */
+  /**
+   * Called with the login URL, to display it or open it in a browser. If it throws, the login fails. By
+   * default, the URL is printed to standard error.
+   */
   readonly onLink?: ((link: string) => unknown) | undefined;
-  /** The port of the listener; 0 for any free one. Default 8250, as the command line tools have it. */
+  /**
+   * The port of the callback listener, or 0 for any free port. Default 8250, as in the Vault and OpenBao
+   * CLIs.
+   */
   readonly port?: number | undefined;
   /** The host in the redirect URI. Default `localhost`. */
   readonly callbackHost?: 'localhost' | '127.0.0.1' | undefined;
-  /** How long the person has to log in. Default 120 000. */
+  /** How long the user has to complete the login. Default 120,000. */
   readonly timeoutMs?: number | undefined;
 }
 
 /**
- * Returns the login method for a person at a terminal, for {@link openSession}. It shows a link to the identity provider
- * and waits on loopback for the browser to return. The role must allow `http://localhost:8250/oidc/callback`.
+ * Returns the interactive OIDC login method for a user at a terminal, for {@link openSession}. It shows a
+ * link to the identity provider, and waits on a loopback port for the browser's callback. The role must allow
+ * the redirect URI `http://localhost:8250/oidc/callback`.
  *
  * The listener accepts only the `state` of this login. The server checks the nonce in the ID token, and a client nonce
  * that the browser never sees.
@@ -58,7 +65,8 @@ export function oidc(options: OidcMethodOptions = {}): AuthMethod {
         const client_nonce = toHex(crypto.getRandomValues(new Uint8Array(20)));
         const redirect_uri = `http://${callbackHost}:${listener.port}${callbackPath}`;
         const { link, state } = await begin(context, mount, { role, redirect_uri, client_nonce });
-        // `onLink` may last as long as the browser runs, so only its failure is waited for.
+        // `onLink` may not return until the browser exits, so it is not awaited. Only its failure ends the
+        // wait.
         const returned = new Promise<URLSearchParams>((resolve, reject) => {
           listener.callback(state).then(resolve);
           (async () => await onLink(link))().catch(cause => reject(oidcFailure('"onLink" failed', cause)));
@@ -132,7 +140,8 @@ async function finish(
     return (reply.body as { auth: AuthInfo }).auth;
   } catch (error) {
     if (signal.aborted || !isVaultError(error) || error.code === 'APPROVAL_PENDING') throw error;
-    // Without a cause: some providers repeat the code that they refuse.
+    // The cause is dropped and the code is redacted, because some providers echo the authorization code that
+    // they reject.
     throw oidcFailure(error.message.replaceAll(query.code, '[not shown]'));
   }
 }

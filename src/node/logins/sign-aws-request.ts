@@ -4,15 +4,15 @@ import type { AwsCredentials } from './aws-credentials.ts';
 export interface AwsRequest {
   readonly region: string;
   readonly service: string;
-  /** With lower-case names, `host` among them. All are signed. */
+  /** The headers, with lower-case names and including `host`. All of them are signed. */
   readonly headers: Readonly<Record<string, string>>;
   /** Default `POST`. */
   readonly method?: string;
-  /** From {@link awsPath}. Default `/`. */
+  /** The path as {@link awsPath} encodes it. Default `/`. */
   readonly path?: string;
-  /** From {@link awsQuery}. */
+  /** The query as {@link awsQuery} encodes it. */
   readonly query?: string;
-  /** S3 takes the header `x-amz-content-sha256` instead. */
+  /** The body to hash. S3 requests pass the header `x-amz-content-sha256` instead. */
   readonly body?: string;
   readonly nowMs: number;
 }

@@ -7,7 +7,7 @@ export function rsaKey(where: string, pem: string): KeyObject {
     const key = process.getBuiltinModule('node:crypto').createPrivateKey(pem);
     if (key.asymmetricKeyType === 'rsa') return key;
   } catch {
-    // reported below
+    // An invalid key is reported below.
   }
   throw new InvalidInputError(where, 'must contain an RSA private key as PEM, without a passphrase');
 }
@@ -24,7 +24,7 @@ export function signJwt(
   return `${signed}.${jwsSignature(key, header.alg, signed)}`;
 }
 
-/** Returns the third part of a JWT for its first two. */
+/** Returns the signature of a JWT for its encoded header and payload. */
 export function jwsSignature(key: KeyObject, alg: 'RS256' | 'PS256', signed: string): string {
   const { constants, sign } = process.getBuiltinModule('node:crypto');
   const padding = alg === 'PS256' && { padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: 32 };

@@ -14,7 +14,10 @@ export function awsDomainOf(region: string): string {
   return region.startsWith('cn-') ? 'amazonaws.com.cn' : 'amazonaws.com';
 }
 
-/** Returns the endpoint that the environment of a pod names. A private network often reaches no other. */
+/**
+ * Returns the STS endpoint that the pod's environment specifies. In a private network, it is often the only
+ * reachable one.
+ */
 export function stsAddressOfPod(environment: Environment): string | undefined {
   if (environment['AWS_ENDPOINT_URL_STS']) return environment['AWS_ENDPOINT_URL_STS'];
   if (environment['AWS_STS_REGIONAL_ENDPOINTS'] === 'legacy') return undefined;

@@ -3,12 +3,12 @@ import type { Socket } from 'node:net';
 import { announcedMs, sweepEveryMs } from './keep-alive.ts';
 
 /**
- * Makes an agent close the connections that nothing uses. Its own `timeout` does the same and sets a timer for every
- * request, which costs a twentieth of the request; here a request costs nothing.
+ * Makes an agent close its idle connections with a periodic sweep. The agent's `timeout` option does the
+ * same, but it sets a timer for every request, which adds about 5% to the cost of a request.
  */
 export function closeWhenIdle<Kind extends Agent>(agent: Kind): Kind {
   let sweeper: ReturnType<typeof setInterval> | undefined;
-  /** What had gone through each unused connection at the last sweep. */
+  /** The number of bytes that each idle connection had written at the last sweep. */
   let written = new Map<Socket, number>();
 
   const sweep = (): void => {
@@ -22,14 +22,15 @@ export function closeWhenIdle<Kind extends Agent>(agent: Kind): Kind {
     clearInterval(sweeper);
     sweeper = undefined;
   };
-  // In place of the agent's own, which knows only one spelling of this header.
+  // This replaces the agent's own method, which recognizes only one spelling of the Keep-Alive header.
   agent.keepSocketAlive = duplex => {
     const socket = duplex as Socket;
     const { _httpMessage: request } = socket as { _httpMessage?: { readonly res?: IncomingMessage } };
     const leftMs = announcedMs(request?.res?.headers['keep-alive']?.toString()) - 1000;
     if (leftMs <= 0) return false;
     const timeoutMs = leftMs < 2 * sweepEveryMs ? leftMs : 0;
-    if (socket.timeout !== timeoutMs) socket.setTimeout(timeoutMs); // the agent closes it then if it is unused
+    // The agent closes the socket if it is still idle when this timeout fires.
+    if (socket.timeout !== timeoutMs) socket.setTimeout(timeoutMs);
     socket.unref();
     sweeper ??= setInterval(sweep, sweepEveryMs).unref();
     return true;

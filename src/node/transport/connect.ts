@@ -1,7 +1,7 @@
 import type { ClientRequestArgs } from 'node:http';
 import type { Duplex } from 'node:stream';
 
-/** How an agent opens a connection. */
+/** The signature of an agent's `createConnection`. */
 export type Connect = (
   options: ClientRequestArgs,
   created: (error: Error | null, socket: Duplex) => void,

@@ -1,14 +1,21 @@
-/** Only a new connection follows a change in DNS or in a load balancer. */
+/**
+ * Connections are replaced at this age, because only a new connection picks up a change in DNS or in a load
+ * balancer.
+ */
 export const greatestAgeMs = 60_000;
 
-/** The node cannot serve (sealed, a standby, no active node), or a gateway cannot reach it. */
+/**
+ * These statuses mean that the node cannot serve requests (it is sealed, is a standby, or has no active
+ * node), or that a gateway cannot reach it.
+ */
 const outOfService: ReadonlySet<number> = new Set([307, 408, 472, 473, 502, 503, 504]);
 
 /**
- * Decides which connections to one address get no further request. Requests that are under way are never disturbed.
+ * Decides when the connections to one address must no longer be reused. Requests in flight are never
+ * interrupted.
  *
- * A TCP load balancer leaves open connections with a node that it has taken out. Nothing shows which of them lead to that
- * node, so all expire together.
+ * A TCP load balancer keeps existing connections open to a node that it has taken out of rotation. The client
+ * cannot tell which connections lead to that node, so all of them expire together.
  */
 export class ConnectionExpiry {
   #generation = 0;
@@ -21,7 +28,8 @@ export class ConnectionExpiry {
   }
 
   noteAnswer(status: number, text = ''): void {
-    // Most answers with 500 are about one request. A wrong guess only costs handshakes.
+    // Most 500 responses concern a single request, so their text decides. A false match only costs new
+    // handshakes.
     if (outOfService.has(status) || (status === 500 && /\b(?:sealed|active|leader)/.test(text)))
       this.expireAll();
   }

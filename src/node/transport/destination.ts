@@ -3,7 +3,7 @@ import type { ConnectionExpiry } from './connection-expiry.ts';
 import type { NodeAddress } from './node-address.ts';
 import type { HttpProxy } from './proxy.ts';
 
-/** One address, and how connections to it are made and kept. */
+/** One address, with the settings for opening and reusing connections to it. */
 export interface Destination {
   readonly origin: string;
   readonly address: NodeAddress;

@@ -3,8 +3,9 @@ import type { PeerCertificate, TLSSocket } from 'node:tls';
 import type { Connect } from './connect.ts';
 
 /**
- * Makes an agent add `advice` to the error of a handshake that fails over a certificate which is out of date: the
- * server's, or the client's own. Node's error has no date, and after it the certificates are gone.
+ * Makes an agent add `advice` to a handshake error that is caused by an expired or not yet valid certificate,
+ * either the server's or the client's. Node's error has no dates, and the certificates are no longer
+ * accessible after it.
  */
 export function explainCertificates(agent: Agent): void {
   const connect: Connect = agent.createConnection.bind(agent);
@@ -18,9 +19,10 @@ export function explainCertificates(agent: Agent): void {
   };
 }
 
-/** The same for one connection. */
+/** Adds the same advice as {@link explainCertificates} for a single connection. */
 export function explain(socket: TLSSocket): void {
-  // Node checks the server's certificate at this event, after us. (It finds no names after `getPeerX509Certificate`.)
+  // Node verifies the server's certificate on this event, after this listener. `getPeerX509Certificate` must
+  // not be called here, because Node's verification then finds no names in the certificate.
   socket.prependOnceListener('secure', () => {
     const server = outOfDate(socket.getPeerCertificate());
     const own = outOfDate(socket.getCertificate());

@@ -1,6 +1,9 @@
 import type { Channel } from 'node:diagnostics_channel';
 
-/** A function of Node that tracers and mocks replace, and words that only the source of the original has. */
+/**
+ * A function of Node that tracers and mocks replace, and a snippet that appears only in the source of the
+ * original.
+ */
 type Hook = readonly [current: unknown, words: string];
 
 /** Returns a function that reads the hooks as they are at that moment. */
@@ -9,7 +12,7 @@ function hookReader(secure: boolean): () => readonly Hook[] {
   const https = secure && process.getBuiltinModule('node:https');
   const tls = secure && process.getBuiltinModule('node:tls');
   return () => {
-    // Looked up each time: OpenTelemetry patches this module when it is asked for.
+    // The module is looked up each time, because OpenTelemetry patches it when it is requested.
     const { request, Agent, ClientRequest } = process.getBuiltinModule('node:http');
     const hooks: Hook[] = [
       [request, 'new ClientRequest('],
@@ -26,8 +29,9 @@ function hookReader(secure: boolean): () => readonly Hook[] {
 }
 
 /**
- * Notices tracers, mocks and spies, which expect requests from `node:http`. They replace functions of Node, or listen to
- * its diagnostics channels. A function that is not recognized counts as replaced, which only costs speed.
+ * Detects tracers, mocks and spies, which only see requests that go through `node:http`. They replace
+ * functions of Node or subscribe to its diagnostics channels. An unrecognized function is assumed to be
+ * replaced, which only costs performance.
  */
 export class Interceptors {
   readonly #readHooks: () => readonly Hook[];
@@ -36,7 +40,7 @@ export class Interceptors {
   #known: readonly unknown[] = [];
   #replaced = false;
 
-  /** @param onChange - Is called when a function was replaced or restored since the last request. */
+  /** @param onChange - Called when a function has been replaced or restored since the last request. */
   constructor(secure: boolean, onChange: () => void) {
     const { channel } = process.getBuiltinModule('node:diagnostics_channel');
     const events = ['request.created', 'request.start', 'request.error', 'response.finish'];
@@ -57,7 +61,8 @@ export class Interceptors {
 }
 
 function isOriginal([value, words]: Hook): boolean {
-  // Sentry makes its wrappers show the source of what they wrap.
+  // Sentry's wrappers report the source of the function that they wrap, so they are recognized by this
+  // property.
   if (typeof value !== 'function' || '__sentry_original__' in value) return false;
   return Function.prototype.toString.call(value).includes(words);
 }

@@ -1,4 +1,4 @@
-/** An address of a node, taken apart once for all requests to it. */
+/** The address of a node, parsed once for all requests to it. */
 export interface NodeAddress {
   readonly secure: boolean;
   readonly host: string;
@@ -6,22 +6,23 @@ export interface NodeAddress {
   readonly socketPath: string | undefined;
   /** The Host header. */
   readonly authority: string;
-  /** Host and port, as a proxy is asked for them. */
+  /** The host and port, as they appear in a `CONNECT` request to a proxy. */
   readonly node: string;
-  /** Goes before the path, where a proxy serves Vault below one. */
+  /** The path prefix, for a reverse proxy that serves Vault under a subpath. */
   readonly prefix: string;
-  /** The name for the TLS handshake; none for a number. */
+  /** The server name (SNI) for the TLS handshake. It is empty for an IP address. */
   readonly servername: string;
 }
 
-/** Reads an origin: `https://vault.example:8200`, `unix:///run/bao.sock`. */
+/** Parses an origin such as `https://vault.example:8200` or `unix:///run/bao.sock`. */
 export function parseNodeAddress(origin: string): NodeAddress {
   const socketPath = origin.startsWith('unix://') ? origin.slice('unix://'.length) : undefined;
   const url = new URL(socketPath === undefined ? origin : 'http://localhost');
   const secure = url.protocol === 'https:';
   const host = url.hostname.replace(/^\[|\]$/g, '');
   const port = url.port === '' ? (secure ? 443 : 80) : Number(url.port);
-  // A dot at the end, which keeps resolvers from trying other domains, has no place in the handshake: Go refuses it.
+  // A trailing dot, which stops resolvers from trying search domains, is removed because Go rejects it in the
+  // TLS handshake.
   const servername =
     secure && process.getBuiltinModule('node:net').isIP(host) === 0 ? host.replace(/\.$/, '') : '';
   return {

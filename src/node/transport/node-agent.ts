@@ -6,7 +6,7 @@ import type { Destination } from './destination.ts';
 import { explainCertificates } from './explain-certificates.ts';
 import { tuneSocket } from './keep-alive.ts';
 
-/** The connections of `node:http` to one address. */
+/** The `node:http` connection pool for one address. */
 export class NodeAgent {
   readonly #module: 'node:http' | 'node:https';
   readonly #agent: Agent;
@@ -18,7 +18,7 @@ export class NodeAgent {
     this.#module = secure ? 'node:https' : 'node:http';
     this.#expiry = expiry;
     const { Agent } = process.getBuiltinModule(this.#module);
-    // A proxy for http:// may close a connection after an answer without saying so.
+    // A proxy for http:// may close a connection after a response without announcing it.
     const keepAlive = secure || proxy === undefined;
     const options = {
       keepAlive,
@@ -28,21 +28,23 @@ export class NodeAgent {
       ...(secure && settings),
     };
     this.#agent = closeWhenIdle(new Agent(options));
-    this.#agent.getName = () => 'node'; // all its connections are alike; Node would write certificates into the name
+    // All connections of this agent are interchangeable. Node's own pool key would contain the certificates.
+    this.#agent.getName = () => 'node';
     if (secure) {
       if (proxy !== undefined) this.#agent.createConnection = proxy.tunnelTo(address.node);
       explainCertificates(this.#agent);
     }
-    // Before the agent hands the connection to a request that waits for one.
+    // This listener must run before the agent passes the connection to a queued request.
     this.#agent.prependListener('free', (socket: Socket) => this.#closeIfExpired(socket));
   }
 
   request({ protocol, hostname, port, socketPath, method, path, headers }: RequestOptions): ClientRequest {
     const agent = this.#agent;
     this.#closeExpiredUpToNext();
-    // Not a spread: on Node 20, each copy with an added field gets a new shape, which slows all code that reads it.
+    // This avoids a spread: on Node 20, each copy with an added field gets a new hidden class, which slows
+    // down all code that reads it.
     const options = { protocol, hostname, port, socketPath, method, path, headers, agent };
-    // Looked up each time, because a tracer or a mock may have come or gone.
+    // The module is looked up each time, because a tracer or a mock may have been installed or removed.
     const outgoing = process.getBuiltinModule(this.#module).request(options);
     return outgoing.on('socket', socket => {
       if (this.#hasExpired.has(socket)) return;
@@ -51,7 +53,10 @@ export class NodeAgent {
     });
   }
 
-  /** The agent takes the last open connection in its pool. The ones before it are checked when their turn comes. */
+  /**
+   * Closes expired connections from the end of the pool, where the agent takes its next one. Earlier ones are
+   * checked when their turn comes.
+   */
   #closeExpiredUpToNext(): void {
     const free = this.#agent.freeSockets['node'] ?? [];
     for (let at = free.length - 1; at >= 0; at--) {
@@ -62,7 +67,8 @@ export class NodeAgent {
   }
 
   #closeIfExpired(socket: Socket): void {
-    // The event takes it out of the pool now. Otherwise it could get a request before it has closed.
+    // The event removes the socket from the pool immediately. Otherwise it could be given a request before it
+    // has closed.
     if (this.#hasExpired.get(socket)?.()) socket.destroy().emit('agentRemove');
   }
 }

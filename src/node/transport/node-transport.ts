@@ -6,23 +6,24 @@ import { socketTransport } from './socket-transport.ts';
 
 export interface NodeTransportOptions {
   readonly tls?: TlsOptions | undefined;
-  /** Connections kept open to one node. Default 256. */
+  /** The maximum number of open connections to one node. Default 256. */
   readonly maxSockets?: number | undefined;
   /**
-   * The proxy to go through, `http://user:password@proxy.example:3128`, or a function that returns the one for a node's
-   * address. Unix sockets need none. Default: no proxy, whatever the environment says; `fromEnv` obeys that.
+   * The URL of a proxy, such as `http://user:password@proxy.example:3128`, or a function that returns the
+   * proxy for a node's address. Unix sockets never use a proxy. By default there is none, regardless of
+   * environment variables; use `fromEnv` to honor those.
    */
   readonly proxy?: string | Secret | ((address: string) => string | Secret | undefined) | undefined;
   /**
-   * True sends every request with `node:http`. By default, requests for JSON use a faster HTTP/1.1 of this package,
-   * unless a tracer or a mock is in the process.
+   * Sends every request with `node:http`. By default, JSON requests use this package's own, faster HTTP/1.1
+   * client, unless a tracer or a mock is detected in the process.
    */
   readonly useNodeHttp?: boolean | undefined;
 }
 
 /**
- * A transport for Node: connections are kept open, and a private CA, mTLS, a server name, proxies and unix sockets are
- * possible. The default on Node.
+ * Creates the transport for Node, which keeps connections alive and supports a private CA, mutual TLS, a
+ * custom server name, proxies and Unix sockets. Clients on Node use this transport by default.
  */
 export function nodeTransport(options: NodeTransportOptions = {}): Transport {
   const { tls, maxSockets, proxy, useNodeHttp } = options;
@@ -32,6 +33,7 @@ export function nodeTransport(options: NodeTransportOptions = {}): Transport {
     const address = typeof proxy === 'function' ? proxy(origin) : proxy;
     return address === undefined || origin.startsWith('unix:') ? undefined : parseProxy(reveal(address));
   };
-  if (typeof proxy !== 'function') proxyOf('http://localhost'); // refuses a bad address at once
+  // An invalid proxy address is rejected here, and not at the first request.
+  if (typeof proxy !== 'function') proxyOf('http://localhost');
   return socketTransport({ tls, maxSockets, useNodeHttp, proxyOf });
 }

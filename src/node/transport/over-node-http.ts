@@ -17,7 +17,7 @@ import { readTextBody } from './text-body.ts';
 import { Upload } from './upload.ts';
 import { userAgent } from './user-agent.ts';
 
-/** A node as `node:http` wants it described, with the connections to it. */
+/** The `node:http` request options for a node, and its connection pool. */
 interface Target {
   readonly agent: NodeAgent;
   readonly expiry: ConnectionExpiry;
@@ -27,15 +27,21 @@ interface Target {
   readonly socketPath: string | undefined;
   /** The Host header. */
   readonly authority: string;
-  /** Goes before the path: that of the address, or the whole address where a proxy is asked for http://. */
+  /**
+   * Prepended to the request path. It is the path prefix of the address, or the entire origin when an http://
+   * request goes through a proxy.
+   */
   readonly prefix: string;
-  /** For the proxy. */
+  /** Additional headers for the proxy. */
   readonly headers: Readonly<Record<string, string>>;
-  /** What to say when no connection can be made, if it is not one to the node itself. */
+  /** The advice for a connection failure, if the connection goes to a proxy and not to the node itself. */
   readonly advice: string | undefined;
 }
 
-/** The way to a node over `node:http`, which can do everything: streams, large uploads, proxies for http://. */
+/**
+ * Returns a transport that uses `node:http`, which supports all requests, including streams, large uploads
+ * and proxies for http://.
+ */
 export function overNodeHttp(destination: Destination): Transport {
   const { origin, address, proxy, expiry } = destination;
   const { secure, host, port, socketPath, authority } = address;
@@ -65,7 +71,8 @@ function send(target: Target, request: TransportRequest): Promise<TransportRespo
       signal,
       breakOff: reason => {
         if (reason instanceof TransportTimeout && !reason.unsent) expiry.expireAll();
-        reject(reason); // a request that waits for a connection would tell its end only when it gets one
+        // A queued request would emit its error only once it gets a connection, so this rejects directly.
+        reject(reason);
         (incoming ?? outgoing).destroy(reason instanceof Error ? reason : new Error('aborted by the caller'));
       },
       isUnsent,
@@ -73,7 +80,8 @@ function send(target: Target, request: TransportRequest): Promise<TransportRespo
     timer.again();
     outgoing.on('error', error => {
       timer.stop();
-      // Without a connection (a handshake may break off with ECONNRESET too) nothing was sent.
+      // Nothing was sent unless a connection was established. The error code cannot show that, because a
+      // handshake can also fail with ECONNRESET.
       if (isUnsent()) Object.assign(error, { unsent: true });
       else if (error !== timer.reason) Object.assign(error, { unsent: false });
       const { advice } = target;
@@ -91,7 +99,10 @@ function send(target: Target, request: TransportRequest): Promise<TransportRespo
   });
 }
 
-/** An object with each name once: tracers and mocks take no list, and nock refuses two spellings of a name. */
+/**
+ * Returns the headers as an object with unique names. Tracers and mocks do not accept an array, and nock
+ * rejects two spellings of one name.
+ */
 function headersOf({ method, headers, body }: TransportRequest, target: Target): Record<string, string> {
   const all: Record<string, string> = { Host: target.authority, 'User-Agent': userAgent };
   Object.assign(all, target.headers, headers);
@@ -103,7 +114,10 @@ function headersOf({ method, headers, body }: TransportRequest, target: Target):
   return Object.fromEntries(byName.values());
 }
 
-/** Returns a function that says whether nobody can have the request yet. A mock takes it while still "connecting". */
+/**
+ * Returns a function that reports whether the request is certainly still unsent. The state of the socket is
+ * not enough, because a mock receives the request while it is still "connecting".
+ */
 function trackSending(outgoing: ClientRequest): () => boolean {
   let written = false;
   outgoing.on('finish', () => {
@@ -112,7 +126,7 @@ function trackSending(outgoing: ClientRequest): () => boolean {
   return () => {
     const socket = outgoing.socket as (Socket & { readonly secureConnecting?: boolean }) | null;
     if (socket === null) return !written;
-    // The sockets of nock 14 and MSW 2 confirm no write before they answer.
+    // The sockets of nock 14 and MSW 2 do not acknowledge a write before they respond.
     if (written || 'passthrough' in socket) return false;
     return socket.connecting || socket.secureConnecting === true;
   };

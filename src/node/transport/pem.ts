@@ -1,4 +1,4 @@
-/** One object of a PEM text, written as OpenSSL reads it. */
+/** One block of a PEM text, normalized so that OpenSSL accepts it. */
 export interface PemBlock {
   /** `CERTIFICATE`, `EC PRIVATE KEY`, ... */
   readonly label: string;
@@ -7,8 +7,8 @@ export interface PemBlock {
 }
 
 /**
- * Finds what is in a PEM text, also one that was indented by YAML, put on one line, joined without a line end, or given
- * `\n` for its line ends by a CI variable.
+ * Extracts the blocks of a PEM text. It tolerates text that was indented by YAML, put on one line,
+ * concatenated without a line break, or stored in a CI variable with a literal `\n` for each line break.
  */
 export function pemBlocks(text: string): readonly PemBlock[] {
   const lines = text.replaceAll(/\\r|\\n/g, '\n');
@@ -22,7 +22,9 @@ export function pemBlocks(text: string): readonly PemBlock[] {
   );
 }
 
-/** Says what a string is in which no block of the wanted kind was found. It never quotes the text. */
+/**
+ * Describes a string that has no block of the wanted kind, for an error message. It never quotes the text.
+ */
 export function describeOther(text: string, wanted: string): string {
   const [first] = pemBlocks(text);
   if (first !== undefined) return `has a ${first.label.toLowerCase()} in place of a ${wanted}`;

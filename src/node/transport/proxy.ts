@@ -3,24 +3,25 @@ import { InvalidInputError } from '../../core/errors.ts';
 import type { Connect } from './connect.ts';
 import { userAgent } from './user-agent.ts';
 
-/** A proxy that speaks HTTP, as requests need it. */
+/** A parsed HTTP proxy. */
 export interface HttpProxy {
   readonly host: string;
   readonly port: number;
   readonly headers: Readonly<Record<string, string>>;
-  /** What to say when it cannot be reached. */
+  /** The advice to include in the error if the proxy is unreachable. */
   readonly advice: string;
   /** Opens connections to a node through a tunnel (`CONNECT`). */
   tunnelTo(node: string): Connect;
 }
 
-/** A proxy that does not answer within this time is given up. */
+/** How long to wait for the proxy's response to `CONNECT`. */
 const answersWithinMs = 30_000;
 
 /**
- * Reads the address of a proxy, `http://user:password@host:port`; the scheme may be left out.
+ * Parses the address of a proxy, `http://user:password@host:port`. The scheme is optional.
  *
- * @throws {@link InvalidInputError} without the password, when it is no address or another kind of proxy.
+ * @throws {@link InvalidInputError} if it is not a URL or not an HTTP proxy. The error does not include the
+ *   password.
  */
 export function parseProxy(address: string, where = 'proxy'): HttpProxy {
   let url: URL;

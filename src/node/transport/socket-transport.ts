@@ -11,11 +11,11 @@ interface SocketOptions {
   readonly tls?: TlsOptions | undefined;
   readonly maxSockets?: number | undefined;
   readonly useNodeHttp?: boolean | undefined;
-  /** A function, so that the code for proxies is only in programs that can have one. */
+  /** This is a function so that the proxy code is only bundled into programs that can use a proxy. */
   readonly proxyOf?: (origin: string) => HttpProxy | undefined;
 }
 
-/** Keeps connections to each node, and chooses between our own HTTP/1.1 and `node:http` for it. */
+/** Pools connections to each node, and chooses between this package's own HTTP/1.1 client and `node:http`. */
 export function socketTransport({ tls, maxSockets = 256, useNodeHttp, proxyOf }: SocketOptions): Transport {
   const settings = tlsSettings(tls);
   const ways = new Map<string, Transport>();
@@ -29,15 +29,18 @@ export function socketTransport({ tls, maxSockets = 256, useNodeHttp, proxyOf }:
       general ??= overNodeHttp(destination);
       return general(request);
     };
-    // A proxy for http:// takes requests in another form.
+    // A proxy for http:// needs the absolute URL in the request line, which only the `node:http` transport
+    // sends.
     const usual =
       useNodeHttp || (proxy !== undefined && !address.secure) ? byNode : overHttp1(destination, byNode);
-    // A connection from before a mock would bypass it, and one that a mock made would outlive it.
+    // Connections expire when a mock is installed or removed. An older connection would bypass the mock, and
+    // a connection that the mock created would outlive it.
     const interceptors = new Interceptors(address.secure, () => expiry.expireAll());
     return request => (interceptors.arePresent() ? byNode(request) : usual(request));
   };
   return request => {
-    // A kept connection has the certificate of its day, and a resumed session has none.
+    // Inspecting the certificate requires a fresh connection. A pooled one has the certificate from the time
+    // of its handshake, and a resumed TLS session has none.
     if (request.onCertificate) {
       const headers = { ...request.headers, Connection: 'close' };
       return wayTo(request.origin)({ ...request, headers, streams: undefined });

@@ -2,10 +2,13 @@ import type { IncomingMessage } from 'node:http';
 import type { RequestTimer } from '../../http/request-timer.ts';
 import { type TransportRequest, TransportTooLarge } from '../../http/transport.ts';
 
-/** Node makes no longer string, and throws where nobody would catch it. */
+/**
+ * The maximum length of a string in Node. Exceeding it would throw inside an event handler, where nobody
+ * catches it.
+ */
 export const longestText: number = 2 ** 29 - 24;
 
-/** Reads the body of an answer of `node:http` as a string. */
+/** Reads the body of a `node:http` response as a string. */
 export function readTextBody(
   incoming: IncomingMessage,
   timer: RequestTimer,
@@ -30,7 +33,8 @@ export function readTextBody(
       resolve((pieces.length === 1 ? (pieces[0] as Buffer) : Buffer.concat(pieces)).toString());
     });
     incoming.on('error', fail);
-    // A length that is too large is refused before the body is read. HEAD gets a length, but no body.
+    // An excessive Content-Length is rejected before the body is read. A response to HEAD has a length, but
+    // no body.
     if (Number(incoming.headers['content-length']) > most && method !== 'HEAD') {
       timer.end(new TransportTooLarge(most));
     }

@@ -5,14 +5,14 @@ import { reveal } from '../../core/secret.ts';
 import type { TlsOptions } from '../../http/transport.ts';
 import { describeOther, pemBlocks } from './pem.ts';
 
-/** What errors name: options, or the variables that they came from. */
+/** The names to use in errors: those of the options, or of the environment variables that they came from. */
 export type TlsNames = Readonly<Record<'ca' | 'cert' | 'key', string>>;
 
 const optionNames: TlsNames = { ca: 'tls.ca', cert: 'tls.cert', key: 'tls.key' };
 
 /**
- * Turns the options into Node's, once for all connections, and refuses those that no connection could be made with.
- * Whether a certificate is still valid is left to the server: most ask for none.
+ * Converts the TLS options to Node's, once for all connections, and rejects those that cannot work. Whether
+ * the client certificate has expired is left to the server, because most servers do not request one.
  */
 export function tlsSettings(tls: TlsOptions = {}, names: TlsNames = optionNames): ConnectionOptions {
   const { ca, cert, key, servername, insecureSkipVerify } = tls;
@@ -27,12 +27,15 @@ export function tlsSettings(tls: TlsOptions = {}, names: TlsNames = optionNames)
       secureContext: process.getBuiltinModule('node:tls').createSecureContext({ ca: trusted, ...own }),
     }),
     ...(servername !== undefined && { servername }),
-    // Always said: Node would else ask the environment (NODE_TLS_REJECT_UNAUTHORIZED).
+    // This is always set, because Node would otherwise fall back to NODE_TLS_REJECT_UNAUTHORIZED.
     rejectUnauthorized: insecureSkipVerify !== true,
   };
 }
 
-/** The certificates of a string. One that cannot be read is ignored while there is another, as the Go tools do. */
+/**
+ * Returns the CA certificates in a string. As in the Vault and OpenBao CLIs, an unreadable one is ignored as
+ * long as another is valid.
+ */
 function trustedIn(text: string, where: string): readonly string[] {
   const certificates = certificatesIn(text, where);
   const readable = certificates.filter(pem => readCertificate(pem) !== undefined);

@@ -3,15 +3,16 @@ import { InvalidInputError } from '../../core/errors.ts';
 import type { RequestTimer } from '../../http/request-timer.ts';
 import type { TransportRequest } from '../../http/transport.ts';
 
-/** A server that has nothing to say about `Expect: 100-continue` gets the body after this. */
+/** If the server does not respond to `Expect: 100-continue` within this time, the body is sent anyway. */
 const unansweredMs = 1000;
 
-/** Bytes that a server may refuse before it has read them all. */
+/** From this size on, a server may reject a body before it has read all of it. */
 const largeBytes = 256 * 1024;
 
 /**
- * A body that is a stream, or long. It is sent when the server has asked for it: one that refuses (403, 413, a
- * redirect) would else close the connection on us, and its answer would be lost.
+ * A streamed or large request body, which is sent only after `100 Continue`. Otherwise, a server that rejects
+ * the request (403, 413 or a redirect) would close the connection during the upload, and its response would
+ * be lost.
  */
 export class Upload {
   /** Why the source could not be read. */
@@ -23,7 +24,7 @@ export class Upload {
     this.#body = body;
   }
 
-  /** The upload that a body needs, if it needs one. */
+  /** Returns an upload for a streamed or large body, and `undefined` for any other. */
   static of(body: TransportRequest['body']): Upload | undefined {
     if (typeof body !== 'object') return undefined;
     if (!(body instanceof Uint8Array)) return new Upload(body);
@@ -40,22 +41,26 @@ export class Upload {
     };
     const fallback = setTimeout(start, unansweredMs);
     outgoing.once('continue', start);
-    // A stream of Node is open before it is read: it may fail, and has to be closed, without having been wanted.
+    // A Node stream is opened before it is read. It can therefore fail, and must be closed, even if the body
+    // is never sent.
     const { Readable } = process.getBuiltinModule('node:stream');
     const open = this.#body instanceof Readable ? this.#body.once('error', start) : undefined;
     outgoing.once('close', () => {
       clearTimeout(fallback);
-      open?.destroy(); // also one that stands still, which the loop that reads it would wait for
+      // This also ends a stalled stream, on which the read loop would otherwise wait forever.
+      open?.destroy();
     });
     outgoing.once('response', (incoming: IncomingMessage) => {
       clearTimeout(fallback);
-      // An answer that came early: what is left of the body is not wanted.
+      // If the server responds early, the rest of the body is not needed.
       incoming.once('end', () => void (outgoing.writableEnded || outgoing.destroy()));
     });
-    // As an option of the request, it would fix the head before a tracer can add to it. Servers ignore the
-    // case; in lower case, nock 15 would pass a mocked restore on to the real address.
+    // The header is set here because passing it as a request option would finalize the headers before a
+    // tracer can add its own. Servers ignore its case, but with lower case nock 15 would pass a mocked
+    // restore on to the real address.
     outgoing.setHeader('Expect', '100-Continue');
-    outgoing.write(''); // sends the head; after `flushHeaders`, nock 13 would answer without the body
+    // An empty write sends the headers. After `flushHeaders`, nock 13 would respond without reading the body.
+    outgoing.write('');
   }
 
   async #pump(outgoing: ClientRequest, timer: RequestTimer): Promise<void> {

@@ -4,7 +4,7 @@ import { boolean, duration, integer, lastValue, strings, wrongShapes } from './v
 const operations = ['create', 'read', 'update', 'delete', 'list', 'scan', 'patch'];
 const noFactor = '"control_group" needs blocks such as factor "name" { … }';
 
-/** Why OpenBao refuses this `control_group` item. */
+/** Returns the reasons why OpenBao rejects this `control_group` item. */
 export function openbaoGroupProblems(group: HclItem): string[] {
   const members = itemsOf(group.value);
   return [
@@ -18,7 +18,7 @@ export function openbaoGroupProblems(group: HclItem): string[] {
   ];
 }
 
-/** Why Vault refuses it, in a block with these capabilities. */
+/** Returns the reasons why Vault rejects this `control_group` item in a block with these capabilities. */
 export function vaultGroupProblems(group: HclItem, capabilities: readonly string[]): string[] {
   return groupProblems(membersOf(group, 1), factor =>
     factorProblems(factor, capabilities, ['group_names', 'group_ids']),
@@ -63,7 +63,10 @@ function unknownKeys(items: readonly HclItem[], known: readonly string[]): strin
     .map(key => `unknown key ${JSON.stringify(key)} in "control_group"; use one of ${known.join(', ')}`);
 }
 
-/** What follows the first keys of an item. JSON joins the keys of objects that hold only objects. */
+/**
+ * Returns the items nested below the first `keys` keys of an item. The JSON parser flattens objects that
+ * contain only objects into one item with several keys.
+ */
 function membersOf(item: HclItem, keys: number): readonly HclItem[] {
   return item.keys.length > keys ? [{ ...item, keys: item.keys.slice(keys) }] : itemsOf(item.value);
 }

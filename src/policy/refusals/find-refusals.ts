@@ -6,7 +6,7 @@ import { openbaoGroupProblems, vaultGroupProblems } from './control-group.ts';
 import { keysFilterProblem } from './keys-filter.ts';
 import { duration, integer, lastValue, parameters, string, strings, time, wrongShapes } from './values.ts';
 
-/** Vault 2.0 reads policies as 1.21 does. */
+/** Vault 2.0 parses policies as 1.21 does, so one entry covers both. */
 const servers = [
   { id: 'openbao-2.6', product: 'openbao', name: 'OpenBao 2.6' },
   { id: 'openbao-2.7', product: 'openbao', name: 'OpenBao 2.7' },
@@ -28,7 +28,10 @@ const shapes = {
   [keysFilter]: string,
 };
 
-/** Returns why servers would not store a policy: as errors if none of them would, else as warnings. */
+/**
+ * Returns the reasons why servers would reject a policy. They are errors if all candidate servers reject it,
+ * and warnings otherwise.
+ */
 export function findRefusals(
   text: string,
   blocks: readonly PolicyBlock[],
@@ -58,14 +61,15 @@ function ofText(text: string, { product }: Server): Refusal[] {
   try {
     return wrongShapes(parseHcl(text, product === 'vault'), { name: string }).map(problem => at(1, problem));
   } catch (error) {
-    // The text was parsed before, so this is a key that stands twice.
+    // The text has already been parsed without the check for duplicate keys, so this error is a duplicate
+    // key.
     if (!(error instanceof HclError)) throw error;
     return [at(Number(/ at (\d+):/.exec(error.message)?.[1] ?? 0), error.message)];
   }
 }
 
 function ofBlock({ path, line, items, capabilities }: PolicyBlock, server: Server): Refusal[] {
-  // After a "deny", servers skip the other capabilities and most limits.
+  // After a "deny", servers skip the remaining capabilities and most constraints.
   const denies = capabilities.includes('deny');
   const read = denies ? capabilities.slice(0, capabilities.indexOf('deny')) : capabilities;
   const groups = items.filter(item => keyOf(item, 0) === 'control_group');

@@ -1,4 +1,4 @@
-/** The words of Go's templates, and the functions that OpenBao adds. */
+/** The keywords and built-in functions of Go templates, and the functions that OpenBao adds. */
 export const templateWords: readonly string[] = `if else end with range true false nil
   and or not eq ne lt le gt ge len index slice print printf println html js urlquery
   lowercase uppercase replace truncate truncate_sha256 sha256 base64 decode_base64 hex decode_hex
@@ -6,7 +6,10 @@ export const templateWords: readonly string[] = `if else end with range true fal
 
 const action = /\{\{(.*?)\}\}/gs;
 
-/** Why OpenBao refuses a `list_scan_response_keys_filter_path`. Unlike the server, this does not run the template. */
+/**
+ * Returns why OpenBao rejects a `list_scan_response_keys_filter_path`. Unlike the server, this does not
+ * execute the template.
+ */
 export function keysFilterProblem(template: string, capabilities: readonly string[]): string | undefined {
   if (!capabilities.includes('list')) return 'needs the capability "list"';
   const actions = [...template.matchAll(action)].map(([, code = '']) =>

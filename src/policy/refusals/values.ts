@@ -12,10 +12,10 @@ import {
   valuesOf,
 } from '../../hcl/index.ts';
 
-/** What servers take as the value of a key. */
+/** The type of value that servers accept for a key. */
 export interface Shape<Value = unknown> {
   readonly wanted: string;
-  /** Returns `undefined` for a value that they refuse. */
+  /** Returns `undefined` for a value that servers reject. */
   read(value: HclValue): Value | undefined;
 }
 
@@ -49,12 +49,12 @@ export const parameters: Shape = shape('an object of lists, such as { name = [] 
   return rules;
 });
 
-/** In nanoseconds. */
+/** Decodes a duration to nanoseconds. */
 export const duration: Shape<number> = shape('seconds, or a duration such as "1h30m" or "2d"', value => {
   if (value.kind !== 'literal') return undefined;
   const text = tokenText(value.token);
   if (/NUMBER|FLOAT/.test(value.token.type) || /^(?:\+\d+)?$/.test(text)) return int64(Number(text) * 1e9);
-  // Days are whole, and stand alone.
+  // Servers accept days only as an integer, and not in combination with other units.
   return text.includes('d') && !/^[+-]?\d+d$/.test(text) ? undefined : int64(durationMs(text) * 1e6);
 });
 
@@ -64,11 +64,11 @@ export const time: Shape = shape('a time such as "2030-01-31T12:00:00Z"', value 
   const text = decodeString('', value);
   if (/^(?:[+-]?\d+)?$/.test(text)) return int64(Number(text));
   const local = rfc3339.exec(text)?.[1];
-  // Date moves 30 February into March.
+  // The round trip rejects dates that do not exist, because `Date` turns 30 February into a day in March.
   return new Date(`${local}Z`).toJSON() === `${local}.000Z` ? text : undefined;
 });
 
-/** Names each of these keys whose value has another shape. */
+/** Returns a message for each of these keys whose value has the wrong type. */
 export function wrongShapes(items: readonly HclItem[], shapes: Readonly<Record<string, Shape>>): string[] {
   return Object.entries(shapes)
     .filter(([key, { read }]) => valuesOf(items, key).some(value => read(value) === undefined))

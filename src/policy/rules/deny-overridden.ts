@@ -4,7 +4,10 @@ import { allowsAnything } from '../grants.ts';
 import { covers, exampleOf, overlap } from '../patterns.ts';
 import type { PolicyBlock } from '../read-policy.ts';
 
-/** A `deny` that loses to another pattern. One that lies wholly inside it is an intended exception. */
+/**
+ * Reports a `deny` that a pattern with higher priority overrides. A pattern that lies entirely inside the
+ * denied one is an intended exception.
+ */
 export function denyOverridden(
   { path, capabilities }: PolicyBlock,
   { grants }: LintContext,

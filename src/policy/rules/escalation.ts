@@ -2,7 +2,7 @@ import type { LintContext, Problem } from '../finding.ts';
 import { powerOf } from '../powers.ts';
 import type { PolicyBlock } from '../read-policy.ts';
 
-/** A block with which a token can hand out rights that it does not have. */
+/** Reports a block that allows privilege escalation: a token can grant permissions that it does not have. */
 export function escalation(block: PolicyBlock, { grants }: LintContext): Problem | undefined {
   const power = powerOf(block, grants);
   if (power === undefined) return undefined;

@@ -3,8 +3,9 @@ import { exampleOf } from '../patterns.ts';
 import type { PolicyBlock } from '../read-policy.ts';
 
 /**
- * A `list` on `folder/*` that does not list the folder itself. Vault first looks for a block that matches the folder
- * without its slash, such as a closing `deny` on `*`. OpenBao tries the slash first.
+ * Reports a `list` on `folder/*` that does not allow listing the folder itself. Vault first looks for a block
+ * that matches the folder without its trailing slash, such as a catch-all `deny` on `*`. OpenBao tries the
+ * path with the slash first.
  */
 export function hiddenList(
   { path, capabilities }: PolicyBlock,

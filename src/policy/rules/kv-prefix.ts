@@ -6,7 +6,7 @@ const listed = ['metadata', 'detailed-metadata'];
 const folders = [...listed, 'data', 'delete', 'undelete', 'destroy', 'subkeys'];
 const kv2Routes = ['config', ...listed, ...folders.map(name => `${name}/*`)];
 
-/** A path for the other version of KV, or a capability below the wrong prefix. */
+/** Reports a path that is written for the other KV version, or a capability under the wrong prefix. */
 export function kvPrefix(
   { path, capabilities }: PolicyBlock,
   { grants, mounts }: LintContext,

@@ -6,14 +6,18 @@ import type { PolicyBlock } from '../read-policy.ts';
 
 export const ofPki: readonly string[] = ['root', 'root/sign-self-issued'];
 
-/** A block for a root-protected path, without `sudo`. A broader block may leave such paths out on purpose. */
+/**
+ * Reports a block for a root-protected path that lacks `sudo`. Broader blocks are not reported, because they
+ * may exclude such paths on purpose.
+ */
 export function missingSudo(
   { path, capabilities }: PolicyBlock,
   { grants, mounts = [] }: LintContext,
 ): Problem | undefined {
   if (!allowsAnything(capabilities) || grants.of(path).has('sudo')) return undefined;
   const example = exampleOf(path);
-  // next to other capabilities, "list" is often there by habit
+  // The list path is checked only if "list" stands alone. Next to other capabilities, it is often added by
+  // habit.
   const asked =
     capabilities.every(name => name === 'list') && !example.endsWith('/')
       ? [example, `${example}/`]

@@ -3,13 +3,13 @@ import { allowsAnything } from '../grants.ts';
 import { anyName, covers } from '../patterns.ts';
 import type { PolicyBlock } from '../read-policy.ts';
 
-/** A block that covers every mount, all of `sys/` or `auth/`, or every secret of a KV engine. */
+/** Reports a block that covers every mount, all of `sys/` or `auth/`, or every secret of a KV engine. */
 export function tooBroad(
   { path, capabilities }: PolicyBlock,
   { mounts = [] }: LintContext,
 ): Problem | undefined {
   if (!path.endsWith('*') || !allowsAnything(capabilities)) return undefined;
-  // a list shows names only
+  // Listing an entire engine is acceptable, because it reveals only names.
   const engines = capabilities.every(name => name === 'list')
     ? []
     : mounts.filter(({ type }) => type.startsWith('kv-'));

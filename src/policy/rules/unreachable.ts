@@ -5,7 +5,7 @@ import type { PolicyBlock } from '../read-policy.ts';
 
 const builtIn = ['sys/', 'auth/', 'identity/', 'cubbyhole/'];
 
-/** A block that no request can use. */
+/** Reports a block that no request can use. */
 export function unreachable(
   { path, capabilities }: PolicyBlock,
   { grants, mounts }: LintContext,

@@ -5,17 +5,17 @@ import { sealPayload } from './payload.ts';
 import { wrapWithPassphrase } from './scrypt.ts';
 import { wrapFileKey } from './x25519.ts';
 
-/** The key of one file, in clear and encrypted for its recipient. */
+/** The key of one file, both in plaintext and wrapped for its recipient. */
 export interface FileKey {
   readonly key: Uint8Array;
   readonly stanza: Stanza;
 }
 
 /**
- * Encrypts for one recipient, as an armored file in the age v1 format. `age`, `rage` and every other tool for that
- * format opens it.
+ * Encrypts content for one recipient as an armored file in the age v1 format, which `age`, `rage` and other
+ * implementations can decrypt.
  *
- * @param recipient - as `readRecipient` returns it.
+ * @param recipient - A public key as `readRecipient` returns it.
  */
 export function sealAge(content: Uint8Array, recipient: Uint8Array): string {
   const key = randomBytes(16);
@@ -26,7 +26,9 @@ export function sealAge(content: Uint8Array, recipient: Uint8Array): string {
   }
 }
 
-/** Does the slow part of encrypting under a passphrase, which needs no content yet. Overwrite `key` after use. */
+/**
+ * Runs the slow key derivation for a passphrase, which does not need the content yet. Zero `key` after use.
+ */
 export async function passphraseFileKey(passphrase: string): Promise<FileKey> {
   const key = randomBytes(16);
   return { key, stanza: await wrapWithPassphrase(key, passphrase) };

@@ -1,14 +1,17 @@
 const alphabet = 'qpzry9x8gf2tvdw0s3jn54khce6mua7l';
 const generator = [0x3b6a57b2, 0x26508e6d, 0x1ea119fa, 0x3d4233dd, 0x2a1462b3];
 
-/** A text of this form: what it is for, and its bytes. */
+/** A decoded Bech32 string. */
 export interface Bech32 {
-  /** In lower case. */
+  /** The human-readable part, in lower case. */
   readonly prefix: string;
   readonly bytes: Uint8Array;
 }
 
-/** Reads Bech32 (BIP 173) without its limit on length; `undefined` when a character is wrong, missing or too many. */
+/**
+ * Decodes Bech32 (BIP 173) without its length limit. Returns `undefined` if a character is wrong, missing or
+ * extra.
+ */
 export function decodeBech32(text: string): Bech32 | undefined {
   const lower = text.toLowerCase();
   if (text !== lower && text !== text.toUpperCase()) return undefined;
@@ -28,7 +31,7 @@ export function decodeBech32(text: string): Bech32 | undefined {
     bytes[to++] = held >> bits;
   }
   digits.fill(0);
-  // What is left over is less than a digit, and zero.
+  // The padding must be shorter than five bits, and all zero.
   return bits >= 5 || (held & ((1 << bits) - 1)) !== 0 ? undefined : { prefix, bytes };
 }
 

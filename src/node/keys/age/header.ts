@@ -1,8 +1,8 @@
 import { createHmac, hkdfSync } from 'node:crypto';
 
-/** The key of the file, encrypted for one recipient. */
+/** The file key, wrapped for one recipient. */
 export interface Stanza {
-  /** The kind of recipient, and what that kind needs. */
+  /** The recipient type, followed by the arguments of that type. */
   readonly args: readonly string[];
   readonly body: Uint8Array;
 }
@@ -15,7 +15,7 @@ export function writeHeader(stanzas: readonly Stanza[], fileKey: Uint8Array): Bu
   for (const { args, body } of stanzas) {
     lines.push(`-> ${args.join(' ')}`);
     const text = base64Text(body);
-    // The last line is shorter than the others, if need be empty.
+    // The format requires the last line to be shorter than a full line, so it may be empty.
     for (let at = 0; at <= text.length; at += columns) lines.push(text.slice(at, at + columns));
   }
   const signed = `${lines.join('\n')}\n---`;

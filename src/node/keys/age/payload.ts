@@ -4,7 +4,7 @@ import { encrypt } from './cipher.ts';
 export const nonceBytes = 16;
 export const chunkBytes: number = 1 << 16;
 
-/** Encrypts the content of a file in chunks. The last one is marked, so that none can be cut off. */
+/** Encrypts the content of a file in chunks. The last chunk is flagged, so that truncation is detected. */
 export function sealPayload(content: Uint8Array, fileKey: Uint8Array): Buffer {
   const salt = randomBytes(nonceBytes);
   const key = payloadKey(fileKey, salt);
@@ -21,7 +21,7 @@ export function payloadKey(fileKey: Uint8Array, salt: Uint8Array): Uint8Array {
   return new Uint8Array(hkdfSync('sha256', fileKey, salt, 'payload', 32));
 }
 
-/** Counts in 11 bytes; the last byte marks the last chunk. */
+/** The nonce is an 11-byte chunk counter, followed by a byte that flags the last chunk. */
 export function chunkNonce(chunk: number, isLast: boolean): Buffer {
   const nonce = Buffer.alloc(12);
   nonce.writeUIntBE(chunk, 5, 6);

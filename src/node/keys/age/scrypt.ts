@@ -4,10 +4,12 @@ import { base64Text, type Stanza } from './header.ts';
 
 const label = 'age-encryption.org/v1/scrypt';
 
-/** What `age -p` uses: each guess of a passphrase costs 256 MiB and about a second. */
+/** The work factor of `age -p`. Each guess of a passphrase costs 256 MiB and about a second. */
 const workFactor = 18;
 
-/** Encrypts the key of a file under a passphrase. Like age, it takes the passphrase as UTF-8 and does not normalize it. */
+/**
+ * Wraps the file key with a passphrase. Like age, it uses the passphrase as UTF-8 and does not normalize it.
+ */
 export async function wrapWithPassphrase(fileKey: Uint8Array, passphrase: string): Promise<Stanza> {
   const salt = randomBytes(16);
   const cost = { N: 2 ** workFactor, r: 8, p: 1, maxmem: 257 << 20 };

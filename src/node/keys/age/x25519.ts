@@ -4,19 +4,20 @@ import { decodeBech32 } from './bech32.ts';
 import { encrypt, noNonce } from './cipher.ts';
 import { base64Text, type Stanza } from './header.ts';
 
-// How ASN.1 introduces the 32 bytes of a key.
+// The ASN.1 (SPKI) prefix of a 32-byte X25519 public key.
 const publicHead = Buffer.from('302a300506032b656e032100', 'hex');
 const info = 'age-encryption.org/v1/X25519';
 
 /**
  * Reads the public key of a holder (`age1…`, as `age-keygen` prints it).
  *
- * @throws {@link InvalidInputError} which never shows the text: it may be the secret key.
+ * @throws {@link InvalidInputError} if the key is invalid. The error never quotes the text, because it may be
+ *   a secret key.
  */
 export function readRecipient(text: string, where: string): Uint8Array {
   const key = typeof text === 'string' ? decodeBech32(bareKey(text)) : undefined;
   if (key?.prefix === 'age' && key.bytes.length === 32) {
-    // A point of low order makes a secret that everybody knows.
+    // A low-order point yields a shared secret that anyone can compute.
     if (agree(generateKeyPairSync('x25519').privateKey, key.bytes) !== undefined) return key.bytes;
     throw new InvalidInputError(where, 'is not a key that can keep a secret; make one with age-keygen');
   }
@@ -44,14 +45,14 @@ function bareKey(text: string): string {
     .replace(/^(["'])(.*)\1$/, '$2');
 }
 
-/** Returns whether two public keys belong to one secret key, however they are written. */
+/** Returns whether two public keys belong to the same secret key, even if they are encoded differently. */
 export function isSameRecipient(one: Uint8Array, other: Uint8Array): boolean {
   const { privateKey } = generateKeyPairSync('x25519');
   const [mine, theirs] = [agree(privateKey, one), agree(privateKey, other)];
   return mine !== undefined && theirs !== undefined && mine.equals(theirs);
 }
 
-/** Encrypts the key of a file for one recipient. */
+/** Wraps the file key for one recipient. */
 export function wrapFileKey(fileKey: Uint8Array, recipient: Uint8Array): Stanza {
   const { privateKey, publicKey } = generateKeyPairSync('x25519');
   const share = rawPublicKey(publicKey);
@@ -63,7 +64,7 @@ export function wrapFileKey(fileKey: Uint8Array, recipient: Uint8Array): Stanza 
   return { args: ['X25519', base64Text(share)], body };
 }
 
-/** The shared secret; `undefined` for a point of low order. */
+/** Returns the Diffie-Hellman shared secret, or `undefined` for a low-order point. */
 export function agree(privateKey: KeyObject, point: Uint8Array): Buffer | undefined {
   const key = Buffer.concat([publicHead, point]);
   const publicKey = createPublicKey({ key, format: 'der', type: 'spki' });
@@ -71,7 +72,8 @@ export function agree(privateKey: KeyObject, point: Uint8Array): Buffer | undefi
     const secret = diffieHellman({ privateKey, publicKey });
     return secret.some(byte => byte !== 0) ? secret : undefined;
   } catch {
-    return undefined; // OpenSSL refuses to return zeros
+    // OpenSSL throws instead of returning an all-zero secret.
+    return undefined;
   }
 }
 

@@ -8,22 +8,34 @@ import { readSmallFileSync } from '../../files/read-small-file.ts';
 import { nodeTransport } from '../../transport/node-transport.ts';
 
 export interface KubernetesKeyStoreOptions {
-  /** The Kubernetes namespace. Default: that of the pod. */
+  /** The Kubernetes namespace. Default: the pod's namespace. */
   readonly namespace?: string | undefined;
-  /** The API server, from outside a pod: `https://…`. With it, nothing is taken from the pod's service account. */
+  /**
+   * The `https://` URL of the API server, for use outside a pod. If it is set, the pod's service account is
+   * not used.
+   */
   readonly address?: string | undefined;
-  /** A bearer token, or a function that returns one for each request. Default: the pod's, read for each request. */
+  /**
+   * A bearer token, or a function that returns one for each request. Default: the pod's token, which is read
+   * for each request.
+   */
   readonly token?: string | Secret | (() => string | Secret | Promise<string | Secret>) | undefined;
-  /** The CA of the API server, and a client certificate in place of a token. Default: the pod's CA. */
+  /**
+   * The CA of the API server, and optionally a client certificate to use instead of a token. Default: the
+   * pod's CA.
+   */
   readonly tls?: TlsOptions | undefined;
-  /** Where the pod has `token`, `ca.crt` and `namespace`. Default `/var/run/secrets/kubernetes.io/serviceaccount`. */
+  /**
+   * The folder with the pod's `token`, `ca.crt` and `namespace` files. Default
+   * `/var/run/secrets/kubernetes.io/serviceaccount`.
+   */
   readonly serviceAccountFolder?: string | undefined;
-  /** How long to wait for one answer. Default 10 000. */
+  /** The timeout of each request. Default 10,000. */
   readonly timeoutMs?: number | undefined;
   readonly clock?: Clock | undefined;
 }
 
-/** The way to one namespace of an API server. */
+/** The address, credentials and transport for one namespace of an API server. */
 export interface Connection {
   readonly origin: string;
   readonly namespace: string;
@@ -52,7 +64,7 @@ export function checkName(where: 'name' | 'namespace', value: unknown): string {
   throw new InvalidInputError(where, 'must be a Kubernetes name: lower-case letters, digits and "-"');
 }
 
-/** Checks the options, and fills them in from the pod. Sends nothing. */
+/** Validates the options, and takes the defaults from the pod. It sends no requests. */
 export function connectionOf(options: KubernetesKeyStoreOptions): Connection {
   const { address = '', namespace, token, tls } = options.address === undefined ? ofPod(options) : options;
   if (!/^https:\/\/[^@?#\s]+$/.test(address) || !URL.canParse(address))

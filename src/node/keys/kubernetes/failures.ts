@@ -8,7 +8,7 @@ import {
 } from '../../../http/errors/error-from-response.ts';
 import { isTrustFailure, transportErrorCode } from '../../../http/transport.ts';
 
-/** An answer of the API server. The body of a refusal has the kind `Status`. */
+/** A response of the API server. The body of an error response has the kind `Status`. */
 export interface Answer {
   readonly status: number;
   readonly body: {
@@ -24,7 +24,7 @@ interface Asked {
   readonly node: string;
   readonly verb: string;
   readonly attempts: number;
-  /** Whether the server's message is free of keys. */
+  /** Whether the server's message is safe to quote, because it cannot contain keys. */
   readonly isQuotable: boolean;
 }
 
@@ -37,7 +37,7 @@ export function refused({ status, body }: Answer, asked: Asked): VaultError {
   const later = { retryable: true };
   if (status === 429) return new RateLimitedError('RATE_LIMITED', fields, 'try again later', later);
   if (status >= 500) return new ServerError('SERVER_ERROR', fields, 'check the API server and etcd', later);
-  // While other objects are created in the namespace, the update of its quota can conflict.
+  // The update of the namespace's resource quota can conflict while other objects are being created.
   if (status === 409 && body.reason === 'Conflict' && body.details?.kind !== 'secrets')
     return new ServerError('SERVER_ERROR', fields, 'another change conflicted; try again later', later);
   if (status === 401)

@@ -14,17 +14,21 @@ const entry = 'keys.json';
 const markAnnotation = 'vault-lifecycle/mark';
 
 /**
- * Keeps the keys of a cluster in an immutable Kubernetes secret. In a pod it needs only the secret's name. Whoever may
- * read secrets or start pods in that namespace has all shares.
+ * Returns a key store that keeps the keys of a cluster in an immutable Kubernetes secret. Inside a pod, it
+ * needs only the name of the secret. Anyone who can read secrets or start pods in that namespace has access
+ * to all key shares.
  *
- * `prepare` proves with a dry run that the secret can be created. Of two callers that save at once, one wins and the
- * other gets {@link KeysExistError}. `load` returns `undefined` only if Kubernetes says that there is no such secret;
- * a refusal is an error. The secret has one entry, `keys.json`, which `keyFile` reads where it is mounted.
+ * `prepare` uses a dry run to verify that the secret can be created. If two callers save concurrently, one
+ * succeeds and the other gets {@link KeysExistError}. `load` returns `undefined` only if Kubernetes reports
+ * that the secret does not exist; a denied request is an error. The secret has one entry, `keys.json`, which
+ * `keyFile` can read from a mounted volume.
  *
- * Wire: `/api/v1/namespaces/{namespace}/secrets`. Token: `create` on secrets, `get` on this one, and `patch` for its
- * mark. Retried: five times, after no answer, 429, 5xx and a conflict on a quota.
+ * Wire: `/api/v1/namespaces/{namespace}/secrets`. Token: `create` on secrets, `get` on this one, and `patch`
+ * to record the key generation. Retried: up to five times, after a network error, a timeout, 429, 5xx or a
+ * quota conflict.
  *
- * @throws {@link InvalidInputError} for a wrong name, a wrong or unknown option, and outside a pod without `address`.
+ * @throws {@link InvalidInputError} for an invalid name, an invalid or unknown option, or a missing `address`
+ *   outside a pod.
  *
  * @example
  * ```ts
@@ -42,7 +46,10 @@ export function kubernetesKeyStore(name: string, options: KubernetesKeyStoreOpti
     return secret && keysIn(secret, place);
   };
 
-  /** Returns the keys that are there afterwards. They decide, because a create that failed may have lost only its answer. */
+  /**
+   * Creates the secret, and returns the keys that are stored afterwards. The stored keys decide the outcome,
+   * because a create can succeed even though its response is lost.
+   */
   const create = async (...request: Parameters<SecretApi['create']>): Promise<ClusterKeys | undefined> => {
     const [created] = await Promise.allSettled([api.create(...request)]);
     const stored = await load(request[1]?.signal);

@@ -16,19 +16,22 @@ export interface SecretObject {
 const methods = { get: 'GET', create: 'POST', patch: 'PATCH' } as const;
 
 interface Request {
-  /** As a role names it. */
+  /** The verb as an RBAC role spells it. */
   readonly verb: keyof typeof methods;
   readonly body?: object;
   readonly dryRun?: boolean;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Between the attempts of one request: together they outlast a restart of the API server. */
+/** The delays between the attempts of one request. Together they outlast a restart of the API server. */
 const pausesMs = [500, 1000, 2000, 4000, 8000];
 
-/** The requests for one Kubernetes secret. Each is safe to repeat: a second `create` cannot replace the first. */
+/**
+ * The requests for one Kubernetes secret. Each is safe to retry, because a second `create` cannot replace the
+ * first.
+ */
 export class SecretApi {
-  /** For messages. */
+  /** Identifies the secret in error messages. */
   readonly place: string;
   readonly #name: string;
   readonly #connection: Connection;
@@ -48,13 +51,19 @@ export class SecretApi {
     return this.#send({ verb: 'get', signal });
   }
 
-  /** Creates an immutable secret. It has no owner, because it would be deleted with its owner. */
+  /**
+   * Creates an immutable secret. It has no owner reference, because Kubernetes would delete it together with
+   * its owner.
+   */
   async create(data: SecretObject['data'], options: Pick<Request, 'dryRun' | 'signal'> = {}): Promise<void> {
     const body = { apiVersion: 'v1', kind: 'Secret', metadata: { name: this.#name }, immutable: true, data };
     await this.#send({ verb: 'create', body, ...options });
   }
 
-  /** With the `uid`, the server refuses this if another secret has taken the name meanwhile. */
+  /**
+   * Sets annotations. The `uid` makes the server reject the patch if the secret has been replaced in the
+   * meantime.
+   */
   async annotate({ metadata }: SecretObject, annotations: Readonly<Record<string, string>>): Promise<void> {
     await this.#send({ verb: 'patch', body: { metadata: { uid: metadata?.uid, annotations } } });
   }
@@ -79,7 +88,7 @@ export class SecretApi {
   }
 
   #refusal({ verb, dryRun }: Request, answer: Answer, attempts: number): VaultError {
-    // Admission rules see the whole secret when it is written, and their messages may quote it.
+    // Admission controllers see the entire secret when it is written, and their messages may quote it.
     const isQuotable = verb === 'get' || dryRun === true;
     return refused(answer, { place: this.place, node: this.#connection.origin, verb, attempts, isQuotable });
   }
@@ -114,7 +123,7 @@ export class SecretApi {
   }
 }
 
-/** Returns an empty object for what is not JSON. The parser's own error would quote the text. */
+/** Returns an empty object for invalid JSON, because the parser's error would quote the text. */
 export function parseObject(text: string): object {
   try {
     return Object(JSON.parse(text));

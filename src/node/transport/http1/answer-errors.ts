@@ -1,7 +1,7 @@
-/** An answer that is not HTTP/1.1 by the letter. Nothing of it is used, and its connection is closed. */
+/** A response that is not strictly valid HTTP/1.1. It is discarded, and its connection is closed. */
 export class InvalidAnswer extends Error {
   readonly code = 'INVALID_HTTP';
-  /** Ends the message that users see. */
+  /** Appended to the error message that users see. */
   readonly advice: string;
 
   constructor(problem: string) {
@@ -10,9 +10,9 @@ export class InvalidAnswer extends Error {
   }
 }
 
-/** The connection was closed before the answer was whole. */
+/** The connection was closed before the response was complete. */
 export class CutOff extends Error {
-  /** Node's word for it. */
+  /** The code that Node uses for this condition. */
   readonly code = 'ECONNRESET';
 
   constructor() {

@@ -1,7 +1,7 @@
 import { announcedMs } from '../keep-alive.ts';
 import { InvalidAnswer } from './answer-errors.ts';
 
-/** As many bytes as Node's own parser takes. */
+/** The same size limit as in Node's own parser. */
 export const longestHead: number = 16 * 1024;
 
 /** Parts of regular expressions, from the grammar of RFC 9110 and 9112. A field may be folded over several lines. */
@@ -10,25 +10,35 @@ const visible = String.raw`[\t\x20-\x7e\x80-\xff]*`;
 export const fieldLine: string = String.raw`${token}:${visible}\r\n(?:[\t ]${visible}\r\n)*`;
 
 const valid = new RegExp(String.raw`^HTTP/1\.([01]) ([1-9]\d\d)(?: ${visible})?\r\n(?:${fieldLine})*$`);
-/** The headers that say where the answer ends, and what becomes of its connection. */
+/**
+ * Matches the framing headers, which determine where the response ends and whether its connection is reused.
+ */
 const ending = /\n(connection|content-length|keep-alive|transfer-encoding):[\t ]*([^\r]*)/gi;
-/** Most answers of the servers have only one of those, a length at the end. Such a head is read in one pass. */
+/**
+ * The fast path: in most responses of Vault and OpenBao, the only framing header is a final Content-Length.
+ * Such a head is validated and parsed in one pass.
+ */
 const usual =
   /^.{15}\r\n(?:(?!connection|content-length|keep-alive|transfer-encoding)[\w-]+:[\t\x20-\x7e]*\r\n)*content-length: (\d{1,15})\r\n$/i;
 
 /**
- * The status line and the headers of an answer. It refuses those that leave the end of the body in doubt: two different
- * lengths, or a length beside chunks.
+ * The status line and headers of a response. It rejects ambiguous framing: two different lengths, or a length
+ * together with chunked encoding.
  */
 export class AnswerHead {
   readonly status: number = 200;
-  /** Bytes of the body; `undefined` when it comes in chunks, and infinite when it ends with the connection. */
+  /**
+   * The length of the body in bytes. It is `undefined` for a chunked body, and infinite if the body ends when
+   * the connection closes.
+   */
   readonly length: number | undefined;
-  /** How long the server keeps the connection when nothing uses it; 0 when it closes it after this answer. */
+  /**
+   * How long the server keeps the connection open while it is idle, or 0 if it closes it after this response.
+   */
   readonly keptMs: number = Number.POSITIVE_INFINITY;
   readonly #text: string;
 
-  /** @param text - all lines with their ends. */
+  /** @param text - The status line and all header lines, each with its CRLF. */
   constructor(text: string, method: string) {
     this.#text = text;
     const known = method !== 'HEAD' && text.startsWith('HTTP/1.1 200 OK') && usual.exec(text);
@@ -50,14 +60,14 @@ export class AnswerHead {
     this.keptMs = closes ? 0 : announcedMs(found.get('keep-alive'));
   }
 
-  /** A header by its lower-case name; of one that comes twice, the first. */
+  /** Returns a header by its lower-case name. If the header is repeated, it returns the first value. */
   header(name: string): string | undefined {
     const line = this.#text.split('\r\n').find(text => text.toLowerCase().startsWith(`${name}:`));
     return line?.slice(name.length + 1).trim();
   }
 }
 
-/** The values of a header that comes twice are joined to a list. */
+/** Returns the framing headers. The values of a repeated header are joined with commas. */
 function endingHeaders(text: string): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
   for (const [, name = '', value = ''] of text.matchAll(ending)) {

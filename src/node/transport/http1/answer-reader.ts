@@ -7,18 +7,21 @@ const beginning = 'HTTP/1.';
 const headEnd = Buffer.from('\r\n\r\n');
 const lineFeed = 10;
 
-/** Reads one answer out of the pieces that a connection delivers, wherever they are cut. Copies what it keeps of them. */
+/**
+ * Parses one response from the data of a connection, however that data is split. It copies the bytes that it
+ * retains, because the connection reuses its buffer.
+ */
 export class AnswerReader {
   readonly #method: string;
   readonly #mostBytes: number;
   #head: AnswerHead | undefined;
   #headBytes = 0;
   #chunkLines: ChunkLines | undefined;
-  /** Bytes that are not a whole head yet. */
+  /** The bytes of a head that is not complete yet. */
   #rest: Buffer | undefined;
   readonly #pieces: Buffer[] = [];
   #bodyBytes = 0;
-  /** Bytes until the body, or its present chunk, is whole. */
+  /** The number of bytes that remain in the body, or in its current chunk. */
   #left = 0;
 
   constructor(method: string, mostBytes: number) {
@@ -32,8 +35,8 @@ export class AnswerReader {
   }
 
   /**
-   * Takes the next bytes, or `null` when the connection has ended. True when the answer is whole; throws when it is cut off,
-   * not valid, or followed by something.
+   * Consumes the next bytes, or `null` when the connection has ended. It returns true once the response is
+   * complete, and throws if the response is truncated, invalid or followed by extra bytes.
    */
   read(piece: Buffer | null): boolean {
     if (piece === null) {
@@ -50,13 +53,13 @@ export class AnswerReader {
     return true;
   }
 
-  /** The body. Call it before the last piece is used again. */
+  /** Returns the body. Call it before the buffer that was last passed to `read` is reused. */
   text(): string {
     const pieces = this.#pieces;
     return (pieces.length === 1 ? (pieces[0] as Buffer) : Buffer.concat(pieces)).toString();
   }
 
-  /** Reads heads until one is final; returns where its body begins. */
+  /** Reads the head, skipping interim (1xx) responses, and returns the offset at which the body begins. */
   #readHead(bytes: Buffer): number {
     for (let at = 0; ; ) {
       const end = bytes.indexOf(headEnd, at);
@@ -72,7 +75,8 @@ export class AnswerReader {
       at = end + headEnd.length;
       if (read.status < 200) {
         if (read.status === 101 || read.keptMs === 0) throw new InvalidAnswer('changes or ends the protocol');
-        continue; // the answer proper is still to come
+        // This is an interim response, and the final one is still to come.
+        continue;
       }
       this.#head = read;
       this.#expect(read.length ?? 0);
@@ -89,7 +93,10 @@ export class AnswerReader {
     if (this.#bodyBytes + more > this.#mostBytes) throw new TransportTooLarge(this.#mostBytes);
   }
 
-  /** Takes what is there of the body or chunk; returns where it ends, if it does. */
+  /**
+   * Consumes the available bytes of the body or chunk. Returns the offset of its end, or `undefined` if more
+   * bytes are needed.
+   */
   #take(bytes: Buffer, at: number): number | undefined {
     const end = Math.min(at + this.#left, bytes.length);
     this.#left -= end - at;
@@ -114,7 +121,7 @@ export class AnswerReader {
   }
 }
 
-/** Refuses at once what can become no head, where its end would be waited for in vain. */
+/** Rejects text that cannot become a valid head, instead of waiting for an end that may never arrive. */
 function checkPart(text: string): void {
   if (!beginning.startsWith(text.slice(0, beginning.length))) {
     throw new InvalidAnswer('has a status line or a header that is not valid');

@@ -6,12 +6,18 @@ const extension = String.raw`[\t ]*;[\t ]*${token}(?:[\t ]*=[\t ]*(?:${token}|${
 const sizeLine = new RegExp(String.raw`^[\da-fA-F]+(?:${extension})*[\t ]*\r\n$`);
 const trailers = new RegExp(String.raw`^(?:${fieldLine})*\r\n$`);
 
-/** Reads the lines around the data of chunks (RFC 9112, section 7.1). Extensions and trailers are checked and ignored. */
+/**
+ * Parses the framing lines of chunked encoding (RFC 9112, section 7.1). Extensions and trailers are validated
+ * and ignored.
+ */
 export class ChunkLines {
   #expects: 'size' | 'end of data' | 'trailers' = 'size';
   #text = '';
 
-  /** Takes a line or a part of one. Returns how many bytes of data follow it, or `undefined` at the end of the body. */
+  /**
+   * Consumes a line or a part of one. Returns how many bytes of data follow it, or `undefined` at the end of
+   * the body.
+   */
   read(part: string): number | undefined {
     this.#text += part;
     const text = this.#text;

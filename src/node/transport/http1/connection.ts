@@ -6,28 +6,31 @@ import type { AnswerHead } from './answer-head.ts';
 import type { Caller, Dial } from './dial.ts';
 import type { Exchange } from './exchange.ts';
 
-/** The system takes a request of this size at once, even if a TLS socket reports that only after the answer. */
+/**
+ * The operating system accepts a request of this size in one write, even if a TLS socket reports the write as
+ * finished only after the response has arrived.
+ */
 export const shortBytes: number = 16 * 1024;
 
 /** The pool, as a connection sees it. */
 export interface Owner {
   readonly expiry: ConnectionExpiry;
-  /** It can carry a request. */
+  /** Called when the connection can take a request. */
   ready(connection: Connection): void;
   closed(connection: Connection, reason: unknown): void;
 }
 
 /**
- * One connection, with at most one request on it. Only a whole and valid answer leaves it open for the next request:
- * whatever else happens closes it, so that no answer can reach another request.
+ * One connection, with at most one request in flight. It is reused only after a complete and valid response.
+ * Anything else closes it, so that a response can never be delivered to the wrong request.
  */
 export class Connection implements Caller {
-  /** The request that it was opened for. */
+  /** The waiting request that this connection is reserved for. */
   meantFor: Exchange | undefined;
-  /** False until the handshake is over. */
+  /** False until the connection is established, including any TLS handshake. */
   isOpen = false;
   isClosed = false;
-  /** When it had its last answer. */
+  /** When the last response was received. */
   usedMs = 0;
   readonly hasExpired: () => boolean;
   readonly #owner: Owner;
@@ -47,13 +50,13 @@ export class Connection implements Caller {
     }
   }
 
-  /** Keeps the process running for a request that waits for it. */
+  /** Reserves the connection for a waiting request, and keeps the process alive in the meantime. */
   reserve(exchange: Exchange): void {
     this.meantFor = exchange;
     this.#socket?.ref();
   }
 
-  /** Takes a request; `write` sends it. */
+  /** Assigns a request to this connection. `write` sends it. */
   carry(exchange: Exchange): void {
     this.#exchange = exchange;
     exchange.connection = this;
@@ -61,14 +64,15 @@ export class Connection implements Caller {
 
   write(): void {
     const exchange = this.#exchange;
-    if (exchange === undefined) return; // closed in the meantime
+    // The connection may have been closed since the request was assigned.
+    if (exchange === undefined) return;
     const socket = this.#socket as Socket;
     exchange.isSent = true;
     socket.write(exchange.bytes, exchange.encoding);
     socket.ref();
   }
 
-  /** Lets the process end although it is open. */
+  /** Lets the process exit even though the connection is open. */
   rest(): void {
     this.#socket?.unref();
   }
@@ -89,8 +93,10 @@ export class Connection implements Caller {
       return;
     }
     this.#socket = socket;
-    if (this.isClosed) socket.destroy(); // a tunnel that nobody waits for any more
-    socket.on('data', bytes => this.read(bytes)); // only behind a proxy; else bytes come without events
+    // A proxy tunnel can be established after its connection has been abandoned.
+    if (this.isClosed) socket.destroy();
+    // This event only fires behind a proxy. Direct connections deliver their data through `onread`.
+    socket.on('data', bytes => this.read(bytes));
     socket.on('error', error => this.close(error));
     socket.on('end', () => this.read(null));
     socket.on('close', () => this.close());
@@ -102,11 +108,12 @@ export class Connection implements Caller {
     });
   }
 
-  /** Takes what comes; `null` when the server has ended the connection. */
+  /** Consumes received bytes, or `null` when the server has closed the connection. */
   read(bytes: Buffer | null): void {
     const exchange = this.#exchange;
     if (!exchange?.isSent) {
-      this.close(); // nobody asked for anything
+      // No request is in flight, so the data is unsolicited or the server has closed the connection.
+      this.close();
       return;
     }
     let head: AnswerHead | undefined;
@@ -123,11 +130,15 @@ export class Connection implements Caller {
     else this.close();
   }
 
-  /** Closes it before the server does: often a proxy, which says how long it waits. */
+  /**
+   * Returns whether the connection can be reused. If the peer, often a proxy, announces an idle timeout, this
+   * arranges to close the connection before the peer does.
+   */
   #staysOpen({ keptMs }: AnswerHead): boolean {
     const socket = this.#socket as Socket;
     const leftMs = keptMs - 1000;
-    // A server that answers before the whole request was sent would take its rest for the next one.
+    // If the server responded before the entire request was sent, it would parse the remainder as the next
+    // request.
     if (leftMs <= 0 || socket.writableLength > shortBytes) return false;
     if (keptMs < Number.POSITIVE_INFINITY && socket.timeout !== leftMs) socket.setTimeout(leftMs);
     return true;

@@ -4,21 +4,21 @@ import { explain } from '../explain-certificates.ts';
 import type { NodeAddress } from '../node-address.ts';
 import type { HttpProxy } from '../proxy.ts';
 
-/** Whoever wants a connection. */
+/** Receives the socket of a new connection, and its data. */
 export interface Caller {
-  /** Gets the connection while it is still being made. */
+  /** Called with the socket while it is still connecting. */
   created(error: Error | null, socket?: Socket): void;
-  /** Gets what comes, in a buffer that is used again afterwards. */
+  /** Called with received data, in a buffer that is reused afterwards. */
   read(bytes: Buffer): void;
 }
 
 /** Opens a connection to a node. */
 export type Dial = (caller: Caller) => void;
 
-/** A TLS record; most answers are much shorter. */
+/** The size of a TLS record. Most responses are much shorter. */
 const readAtOnce = 16 * 1024;
 
-/** How connections to a node are opened, with the TLS settings that hold for all of them. */
+/** Returns a function that opens connections to a node, all with the same TLS settings. */
 export function dialTo(address: NodeAddress, tls: ConnectionOptions, proxy: HttpProxy | undefined): Dial {
   const { host, port, socketPath, secure, servername } = address;
   const place = socketPath === undefined ? { host, port } : { path: socketPath };
@@ -28,7 +28,7 @@ export function dialTo(address: NodeAddress, tls: ConnectionOptions, proxy: Http
   }
   const { connect } = process.getBuiltinModule('node:tls');
   const tunnel = proxy?.tunnelTo(address.node);
-  /** Of the last handshake: the next one is shorter with it. */
+  /** The TLS session of the last handshake. Resuming it shortens the next one. */
   let session: Buffer | undefined;
   return caller => {
     const onread = into(caller);
@@ -51,7 +51,10 @@ export function dialTo(address: NodeAddress, tls: ConnectionOptions, proxy: Http
   };
 }
 
-/** Reads into one buffer for each connection: Node makes one of 64 KB for every read, which costs more than the read. */
+/**
+ * Reuses one read buffer per connection. By default, Node allocates 64 KB for every read, which costs more
+ * than the read itself.
+ */
 function into(caller: Caller): OnReadOpts {
   const buffer = Buffer.allocUnsafeSlow(readAtOnce);
   return {

@@ -5,21 +5,21 @@ import type { AnswerHead } from './answer-head.ts';
 import { AnswerReader } from './answer-reader.ts';
 import type { Connection } from './connection.ts';
 
-/** Whoever waits for an answer. */
+/** The caller that is waiting for a response. */
 export interface Asker {
   resolve(response: TransportResponse): void;
   reject(reason: unknown): void;
-  /** Is called after a timeout, or when the caller aborts. */
+  /** The pool is notified after a timeout, or when the caller aborts. */
   readonly pool: { gaveUp(exchange: Exchange, reason: unknown): void };
 }
 
-/** One request and its answer. It ends once: with the whole answer, or with an error. */
+/** One request and its response. It settles once, with the complete response or with an error. */
 export class Exchange {
-  /** What is sent: head and body. */
+  /** The serialized request: head and body. */
   readonly bytes: string;
-  /** Faster than UTF-8, and the same for text without special characters. */
+  /** `latin1` is faster than UTF-8, and gives the same bytes for ASCII text. */
   readonly encoding: 'latin1' | 'utf8';
-  /** The connection that carries it; none while it waits for one. */
+  /** The connection that the request is assigned to, or `undefined` while it waits for one. */
   connection: Connection | undefined;
   isSent = false;
   readonly #answer: AnswerReader;
@@ -49,14 +49,17 @@ export class Exchange {
     this.#timer.again();
   }
 
-  /** Takes bytes of the answer, `null` for its end, and returns its head when it is whole. Throws when it is not valid. */
+  /**
+   * Consumes bytes of the response, or `null` when the connection has ended. Returns the head once the
+   * response is complete, and throws if it is invalid.
+   */
   read(bytes: Buffer | null): AnswerHead | undefined {
     if (this.#answer.read(bytes)) return this.#answer.head;
     this.#timer.again();
     return undefined;
   }
 
-  /** Hands the answer to the caller, and returns its body. */
+  /** Delivers the response to the caller, and returns its body. */
   finish(): string {
     this.#timer.stop();
     const { head } = this.#answer;

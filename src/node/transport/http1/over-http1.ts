@@ -5,7 +5,10 @@ import { Exchange } from './exchange.ts';
 import { Pool } from './pool.ts';
 import { writeRequest } from './write-request.ts';
 
-/** Sends requests whose body and answer are strings with our own HTTP/1.1, and all others with `otherwise`. */
+/**
+ * Returns a transport that uses this package's own HTTP/1.1 client if the request and response bodies are
+ * strings, and `fallback` for all other requests.
+ */
 export function overHttp1(destination: Destination, otherwise: Transport): Transport {
   const { address, settings, maxSockets, proxy, expiry } = destination;
   let pool: Pool | undefined;

@@ -5,10 +5,16 @@ import { Connection, type Owner, shortBytes } from './connection.ts';
 import type { Dial } from './dial.ts';
 import type { Exchange } from './exchange.ts';
 
-/** Unused for longer, a connection may have been closed by the server before the process has noticed. */
+/**
+ * If a connection has been idle for longer than this, the server may have closed it without the process
+ * having noticed yet.
+ */
 const freshMs = 1000;
 
-/** Like `setImmediate`, which the fake timers of test runners replace. */
+/**
+ * Waits for the next turn of the event loop. It avoids `setImmediate`, which the fake timers of test runners
+ * replace.
+ */
 function afterEvents(): Promise<void> {
   return process.getBuiltinModule('node:timers/promises').scheduler.yield();
 }
@@ -18,11 +24,16 @@ export class Pool implements Owner {
   readonly expiry: ConnectionExpiry;
   readonly #dial: Dial;
   readonly #most: number;
-  /** Unused connections, the last used at the end. */
+  /** The idle connections, the most recently used one last. */
   readonly #idle: Connection[] = [];
-  /** Requests without a connection, the oldest first, each with the one that is to carry it. */
+  /**
+   * The requests that wait for a connection, the oldest first, each with the connection that is reserved for
+   * it.
+   */
   readonly #waiting = new Map<Exchange, Connection | undefined>();
-  /** Connections that are not ready yet, and whose request has found another one. */
+  /**
+   * Connections that are not ready yet, and whose request was sent over another connection in the meantime.
+   */
   readonly #spare = new Set<Connection>();
   readonly #unwritten: Connection[] = [];
   #count = 0;
@@ -34,7 +45,7 @@ export class Pool implements Owner {
     this.#most = most;
   }
 
-  /** Sends a request over an unused connection, or over the first that can be had. */
+  /** Sends a request over an idle connection, or over the first one that becomes available. */
   send(exchange: Exchange): void {
     while (this.#idle.at(-1)?.hasExpired()) this.#idle.pop()?.close();
     const connection = this.#idle.pop();
@@ -47,16 +58,18 @@ export class Pool implements Owner {
     } else if (performance.now() - connection.usedMs < freshMs) {
       this.#carry(connection, exchange);
     } else {
-      // The process may have slept, or been busy. After two rounds of events it knows what came in the meantime.
+      // The process may have been suspended or busy. After two turns of the event loop, it has seen whether
+      // the server closed the connection in the meantime.
       this.#wait(exchange, connection);
       void afterEvents()
         .then(afterEvents)
         .then(() => connection.isClosed || this.ready(connection));
     }
-    exchange.begin(); // last, while the server is already at work
+    // The timers start last, so that setting them up overlaps with the work of the server.
+    exchange.begin();
   }
 
-  /** The request has ended without an answer. */
+  /** Cleans up after a request that timed out or was aborted. */
   gaveUp(exchange: Exchange, reason: unknown): void {
     if (exchange.isSent && reason instanceof TransportTimeout) this.expiry.expireAll();
     const connection = exchange.connection ?? this.#waiting.get(exchange);
@@ -75,7 +88,8 @@ export class Pool implements Owner {
       this.#sweeper ??= setInterval(() => this.#sweep(), sweepEveryMs).unref();
       return;
     }
-    // The connection that is being opened for it may find nothing to do: it must not hold up the process.
+    // A connection that is still being opened for this request may end up unused, so it must not keep the
+    // process alive.
     const other = this.#waiting.get(next);
     if (other !== undefined && other !== connection) {
       other.rest();
@@ -100,8 +114,8 @@ export class Pool implements Owner {
   }
 
   /**
-   * While other requests are under way, all that begin in one round of events are written together after it. Reading and
-   * writing by turns takes almost twice the processor time.
+   * Sends a request over a connection. While other requests are in flight, the writes of one event loop turn
+   * are batched, because alternating between reads and writes takes almost twice the CPU time.
    */
   #carry(connection: Connection, exchange: Exchange): void {
     connection.carry(exchange);

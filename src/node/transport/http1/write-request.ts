@@ -2,7 +2,10 @@ import type { TransportRequest } from '../../../http/transport.ts';
 import type { NodeAddress } from '../node-address.ts';
 import { userAgent } from '../user-agent.ts';
 
-/** Headers that say where a request ends, or what becomes of its connection, are not a caller's. */
+/**
+ * Matches the header names that a caller may set. This excludes the headers that control framing and the
+ * connection.
+ */
 const ownName =
   /^(?!(?:connection|content-length|expect|host|keep-alive|te|trailer|transfer-encoding|upgrade)$)[!#$%&'*+.^`|~\w-]+$/i;
 const value = /^[\t\x20-\x7e]*$/;
@@ -10,8 +13,9 @@ const method = /^[A-Z]+$/;
 const path = /^[\x21-\x7e]+$/;
 
 /**
- * The bytes of a request whose body is a string, or missing. `undefined` for one that is out of the ordinary: bytes in
- * the body, other characters in the head, headers that would contradict it.
+ * Serializes a request whose body is a string or absent. It returns `undefined` for a request that must go
+ * through `node:http`: one with a binary or streamed body, unusual characters in its head, or its own framing
+ * headers.
  */
 export function writeRequest(request: TransportRequest, address: NodeAddress): string | undefined {
   const { headers, body } = request;
