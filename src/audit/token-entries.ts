@@ -82,7 +82,10 @@ async function hashesOf(
   if (token.startsWith('hmac-sha256:')) return [];
   const devices = device === undefined ? Object.keys(await vault.sys.audit.list({ signal })) : [device];
   if (devices.length === 0)
-    throw new InvalidInputError('vault', 'has no audit device; ask the cluster that wrote the log');
+    throw new InvalidInputError(
+      'vault',
+      'has no audit device; pass a client for the cluster that wrote the log',
+    );
   const hashes = devices.flatMap(path =>
     formsOf(token).map(form => vault.sys.audit.hash(path.replace(/\/$/, ''), form, { signal })),
   );

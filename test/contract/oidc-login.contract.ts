@@ -120,7 +120,7 @@ describe('a login in a browser', () => {
       await fetch(`${callback}&error=access_denied&error_description=not%1Bassigned`);
     };
     const error = await failure(openSession(vault, oidc({ ...(await mounted()), onLink })));
-    expect(error.message).toContain('the provider refused the login (access_denied: not assigned)');
+    expect(error.message).toContain('the provider rejected the login (access_denied: not assigned)');
   });
 
   it('names a redirect URI that the role does not allow, and a missing mount', async () => {

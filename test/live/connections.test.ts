@@ -91,7 +91,7 @@ describeOnServers('a connection', flavor => {
     );
     const past = new Date(Date.now() - 60_000);
     expect(await ask(authority.issue({ notBefore: new Date(0), notAfter: past }))).toContain(
-      "the server refused the client's certificate, which has expired on ",
+      "the server rejected the client's certificate, which has expired on ",
     );
   });
 

@@ -326,7 +326,10 @@ describe('azure', () => {
     );
     const environment = { AZURE_FEDERATED_TOKEN_FILE: temporaryFile('hidden') };
     const error = await failure(sentBy(azure({ ...at, ...application, environment })));
-    expect(error).toMatchObject({ code, message: expect.stringContaining(`answered ${status} AADSTS70021`) });
+    expect(error).toMatchObject({
+      code,
+      message: expect.stringContaining(`responded with ${status} AADSTS70021`),
+    });
     expect(inspect(error)).not.toContain('hidden');
   });
 });

@@ -26,7 +26,7 @@ it('the probe finds that rclone ignores conditions and locks, and backups work o
   const store = backupBucket({ ...options, allowUnconditionalWrites: true });
   expect(await backupBucket(await rclone.createBucket()).sweep?.(0)).toEqual([]);
   await put(store, 'a', large);
-  await expect(put(store, 'a')).rejects.toThrow('there already');
+  await expect(put(store, 'a')).rejects.toThrow('already exists');
   expect(await holds(store, 'a', large)).toBe(true);
   const { vault } = runningVault();
   await takeBackup(vault, store);

@@ -152,14 +152,11 @@ test.each([
     { VAULT_CLIENT_CERT: certFile, VAULT_CLIENT_KEY: file('k.pem', authority.issue().keyPem) },
     'VAULT_CLIENT_KEY: belongs to another certificate than the one in VAULT_CLIENT_CERT',
   ],
-  [{ VAULT_WRAP_TTL: '60s' }, 'VAULT_WRAP_TTL: would wrap every answer; pass "wrapTtl"'],
-  [{ VAULT_MFA: 'CANARY' }, 'VAULT_MFA: is not for every request; pass the header "X-Vault-MFA"'],
+  [{ VAULT_WRAP_TTL: '60s' }, 'VAULT_WRAP_TTL: would wrap every response; pass "wrapTtl"'],
+  [{ VAULT_MFA: 'CANARY' }, 'VAULT_MFA: cannot apply to every request; pass the header "X-Vault-MFA"'],
   [{ BAO_RATE_LIMIT: '5' }, 'BAO_RATE_LIMIT: is not supported; limit the requests in your program'],
-  [
-    { VAULT_SRV_LOOKUP: '1' },
-    'VAULT_SRV_LOOKUP: cannot be obeyed here; pass the addresses that "nodesFromSrv"',
-  ],
-  [{ VAULT_DISABLE_REDIRECTS: 'true' }, 'VAULT_DISABLE_REDIRECTS: cannot be obeyed; redirects only lead to'],
+  [{ VAULT_SRV_LOOKUP: '1' }, 'VAULT_SRV_LOOKUP: is not supported; pass the addresses that "nodesFromSrv"'],
+  [{ VAULT_DISABLE_REDIRECTS: 'true' }, 'VAULT_DISABLE_REDIRECTS: is not supported; redirects only lead to'],
   [{ VAULT_HEADERS: '{"X-A":"CANARY' }, 'VAULT_HEADERS: must be a JSON object with a string for each header'],
   [
     { VAULT_HEADERS: '{"X-Vault-Token":"CANARY"}' },

@@ -87,7 +87,7 @@ describe.each(ways)('over %s', (_way, way) => {
     for (const [address, words] of [
       [
         proxy.address,
-        `the proxy ${proxy.address} answered 407 to a request for a connection to vault.test:443`,
+        `the proxy ${proxy.address} responded with 407 to a CONNECT request for vault.test:443`,
       ],
       [down, `the proxy ${down} cannot be reached; nothing was sent`],
     ] as const) {

@@ -149,7 +149,7 @@ export class BucketClient {
     if (expects === undefined || elementsOf(xml, expects).length > 0) return { response, xml };
     throw new VaultError(
       'PROTOCOL',
-      `${route}: the answer has no ${expects}; check that ${this.address.origin} is the S3 API`,
+      `${route}: the response has no ${expects}; check that ${this.address.origin} is the S3 API`,
     );
   }
 

@@ -53,7 +53,7 @@ export async function listPages(
   }
   throw new VaultError(
     'PROTOCOL',
-    `${client.placeOf()}: the list of ${kind} is incomplete, and the server names no new page`,
+    `${client.placeOf()}: the list of ${kind} is incomplete, and the server returned no marker for a new page`,
   );
 }
 

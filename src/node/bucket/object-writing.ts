@@ -132,5 +132,5 @@ export class ObjectWriting implements SnapshotWriting {
 }
 
 export function nameTaken(place: string): InvalidInputError {
-  return new InvalidInputError('name', `${place} is there already; a backup is never written over another`);
+  return new InvalidInputError('name', `${place} already exists; a backup is never overwritten`);
 }

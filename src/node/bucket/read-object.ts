@@ -29,7 +29,7 @@ export async function* readObject(
     if (bytes > 0 && !continues) {
       await body.cancel();
       const problem =
-        'the download broke, and the server did not send the rest of the same object; read it again';
+        'the download was interrupted, and the server did not send the rest of the same object; read it again';
       throw new VaultError('NETWORK', `${client.placeOf(name)}: ${problem}`, { retryable: true });
     }
     etag = response.header('etag');

@@ -42,7 +42,7 @@ function checkPair({ cert, key }: CertificateVersion): void {
   }
   throw new VaultError(
     'PROTOCOL',
-    'certificateFiles: the key does not fit the certificate; nothing was written',
+    'certificateFiles: the key does not match the certificate; nothing was written',
     { cause },
   );
 }

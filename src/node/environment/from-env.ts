@@ -130,21 +130,21 @@ function count(setting: Setting): number {
 
 /** Variables that the CLIs support and this client does not, each with the alternative. */
 const others: Readonly<Record<string, string>> = {
-  WRAP_TTL: 'would wrap every answer; pass "wrapTtl" with the call that needs it',
-  MFA: 'is not for every request; pass the header "X-Vault-MFA" with the call that needs it',
+  WRAP_TTL: 'would wrap every response; pass "wrapTtl" with the call that needs it',
+  MFA: 'cannot apply to every request; pass the header "X-Vault-MFA" with the call that needs it',
   RATE_LIMIT: 'is not supported; limit the requests in your program',
 };
 
 /** The unsupported boolean variables, which are only rejected if they are true. */
 const otherSwitches: Readonly<Record<string, string>> = {
-  SRV_LOOKUP: 'cannot be obeyed here; pass the addresses that "nodesFromSrv" returns as "nodes"',
-  DISABLE_REDIRECTS: 'cannot be obeyed; redirects only lead to the addresses that you pass to the client',
+  SRV_LOOKUP: 'is not supported; pass the addresses that "nodesFromSrv" returns as "nodes"',
+  DISABLE_REDIRECTS: 'is not supported; redirects only lead to the addresses that you pass to the client',
 };
 
 function refuseOthers(environment: Environment): void {
   const refuse = (name: string, problem: string): never => {
     const { variable } = readSetting(environment, name) as Setting;
-    const remedy = `To ignore it here, set BAO_${name} to nothing`;
+    const remedy = `To ignore it here, set BAO_${name} to an empty string`;
     throw new InvalidInputError(variable, `${problem}. ${remedy}`);
   };
   for (const [name, problem] of Object.entries(others))

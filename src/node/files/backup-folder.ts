@@ -27,7 +27,7 @@ export function backupFolder(folder: string): BackupStore {
       return {
         async open() {
           await mkdir(folder, { recursive: true, mode: 0o700 }).catch((cause: { code?: string }) => {
-            const problem = `${shownPath(folder)} cannot be made: ${cause.code}`;
+            const problem = `${shownPath(folder)} cannot be created: ${cause.code}`;
             throw new InvalidInputError('folder', problem, { cause: withoutPath(cause) });
           });
           await removeLeftovers(folder);

@@ -66,8 +66,8 @@ async function writeAll(file: FileHandle, batch: Uint8Array[]): Promise<void> {
 const advice: Readonly<Record<string, string>> = {
   ENOSPC: 'the disk is full; free some space or choose another place',
   EDQUOT: 'the quota is used up; free some space or choose another place',
-  EROFS: 'the disk has become read-only; look at its health before anything else',
-  EIO: 'the disk fails; do not trust it',
+  EROFS: 'the disk has become read-only; check its health before anything else',
+  EIO: 'the disk is failing; do not trust it',
   EACCES: 'permission denied',
   EPERM: 'permission denied',
   ENOENT: 'it does not exist',
@@ -91,7 +91,7 @@ export async function findTaken(where: string, path: string): Promise<Stats | un
   if (/(^|[\\/])$/.test(path)) throw new InvalidInputError(where, 'must name a file');
   return await lstat(path).catch((cause: { code?: string }) => {
     if (cause.code === 'ENOENT') return undefined;
-    const problem = `${shownPath(path)} cannot be looked at: ${cause.code}`;
+    const problem = `${shownPath(path)} cannot be accessed: ${cause.code}`;
     throw new InvalidInputError(where, problem, { cause: withoutPath(cause) });
   });
 }

@@ -85,7 +85,7 @@ async function settle(partial: string, path: string): Promise<void> {
     await syncFolder(dirname(path));
   } catch (error) {
     throw diskError(
-      `${shownPath(path)} is there and verified, but its name may not outlive a power cut`,
+      `${shownPath(path)} was written and verified, but its name may not survive a power failure`,
       error,
     );
   }
@@ -104,7 +104,10 @@ export function fileSource(path: string): () => AsyncIterable<Uint8Array> {
       throw new InvalidInputError('path', `${shownPath(path)} cannot be read: ${cause.message}`, { cause });
     });
     if (!found.isFile())
-      throw new InvalidInputError('path', `${path} is ${found.isDirectory() ? 'a directory' : 'no file'}`);
+      throw new InvalidInputError(
+        'path',
+        `${path} is ${found.isDirectory() ? 'a directory' : 'not a regular file'}`,
+      );
     yield* createReadStream(path, { highWaterMark: 1 << 16 });
   };
 }
@@ -113,7 +116,7 @@ async function refuseTaken(path: string): Promise<void> {
   const found = await findTaken('path', path);
   if (found === undefined) return;
   const what = found.isDirectory()
-    ? 'a directory; give the name of a file in it'
-    : 'there already; a snapshot is never written over another';
-  throw new InvalidInputError('path', `${path} is ${what}`);
+    ? 'is a directory; give the name of a file in it'
+    : 'already exists; a snapshot is never overwritten';
+  throw new InvalidInputError('path', `${path} ${what}`);
 }

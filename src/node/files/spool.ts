@@ -92,7 +92,7 @@ async function onDisk(folder: string, work: Promise<void>): Promise<void> {
   try {
     await work;
   } catch (error) {
-    throw diskError(`spool: the stream could not be put into ${shownPath(folder)}`, error);
+    throw diskError(`spool: the stream could not be written to ${shownPath(folder)}`, error);
   }
 }
 

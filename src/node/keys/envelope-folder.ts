@@ -59,7 +59,7 @@ export class EnvelopeFolder {
       const { code = (cause as Error).message } = cause as { code?: string };
       throw new InvalidInputError(
         'holderFiles',
-        `${this.path} cannot be made: ${code}${advice[code] ?? ''}`,
+        `${this.path} cannot be created: ${code}${advice[code] ?? ''}`,
         { cause },
       );
     } finally {
@@ -116,7 +116,7 @@ export class EnvelopeFolder {
       await rename(partial, this.path);
     } catch (cause) {
       const { code } = cause as { code?: string };
-      const message = `${this.path} cannot be made (${code}); the files are complete in ${partial}. Rename that folder`;
+      const message = `${this.path} cannot be created (${code}); the files are complete in ${partial}. Rename that folder`;
       throw new Error(message, { cause });
     }
     await syncFolder(dirname(this.path)).catch(() => {});
@@ -145,7 +145,7 @@ export class EnvelopeFolder {
       await this.#giveName(partial);
       await this.#refuseTaken();
     }
-    const problem = `${partial} has ${names.length - missing} of ${names.length} files of a run that was cut off. They may be the only key shares of a cluster: move the folder away and keep it`;
+    const problem = `${partial} has ${names.length - missing} of ${names.length} files of an interrupted run. They may be the only key shares of a cluster: move the folder away and keep it`;
     throw new KeysExistError('holderFiles', problem);
   }
 

@@ -95,7 +95,7 @@ export class EnvelopeSealer {
     if (input.isTTY) return new HiddenLines(input, { where, keepsTabs: true });
     throw new InvalidInputError(
       `${holder}.passphrase`,
-      'cannot be asked for, because the input is not a terminal; run this in one, or pass a function that returns it',
+      'cannot be prompted for, because the input is not a terminal; run this in a terminal, or pass a function that returns the passphrase',
     );
   }
 }

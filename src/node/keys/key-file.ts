@@ -57,7 +57,7 @@ export async function keyFile(path: string): Promise<KeyFile> {
     if (await isThere(path))
       throw new KeysExistError(
         'keyFile',
-        `${path} is there already; keys are never written over other keys. For another cluster use another file`,
+        `${path} already exists; keys are never written over other keys. For another cluster use another file`,
       );
     await reservePartial(partial);
   };
@@ -127,8 +127,8 @@ async function isThere(path: string): Promise<boolean> {
   if (found === undefined)
     throw new InvalidInputError(
       'keyFile',
-      `${path} is a link to a place that is not there; is its disk mounted?`,
+      `${path} is a link whose target does not exist; is its disk mounted?`,
     );
-  if (!found.isFile()) throw new InvalidInputError('keyFile', `${path} is there already and is not a file`);
+  if (!found.isFile()) throw new InvalidInputError('keyFile', `${path} already exists and is not a file`);
   return true;
 }

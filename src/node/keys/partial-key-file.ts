@@ -52,7 +52,7 @@ export async function publishKeys(
   } catch (cause) {
     // A run that started in the meantime may have already moved these keys into place.
     if (!(await isSaved())) {
-      const message = `${path} is there already or cannot be made; the keys are in ${partial}`;
+      const message = `${path} already exists or cannot be created; the keys are in ${partial}`;
       throw new Error(message, { cause });
     }
   }
@@ -96,7 +96,7 @@ async function nameKeys(
     const others = await read(path).catch(() => undefined);
     if (JSON.stringify(others) !== JSON.stringify(keys))
       throw refuse(
-        `: other keys than ${path}. Find out which open the cluster, and move the others away`,
+        `: other keys than ${path}. Find out which keys unseal the cluster, and move the others away`,
         cause,
       );
   }
@@ -136,5 +136,5 @@ async function fill(file: FileHandle, text: string): Promise<void> {
 
 async function refuseTaken(path: string): Promise<void> {
   if ((await findTaken('keyFile', path)) !== undefined)
-    throw new InvalidInputError('keyFile', `${path} is there already`);
+    throw new InvalidInputError('keyFile', `${path} already exists`);
 }

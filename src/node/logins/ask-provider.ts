@@ -84,7 +84,7 @@ function contentOf({ form, json }: ProviderRequest): { type: string; text: strin
 
 function unanswered(who: string, error: unknown): VaultError {
   const why = transportErrorCode(error) ?? 'no connection';
-  const message = `${who} does not answer (${why}); does this process run in that cloud?`;
+  const message = `${who} is unreachable (${why}); does this process run in that cloud?`;
   // Retrying does not help with an unknown host name or an untrusted certificate.
   if (why === 'ENOTFOUND' || isTrustFailure(error)) return new CredentialsError(message);
   return new ProviderUnavailable('NETWORK', message);
@@ -94,7 +94,7 @@ function refused(who: string, status: number, text: string, request: ProviderReq
   const { transient = [], advice = 'check the identity that is assigned to this workload' } = request;
   const name = /(?:<Code>|"(?:error|status)": ?")([A-Za-z_]{1,40})[<"]/.exec(text)?.[1];
   const code = /\bAADSTS\d+/.exec(text)?.[0] ?? name;
-  const message = `${who} answered ${status}${code ? ` ${code}` : ''}`;
+  const message = `${who} responded with ${status}${code ? ` ${code}` : ''}`;
   if (status === 429 || status >= 500) return new VaultError('SERVER_ERROR', message, { retryable: true });
   if (status === 408 || transient.some(each => each === status || each === name)) {
     return new ProviderUnavailable('SERVER_ERROR', `${message}; if this lasts, ${advice}`);

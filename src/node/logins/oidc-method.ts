@@ -117,7 +117,7 @@ function codeIn(fields: URLSearchParams): string {
   const said = [fields.get('error') ?? 'it sent no code', fields.get('error_description')]
     .filter(Boolean)
     .join(': ');
-  throw oidcFailure(`the provider refused the login (${said.replace(/\p{C}/gu, ' ').slice(0, 300)})`);
+  throw oidcFailure(`the provider rejected the login (${said.replace(/\p{C}/gu, ' ').slice(0, 300)})`);
 }
 
 async function finish(

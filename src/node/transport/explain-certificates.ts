@@ -33,7 +33,7 @@ export function explain(socket: TLSSocket): void {
         const advice = `the server's certificate ${server}; renew it on the server, or check this machine's clock`;
         Object.assign(error, { advice });
       } else if (own !== undefined && code.includes('_ALERT_')) {
-        const advice = `the server refused the client's certificate, which ${own}; renew "tls.cert" (VAULT_CLIENT_CERT)`;
+        const advice = `the server rejected the client's certificate, which ${own}; renew "tls.cert" (VAULT_CLIENT_CERT)`;
         Object.assign(error, { advice });
       }
     });

@@ -70,7 +70,7 @@ function tunnelThrough(proxy: HttpProxy, name: string, node: string): Connect {
         return;
       }
       socket.destroy();
-      const why = `the proxy ${name} answered ${statusCode} to a request for a connection to ${node}`;
+      const why = `the proxy ${name} responded with ${statusCode} to a CONNECT request for ${node}`;
       fail(why, Object.assign(new Error(), { code: 'PROXY_REFUSED' }));
     });
     asking.end();

@@ -20,6 +20,6 @@ export function hiddenList(
   return {
     rule: 'hidden-list',
     severity: product === 'vault' ? 'error' : 'warning',
-    message: `on Vault, ${JSON.stringify(winner.path)} takes away the list of ${JSON.stringify(`${folder}/`)} itself; grant "list" on ${JSON.stringify(folder)} too`,
+    message: `on Vault, ${JSON.stringify(winner.path)} prevents listing ${JSON.stringify(`${folder}/`)} itself; grant "list" on ${JSON.stringify(folder)} too`,
   };
 }

@@ -30,6 +30,6 @@ export function missingSudo(
   return {
     rule: 'missing-sudo',
     severity: 'error',
-    message: 'the server refuses this path without "sudo"; add it to this block',
+    message: 'the server denies this path without "sudo"; add it to this block',
   };
 }

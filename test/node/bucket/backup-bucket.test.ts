@@ -151,7 +151,10 @@ describe('keys', () => {
 
 it.each([
   ['is the S3 API', { body: '<html>Log in</html>' }],
-  ['names no new page', { body: '<ListBucketResult><IsTruncated>true</IsTruncated></ListBucketResult>' }],
+  [
+    'returned no marker for a new page',
+    { body: '<ListBucketResult><IsTruncated>true</IsTruncated></ListBucketResult>' },
+  ],
   ['in the region eu-west-1', { status: 301, headers: { 'x-amz-bucket-region': 'eu-west-1' } }],
   ['have s3:ListBucket', refusal(403, 'AccessDenied')],
   ['try again later', { status: 502 }],

@@ -163,7 +163,7 @@ function withLock(newBucket: NewBucket): void {
     expect(await keysOf(options, 'objects')).toEqual([]);
     const store = backupBucket(options);
     expect(await findGoodBackup(store)).toEqual({ manifest, passedOver: [] });
-    await expect(put(store, manifest.snapshot)).rejects.toThrow('there already');
+    await expect(put(store, manifest.snapshot)).rejects.toThrow('already exists');
     await put(backupBucket({ ...options, lock }), 'next');
     for (const name of names) await byHand(options, { method: 'PUT', name, body: 'rubbish' });
     expect(await findGoodBackup(store)).toEqual({ manifest, passedOver: [] });
@@ -178,7 +178,7 @@ function withLock(newBucket: NewBucket): void {
     await byHand(options, { method: 'DELETE', name });
     expect(await store.list()).toEqual([]);
     expect((await failure(bytesOf(store.read(name)))).code).toBe('NOT_FOUND');
-    await expect(put(store, name)).rejects.toThrow('there already');
+    await expect(put(store, name)).rejects.toThrow('already exists');
   });
 
   it('prunes every version of a backup whose lock has ended, and nothing of one that is locked or held', async () => {

@@ -19,7 +19,7 @@ const reasons: Readonly<Record<string, string>> = {
   'has a "transfer-encoding" other than "chunked"':
     'nobody asked for that; the body would have to be decoded',
   'has a chunk that is not valid': 'it takes extensions and trailers outside the grammar',
-  'is followed by bytes that nobody asked for': 'it may be the answer to something else',
+  'is followed by unexpected bytes': 'it may be the answer to something else',
 };
 
 /** What RFC 9112 lets a client accept, and `node:http` refuses. */
@@ -48,7 +48,7 @@ test(`of ${count} answers, ours and node:http differ only for known reasons (see
       if (nodes instanceof Error && isBeyond) continue;
     } else {
       if (nodes instanceof Error) continue;
-      const problem = ours.message.replace('the answer ', '');
+      const problem = ours.message.replace('the response ', '');
       refused.add(problem);
       if (problem in reasons) continue;
     }

@@ -155,7 +155,7 @@ it('refuses a folder that is not empty, and leaves it as it is', async () => {
   writeFileSync(join(folder, 'old'), 'old');
   const store = holderFiles(folder, holders, options);
   expect((await failure(store.prepare())).name).toBe('KeysExistError');
-  await expect(store.save(keys)).rejects.toThrow(/cannot be made .* the files are complete in /);
+  await expect(store.save(keys)).rejects.toThrow(/cannot be created .* the files are complete in /);
   expect(readdirSync(folder)).toEqual(['old']);
 });
 
@@ -173,7 +173,7 @@ it('keeps what an earlier run left that was killed before all files were there',
   const last = join(partial, envelopes[5] as string);
   writeFileSync(last, readFileSync(last, 'utf8').slice(0, -9));
   await expect(holderFiles(folder, holders, options).prepare()).rejects.toThrow(
-    'has 6 of 7 files of a run that was cut off',
+    'has 6 of 7 files of an interrupted run',
   );
   expect(readdirSync(partial)).toHaveLength(7);
 });
@@ -219,7 +219,7 @@ it('takes the same keys again in a later run, and no others', async () => {
   await holderFiles(folder, holders, options).save(keys);
   expect(readdirSync(parent)).toHaveLength(1);
   const others = { ...keys, keys: [...keys.keys].reverse() };
-  await expect(holderFiles(folder, holders, options).save(others)).rejects.toThrow('cannot be made');
+  await expect(holderFiles(folder, holders, options).save(others)).rejects.toThrow('cannot be created');
 });
 
 it('marks the list and the letters that are still there, and links the others by their set', async () => {

@@ -49,9 +49,9 @@ it('returns the keys to a later run, and refuses to write others over them', asy
   await later.save(keys); // the same keys are no other keys
   await expect(later.prepare()).rejects.toMatchObject({
     name: 'KeysExistError',
-    message: `keyFile: ${path} is there already; keys are never written over other keys. For another cluster use another file`,
+    message: `keyFile: ${path} already exists; keys are never written over other keys. For another cluster use another file`,
   });
-  await expect(later(others)).rejects.toThrow(/is there already .* the keys are in /);
+  await expect(later(others)).rejects.toThrow(/already exists .* the keys are in /);
   expect(JSON.parse(readFileSync(path, 'utf8'))).toEqual(keys);
 });
 
@@ -76,7 +76,7 @@ it('names a damaged file and what is wrong, and never shows its text', async () 
     const error = await failure(store.load());
     expect(error.message).toContain(`${path}: ${problem}`);
     expect(`${error.stack} ${JSON.stringify(error)}`).not.toContain('canary');
-    await expect(store.prepare()).rejects.toThrow('is there already');
+    await expect(store.prepare()).rejects.toThrow('already exists');
   }
 });
 
@@ -87,8 +87,8 @@ it('is refused before any key exists when its folder is not there', async () => 
 it('is refused before any key exists when the path is a link to a disk that is not there, or no file', async () => {
   const path = join(folder, 'keys.json');
   symlinkSync(join(folder, 'stick', 'keys.json'), path);
-  await expect(keyFile(path)).rejects.toThrow('is a link to a place that is not there; is its disk mounted?');
-  await expect(keyFile(folder)).rejects.toThrow('is there already and is not a file');
+  await expect(keyFile(path)).rejects.toThrow('is a link whose target does not exist; is its disk mounted?');
+  await expect(keyFile(folder)).rejects.toThrow('already exists and is not a file');
   for (const none of ['', join(folder, 'keys/')])
     await expect(keyFile(none)).rejects.toThrow('keyFile: must name a file');
   expect(readdirSync(folder)).toEqual(['keys.json']);
@@ -98,7 +98,7 @@ it('never takes the place of keys that came in between', async () => {
   const path = join(folder, 'keys.json');
   const store = await keyFile(path);
   writeFileSync(path, 'other keys');
-  await expect(store(keys)).rejects.toThrow(/is there already .* the keys are in /);
+  await expect(store(keys)).rejects.toThrow(/already exists .* the keys are in /);
   expect(readFileSync(path, 'utf8')).toBe('other keys');
   const kept = readdirSync(folder).find(name => name.endsWith('.partial')) ?? '';
   expect(JSON.parse(readFileSync(join(folder, kept), 'utf8'))).toEqual(keys);

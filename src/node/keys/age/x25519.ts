@@ -19,17 +19,20 @@ export function readRecipient(text: string, where: string): Uint8Array {
   if (key?.prefix === 'age' && key.bytes.length === 32) {
     // A low-order point yields a shared secret that anyone can compute.
     if (agree(generateKeyPairSync('x25519').privateKey, key.bytes) !== undefined) return key.bytes;
-    throw new InvalidInputError(where, 'is not a key that can keep a secret; make one with age-keygen');
+    throw new InvalidInputError(
+      where,
+      'is an insecure public key (a low-order point); generate a new one with age-keygen',
+    );
   }
   if (/age-secret-key-/i.test(text))
     throw new InvalidInputError(
       where,
-      'is a secret key. Its holder must never hand it out: make a new one, and give the line "public key" (age1...)',
+      'is a secret key. Its holder must never hand it out: generate a new one, and give the line "public key" (age1...)',
     );
   const known = /^\s*ssh-/.test(text)
     ? 'is an SSH key'
     : /\bage1\w*1/i.test(text)
-      ? 'is of a plugin or post-quantum'
+      ? 'is a plugin or post-quantum key'
       : undefined;
   throw new InvalidInputError(
     where,
@@ -57,7 +60,8 @@ export function wrapFileKey(fileKey: Uint8Array, recipient: Uint8Array): Stanza 
   const { privateKey, publicKey } = generateKeyPairSync('x25519');
   const share = rawPublicKey(publicKey);
   const secret = agree(privateKey, recipient);
-  if (secret === undefined) throw new InvalidInputError('recipient', 'is not a key that can keep a secret');
+  if (secret === undefined)
+    throw new InvalidInputError('recipient', 'is an insecure public key (a low-order point)');
   const wrapKey = deriveWrapKey(secret, share, recipient);
   const body = encrypt(wrapKey, noNonce, fileKey);
   wrapKey.fill(0);

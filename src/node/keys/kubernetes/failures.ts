@@ -53,7 +53,7 @@ export function refused({ status, body }: Answer, asked: Asked): VaultError {
       `roles, quotas and admission rules must allow "${verb}" of this secret`,
     );
   if (!isStatus)
-    return new VaultError('PROTOCOL', `${route}: ${status} is not an answer of Kubernetes; check "address"`);
+    return new VaultError('PROTOCOL', `${route}: ${status} is not a Kubernetes response; check "address"`);
   if (status === 404) return new NotFoundError('NOT_FOUND', fields, 'check "namespace" and "address"');
   return new InvalidRequestError('INVALID_REQUEST', fields, 'check the admission rules of the namespace');
 }
@@ -66,7 +66,7 @@ export function unanswered(place: string, cause: unknown): VaultError {
       `${place}: TLS failed (${why}); pass the CA of the API server as "tls.ca"`,
       { cause },
     );
-  const message = `${place}: the API server does not answer (${why}); check "address" and the network policies`;
+  const message = `${place}: the API server is unreachable (${why}); check "address" and the network policies`;
   return new VaultError(why === 'TRANSPORT_TIMEOUT' ? 'TIMEOUT' : 'NETWORK', message, {
     retryable: true,
     cause,

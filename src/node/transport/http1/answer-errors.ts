@@ -5,8 +5,8 @@ export class InvalidAnswer extends Error {
   readonly advice: string;
 
   constructor(problem: string) {
-    super(`the answer ${problem}`);
-    this.advice = `the answer ${problem}, so it was not used; whether the work was done is unknown. If a proxy sends such answers, try the option "useNodeHttp" of fromEnv or nodeTransport`;
+    super(`the response ${problem}`);
+    this.advice = `the response ${problem}, so it was discarded; whether the request was applied is unknown. If a proxy sends such responses, try the option "useNodeHttp" of fromEnv or nodeTransport`;
   }
 }
 
@@ -16,6 +16,6 @@ export class CutOff extends Error {
   readonly code = 'ECONNRESET';
 
   constructor() {
-    super('the connection was closed before the answer was whole');
+    super('the connection was closed before the response was complete');
   }
 }

@@ -49,7 +49,7 @@ export class AnswerReader {
     if (this.#head === undefined) return false;
     const end = this.#head.length === undefined ? this.#readChunks(bytes, at) : this.#take(bytes, at);
     if (end === undefined) return false;
-    if (end < bytes.length) throw new InvalidAnswer('is followed by bytes that nobody asked for');
+    if (end < bytes.length) throw new InvalidAnswer('is followed by unexpected bytes');
     return true;
   }
 

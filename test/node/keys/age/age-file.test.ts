@@ -69,7 +69,10 @@ it.each([
   ['ssh-ed25519 AAAAC3Nz alice', 'is an SSH key'],
   ['', 'is mistyped or cut off'],
   // A point of low order: everybody knows the secret that it makes. (32 zero bytes)
-  ['age1qqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqq5cu47z', 'is not a key that can keep a secret'],
+  [
+    'age1qqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqq5cu47z',
+    'is an insecure public key (a low-order point)',
+  ],
 ])('refuses what is no public key, without showing it (%#)', (text, problem) => {
   expect(() => readRecipient(text, 'alice.age')).toThrow(`alice.age: ${problem}`);
   try {
