@@ -7,12 +7,8 @@ import { failureFromTransport } from '../../http/errors/failures.ts';
 import { retryDelayMs } from '../../http/retry/backoff.ts';
 import type { Transport, TransportRequest, TransportResponse } from '../../http/transport.ts';
 import { proxyFromEnv } from '../environment/proxy-from-env.ts';
-import {
-  type AwsCredentials,
-  type AwsPlaces,
-  awsCredentialsOf,
-  awsPlacesOf,
-} from '../logins/aws-credentials.ts';
+import { type AwsPlaces, awsCredentialsOf, awsPlacesOf } from '../logins/aws-credentials.ts';
+import type { AwsCredentials } from '../logins/aws-options.ts';
 import { awsPath, awsQuery, signAwsRequest } from '../logins/sign-aws-request.ts';
 import { isAwsRegion } from '../logins/sts-address.ts';
 import { nodeTransport } from '../transport/node-transport.ts';

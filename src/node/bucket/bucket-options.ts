@@ -4,7 +4,7 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { credentialText } from '../../core/secret.ts';
 import type { TlsOptions, Transport } from '../../http/transport.ts';
 import { checkOptionNames } from '../check-option-names.ts';
-import type { AwsMethodOptions } from '../logins/aws-method.ts';
+import type { AwsMethodOptions } from '../logins/aws-options.ts';
 
 export interface BackupBucketOptions
   extends Pick<AwsMethodOptions, 'stsAddress' | 'metadataAddress' | 'containerAddress' | 'environment'> {

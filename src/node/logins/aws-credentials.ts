@@ -1,17 +1,12 @@
 import { CredentialsError } from '../../auth/credentials-error.ts';
-import { credentialText, reveal, type Secret } from '../../core/secret.ts';
+import { credentialText, reveal } from '../../core/secret.ts';
 import type { Environment } from '../environment/environment.ts';
 import { watchedCredential } from '../files/watched-credential.ts';
 import { askProvider, providerAddress, textsOf } from './ask-provider.ts';
-import type { AwsMethodOptions } from './aws-method.ts';
+import type { AwsCredentials, AwsMethodOptions } from './aws-options.ts';
 import { stsAddressOf, stsAddressOfPod } from './sts-address.ts';
 
-/** AWS credentials, with the property names of the AWS SDK. */
-export interface AwsCredentials {
-  readonly accessKeyId: string;
-  readonly secretAccessKey: string | Secret;
-  readonly sessionToken?: string | Secret | undefined;
-}
+export type { AwsCredentials };
 
 export interface AwsPlaces {
   readonly environment: Environment;

@@ -3,8 +3,8 @@
  * identities.
  */
 export { appRoleFromEnv } from './approle-from-env.ts';
-export type { AwsCredentials } from './aws-credentials.ts';
-export { type AwsMethodOptions, aws } from './aws-method.ts';
+export { aws } from './aws-method.ts';
+export type { AwsCredentials, AwsMethodOptions } from './aws-options.ts';
 export { type AzureMethodOptions, type AzureWorkload, azure } from './azure-method.ts';
 export { type ClientCertificateFilesOptions, clientCertificateFiles } from './client-certificate-files.ts';
 export { envCredential } from './env-credential.ts';

@@ -1,5 +1,5 @@
 import { reveal } from '../../core/secret.ts';
-import type { AwsCredentials } from './aws-credentials.ts';
+import type { AwsCredentials } from './aws-options.ts';
 
 export interface AwsRequest {
   readonly region: string;

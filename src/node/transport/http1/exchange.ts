@@ -3,7 +3,6 @@ import type { TransportRequest, TransportResponse } from '../../../http/transpor
 import { longestText } from '../text-body.ts';
 import type { AnswerHead } from './answer-head.ts';
 import { AnswerReader } from './answer-reader.ts';
-import type { Connection } from './connection.ts';
 
 /** The caller that is waiting for a response. */
 export interface Asker {
@@ -13,6 +12,12 @@ export interface Asker {
   readonly pool: { gaveUp(exchange: Exchange, reason: unknown): void };
 }
 
+/** The part of a connection that the pool needs to cancel the request on it. */
+interface AssignedConnection {
+  readonly isOpen: boolean;
+  close(): void;
+}
+
 /** One request and its response. It settles once, with the complete response or with an error. */
 export class Exchange {
   /** The serialized request: head and body. */
@@ -20,7 +25,7 @@ export class Exchange {
   /** `latin1` is faster than UTF-8, and gives the same bytes for ASCII text. */
   readonly encoding: 'latin1' | 'utf8';
   /** The connection that the request is assigned to, or `undefined` while it waits for one. */
-  connection: Connection | undefined;
+  connection: AssignedConnection | undefined;
   isSent = false;
   readonly #answer: AnswerReader;
   readonly #asker: Asker;
