@@ -27,8 +27,8 @@ interface TokenSearch {
  * that copy, the standby's copy is yielded at the end. Entries from `followAuditLog` cover a single node, and
  * are yielded immediately.
  *
- * Wire: `POST /sys/audit-hash/{path}`, and without `device` also `GET /sys/audit`. Token: update for the first, read and
- * sudo for the second. Retried: yes.
+ * Wire: `POST /sys/audit-hash/{path}`, and without `device` also `GET /sys/audit`. Token: update for the
+ * first, read and sudo for the second. Retried: yes.
  *
  * @example
  * ```ts

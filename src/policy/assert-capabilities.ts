@@ -45,8 +45,8 @@ export class MissingCapabilitiesError extends PermissionDeniedError {
  * policy before the first request that depends on it. Parameter constraints and control groups are not
  * checked.
  *
- * Wire: `POST /sys/capabilities-self`, once for every 250 paths. Token: update there, as in the default policy.
- * Retried: yes.
+ * Wire: `POST /sys/capabilities-self`, once for every 250 paths. Token: update on that path, which the
+ * default policy grants. Retried: yes.
  *
  * @throws {@link MissingCapabilitiesError} with all missing capabilities.
  *

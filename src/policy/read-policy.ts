@@ -35,7 +35,8 @@ type ParameterRules = Readonly<Record<string, readonly unknown[]>>;
 /**
  * Returns the `path` blocks of a policy in HCL or JSON.
  *
- * @throws {@link InvalidInputError} for a syntax error, and for a key or capability that neither product knows.
+ * @throws {@link InvalidInputError} for a syntax error, and for a key or capability that neither product
+ *   knows.
  */
 export function readPolicy(text: string): readonly PolicyBlock[] {
   if (typeof text !== 'string') throw new InvalidInputError('policy', 'must be a string of HCL or JSON');

@@ -106,7 +106,9 @@ export class BucketObjects {
     }
   }
 
-  /** Returns the names that begin with `start`, and those of them that a delete marker hides from other tools. */
+  /**
+   * Returns the names that begin with `start`, and those of them that a delete marker hides from other tools.
+   */
   async #listNames(start: string): Promise<{ names: string[]; deleted: Set<string> }> {
     const hasLock = await this.askForLock();
     const pages = await this.#list(hasLock ? 'versions' : 'objects', start);

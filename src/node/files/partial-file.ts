@@ -57,7 +57,10 @@ export interface PartialName {
   readonly ended: boolean | undefined;
 }
 
-/** The second form is that of 0.1.0. Both are matched exactly, because other tools also write `.partial` files. */
+/**
+ * Matches the name of a partial file. The second form is the one that 0.1.0 wrote. Both are matched exactly,
+ * because other tools also write `.partial` files.
+ */
 const partialName =
   /^\.(.+)\.([0-9a-f]{8}-\d+-\d+-[0-9a-f]{8}|[0-9a-z]{1,6}-[a-z][0-9a-z]{7}-[0-9a-z]{1,4})\.partial$/;
 

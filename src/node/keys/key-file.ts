@@ -100,7 +100,10 @@ async function readKeys(path: string): Promise<ClusterKeys> {
   return parseClusterKeys(await readText(path), path);
 }
 
-/** Returns the JSON that `save` wrote. The output of `operator init` is another format, and is never rewritten. */
+/**
+ * Returns the JSON that `save` wrote. The output of `operator init` is another format, and is never
+ * rewritten.
+ */
 async function readOwnFields(path: string): Promise<Record<string, unknown> | undefined> {
   if (!(await isThere(path))) return undefined;
   const text = await readText(path);

@@ -17,7 +17,10 @@ export interface AwsMethodOptions extends MountOption {
    * another server.
    */
   readonly serverId?: string | undefined;
-  /** The `sts_region` of the mount, not the region of this process. Default: the global endpoint, as on the server. */
+  /**
+   * The `sts_region` of the mount, not the region of this process. Default: the global endpoint, as on the
+   * server.
+   */
   readonly region?: string | undefined;
   /** AWS credentials, or a function that returns them for every login, such as `fromIni()` of the AWS SDK. */
   readonly credentials?: AwsCredentials | (() => AwsCredentials | Promise<AwsCredentials>) | undefined;

@@ -34,11 +34,11 @@ export interface OidcMethodOptions extends MountOption {
  * link to the identity provider, and waits on a loopback port for the browser's callback. The role must allow
  * the redirect URI `http://localhost:8250/oidc/callback`.
  *
- * The listener accepts only the `state` of this login. The server checks the nonce in the ID token, and a client nonce
- * that the browser never sees.
+ * The listener accepts only the `state` of this login. The server checks the nonce in the ID token, and a
+ * client nonce that the browser never sees.
  *
- * Wire: `POST /auth/{oidc}/oidc/auth_url`, then `GET /auth/{oidc}/oidc/callback`. Token: none. Retried: not after the link
- * was shown; `session.login()` starts again.
+ * Wire: `POST /auth/{oidc}/oidc/auth_url`, then `GET /auth/{oidc}/oidc/callback`. Token: none. Retried: not
+ * after the link was shown; `session.login()` starts again.
  *
  * @example
  * ```ts

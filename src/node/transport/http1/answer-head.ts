@@ -4,7 +4,10 @@ import { InvalidAnswer } from './answer-errors.ts';
 /** The same size limit as in Node's own parser. */
 export const longestHead: number = 16 * 1024;
 
-/** Parts of regular expressions, from the grammar of RFC 9110 and 9112. A field may be folded over several lines. */
+/**
+ * Parts of regular expressions, from the grammar of RFC 9110 and 9112. A field may be folded over several
+ * lines.
+ */
 export const token = "[!#$%&'*+.^`|~\\w-]+";
 const visible = String.raw`[\t\x20-\x7e\x80-\xff]*`;
 export const fieldLine: string = String.raw`${token}:${visible}\r\n(?:[\t ]${visible}\r\n)*`;
