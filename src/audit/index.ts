@@ -1,6 +1,4 @@
-/**
- * Parses audit logs, raises alerts from their entries, and searches them. It does not access the file system.
- */
+/** Parses audit logs, raises alerts from their entries, and searches them. It does not access files. */
 export type { AuditAlert, AuditAlertStatus } from './alert.ts';
 export { type AuditAlertOptions, auditAlerts } from './audit-alerts.ts';
 export type { AuditLogEntry } from './entry.ts';

@@ -1,7 +1,4 @@
-/**
- * The features that require Node: connections, environment variables and files. This is the only module that
- * imports `node:*`.
- */
+/** The features that need Node: connections, the environment and files. No other module imports `node:*`. */
 
 export { type FollowAuditLogOptions, followAuditLog } from './audit/follow-audit-log.ts';
 export { backupBucket } from './bucket/backup-bucket.ts';

@@ -1,7 +1,4 @@
-/**
- * Tools for ACL policies: a linter, a startup check of a token's capabilities, and a generator of
- * least-privilege policies.
- */
+/** Lints ACL policies, checks a token's capabilities at startup, and generates least-privilege policies. */
 export { assertCapabilities, MissingCapabilitiesError } from './assert-capabilities.ts';
 export type { PolicyFinding, PolicyMount } from './finding.ts';
 export { leastPolicy } from './least-policy.ts';

@@ -50,7 +50,7 @@ it('writes neither a key that does not fit, nor over what is not its own', async
   const { folder } = workshop();
   const first = tls.current;
   for (const key of [(await tls.renew()).key, new Secret('')]) {
-    await expect(writeVersion(folder, { ...first, key })).rejects.toThrow('does not fit');
+    await expect(writeVersion(folder, { ...first, key })).rejects.toThrow('does not match');
   }
   mkdirSync(join(folder, 'current'));
   await expect(certificateFiles(tls, { folder })).rejects.toThrow('belongs to something else');

@@ -1,6 +1,4 @@
-/**
- * Uses an auto-renewing certificate in servers, clients and files. This module sends no requests to Vault.
- */
+/** Uses an auto-renewing certificate in servers, clients and files. It sends no requests to Vault. */
 export {
   type CertificateFiles,
   type CertificateFilesOptions,

@@ -1,7 +1,4 @@
-/**
- * The login methods that require Node: environment variables, certificate files, a browser, and cloud
- * identities.
- */
+/** The login methods that need Node: environment variables, certificate files, OIDC and cloud identities. */
 export { appRoleFromEnv } from './approle-from-env.ts';
 export { aws } from './aws-method.ts';
 export type { AwsCredentials, AwsMethodOptions } from './aws-options.ts';
