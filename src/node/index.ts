@@ -1,4 +1,4 @@
-/** What needs Node: connections, the environment, files. The only room that imports `node:*`. */
+/** The features that need Node: connections, the environment and files. No other module imports `node:*`. */
 
 export { type FollowAuditLogOptions, followAuditLog } from './audit/follow-audit-log.ts';
 export { backupBucket } from './bucket/backup-bucket.ts';

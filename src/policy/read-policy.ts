@@ -19,9 +19,9 @@ import { lastValue, parameters } from './refusals/values.ts';
 export interface PolicyBlock {
   /** Without a leading `/`, which servers ignore. */
   readonly path: string;
-  /** Includes those of the old `policy = "read"`. */
+  /** Includes the capabilities that the legacy syntax `policy = "read"` implies. */
   readonly capabilities: readonly string[];
-  /** From 1. It is 0 in a JSON policy. */
+  /** The line number, starting at 1. It is 0 in a JSON policy. */
   readonly line: number;
   /** Everything between its braces. */
   readonly items: readonly HclItem[];
@@ -29,13 +29,14 @@ export interface PolicyBlock {
   readonly deniedParameters?: ParameterRules | undefined;
 }
 
-/** Values by the name of a parameter, in lower case. An empty list stands for any value. */
+/** The listed values for each parameter, keyed by its lower-case name. An empty list stands for any value. */
 type ParameterRules = Readonly<Record<string, readonly unknown[]>>;
 
 /**
  * Returns the `path` blocks of a policy in HCL or JSON.
  *
- * @throws {@link InvalidInputError} for a syntax error, and for a key or capability that neither product knows.
+ * @throws {@link InvalidInputError} for a syntax error, and for a key or capability that neither product
+ *   knows.
  */
 export function readPolicy(text: string): readonly PolicyBlock[] {
   if (typeof text !== 'string') throw new InvalidInputError('policy', 'must be a string of HCL or JSON');

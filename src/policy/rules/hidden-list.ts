@@ -3,8 +3,9 @@ import { exampleOf } from '../patterns.ts';
 import type { PolicyBlock } from '../read-policy.ts';
 
 /**
- * A `list` on `folder/*` that does not list the folder itself. Vault first looks for a block that matches the folder
- * without its slash, such as a closing `deny` on `*`. OpenBao tries the slash first.
+ * Reports a `list` on `folder/*` that does not allow listing the folder itself. Vault first looks for a block
+ * that matches the folder without its trailing slash, such as a catch-all `deny` on `*`. OpenBao tries the
+ * path with the slash first.
  */
 export function hiddenList(
   { path, capabilities }: PolicyBlock,
@@ -19,6 +20,6 @@ export function hiddenList(
   return {
     rule: 'hidden-list',
     severity: product === 'vault' ? 'error' : 'warning',
-    message: `on Vault, ${JSON.stringify(winner.path)} takes away the list of ${JSON.stringify(`${folder}/`)} itself; grant "list" on ${JSON.stringify(folder)} too`,
+    message: `on Vault, ${JSON.stringify(winner.path)} prevents listing ${JSON.stringify(`${folder}/`)} itself; grant "list" on ${JSON.stringify(folder)} too`,
   };
 }
