@@ -89,7 +89,7 @@ describe('a file as a sink', () => {
     writeFileSync(path, 'older');
     const cluster = new ScriptedCluster('leader');
     const error = await failure(saveSnapshot(cluster.client(), fileSink(path)));
-    expect(error.message).toBe(`path: ${path} is there already; a snapshot is never written over another`);
+    expect(error.message).toBe(`path: ${path} already exists; a snapshot is never overwritten`);
     expect(cluster.requests('raft/snapshot')).toEqual([]);
     expect(readFileSync(path, 'utf8')).toBe('older');
   });
@@ -101,7 +101,7 @@ describe('a file as a sink', () => {
     writeFileSync(path, 'quicker');
     const error = await failure(writing.commit(facts));
     await writing.discard(error);
-    expect(error.message).toContain('is there already');
+    expect(error.message).toContain('already exists');
     expect(readFileSync(path, 'utf8')).toBe('quicker');
     expect(readdirSync(folder)).toEqual(['raft.snap']);
   });
@@ -114,7 +114,7 @@ describe('a file as a sink', () => {
       'ENOENT, it does not exist',
     ],
     ['below a file', (place: string) => join(place, 'file', 'x.snap'), 'ENOTDIR'],
-    ['a link that leads nowhere', (place: string) => join(place, 'link'), 'is there already'],
+    ['a link that leads nowhere', (place: string) => join(place, 'link'), 'already exists'],
     ['a folder to be', (place: string) => join(place, 'new/'), 'must name a file'],
     ['empty', () => '', 'must name a file'],
   ])('is refused when the path is %s', async (_, pathIn, words) => {
@@ -167,7 +167,7 @@ describe('a file as a sink', () => {
     onTestFinished(() => spy.mockRestore());
     await writing.write(archive);
     const error = await failure(writing.commit(facts));
-    expect(error.message).toContain('EROFS, the disk has become read-only; look at its health');
+    expect(error.message).toContain('EROFS, the disk has become read-only; check its health');
     await writing.discard(error);
     expect(readdirSync(folder)).toEqual(['other']);
   });
@@ -185,7 +185,7 @@ describe('a file as a sink', () => {
     const error = await failure(writing.commit(facts));
     expect(error.code).toBe('SNAPSHOT_NOT_TAKEN');
     expect(error.message).toBe(
-      `${path} is there and verified, but its name may not outlive a power cut: EIO, the disk fails; do not trust it`,
+      `${path} was written and verified, but its name may not survive a power failure: EIO, the disk is failing; do not trust it`,
     );
     await writing.discard(error);
     expect(readFileSync(path).equals(archive)).toBe(true);
@@ -215,7 +215,7 @@ describe('a file as a sink', () => {
     writeFileSync(path, 'quicker');
     const error = await failure(writing.commit(facts));
     await writing.discard(error);
-    expect(error.message).toContain('is there already');
+    expect(error.message).toContain('already exists');
     expect(readFileSync(path, 'utf8')).toBe('quicker');
     expect(readdirSync(folder)).toEqual(['raft.snap']);
   });
@@ -358,7 +358,7 @@ describe('spool', () => {
     };
     const error = await failure(spool(endless(), { folder: disk }));
     expect(error.message).toBe(
-      `spool: the stream could not be put into ${disk}: ENOSPC, the disk is full; free some space or choose another place`,
+      `spool: the stream could not be written to ${disk}: ENOSPC, the disk is full; free some space or choose another place`,
     );
   });
 
@@ -437,6 +437,6 @@ describe('a folder of backups', () => {
     writeFileSync(join(folder, 'file'), '');
     const sink = backupFolder(join(folder, 'file', 'sub')).put('x.snap');
     const error = await failure(sink.open());
-    expect(error.message).toMatch(/^folder: .*file.sub cannot be made: ENOTDIR$/);
+    expect(error.message).toMatch(/^folder: .*file.sub cannot be created: ENOTDIR$/);
   });
 });

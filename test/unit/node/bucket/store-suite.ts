@@ -64,8 +64,8 @@ export function describeStore(title: string, emptyPlace: () => Promise<string | 
     it.each(sizes)('does not let a %s write replace one that finished first', async (_, bytes) => {
       const slower = await begin(store, 'a', bytes);
       await put(newStore(), 'a', Buffer.from('first'));
-      await expect(finish(slower)).rejects.toThrow('there already');
-      await expect(store.put('a').open()).rejects.toThrow('there already');
+      await expect(finish(slower)).rejects.toThrow('already exists');
+      await expect(store.put('a').open()).rejects.toThrow('already exists');
       expect(await holds(store, 'a', Buffer.from('first'))).toBe(true);
       expect(await unfinished()).toEqual([]);
     });
