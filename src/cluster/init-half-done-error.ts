@@ -1,8 +1,9 @@
 import { VaultError, type VaultErrorOptions } from '../core/errors.ts';
 
 /**
- * A server was stopped in the middle of an init or a join. Its storage holds the beginnings of a member that can neither
- * be finished nor opened, and no data that is not elsewhere. Start it again with an empty data directory.
+ * Thrown when a server was stopped in the middle of an initialization or a join. Its storage holds partial
+ * raft state that can be neither completed nor unsealed, and no data that exists only there. Restart the
+ * server with an empty data directory.
  */
 export class InitHalfDoneError extends VaultError {
   override readonly name: string = 'InitHalfDoneError';
@@ -12,8 +13,8 @@ export class InitHalfDoneError extends VaultError {
     const { during = 'init' } = options;
     const what =
       during === 'init'
-        ? `${node} holds a half-made cluster ("cluster already has state"): an earlier init was cut off, or was given a PGP key that cannot encrypt. Nobody has keys to it and it holds no data`
-        : `${node} was stopped while it joined, and cannot go on from there ("cluster already has state"). It holds no data that the other nodes do not have`;
+        ? `${node} holds a partially initialized cluster ("cluster already has state"): an earlier init was interrupted, or was given a PGP key that cannot encrypt. Nobody has keys to it and it holds no data`
+        : `${node} was stopped while it was joining, and cannot resume ("cluster already has state"). It holds no data that the other nodes do not have`;
     super(
       'INIT_HALF_DONE',
       `${during}: ${what}. Stop this node, move its data directory aside, start it with an empty one, and run this again`,

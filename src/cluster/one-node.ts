@@ -2,14 +2,14 @@ import type { VaultClient } from '../client.ts';
 import { InvalidInputError } from '../core/errors.ts';
 
 /**
- * The address of the one node that a client speaks to. Seals belong to nodes: a client that may move on to
- * another node would hand some shares to one and some to the other.
+ * Returns the address of a single-node client, and rejects any other client. Each node has its own seal, so a
+ * client that can fail over might send some key shares to one node and the rest to another.
  */
 export function oneNode(vault: VaultClient, where: string): string {
   const [address, ...others] = vault.nodes;
   if (address !== undefined && others.length === 0) return address;
   throw new InvalidInputError(
     'vault',
-    `${where} is about one node; this client has ${vault.nodes.length}: use vault.withNode(address)`,
+    `${where} works on a single node; this client has ${vault.nodes.length}: use vault.withNode(address)`,
   );
 }

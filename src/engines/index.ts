@@ -1,4 +1,4 @@
-/** Secrets engines and parts of `sys/` that few programs need: a function each, so that a bundle has only those it calls. */
+/** Secrets engines and less common `sys/` APIs, one function each, so that bundlers drop unused ones. */
 
 export {
   type BackgroundWorkOptions,

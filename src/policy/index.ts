@@ -1,4 +1,4 @@
-/** Checks and writes ACL policies: a lint, a start-up check of a token, and the least policy for a list of calls. */
+/** Lints ACL policies, checks a token's capabilities at startup, and generates least-privilege policies. */
 export { assertCapabilities, MissingCapabilitiesError } from './assert-capabilities.ts';
 export type { PolicyFinding, PolicyMount } from './finding.ts';
 export { leastPolicy } from './least-policy.ts';

@@ -1,4 +1,4 @@
-/** Procedures with keys: many requests, one goal. Knows nothing of how a cluster is formed. */
+/** Procedures with keys, such as unseal and rekey. They do not depend on how a cluster is formed. */
 export type { GenerateRootApi, GenerateRootPath } from '../sys/generate-root.ts';
 export type { RekeyApi, RekeyPath } from '../sys/rekey.ts';
 export type { RotateApi } from '../sys/rotate.ts';

@@ -11,15 +11,15 @@ import type { BootstrapRun } from './bootstrap-run.ts';
 import type { Login } from './find-login.ts';
 import { whatAdminLacks } from './prove-admin.ts';
 
-/** What became of the root token, and what its owner should do when it was kept. */
+/** Whether the root token was revoked, and what its owner should do if it was kept. */
 export interface RootOutcome {
   readonly rootTokenRevoked: boolean;
   readonly nextSteps: readonly string[];
 }
 
 /**
- * Revokes the root token when someone else has proven that they can administer the cluster, and waits until every
- * node refuses it.
+ * Revokes the root token once someone else is verified to be able to administer the cluster, and waits until
+ * every node rejects it.
  */
 export async function revokeRoot(run: BootstrapRun, login: Login): Promise<RootOutcome> {
   const root = login.vault;
@@ -28,11 +28,11 @@ export async function revokeRoot(run: BootstrapRun, login: Login): Promise<RootO
   const own = run.ledger.isNewCluster ? undefined : await root.auth.token.lookupSelf(run.call);
   if (own && !own.policies.includes('root')) return skipped(run, 'the token given is not a root token');
   if (own && own.path !== 'auth/token/root')
-    return skipped(run, 'the token given is not the one that init made');
+    return skipped(run, 'the token given is not the one that init created');
   if (admin === undefined && (asked !== true || configure === undefined)) {
     skipped(run, 'nobody else has proven that they can administer');
     return kept(
-      'the root token is still alive, since nobody else has proven that they can administer the cluster. Add "admin" to the plan: a function that logs in as an administrator. Then run this again',
+      'the root token is still valid, since nobody else has proven that they can administer the cluster. Add "admin" to the plan: a function that logs in as an administrator. Then run this again',
     );
   }
   const change = { action: 'revoke', kind: 'root-token', name: '', fields: {} } as const;
@@ -51,7 +51,7 @@ async function revoke(run: BootstrapRun, { vault: root, at }: Login): Promise<Ro
   return { rootTokenRevoked: true, nextSteps: proof?.nextSteps ?? [] };
 }
 
-/** Has the administrator log in, and sees what they may do. */
+/** Logs in as the administrator, and checks their permissions and when their access expires. */
 async function proveAdmin(
   run: BootstrapRun,
   root: VaultClient,
@@ -92,7 +92,10 @@ function skipped(run: BootstrapRun, why: string): RootOutcome {
   return kept();
 }
 
-/** Standbys of OpenBao answer reads themselves, and learn of a revocation a moment later. */
+/**
+ * Waits until a node rejects the token. OpenBao standbys serve reads locally, and replicate a revocation with
+ * a short delay.
+ */
 async function untilDead(run: BootstrapRun, node: ClusterNode, root: VaultClient): Promise<void> {
   const dead = root.withReads('any');
   await pollUntil(
@@ -112,7 +115,7 @@ async function untilDead(run: BootstrapRun, node: ClusterNode, root: VaultClient
       timeoutMs: 15_000,
       missing: denied =>
         denied === undefined
-          ? `the root token was revoked, and ${addressOf(node)} does not answer, so it may still accept it`
+          ? `the root token was revoked, and ${addressOf(node)} does not respond, so it may still accept it`
           : `the root token was revoked and still works on ${addressOf(node)}`,
     },
   );

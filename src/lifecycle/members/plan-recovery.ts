@@ -12,11 +12,12 @@ import {
 } from './recovery-plan.ts';
 
 /**
- * Decides what to do with a cluster in trouble, from a survey: the mildest thing that can bring it back. Pure; sends
- * nothing and changes nothing. `renderRunbook` makes a page of it. A node counts as lost only if `lost` names it.
+ * Plans the disaster recovery of a cluster from a survey, and chooses the least invasive action that can
+ * restore service. It sends no requests and changes nothing. A node counts as lost only if `lost` names it.
+ * Use `renderRunbook` to format the plan.
  *
- * @throws {@link InvalidInputError} when `lost` names an unknown or a running node, or when the plan needs a node's id
- *   and neither `survey` nor `earlier` has it.
+ * @throws {@link InvalidInputError} if `lost` names an unknown or a running node, or if the plan needs a
+ *   node's id and neither `survey` nor `earlier` has it.
  *
  * @example
  * ```ts
@@ -25,10 +26,11 @@ import {
  */
 export function planRecovery(survey: ClusterSurvey, options?: RecoveryOptions): RecoveryPlan;
 /**
- * Decides what to do with a cluster in trouble: the mildest thing that can bring it back. Pure; sends nothing and
- * changes nothing. `renderRunbook` makes a page of it.
+ * Plans the disaster recovery of a cluster from your description of its nodes, and chooses the least invasive
+ * action that can restore service. It sends no requests and changes nothing. Use `renderRunbook` to format
+ * the plan.
  *
- * @throws {@link InvalidInputError} when there are no nodes.
+ * @throws {@link InvalidInputError} if there are no nodes.
  */
 export function planRecovery(situation: RecoverySituation): RecoveryPlan;
 export function planRecovery(
@@ -57,7 +59,7 @@ export function planRecovery(
 
 function mildestPlan(situation: RecoverySituation): RecoveryPlan {
   const { nodes, sharesAtHand = true } = situation;
-  // These may never have had a vote; whether they have shows when the others are open.
+  // These nodes may never have been voters. That only becomes clear once the others are unsealed.
   const outside = nodes.filter(({ state }) => state === 'removed' || state === 'uninitialized');
   const voters = nodes.filter(node => node.voter !== false && !outside.includes(node));
   if (nodes.length === 0) throw new InvalidInputError('nodes', 'must name at least one node');
@@ -81,7 +83,7 @@ function mildestPlan(situation: RecoverySituation): RecoveryPlan {
       open,
       `${open.length} of ${voters.length} voters are unsealed and ${quorum} are enough; an election takes up to half a minute`,
       [
-        `wait 30 s and look again; if there is still no leader, read the server log of ${names(open)}: only the log says which of these causes it is`,
+        `wait 30 s and check again; if there is still no leader, read the server log of ${names(open)}: only the log says which of these causes it is`,
         ...causesOfNoLeader(open, outside, nodes),
       ],
     );
@@ -101,7 +103,7 @@ function mildestPlan(situation: RecoverySituation): RecoveryPlan {
     return plan(
       'restart',
       away,
-      `${quorum} of ${voters.length} voters are needed; those that do not answer still have their disks`,
+      `${quorum} of ${voters.length} voters are needed; those that do not respond still have their disks`,
       [
         ...away.map(node => `start ${located(node, `(${node.address})`)}, or fix the network to it`),
         ...[...sealed, ...away].map(node => `unseal ${node.id} with the cluster's key shares`),
@@ -109,7 +111,7 @@ function mildestPlan(situation: RecoverySituation): RecoveryPlan {
     );
   }
   const left = [...open, ...sealed, ...away];
-  // A member without a vote has the data too, and peers.json gives it one.
+  // A non-voter has the data too, and peers.json can make it a voter.
   const voteless = inState('active', 'standby', 'sealed', 'unreachable').filter(
     node => !voters.includes(node),
   );
@@ -171,7 +173,7 @@ function withLeader({ nodes, sharesAtHand = true }: RecoverySituation, leader: T
     return plan(
       'restart',
       away,
-      `${leader.id} leads; ${names(away)} do not answer and still have their disks`,
+      `${leader.id} leads; ${names(away)} do not respond and still have their disks`,
       away.flatMap(node => [`start ${located(node, `(${node.address})`)}`, `unseal ${node.id}`]),
     );
   }
@@ -195,13 +197,16 @@ function withLeader({ nodes, sharesAtHand = true }: RecoverySituation, leader: T
       'replace',
       lost,
       `${leader.id} leads; ${names(lost)} will not come back and still count as voters`,
-      lost.map(node => `put a new node in the place of ${node.id} (replaceNode), or remove it (removeNode)`),
+      lost.map(node => `replace ${node.id} with a new node (replaceNode), or remove it (removeNode)`),
     );
   }
   return plan('nothing', [], `${leader.id} leads and every node is unsealed`, []);
 }
 
-/** A node whose id is not known goes by its address, which is not repeated. */
+/**
+ * Returns a node's id followed by its location. If the id is unknown, it is the address, which is not
+ * repeated.
+ */
 function located({ id, address }: TroubledNode, place: string): string {
   return id === address ? id : `${id} ${place}`;
 }
@@ -213,7 +218,7 @@ function separateClusters(nodes: readonly TroubledNode[], clusterIds: readonly s
     `the nodes belong to ${clusterIds.length} clusters; no step may mix them`,
     [
       ...clusterIds.map(id => `cluster ${id}: ${names(nodes.filter(node => node.clusterId === id))}`),
-      'find out which of them holds the data that counts; take a snapshot of each that is unsealed',
+      'find out which of them holds the authoritative data; take a snapshot of each that is unsealed',
       'stop the nodes of the other, keep their data directories, and plan again with the nodes of one cluster',
     ],
   );

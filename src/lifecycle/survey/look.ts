@@ -5,34 +5,41 @@ import { runAtMost, sleep, waitFor } from '../../core/wait.ts';
 import { RateLimitedError } from '../../http/errors/error-from-response.ts';
 import { type ListResponse, paginate } from '../../http/response/paginate.ts';
 import type { Seen, SeenList, Unseen } from './seen.ts';
-import type { ClusterSurvey } from './survey.ts';
-
-export type Gap = ClusterSurvey['unseen'][number];
+import type { Gap } from './survey.ts';
 
 interface ReadOptions<Value> {
   readonly query?: object;
-  /** Fields without which the answer is not a server's. */
+  /** Fields that the response must have. A response without them did not come from a Vault server. */
   readonly needs?: readonly string[];
-  /** Refusals that are answers: for these statuses, the result is `value`. */
+  /** Error statuses that mean "does not exist". For these, the read succeeds with `value`. */
   readonly absent?: { readonly statuses: readonly number[]; readonly value: Value };
-  /** True if only this node's own answer counts, and not the leader's after a redirect. */
+  /**
+   * True if the node itself must respond, so that a response from the leader after a redirect is not
+   * accepted.
+   */
   readonly local?: boolean;
 }
 
-/** A number of entries that several lists share. */
+/** A limit on the number of entries to read, shared by several lists. */
 export interface RequestBudget {
   readonly limit: number;
   used: number;
 }
 
-/** Requests at a time for one node. A burst of TLS handshakes can cost a leader that is short of CPU its place. */
+/**
+ * The maximum number of concurrent requests to one node. A burst of TLS handshakes can make a leader that is
+ * short of CPU lose its leadership.
+ */
 const lanes = 5;
 
 type Queues = Map<VaultClient, { open: number; readonly waiting: (() => void)[] }>;
 
-/** Reads that share one deadline. A failure is a result. Only what a rate limit refused is sent again. */
+/**
+ * Sends the requests of a survey under one shared deadline. A failed request is returned as `unseen` and
+ * recorded as a gap, instead of being thrown. Only rate-limited requests are retried.
+ */
 export class Look {
-  /** What comes before each path, such as `shop/`. */
+  /** The namespace prefix for every path, such as `shop/`. */
   readonly namespace: string;
   readonly #call: NodeCall;
   readonly #gaps: Gap[];
@@ -49,7 +56,7 @@ export class Look {
     return new Look(this.#call, this.#gaps, namespace, this.#queues);
   }
 
-  /** For a request that may fail without leaving a gap in the survey. */
+  /** Returns a reader whose failed requests are not recorded as gaps in the survey. */
   optional(): Look {
     return new Look(this.#call, [], this.namespace, this.#queues);
   }
@@ -84,7 +91,7 @@ export class Look {
     }
   }
 
-  /** `GET`s a path. `keep` takes what the survey may hold from the answer's `data`. */
+  /** Reads a path with `GET`. `keep` selects the part of the response's `data` that the survey may store. */
   async read<Data, Value>(
     node: VaultClient,
     path: string,
@@ -107,7 +114,7 @@ export class Look {
       return keep(((reply.body as { readonly data?: unknown }).data ?? reply.body) as Data);
     });
     if (!(local && redirected)) return seen;
-    const reason = 'this server answers it only while it is the leader';
+    const reason = 'this server serves this path only while it is the leader';
     return this.#miss(node, path, { code: 'UNSUPPORTED_BY_SERVER', reason });
   }
 
@@ -125,7 +132,10 @@ export class Look {
     });
   }
 
-  /** Lists a path and sees each entry. `null` is an entry that is gone or of no interest. */
+  /**
+   * Lists a path and calls `readEntry` for each key. A `null` value omits an entry that was deleted or is
+   * irrelevant.
+   */
   async each<Value>(
     node: VaultClient,
     path: string,
@@ -151,7 +161,7 @@ export class Look {
     };
     await Promise.all(Array.from({ length: lanes }, lane));
     if (next < names.length) {
-      const reason = `no time for ${names.length - next} of ${names.length} entries; raise timeoutMs`;
+      const reason = `timed out before reading ${names.length - next} of ${names.length} entries; raise timeoutMs`;
       found.push({ path, ...this.#miss(node, path, { code: 'TIMEOUT', reason }) });
     }
     return found.sort((a, b) => (a.path < b.path ? -1 : 1));
@@ -181,15 +191,18 @@ export class Look {
     if (signal.aborted && wasLimited)
       return {
         code: 'RATE_LIMITED',
-        reason: 'a rate limit refused it until the time was up; raise timeoutMs',
+        reason: 'rate-limited until the survey timed out; raise timeoutMs',
       };
-    if (signal.aborted) return { code: 'TIMEOUT', reason: `no answer within ${timeoutMs} ms` };
-    if (!isVaultError(error)) return { code: 'PROTOCOL', reason: 'the answer has an unexpected shape' };
+    if (signal.aborted) return { code: 'TIMEOUT', reason: `no response within ${timeoutMs} ms` };
+    if (!isVaultError(error)) return { code: 'PROTOCOL', reason: 'the response has an unexpected shape' };
     return { code: error.code, reason: error.message.replace(/^[A-Z]+ \/.*?: /, '') };
   }
 }
 
-/** Runs `work` with a {@link Look}. At the deadline its open reads become `TIMEOUT`, and the others are kept. */
+/**
+ * Runs `work` with a {@link Look}. At the deadline, pending reads become `TIMEOUT` gaps, and the results of
+ * completed reads are kept.
+ */
 export async function lookWithin<Result>(
   limitMs: number,
   { signal, gaps }: { readonly signal: AbortSignal | undefined; readonly gaps: Gap[] },

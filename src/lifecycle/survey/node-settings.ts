@@ -1,33 +1,9 @@
 import type { VaultClient } from '../../client.ts';
 import { allFields, type Look } from './look.ts';
-import { notAsked, type Seen, type SeenList } from './seen.ts';
+import { notAsked, type SeenList } from './seen.ts';
 import type { SurveyedNode } from './survey.ts';
-import { type SurveyedConfig, surveyedConfig } from './surveyed-config.ts';
-
-/** The machine of a node. */
-export interface SurveyedHost {
-  readonly swapBytes: number;
-  /** Its file systems, without images that are always full. */
-  readonly disks: readonly {
-    readonly path: string;
-    readonly usedBytes: number;
-    readonly freeBytes: number;
-  }[];
-}
-
-/** What can differ from node to node. */
-export interface NodeSettings {
-  readonly config: Seen<SurveyedConfig>;
-  /** Whether dev mode has turned on `sys/raw`. The configuration does not show that. */
-  readonly devRawStorage: Seen<boolean>;
-  readonly host: Seen<SurveyedHost>;
-  /** The levels that its loggers have now. */
-  readonly logLevels: Seen<readonly string[]>;
-  /** For each way to make key shares or a root token: whether an attempt is in progress. */
-  readonly ceremonies: SeenList<boolean>;
-  /** For each endpoint that should need a token: whether it answers without one. */
-  readonly withoutToken: SeenList<boolean>;
-}
+import { surveyedConfig } from './surveyed-config.ts';
+import type { NodeSettings, SurveyedHost } from './types/node.ts';
 
 interface HostInfo {
   readonly memory: { readonly swaptotal?: number; readonly swapTotal?: number };
@@ -53,7 +29,7 @@ export function nodeSettings(vault: VaultClient, node: SurveyedNode, look: Look)
   };
   const isPublic = async (path: string): Promise<SeenList<boolean>[number]> => {
     const anonymous = vault.withToken(undefined);
-    // A standby of OpenBao refuses with 400, because it cannot pass the request on.
+    // An OpenBao standby responds with 400, because it cannot forward the request.
     const accept = (status: number): boolean => [400, 401, 403, 404, 405].includes(status);
     const seen = await look.see(anonymous, path, async call => {
       const reply = await anonymous.send({ ...call, route: `GET /${path}`, accept, expect: 'stream' });
@@ -69,11 +45,11 @@ export function nodeSettings(vault: VaultClient, node: SurveyedNode, look: Look)
     return found;
   };
   const local = { local: true };
-  // It would pass the request on, and the answer would be the leader's.
+  // A Vault standby forwards these requests, so the response would describe the leader.
   const forwards = node.product === 'vault' && node.state === 'standby';
   return allFields<NodeSettings>({
     config: look.read(vault, 'sys/config/state/sanitized', surveyedConfig, local),
-    // Other servers are not asked: sys/raw in an audit log raises alarms.
+    // Only in-memory (dev) servers are probed, because a request to sys/raw in an audit log triggers alerts.
     devRawStorage: node.seal.value?.storage_type?.startsWith('inmem')
       ? look.read(vault, 'sys/raw/any', (): boolean => true, {
           query: { help: 1 },
@@ -82,7 +58,7 @@ export function nodeSettings(vault: VaultClient, node: SurveyedNode, look: Look)
       : { value: false },
     host: look.read(vault, 'sys/host-info', surveyedHost, local),
     logLevels: forwards
-      ? notAsked('sys/loggers: this server answers it only while it is the leader')
+      ? notAsked('sys/loggers: this server serves this path only while it is the leader')
       : look.read(
           vault,
           'sys/loggers',

@@ -1,8 +1,7 @@
-import type { Gap } from './look.ts';
 import { bare } from './match-members.ts';
 import { notAsked, olderSurvey, type Seen, type SeenList } from './seen.ts';
-import type { ClusterSurvey, SurveyedNode } from './survey.ts';
-import type { NamespaceSettings } from './survey-namespace.ts';
+import type { ClusterSurvey, Gap, SurveyedNode } from './survey.ts';
+import type { NamespaceSettings } from './types/settings.ts';
 
 type Roster = Pick<ClusterSurvey, 'nodes' | 'storage' | 'members' | 'haNodes'>;
 
@@ -29,11 +28,11 @@ export function unaskedMembers({ nodes, storage, members, haNodes }: Roster): Se
 }
 
 function unasked(node: string): Gap {
-  const reason = `the member ${node} matches no node that answered; it is down, or its api_addr is not in "nodes"`;
+  const reason = `the member ${node} matches no node that responded; it is down, or its api_addr is not in "nodes"`;
   return { node, path: 'sys/health', code: 'NOT_ASKED', reason };
 }
 
-/** Every namespace, with the root first. Its path is empty. */
+/** Returns every namespace. The root namespace comes first, and has an empty path. */
 export function namespacesOf({ settings, nodes }: ClusterSurvey): SeenList<NamespaceSettings> {
   const root = { path: '', ...settings };
   if (settings.unseen !== undefined) return [root];
@@ -41,7 +40,7 @@ export function namespacesOf({ settings, nodes }: ClusterSurvey): SeenList<Names
   return [root, ...(settings.value.namespaces ?? unlisted)];
 }
 
-/** Vault's Community edition has none. The version of an Enterprise server has `+ent` in it. */
+/** Vault Community Edition has no namespaces. The version of an Enterprise server contains `+ent`. */
 export function lacksNamespaces({ product, version }: SurveyedNode): boolean {
   return product === 'vault' && version !== undefined && !version.includes('+');
 }

@@ -7,13 +7,15 @@ import { openSession } from '../../session/open-session.ts';
 import type { Session } from '../../session/session.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
 
-/** Whoever may write policies can get every other right. */
+/** A token that may write policies can grant itself every other permission. */
 const anyPolicy = 'sys/policies/acl/any';
 
 /**
- * Logs in as an administrator: with `admin`, or again with the caller's session. A plain token can only be looked up.
+ * Verifies that an administrator can log in, with `admin` or by logging the caller's session in again. A
+ * plain token can only be looked up.
  *
- * @param rootNeedsToken - The upgrade takes away the last resort, a root token from the key shares alone.
+ * @param rootNeedsToken - Whether the upgrade removes the last resort, which is to generate a root token from
+ *   the key shares alone.
  */
 export async function checkAdmin(run: UpgradeRun, rootNeedsToken: boolean): Promise<void> {
   const { vault, plan, call } = run;
@@ -47,7 +49,7 @@ async function checkToken(run: UpgradeRun, admin: VaultClient, rootNeedsToken: b
   if (rootNeedsToken && !fromLogin && !isKeptForGood) {
     throw new InvalidInputError(
       'admin',
-      `must be the login of an administrator: in ${run.plan.to} the key shares alone no longer make a root token, so nobody may get in once this token is gone. If you keep a root token that never expires, pass tokenMethod(token)`,
+      `must be the login of an administrator: in ${run.plan.to} the key shares alone can no longer generate a root token, so you could lose all access once this token expires or is revoked. If you keep a root token that never expires, pass tokenMethod(token)`,
     );
   }
   if (!fromLogin || sessionOf(admin) === undefined)

@@ -1,7 +1,7 @@
 import { VaultError } from '../../core/errors.ts';
 import { type BucketObjects, rightTo } from './bucket-objects.ts';
 
-/** Streams an object. After a broken connection it goes on at the next byte. */
+/** Streams an object. If the connection breaks, it resumes at the next byte with a range request. */
 export async function* readObject(
   objects: BucketObjects,
   name: string,
@@ -29,7 +29,7 @@ export async function* readObject(
     if (bytes > 0 && !continues) {
       await body.cancel();
       const problem =
-        'the download broke, and the server did not send the rest of the same object; read it again';
+        'the download was interrupted, and the server did not send the rest of the same object; read it again';
       throw new VaultError('NETWORK', `${client.placeOf(name)}: ${problem}`, { retryable: true });
     }
     etag = response.header('etag');

@@ -10,20 +10,20 @@ import {
 import { decodeSlowly, fastBits, type HuffmanCode, huffmanCode, needMoreBits } from './huffman.ts';
 import { longestMatch, SlidingWindow } from './sliding-window.ts';
 
-/** A reader of raw deflate data (RFC 1951) that is fed piece by piece. */
+/** A streaming decoder for raw deflate data (RFC 1951). */
 export interface Inflate {
   /** True once the last block has ended. */
   readonly done: boolean;
-  /** True once a byte came out of a block that is not a stored one. */
+  /** True once a block other than a stored block has produced output. */
   readonly compressed: boolean;
   /**
-   * Takes in `bytes` and gives how many of them belong to the data: all of them, until it is done. Throws
-   * {@link InflateError} where the data breaks the format.
+   * Consumes `bytes` and returns how many of them belong to the deflate data, which is all of them until the
+   * last block ends. Throws {@link InflateError} if the data is malformed.
    */
   push(bytes: Uint8Array): number;
 }
 
-/** What is wrong with deflate data, in `message`. */
+/** The deflate data is malformed. `message` says how. */
 export class InflateError extends Error {}
 
 const reachesTooFar = 'a match reaches back before the beginning';
@@ -31,7 +31,7 @@ const reachesTooFar = 'a match reaches back before the beginning';
 /** A match takes up to 48 bits, and the bits after it are read four bytes at a time. */
 const bulkMarginBytes = 12;
 
-/** What is read next. Each step needs at most 16 bits, so it can wait for them between two pieces. */
+/** The decoder's states. Each needs at most 16 bits, so it can be suspended between two chunks. */
 const Step = {
   blockHeader: 0,
   storedLength: 1,
@@ -49,11 +49,12 @@ const Step = {
 type Step = (typeof Step)[keyof typeof Step];
 
 /**
- * Unpacks raw deflate data as it arrives. `emit` gets every byte once and in order, in runs it must not keep.
+ * Decompresses raw deflate data as it arrives. `emit` receives every byte once and in order, in buffers that
+ * it must not retain.
  *
- * Written out here because `DecompressionStream` says neither where data ended nor what followed it, and a
- * snapshot has to be told from one with something after it. Stricter than the format in one point: the bits
- * that pad a stored block have to be zero, as every encoder writes them.
+ * `DecompressionStream` cannot be used, because it reports neither where the data ended nor what followed it,
+ * and a snapshot with trailing bytes must be detected. This decoder is stricter than the format in one
+ * respect: the padding bits of a stored block must be zero, as every encoder writes them.
  */
 export function inflateRaw(emit: (bytes: Uint8Array) => void): Inflate {
   const window = new SlidingWindow(emit);
@@ -82,12 +83,13 @@ export function inflateRaw(emit: (bytes: Uint8Array) => void): Inflate {
   }
 
   /**
-   * Decodes symbols while there is plenty of input and room, so that no step can run dry. Returns the place in `bytes`.
-   * It reads at a bit position: refilling a bit buffer is a branch that the processor cannot predict.
+   * The fast path: decodes symbols while there is enough input and output space that no step needs a bounds
+   * check. Returns the new offset in `bytes`. It reads at a bit position, because refilling a bit buffer is a
+   * branch that the processor cannot predict.
    */
   function symbolsInBulk(bytes: Uint8Array, start: number): number {
     const first = start - ((bits + 7) >> 3);
-    // The bits that are held may be of the previous piece.
+    // The buffered bits may come from the previous chunk, which cannot be read again.
     if (first < 0 || bytes.length - first < bulkMarginBytes) return start;
     const input = new DataView(bytes.buffer, bytes.byteOffset + first, bytes.length - first);
     const lastByte = input.byteLength - bulkMarginBytes;
@@ -118,14 +120,14 @@ export function inflateRaw(emit: (bytes: Uint8Array) => void): Inflate {
         endOfBlock();
         break;
       }
-      if (symbol > 285) throw new InflateError('a length that does not exist');
+      if (symbol > 285) throw new InflateError('invalid length code');
       let extra = lengthExtra[symbol - 257] as number;
       const length = (lengthBase[symbol - 257] as number) + (next & ((1 << extra) - 1));
       position += extra;
       next = bitsAt(input, position);
       entry = (distanceTable[next & mask] as number) || longCode(distances, next);
       position += entry & 15;
-      if (entry >> 4 > 29) throw new InflateError('a distance that does not exist');
+      if (entry >> 4 > 29) throw new InflateError('invalid distance code');
       extra = distanceExtra[entry >> 4] as number;
       const distance = (distanceBase[entry >> 4] as number) + (bitsAt(input, position) & ((1 << extra) - 1));
       position += extra;
@@ -148,7 +150,7 @@ export function inflateRaw(emit: (bytes: Uint8Array) => void): Inflate {
   function read(bytes: Uint8Array): number {
     let at = 0;
 
-    /** True when at least `count` bits are held. */
+    /** Fills the bit buffer to at least `count` bits. Returns false if the input runs out first. */
     function need(count: number): boolean {
       while (bits < count) {
         if (at >= bytes.length) return false;
@@ -165,19 +167,24 @@ export function inflateRaw(emit: (bytes: Uint8Array) => void): Inflate {
       return value;
     }
 
-    /** The next code as `symbol << 4 | length`, not taken yet; -1 when the bytes ran out. */
+    /**
+     * Returns the next code as `symbol << 4 | length` without consuming it, or -1 if the input has run out.
+     */
     function code(of: HuffmanCode): number {
       for (;;) {
         const entry = of.fast[hold & ((1 << fastBits) - 1)] as number;
         if (entry !== 0 && (entry & 15) <= bits) return entry;
         const slow = decodeSlowly(of, hold, bits);
         if (slow >= 0) return slow;
-        if (slow !== needMoreBits) throw new InflateError('a code that does not exist');
+        if (slow !== needMoreBits) throw new InflateError('invalid Huffman code');
         if (!need(bits + 1)) return -1;
       }
     }
 
-    /** Gives back the whole bytes held, which are always the last ones taken from this piece. */
+    /**
+     * Skips the padding bits, and returns the buffered whole bytes to the input. They are always the last
+     * ones read from this chunk.
+     */
     function toByteBoundary(): void {
       if (take(bits & 7) !== 0) throw new InflateError('padding bits that are not zero');
       at -= bits >> 3;
@@ -190,7 +197,7 @@ export function inflateRaw(emit: (bytes: Uint8Array) => void): Inflate {
           if (!need(3)) return at;
           lastBlock = take(1) === 1;
           const kind = take(2);
-          if (kind === 3) throw new InflateError('a block of a kind that does not exist');
+          if (kind === 3) throw new InflateError('invalid block type');
           if (kind === 0) {
             toByteBoundary();
             step = Step.storedLength;
@@ -263,7 +270,7 @@ export function inflateRaw(emit: (bytes: Uint8Array) => void): Inflate {
             lengths.fill(value, lengthsRead, lengthsRead + repeat);
             lengthsRead += repeat;
           }
-          if (lengths[256] === 0) throw new InflateError('a block that cannot end');
+          if (lengths[256] === 0) throw new InflateError('missing end-of-block code');
           literals = made(huffmanCode(lengths.subarray(0, literalCount), true));
           distances = made(huffmanCode(lengths.subarray(literalCount), true));
           step = Step.symbol;
@@ -284,7 +291,7 @@ export function inflateRaw(emit: (bytes: Uint8Array) => void): Inflate {
           compressed = true;
           if (symbol < 256) window.bytes[window.place++] = symbol;
           else {
-            if (symbol > 285) throw new InflateError('a length that does not exist');
+            if (symbol > 285) throw new InflateError('invalid length code');
             matchLength = symbol;
             step = Step.lengthBits;
           }
@@ -302,7 +309,7 @@ export function inflateRaw(emit: (bytes: Uint8Array) => void): Inflate {
           if (entry < 0) return at;
           take(entry & 15);
           distanceSymbol = entry >>> 4;
-          if (distanceSymbol > 29) throw new InflateError('a distance that does not exist');
+          if (distanceSymbol > 29) throw new InflateError('invalid distance code');
           step = Step.distanceBits;
           break;
         }
@@ -334,7 +341,7 @@ export function inflateRaw(emit: (bytes: Uint8Array) => void): Inflate {
 }
 
 function made(code: HuffmanCode | undefined): HuffmanCode {
-  if (code === undefined) throw new InflateError('code lengths that make no code');
+  if (code === undefined) throw new InflateError('invalid code lengths');
   return code;
 }
 
@@ -346,6 +353,6 @@ function bitsAt(input: DataView, position: number): number {
 /** Decodes a code that is not in the fast table, from at least 15 bits. */
 function longCode(code: HuffmanCode, next: number): number {
   const entry = decodeSlowly(code, next, 15);
-  if (entry < 0) throw new InflateError('a code that does not exist');
+  if (entry < 0) throw new InflateError('invalid Huffman code');
   return entry;
 }

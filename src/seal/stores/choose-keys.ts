@@ -10,7 +10,7 @@ export interface Found {
   readonly keys: ClusterKeys;
 }
 
-/** The keys that all, or else enough, stores agree on. */
+/** Returns the keys on which all stores agree, or at least `atLeast` of them, and the stores that differ. */
 export function chooseKeys(
   found: readonly Found[],
   atLeast: number,
@@ -31,7 +31,7 @@ export function chooseKeys(
     throw new VaultError(
       'SHARES_INCONSISTENT',
       `keyStores: the stores hold different keys. Compared with ${first.store}: ${listProblems(others)}. ` +
-        'Find out which set opens the cluster, and move the others away',
+        'Find out which set unseals the cluster, and move the others away',
     );
   }
   const token = best.find(({ keys }) => keys.root_token !== undefined)?.keys.root_token;

@@ -11,9 +11,8 @@ import { never } from '../../renewal/state.ts';
 import { noTie, TokenFollower, type TokenTie } from '../../renewal/token-follower.ts';
 import { DueQueue } from './due-queue.ts';
 import type { LeaseClient, LeaseEvent, LeaseHolder, LeaseIssue } from './lease.ts';
-import type { LeaseFailure, LeaseHost } from './lease-host.ts';
+import type { HostedLease, LeaseFailure, LeaseHost } from './lease-host.ts';
 import { revokeLease } from './lease-requests.ts';
-import type { LiveLease } from './live-lease.ts';
 
 export interface LeaseKeeperOptions {
   readonly concurrency: number;
@@ -27,20 +26,20 @@ export class LeaseKeeper implements LeaseHost {
   readonly vault: LeaseClient;
   readonly config: RenewalConfig;
   readonly revokeAfterMs: number;
-  readonly leases: Set<LiveLease<unknown>> = new Set();
+  readonly leases: Set<HostedLease> = new Set();
   readonly feed: EventFeed<LeaseEvent> = new EventFeed();
   readonly #clock: Clock;
   readonly #holder: LeaseHolder | undefined;
   readonly #followers = new Map<LeaseHolder, TokenFollower>();
   readonly #time: ElapsedTime;
   readonly #concurrency: number;
-  readonly #due = new DueQueue<LiveLease<unknown>>();
+  readonly #due = new DueQueue<HostedLease>();
   readonly #waiting: (() => Promise<void>)[] = [];
   readonly #stops: (() => void)[] = [];
-  /** Aborts the revocations of a set that closes. */
+  /** Aborts the revocations while the set is closing. */
   readonly #giveUp = new AbortController();
   #removeCleanup: (() => void) | undefined;
-  /** The token for revocations, once the session has closed and left it valid. */
+  /** The token for revocations, if the session has closed without revoking it. */
   #lastToken: string | undefined;
   #running = 0;
   #catchingUp = false;
@@ -63,10 +62,11 @@ export class LeaseKeeper implements LeaseHost {
       baseDelayMs: 1000,
       maxDelayMs: 60_000,
       maxDelayWantedMs: 1000,
-      // Short, because a denied issue is no lockout: it works again as soon as the policy allows it.
+      // These delays are short, because denied credentials cause no lockout. The request works again as soon
+      // as the policy allows it.
       deniedMinMs: 1000,
       deniedMaxMs: 60_000,
-      // Long, because with many leases a request may have to wait for its turn.
+      // The timeout is long, because with many leases a request may have to wait in the queue.
       operationMs: 60_000,
     };
     if (this.#holder !== undefined) {
@@ -97,7 +97,8 @@ export class LeaseKeeper implements LeaseHost {
     for (const stop of this.#stops) stop();
     this.#cancelTimer?.();
     const leases = [...this.leases];
-    // Requests that still wait for their turn now only revoke leases that were replaced.
+    // Once the leases are stopped, queued renewals do nothing. Only the revocations of replaced leases still
+    // run.
     for (const lease of leases) lease.stop();
     if (options.revoke !== false) await this.#revokeAll([...leases]);
     for (const lease of leases) lease.release();
@@ -106,8 +107,11 @@ export class LeaseKeeper implements LeaseHost {
     this.feed.close();
   }
 
-  /** Gives up when no lease could be revoked for a while: the server is unreachable, and the leases expire by themselves. */
-  async #revokeAll(queue: LiveLease<unknown>[]): Promise<void> {
+  /**
+   * Revokes the leases, and gives up if none could be revoked for a while. The server is then unreachable,
+   * and the leases expire by themselves.
+   */
+  async #revokeAll(queue: HostedLease[]): Promise<void> {
     const silence = this.#giveUp;
     const wait = (): (() => void) => this.#clock.schedule(longestSilenceMs, () => silence.abort());
     let cancel = wait();
@@ -134,7 +138,7 @@ export class LeaseKeeper implements LeaseHost {
     if (this.#catchingUp || this.#closed) return;
     this.#catchingUp = true;
     try {
-      // Sessions first: if a token has expired, so have its leases.
+      // Sessions are checked first, because the leases of an expired token have expired too.
       for (const follower of this.#followers.values()) follower.check();
       const nowMs = this.nowMs();
       for (let lease = this.#due.take(nowMs); lease !== undefined; lease = this.#due.take(nowMs))
@@ -150,13 +154,13 @@ export class LeaseKeeper implements LeaseHost {
     return session === undefined ? noTie : (this.#followers.get(session) ?? this.#follow(session)).tie();
   }
 
-  plan(lease: LiveLease<unknown>, wakeMs: number): void {
+  plan(lease: HostedLease, wakeMs: number): void {
     if (this.#closed) return;
     this.#due.set(lease, wakeMs);
     this.#arm();
   }
 
-  remove(lease: LiveLease<unknown>): void {
+  remove(lease: HostedLease): void {
     this.leases.delete(lease);
     this.#due.delete(lease);
     this.#arm();
@@ -210,7 +214,7 @@ export class LeaseKeeper implements LeaseHost {
     const follower = new TokenFollower(session, this.#clock, ({ type, byMs = 0 }) => {
       if (type === 'clock-jumped') {
         if (session === this.#holder) this.#time.report(byMs);
-        queueMicrotask(() => this.catchUp()); // when the session has dealt with it
+        queueMicrotask(() => this.catchUp()); // The session must handle the jump first.
       } else if (tokenChanges.includes(type)) {
         for (const lease of [...this.leases]) lease.followToken();
       }
@@ -224,5 +228,5 @@ export class LeaseKeeper implements LeaseHost {
 const tokenChanges = ['login', 'token-lost', 'token-expired', 'closed'];
 const longestSilenceMs = 10_000;
 
-/** Timers stand still while a machine sleeps, so the wall clock is read at least this often. */
+/** Timers stop while a machine is suspended, so the wall clock is read at least this often. */
 const longestSleepMs = 60_000;

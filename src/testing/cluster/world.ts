@@ -7,43 +7,53 @@ import type { Random } from '../controls/seeded-random.ts';
 import type { Engine } from '../endpoint/engine.ts';
 import type { AuditLine } from '../server/audit-broker.ts';
 import type { EngineCatalog } from '../server/engine-catalog.ts';
-import type { Facts } from '../wire/flavor.ts';
-import type { FakeNode } from './fake-node.ts';
+import type { ServerCore } from '../server/server-core.ts';
+import type { Facts, FakeFlavor } from '../wire/flavor.ts';
+import type { NodeState } from './node-state.ts';
 import type { RaftGroup } from './raft-group.ts';
 
-/** How long things take on the fake's clock, in milliseconds. The defaults were measured on real servers. */
+/**
+ * The durations of cluster operations on the fake's clock, in milliseconds. The defaults were measured on
+ * real servers.
+ */
 export interface Timing {
-  /** From unsealing a lone node until it is active. */
+  /** The time from unsealing a single node until it is active. */
   readonly activationMs: number;
-  /** How long a follower waits for its leader before it misses it. */
+  /** The heartbeat timeout, after which a follower considers its leader lost. */
   readonly heartbeatMs: number;
-  /** The longest time from then until the election. */
+  /** The maximum time from the heartbeat timeout until the election. */
   readonly electionMs: number;
-  /** How long a leader without a quorum still serves. */
+  /** How long a leader keeps serving requests after it loses its quorum. */
   readonly leaseMs: number;
-  /** From a step-down until there is a new active node. */
+  /** The time from a step-down until a new node is active. */
   readonly stepDownMs: number;
   /** How long a node that stepped down does not stand for election. */
   readonly sitOutMs: number;
-  /** From the last share of a joining node until `sealed: false`. */
+  /** The time from submitting the last key share to a joining node until it reports `sealed: false`. */
   readonly joinUnsealMs: number;
-  /** From joining until a node's first report. */
+  /** The time from joining until a node's first heartbeat to the active node. */
   readonly firstReportMs: number;
-  /** The shortest time until a follower reports to a new active node, … */
+  /** The minimum time until a follower sends its first heartbeat to a new active node. */
   readonly reportMs: number;
-  /** … and how much longer it may take. */
+  /** The maximum random delay that is added to `reportMs`. */
   readonly reportSpreadMs: number;
   /** How often autopilot checks whether to promote or remove servers. */
   readonly autopilotMs: number;
-  /** From the 204 of a restore until it is applied. The node does not answer in between. */
+  /**
+   * The time from the 204 response to a restore until the restore is applied. The node does not respond in
+   * between.
+   */
   readonly restoreMs: number;
-  /** How long a standby of OpenBao lacks the newest write, unless another follows. 0: it has every write at once. */
+  /**
+   * How long an OpenBao standby lags behind the latest write, unless another write follows. With 0, it
+   * applies every write immediately.
+   */
   readonly standbyLagMs: number;
-  /** How long it takes a removed node to notice (Vault). */
+  /** How long a removed node takes to notice its removal. Vault only. */
   readonly removalMs: number;
-  /** How long until a standby without contact is unhealthy (Vault). */
+  /** How long a standby can be out of contact before it reports itself as unhealthy. Vault only. */
   readonly unhealthyMs: number;
-  /** How often a background join is repeated. */
+  /** The interval between the retries of a background join. */
   readonly joinRetryMs: number;
 }
 
@@ -80,16 +90,22 @@ export interface DeclaredAudit {
 
 /** Diagnostic endpoints that the configuration enables. Dev mode enables all of them. */
 export interface Diagnostics {
-  /** `prometheus_retention_time` in the telemetry stanza: metrics are also available in Prometheus' format. */
+  /**
+   * Serves metrics in the Prometheus format too, as `prometheus_retention_time` in the telemetry stanza does.
+   */
   readonly prometheus: boolean;
-  /** `unauthenticated_metrics_access`: metrics need no token. */
+  /** Serves metrics without a token, as `unauthenticated_metrics_access` does. */
   readonly openMetrics: boolean;
-  /** `introspection_endpoint` */
+  /** Sets `introspection_endpoint`. */
   readonly introspection: boolean;
-  /** `raw_storage_endpoint`. The fake does not support `sys/raw`, and says so. */
+  /**
+   * Sets `raw_storage_endpoint`. The fake does not implement `sys/raw`, and reports requests to it as
+   * unsupported.
+   */
   readonly rawStorage: boolean;
 }
 
+/** A line of an audit log, with the ID of the node that wrote it. */
 export interface AuditedLine extends AuditLine {
   readonly node: string;
 }
@@ -133,7 +149,55 @@ export interface World {
   buggifies(site: BuggifySite): boolean;
 }
 
-/** Something that happened to the cluster, as `trace()` lists it. */
+/** One server process with its data directory: what it holds in memory, and which nodes it reaches. */
+export interface FakeNode {
+  readonly id: string;
+  /** Its `api_addr`, which changes when it listens on a port. */
+  url: string;
+  /** The `host:port` of the cluster port. */
+  readonly clusterAddress: string;
+  readonly world: World;
+  state: NodeState;
+  /** The behaviour of the version that it runs. */
+  readonly facts: Facts;
+  readonly group: RaftGroup | undefined;
+  /** The server with its cluster's storage. */
+  readonly core: ServerCore;
+  /** The server with the data that this node has applied so far. A standby can only read it. */
+  readonly copy: ServerCore;
+  /** The paths of the audit devices that are enabled, or declared in its configuration. */
+  readonly auditDevices: readonly string[];
+  readonly initialized: boolean;
+  /** Whether it is initialized and unsealed. */
+  readonly isOpen: boolean;
+  readonly isActive: boolean;
+  /** Whether its configuration has an auto-unseal. */
+  readonly unsealsItself: boolean;
+  readonly running: boolean;
+  /** Whether requests have to be counted, because a quota or a fault limits their rate. */
+  readonly hasRateLimits: boolean;
+  reaches(other: FakeNode): boolean;
+  isConnectedTo(other: FakeNode): boolean;
+  isCloggedWith(other: FakeNode): boolean;
+  /** Returns the active node, if this node knows it and can reach it. */
+  reachableActive(): FakeNode | undefined;
+  /** Becomes active without waiting for an election. It is for servers that are created unsealed. */
+  becomeActiveNow(): void;
+  /** Applies its configuration. Called when it has become the active node. */
+  activated(): void;
+  sealNow(atMs?: number): void;
+  kill(): void;
+  pause(): void;
+  resume(): void;
+  /** Drops its caches. Called when its storage was replaced. */
+  forget(): void;
+  /** Starts the process again on the same data. It exits at once if its configuration lacks the seal of the data. */
+  restart(seals?: NodeState['configured'], flavor?: FakeFlavor): void;
+  /** Deletes the data directory and starts the process again, uninitialized. */
+  wipe(): void;
+}
+
+/** A cluster event, as returned by `trace()`. */
 export interface WorldEvent {
   readonly atMs: number;
   readonly kind:

@@ -3,7 +3,7 @@ import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import { type TlsOptions, Server as TlsServer } from 'node:tls';
 import { InvalidInputError } from '../../core/errors.ts';
-import type { FakeNode } from '../cluster/fake-node.ts';
+import type { FakeNode } from '../cluster/world.ts';
 import type { Harness } from '../front/harness.ts';
 import type { Connection } from '../http1/index.ts';
 import { serveHttp } from './serve-http.ts';
@@ -185,7 +185,7 @@ function timeoutText({ localAddress, localPort, remoteAddress, remotePort }: Soc
 function listenError(error: NodeJS.ErrnoException, { host, port }: Place): InvalidInputError {
   const problem =
     error.code === 'EADDRINUSE'
-      ? `${port} is in use on ${host}; take another, or leave it out for a free one`
+      ? `${port} is in use on ${host}; choose another port, or omit it to get a free one`
       : `${host}:${port} cannot be listened on (${error.code ?? 'error'})`;
   return new InvalidInputError('port', problem, { cause: error });
 }

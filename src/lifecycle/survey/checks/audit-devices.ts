@@ -121,17 +121,19 @@ export const auditChecks: readonly Check[] = [
     id: 'AUD-8',
     needs: 'the cluster',
     severity: 'critical',
-    title: 'The leader answers audited requests',
+    title: 'The leader serves audited requests',
     advice:
       "An audit device or the storage probably hangs or is full. Read the leader's log, and check its disks.",
     run(it) {
       const { auditDevices, members, autopilot, unseen } = it.survey;
       const { leader } = it;
-      // sys/leader is not audited, and is asked at the same time: if it fails too, the node or the network is slow.
+      // sys/leader is not audited, and is requested at the same time. If it fails too, the node or the
+      // network is slow, and the audit devices are not to blame.
       const answers =
         leader && !unseen.some(({ node, path }) => node === leader.address && path === 'sys/leader');
       const { code, reason } = auditDevices.unseen ?? {};
-      // A request without a token is audited too. If it is refused in time, it is the client's login that hangs.
+      // Unauthenticated requests are audited too. If one was denied in time, auditing works, and the timeout
+      // came from the client's own login.
       const probe = leader?.settings.value?.withoutToken.find(({ path }) => path === 'sys/metrics');
       const isLogin = code === 'TIMEOUT' && probe?.value === false;
       if (
@@ -141,7 +143,7 @@ export const auditChecks: readonly Check[] = [
         !autopilot.value &&
         (code === 'TIMEOUT' || code === 'SERVER_ERROR')
       )
-        it.fail(`${leader.address} tells its status, but fails requests that are audited: ${reason}`);
+        it.fail(`${leader.address} reports its status, but audited requests fail: ${reason}`);
       else it.see(auditDevices);
     },
   },

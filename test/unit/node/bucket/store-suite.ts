@@ -64,8 +64,8 @@ export function describeStore(title: string, emptyPlace: () => Promise<string | 
     it.each(sizes)('does not let a %s write replace one that finished first', async (_, bytes) => {
       const slower = await begin(store, 'a', bytes);
       await put(newStore(), 'a', Buffer.from('first'));
-      await expect(finish(slower)).rejects.toThrow('there already');
-      await expect(store.put('a').open()).rejects.toThrow('there already');
+      await expect(finish(slower)).rejects.toThrow('already exists');
+      await expect(store.put('a').open()).rejects.toThrow('already exists');
       expect(await holds(store, 'a', Buffer.from('first'))).toBe(true);
       expect(await unfinished()).toEqual([]);
     });
@@ -86,9 +86,9 @@ export function describeStore(title: string, emptyPlace: () => Promise<string | 
 
     it('refuses names that lead elsewhere', async () => {
       for (const name of ['', '../a', 'a/b', '.a']) {
-        expect(() => store.put(name)).toThrow('no name of a backup');
-        await expect(store.delete(name)).rejects.toThrow('no name of a backup');
-        await expect(bytesOf(store.read(name))).rejects.toThrow('no name of a backup');
+        expect(() => store.put(name)).toThrow('not a valid backup name');
+        await expect(store.delete(name)).rejects.toThrow('not a valid backup name');
+        await expect(bytesOf(store.read(name))).rejects.toThrow('not a valid backup name');
       }
     });
 
