@@ -44,7 +44,7 @@ export const replacements: readonly {
   {
     file: 'contract/open-snapshot.contract.ts',
     from: /import \{ accessOf [^\n]*(.*?)await accessOf\(.*?\.text;\s+\}\);/s,
-    to: `$1(await (await open()).secrets(mount).get('n')).data;`,
+    to: `$1String(Object.entries((await (await open()).secrets(mount).get('n')).data));`,
     reason: 'It reads the stored text through internal functions, so the parsed data is compared instead.',
   },
   {
@@ -64,7 +64,8 @@ export const replacements: readonly {
 /** Assertions on wording that name none of its fields, because a helper or a variable holds the text. */
 export const indirectWording: Readonly<Record<string, RegExp>> = {
   'bootstrap-plan.contract.ts': /stepsOf\(/,
-  'generations.contract.ts': /bootstrap\(|bootstrapCluster\(/,
+  'generations.contract.ts': /bootstrap\(|needsRaft/,
+  'init-unseal.contract.ts': /refused \?\?/,
   'pki.contract.ts': /\((?:warnings|outcome)\)/,
   'procedures.contract.ts': /refused\(|\(weak\)/,
   'rekey.contract.ts': /refused\(/,
