@@ -41,8 +41,8 @@ test(`the contract tests of ${lastRelease} pass, except for the corrected result
     failure.includes(`/${test}: `) && failure.includes(failsWith);
   const broken = failures.filter(failure => !corrections.some(entry => explains(entry, failure)));
   const obsolete = corrections.filter(entry => !failures.some(failure => explains(entry, failure)));
-  expect(broken, output.slice(output.indexOf('⎯ Failed'))).toEqual([]);
-  expect(obsolete, 'corrections whose tests do not fail').toEqual([]);
+  expect.soft(broken, output.slice(output.indexOf('⎯ Failed'))).toEqual([]);
+  expect.soft(obsolete, 'corrections whose tests do not fail').toEqual([]);
   expect(passed).toBeGreaterThan(600);
 });
 
