@@ -5,15 +5,16 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import ts from 'typescript';
 import { expect, onTestFinished, test } from 'vitest';
-import type { Totals } from '../../support/summary-reporter.ts';
+import { notRun } from '../../support/needs-program.ts';
 import { type Files, lastRelease, readKept, root, writeFiles } from '../releases.ts';
 import { corrections, indirectWording, replacements } from './corrections.ts';
+import type { Results } from './results-reporter.ts';
 import { wordingFields } from './wording.ts';
 
 const config = {
   include: ['test/contract/*.contract.ts'],
   setupFiles: [join(root, 'test/support/property-seed.ts'), 'test/contract/setup.ts'],
-  reporters: ['default', join(root, 'test/support/summary-reporter.ts')],
+  reporters: ['default', join(import.meta.dirname, 'results-reporter.ts')],
   provide: { target: 'fake-openbao-2.7', entry: 'leader' },
   isolate: false,
   maxWorkers: 2,
@@ -21,29 +22,35 @@ const config = {
   hookTimeout: 120_000,
 };
 
-test(`the contract tests of ${lastRelease} pass, except for the corrected results`, async ({ signal }) => {
+test(`the contract tests of ${lastRelease} pass, except for the corrected results`, async ({
+  signal,
+  skip,
+}) => {
   const project = mkdtempSync(join(tmpdir(), 'last-release-'));
   onTestFinished(() => rmSync(project, { recursive: true }));
   install(project);
 
-  const totals = join(project, 'totals.json');
-  const env = { ...process.env, NO_COLOR: '1', VAULT_LIFECYCLE_TOTALS: totals };
+  const results = join(project, 'results.json');
+  const env = { ...process.env, NO_COLOR: '1' };
   const output = await new Promise<string>(resolve => {
     const options = { cwd: project, env, signal, maxBuffer: 2 ** 28 };
     execFile(process.execPath, ['node_modules/vitest/vitest.mjs', 'run'], options, (_, out, err) =>
       resolve(out + err),
     );
   });
-  expect(existsSync(totals), output).toBe(true);
-  const { passed, failures }: Totals = JSON.parse(readFileSync(totals, 'utf8'));
+  expect(existsSync(results), output).toBe(true);
+  const { passed, failures, missing }: Results = JSON.parse(readFileSync(results, 'utf8'));
 
   const explains = ({ test, failsWith }: (typeof corrections)[number], failure: string): boolean =>
     failure.includes(`/${test}: `) && failure.includes(failsWith);
   const broken = failures.filter(failure => !corrections.some(entry => explains(entry, failure)));
   const obsolete = corrections.filter(entry => !failures.some(failure => explains(entry, failure)));
-  expect.soft(broken, output.slice(output.indexOf('⎯ Failed'))).toEqual([]);
-  expect.soft(obsolete, 'corrections whose tests do not fail').toEqual([]);
-  expect(passed).toBeGreaterThan(600);
+  expect({ broken, obsolete }, output.slice(output.indexOf('⎯ Failed'))).toEqual({
+    broken: [],
+    obsolete: [],
+  });
+  expect(passed).toBeGreaterThan(750);
+  if (missing.length > 0) notRun({ skip }, missing.join(', '));
 });
 
 function install(project: string): void {
